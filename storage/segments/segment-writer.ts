@@ -268,9 +268,13 @@ export class SegmentWriter {
     };
     if (extent.isWhole && this.#isDirect(log)) {
       const { blocksFrom, blocks } = extent;
+      const ended = this.#directWriteEnded;
       const write = {
-        ...{ path: segment.dataPath, position: blocksFrom, buffers: [blocks], isDirect: true },
-        ended: this.#directWriteEnded,
+        path: segment.dataPath,
+        position: blocksFrom,
+        buffers: [blocks],
+        isDirect: true,
+        ended,
       };
       return this.#put(log, segment, write, () => {
         segment.checked.cut(blocksFrom);
@@ -407,7 +411,10 @@ interface FileWrite {
 interface Piece {
   readonly segment: Segment;
   readonly entries: TailEntry[];
-  /** Whether the batches bypass the journal: all or none of them. */
+  /**
+   * Some of the batches bypass the journal. Those before them go the same way: a write of their own would be one
+   * more to wait for.
+   */
   isBypassed: boolean;
   /** Position of the first batch; -1 without batches. */
   position: number;
@@ -422,15 +429,11 @@ function takePiece(entries: readonly TailEntry[], from: number): Piece {
     if (entry.segment !== segment || entry.isWritten || piece.sizeBytes >= PIECE_SIZE_BYTES) break;
     const isBatch = entry.kind === EntryKind.batch;
     const isFirst = piece.position < 0;
-    const isNext =
-      entry.position === piece.position + piece.sizeBytes && entry.isBypassed === piece.isBypassed;
-    if (isBatch && !isFirst && !isNext) break;
+    if (isBatch && !isFirst && entry.position !== piece.position + piece.sizeBytes) break;
     piece.entries.push(entry);
     if (!isBatch) continue;
-    if (isFirst) {
-      piece.position = entry.position;
-      piece.isBypassed = entry.isBypassed;
-    }
+    if (isFirst) piece.position = entry.position;
+    piece.isBypassed ||= entry.isBypassed;
     piece.sizeBytes += entry.length;
   }
   return piece;

@@ -125,6 +125,31 @@ export function memoryDisk(): { disk: MemoryDisk; queue: Queue } {
   return { disk: new MemoryDisk(queue.schedule), queue };
 }
 
+/** Lists from now on what is done to files whose names end with `suffix`, in the order in which it begins. */
+export function noteFileCalls(disk: Disk, suffix: string): string[] {
+  const calls: string[] = [];
+  const open = disk.open.bind(disk);
+  disk.open = (path, options, done) =>
+    open(path, options, (error, file) => {
+      if (error !== null || !path.endsWith(suffix)) return done(error, file);
+      const [read, write, sync] = [file.read.bind(file), file.write.bind(file), file.sync.bind(file)];
+      file.read = (position, into, then) => {
+        calls.push(`read at ${position}`);
+        read(position, into, then);
+      };
+      file.write = (position, buffers, then) => {
+        calls.push(`${options.direct === true ? 'direct write' : 'write'} at ${position}`);
+        write(position, buffers, then);
+      };
+      file.sync = (then) => {
+        calls.push('sync');
+        sync(then);
+      };
+      done(null, file);
+    });
+  return calls;
+}
+
 /** The batch that follows what `log` holds: `count` records, each value of `valueSizeBytes` bytes. */
 export function batchEntry(
   log: Pick<StoredLog, 'lastIndex' | 'endOffset' | 'lastTerm'>,

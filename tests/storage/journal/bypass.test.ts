@@ -6,6 +6,7 @@ import {
   JOURNAL,
   LOG_CONFIG,
   memoryDisk,
+  noteFileCalls,
   openStore,
   readAll,
   TOPIC,
@@ -58,6 +59,19 @@ test('small batches between two large ones are in the data file before the secon
   const expected = Buffer.concat(all);
   expect(readAll(large, queue).equals(expected)).toBe(true);
   expect(disk.contents(path)!.subarray(0, expected.length).equals(expected)).toBe(true);
+});
+
+test('small batches between two large ones go into the write of the second, which needs no sync', () => {
+  const { disk, queue } = memoryDisk();
+  const calls = noteFileCalls(disk, '.data');
+  const { store } = openStore(disk, queue, { journal });
+  const log = store.create(key(1), LOG_CONFIG);
+  for (const valueSizeBytes of [20_000, 9_000, 10, 20_000]) {
+    log.append([batchEntry(log, { valueSizeBytes })]);
+    store.flush();
+    queue.settle();
+  }
+  expect([log.durableIndex, calls]).toEqual([4, ['direct write at 0', 'direct write at 16384']]);
 });
 
 test('a truncation of a large batch on its way begins a new file, also after a crash', () => {

@@ -178,7 +178,10 @@ describe('append', () => {
     store.flush();
     while (log.durableIndex < 2) queue.step(1);
     const data = disk.paths().find((path) => path.endsWith('.data'))!;
-    expect(disk.contents(data)).toEqual(Buffer.concat([small.bytes, large.bytes]));
+    const blocks = Math.ceil((small.bytes.length + large.bytes.length) / disk.alignmentBytes);
+    expect(disk.contents(data)).toEqual(
+      Buffer.concat([small.bytes, large.bytes], blocks * disk.alignmentBytes),
+    );
     expect(disk.contents('journal-0')!.includes(large.bytes.subarray(100, 300))).toBe(false);
   });
 });
