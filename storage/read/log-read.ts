@@ -15,6 +15,7 @@ import { walkBatches } from './batch-walk';
 import { EntryReader, type EntryReaderOwner, quarantineError, unlessGone } from './entry-read';
 import { proveFile } from './file-proof';
 import { HeadReader } from './head-read';
+import type { ReadAhead } from './read-ahead';
 import type { ReadBuffers } from './read-buffers';
 import { RowFiles } from './row-file';
 import { findBatchOfMaxTimestamp, findByTimestamp } from './time-lookup';
@@ -35,6 +36,8 @@ interface DataRead {
   readonly isPart: boolean;
   readonly nowMs: number;
   readonly isChecked: boolean;
+  /** Bytes to read ahead if the file has more; 0 unless the reader went on where it had stopped. */
+  readonly aheadSizeBytes: number;
 }
 
 export interface LogReaderOwner {
@@ -48,6 +51,7 @@ const nothing = (): void => {};
 const EMPTY: ReadResult = { buffers: [], sizeBytes: 0, release: nothing };
 
 interface LogReaderParts {
+  readonly ahead: ReadAhead;
   readonly arena: Arena;
   readonly buffers: ReadBuffers;
   readonly files: FilePool;
@@ -61,6 +65,7 @@ interface LogReaderParts {
 export class LogFileReader implements LogReader {
   readonly files: FilePool;
   readonly rows: RowFiles;
+  readonly #ahead: ReadAhead;
   readonly #arena: Arena;
   readonly #entries: EntryReader;
   readonly #heads: HeadReader;
@@ -68,7 +73,8 @@ export class LogFileReader implements LogReader {
   readonly #pieceSizeBytes: number;
   readonly #owner: LogReaderOwner;
 
-  constructor({ arena, buffers, files, pieceSizeBytes }: LogReaderParts, owner: LogReaderOwner) {
+  constructor({ ahead, arena, buffers, files, pieceSizeBytes }: LogReaderParts, owner: LogReaderOwner) {
+    this.#ahead = ahead;
     this.#arena = arena;
     this.files = files;
     this.rows = new RowFiles(files);
@@ -224,7 +230,7 @@ export class LogFileReader implements LogReader {
     const { offset } = request;
     const segment = log.segments[log.segmentOfOffset(offset)]!;
     const cursor = segment.cursors.find((each) => each.offset === offset);
-    if (cursor !== undefined) return this.#readData(log, segment, cursor, 0, request, done);
+    if (cursor !== undefined) return this.#readAtCursor(log, segment, cursor, request, done);
     const number = segment.sparse.lastAtOffset(offset);
     const point = segment.sparse.at(number) ?? { offset: segment.baseOffset, position: 0, slot: 0 };
     const next = segment.sparse.at(number + 1)?.position ?? readableSizeBytes(log, segment);
@@ -246,6 +252,47 @@ export class LogFileReader implements LogReader {
     });
   }
 
+  /** A reader goes on where it had stopped, and will probably do so again. */
+  #readAtCursor(
+    log: Log,
+    segment: Segment,
+    from: Border,
+    request: ReadRequest,
+    done: LogDone<ReadResult>,
+  ): void {
+    const end = readableSizeBytes(log, segment);
+    const wantedSizeBytes = Math.min(
+      end - from.position,
+      Math.max(READ_SIZE_BYTES_MIN, request.sizeBytesMax),
+    );
+    if (wantedSizeBytes <= 0) return this.#readNext(log, segment, request, done);
+    const aheadSizeBytes = Math.min(wantedSizeBytes, this.#pieceSizeBytes);
+    this.#ahead.take(segment, from.position, (ahead) => {
+      if (ahead === null) return this.#readData(log, segment, from, 0, request, done, aheadSizeBytes);
+      const { buffer } = ahead;
+      const sizeBytes = Math.min(ahead.sizeBytes, wantedSizeBytes);
+      const nowMs = this.#owner.nowMs();
+      const isChecked =
+        ahead.isChecked && segment.checked.has(from.position, from.position + sizeBytes, nowMs);
+      const isPart = sizeBytes < wantedSizeBytes;
+      log.files.readMs = nowMs;
+      const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
+      this.#answerWithRows(log, segment, read, request, done);
+    });
+  }
+
+  #readAhead(log: Log, segment: Segment, position: number, sizeBytes: number): void {
+    // Bytes that are in memory need no head start.
+    if (sizeBytes <= 0 || position >= (segment.extents[0]?.from ?? Infinity)) return;
+    this.#ahead.begin(segment, position, sizeBytes, (into, done) =>
+      this.#readBytes(log, segment, position, into, (error) =>
+        done(
+          error === null ? segment.checked.has(position, position + sizeBytes, this.#owner.nowMs()) : null,
+        ),
+      ),
+    );
+  }
+
   /** Reads from `from` on, where a batch begins, at or before the wanted offset. */
   #readData(
     log: Log,
@@ -254,6 +301,7 @@ export class LogFileReader implements LogReader {
     slackSizeBytes: number,
     request: ReadRequest,
     done: LogDone<ReadResult>,
+    aheadSizeBytes = 0,
   ): void {
     const end = from.end ?? readableSizeBytes(log, segment);
     const left = end - from.position;
@@ -275,13 +323,25 @@ export class LogFileReader implements LogReader {
       const nowMs = this.#owner.nowMs();
       if (!isFromMemory) log.files.readMs = nowMs;
       const isChecked = isFromMemory || segment.checked.has(from.position, from.position + sizeBytes, nowMs);
-      const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked };
-      if (isChecked || !segment.isCompacted) return this.#answer(log, segment, read, null, request, done);
-      this.rows.readOfBatches(segment, from, from.position + sizeBytes, (rowsError, rows) => {
-        if (rowsError === null) return this.#answer(log, segment, read, rows, request, done);
-        this.#buffers.give(buffer);
-        this.#failed(log, segment, request, rowsError, done);
-      });
+      const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
+      this.#answerWithRows(log, segment, read, request, done);
+    });
+  }
+
+  /** Where compaction left holes, only the rows can confirm the offsets of unchecked batches. */
+  #answerWithRows(
+    log: Log,
+    segment: Segment,
+    read: DataRead,
+    request: ReadRequest,
+    done: LogDone<ReadResult>,
+  ): void {
+    const { from, buffer, sizeBytes, isChecked } = read;
+    if (isChecked || !segment.isCompacted) return this.#answer(log, segment, read, null, request, done);
+    this.rows.readOfBatches(segment, from, from.position + sizeBytes, (error, rows) => {
+      if (error === null) return this.#answer(log, segment, read, rows, request, done);
+      this.#buffers.give(buffer);
+      this.#failed(log, segment, request, error, done);
     });
   }
 
@@ -349,6 +409,8 @@ export class LogFileReader implements LogReader {
     };
     const rest = { ...request, offset: walk.nextOffset };
     if (read.isPart) return this.#readOn(log, found, rest, done);
+    if (walk.damage === null && rest.offset < endOffset && !segment.isDropped)
+      this.#readAhead(log, segment, from.position + walk.to, Math.min(read.aheadSizeBytes, left - walk.to));
     done(null, this.#withTail(log, found, rest));
   }
 

@@ -12,6 +12,7 @@ import { replaceSmallFile } from '../format/small-file';
 import type { GroupCommit } from '../journal/group-commit';
 import type { Journal } from '../journal/journal';
 import type { Log } from '../log/log';
+import type { ReadAhead } from '../read/read-ahead';
 import type { ReadBuffers } from '../read/read-buffers';
 import type { Extents } from '../segments/extents';
 import type { LazyWriter } from '../segments/lazy-writer';
@@ -28,6 +29,7 @@ export const CLOSE_WRITING_MS_MAX = 300;
 export interface ClosingParts {
   readonly disk: Disk;
   readonly timers: LogStoreOptions['timers'];
+  readonly ahead: ReadAhead;
   readonly buffers: ReadBuffers;
   readonly checkpointer: Checkpointer;
   readonly commit: GroupCommit;
@@ -135,13 +137,14 @@ export class Closing {
   }
 
   #finish(error: Error | null): void {
-    const { buffers, commit, extents, files, journal, removals, space } = this.#parts;
+    const { ahead, buffers, commit, extents, files, journal, removals, space } = this.#parts;
     this.#isOver = true;
     this.#timer?.cancel();
     this.#spaceTimer?.cancel();
     const done = this.#done!;
     commit.stop();
     extents.stop();
+    ahead.stop();
     buffers.stop();
     const closeFiles = (): void => files.closeAll(() => journal.close(() => done(error)));
     removals.stop(() => space.stop(closeFiles));

@@ -13,6 +13,7 @@ import { Journal, type JournalOptions } from '../journal/journal';
 import { Log, type LogOwner } from '../log/log';
 import { Numbers } from '../log/numbers';
 import { LogFileReader } from '../read/log-read';
+import { ReadAhead } from '../read/read-ahead';
 import { READ_BUFFER_SIZE_BYTES_MAX, ReadBuffers } from '../read/read-buffers';
 import { Extents } from '../segments/extents';
 import { LazyMemory } from '../segments/lazy-memory';
@@ -111,17 +112,19 @@ export class Store implements LogStore {
     );
     const ended = (): void => this.#closing.continue();
     const rewrites = new Rewrites({ disk, files, numbers, checkpointer, commit, space }, options, ended);
-    const buffers = new ReadBuffers(options.journal.unsentSizeBytesMax ?? UNSENT_SIZE_BYTES_MAX, timers);
+    const unsentSizeBytesMax = options.journal.unsentSizeBytesMax ?? UNSENT_SIZE_BYTES_MAX;
+    const buffers = new ReadBuffers(unsentSizeBytesMax, timers);
+    const ahead = new ReadAhead(buffers, unsentSizeBytesMax / 4, timers);
     const pieceSizeBytes = options.readPieceSizeBytes ?? READ_BUFFER_SIZE_BYTES_MAX;
     const reader = new LogFileReader(
-      { arena, buffers, files, pieceSizeBytes },
+      { ahead, arena, buffers, files, pieceSizeBytes },
       { nowMs: () => timers.nowMs(), damaged: (log, offset, error) => this.#damaged(log, offset, error) },
     );
     const closed = { extents, files, journal, lazyWriter, buffers, removals, space, recycled, writer };
     this.numbers = numbers;
     this.rewrites = rewrites;
     this.#checkpointer = checkpointer;
-    this.#closing = new Closing({ ...closed, disk, timers, checkpointer, commit, rewrites }, liveLogs);
+    this.#closing = new Closing({ ...closed, ahead, disk, timers, checkpointer, commit, rewrites }, liveLogs);
     this.#commit = commit;
     this.#faults = new Faults({ checkpointer, commit, journal, lazyWriter }, options, liveLogs);
     this.#lazyWriter = lazyWriter;

@@ -302,6 +302,22 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
+    name: 'hands out bytes that were read ahead for another place',
+    rule: 'buffers have one owner',
+    file: 'storage/read/read-ahead.ts',
+    find: 'each.segment === segment && each.position === position',
+    replace: 'each.segment === segment',
+    simulation,
+  },
+  {
+    name: 'hands out bytes that are still being read ahead',
+    rule: 'buffers have one owner',
+    file: 'storage/read/read-ahead.ts',
+    find: '    if (read.isRead) taker(read);\n    else read.taker = taker;',
+    replace: '    read.taker = () => {};\n    taker(read);',
+    simulation,
+  },
+  {
     name: 'reuses the memory of a journal write while a reader has it',
     rule: 'buffers have one owner',
     file: 'storage/read/log-read.ts',

@@ -27,6 +27,8 @@ export interface SavedState {
 export const NO_HARD_STATE: HardState = { term: 0, votedFor: -1, votedForIncarnation: '' };
 
 export class ModelLog {
+  /** Where the last read ended. A consumer goes on there, and the store reads ahead for it. */
+  readOffset = 0;
   /** The entries as the engine shows them: entry `i` at `i - 1`, from index 1 on, wherever the log starts. */
   entries: LogEntry[] = [];
   hardState = NO_HARD_STATE;

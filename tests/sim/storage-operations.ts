@@ -188,7 +188,10 @@ function drawOffset(world: StorageWorld, model: ModelLog): number {
 
 function read(world: StorageWorld, model: ModelLog, log: StoredLog): void {
   const { random } = world;
-  const offset = drawOffset(world, model);
+  const offset =
+    random.chance(0.6) && model.readOffset < model.endOffset
+      ? Math.max(model.readOffset, model.startOffset)
+      : drawOffset(world, model);
   const later = model.entries.filter((entry) => entry.nextOffset >= offset);
   const endOffset =
     random.chance(0.5) || later.length === 0 ? model.endOffset : random.pick(later).nextOffset;
@@ -207,6 +210,11 @@ function read(world: StorageWorld, model: ModelLog, log: StoredLog): void {
       const expected = fitting(asked, request, before, error === null ? result : null);
       judgeRead(asked, request, expected, error, result, isFaulty);
       if (error !== null) return;
+      let sizeBytes = 0;
+      for (const { bytes, nextOffset } of expected) {
+        sizeBytes += bytes.length;
+        if (sizeBytes <= result.sizeBytes) model.readOffset = nextOffset;
+      }
       // A socket sends these bytes: they must not change before they are released. Entries that are not
       // stored yet may still be in the submitter's memory, but they are never sent.
       world.hold(model.isDurable(expected.at(-1)?.index ?? 0), () => {

@@ -1,0 +1,145 @@
+import { Segment } from '../../../storage/log/segment';
+import { type Fill, ReadAhead } from '../../../storage/read/read-ahead';
+import { ReadBuffers } from '../../../storage/read/read-buffers';
+import {
+  batchEntry,
+  closeStore,
+  JOURNAL,
+  LOG_CONFIG,
+  memoryDisk,
+  noteFileCalls,
+  openStore,
+  Queue,
+  TOPIC,
+} from '../store-fixture';
+
+const KEY = { topicId: TOPIC, partition: 0 };
+const PATH = `logs/${TOPIC}-0/0000000001.data`;
+
+/** Eight batches of one size that only the data file has. */
+function oldRecords(unsentSizeBytesMax = 64 << 20) {
+  const { disk, queue } = memoryDisk();
+  const { store: first } = openStore(disk, queue);
+  const written = first.create(KEY, LOG_CONFIG);
+  const batches: Buffer[] = [];
+  for (const fill of 'abcdefgh') {
+    const entry = batchEntry(written, { valueSizeBytes: 200_000, fill });
+    batches.push(entry.bytes);
+    written.append([entry]);
+  }
+  closeStore(first, queue);
+  const calls = noteFileCalls(disk, '.data');
+  const { store, events } = openStore(disk, queue, { journal: { ...JOURNAL, unsentSizeBytesMax } });
+  const log = store.log(KEY)!;
+  const size = batches[0]!.length;
+  /** The numbers of the batches in the answer, and of those at which reads of the file began meanwhile. */
+  const read = (offset: number, count = 1): { got: number[] | string; reads: number[] } => {
+    calls.length = 0;
+    let got: number[] | string = 'no answer';
+    const request = { offset, endOffset: log.endOffset, sizeBytesMax: count * size, atLeastOne: true };
+    log.read(request, (error, result) => {
+      const bytes = Buffer.concat(result.buffers);
+      result.release();
+      const numberAt = (at: number) =>
+        batches.findIndex((each) => each.equals(bytes.subarray(at, at + size)));
+      got = error?.name ?? Array.from({ length: bytes.length / size }, (_, at) => numberAt(at * size));
+    });
+    queue.settle();
+    return { got, reads: calls.map((call) => Number(call.replace('read at ', '')) / size) };
+  };
+  return { disk, queue, store, events, log, size, read };
+}
+
+test('from its second read on, a consumer finds the next batches in memory; nothing is read twice', () => {
+  const { read } = oldRecords();
+  expect(read(0, 2).got).toEqual([0, 1]);
+  expect([read(2, 2), read(4, 2), read(6, 2)]).toEqual([
+    { got: [2, 3], reads: [2, 4] },
+    { got: [4, 5], reads: [6] },
+    { got: [6, 7], reads: [] },
+  ]);
+});
+
+test('a reader that jumps causes no read ahead', () => {
+  const { read } = oldRecords();
+  read(0);
+  expect([read(5), read(3)]).toEqual([
+    { got: [5], reads: [5] },
+    { got: [3], reads: [3] },
+  ]);
+});
+
+test('a read may ask for more or for less than was read ahead', () => {
+  const { read } = oldRecords();
+  read(0);
+  read(1);
+  expect([read(2, 3).got, read(5).got, read(6, 5).got]).toEqual([[2, 3, 4], [5], [6, 7]]);
+});
+
+test('bytes that no reader asks for are given up', () => {
+  const { queue, read } = oldRecords();
+  read(0);
+  read(1);
+  queue.pass(4_000);
+  expect(read(2)).toEqual({ got: [2], reads: [2, 3] });
+});
+
+test('reading ahead takes at most a quarter of the memory for answers', () => {
+  const { read } = oldRecords(1 << 20);
+  read(0, 2);
+  expect(read(2, 2)).toEqual({ got: [2, 3], reads: [2] });
+});
+
+test('batches that were truncated after they were read ahead are not served', () => {
+  const { log, queue, read, store } = oldRecords();
+  read(0, 2);
+  read(2, 2);
+  log.truncateSuffix(6);
+  store.flush();
+  queue.settle();
+  expect(read(4, 2).got).toEqual([4]);
+});
+
+test('damage in bytes that were read ahead is found when they are asked for', () => {
+  const { disk, queue, read, size } = oldRecords();
+  read(0);
+  disk.open(PATH, { create: 'never' }, (_error, file) =>
+    file.write((2.5 * size) | 0, [Buffer.from('?')], () => {}),
+  );
+  queue.settle();
+  expect([read(1).got, read(2).got]).toEqual([[1], 'CorruptEntryError']);
+});
+
+describe('memory', () => {
+  const segment = new Segment({ directory: 'logs/t-0' }, 1, 1, 0);
+
+  /** One read in flight, whose buffer is all that may be in use. */
+  function reading() {
+    const queue = new Queue();
+    const timers = { nowMs: () => queue.nowMs, after: queue.after };
+    const buffers = new ReadBuffers(16_384, timers);
+    const ahead = new ReadAhead(buffers, 16_384, timers);
+    const ends: Parameters<Fill>[1][] = [];
+    ahead.begin(segment, 7, 10_000, (_into, done) => ends.push(done));
+    return { ahead, buffers, end: ends[0]!, queue };
+  }
+
+  test('a failed read leaves the reader to read by itself, whether it waits already or not', () => {
+    const taken: unknown[] = [];
+    const [early, late] = [reading(), reading()];
+    early.ahead.take(segment, 7, (bytes) => taken.push(bytes));
+    expect(taken).toEqual([]);
+    for (const { end } of [early, late]) end(null);
+    late.ahead.take(segment, 7, (bytes) => taken.push(bytes));
+    expect([taken, early.buffers.isFull, late.buffers.isFull]).toEqual([[null, null], false, false]);
+  });
+
+  test('the buffer of a read in flight comes back only when it ends, however late and after a stop', () => {
+    const { ahead, buffers, end, queue } = reading();
+    queue.pass(60_000);
+    ahead.stop();
+    expect(buffers.isFull).toBe(true);
+    end(true);
+    expect(buffers.isFull).toBe(false);
+  });
+});
