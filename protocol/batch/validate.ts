@@ -11,6 +11,7 @@ import {
   attributesOf,
   baseOffsetOf,
   baseSequenceOf,
+  baseTimestampOf,
   compressionOf,
   crcOf,
   HEADER_SIZE_BYTES,
@@ -32,6 +33,7 @@ import {
 import { CompressionCode, compressionCodeOf, decompress } from './compression/compression';
 import { CompressionError } from './compression/error';
 import { rebuildBatch } from './record-build';
+import { surveyRecords } from './record-survey';
 import { DECOMPRESSED_SIZE_BYTES_MAX, RecordCursor, RecordFormatError } from './records';
 import { AppendErrorCode } from './validate-errors';
 import type { BatchVerdict, RecordError, RefusedBatch, ValidateConfig } from './verdict';
@@ -234,6 +236,33 @@ function walkRecords(cursor: RecordCursor, batch: Buffer, config: ValidateConfig
   return walk;
 }
 
+/** What `walkRecords` would find, if that is no error and nothing unusual. Else null. */
+function walkUsual(batch: Buffer, plain: Buffer | null, config: ValidateConfig, nowMs: number): Walk | null {
+  if (isLogAppendTime(batch, 0)) return null;
+  const count = recordCountOf(batch, 0);
+  const survey =
+    plain === null
+      ? surveyRecords(batch, HEADER_SIZE_BYTES, count, Number.POSITIVE_INFINITY)
+      : surveyRecords(plain, 0, count, config.decompressedSizeBytesMax);
+  if (survey === null || (config.isCompacted && survey.hasNullKey)) return null;
+  const baseTimestamp = baseTimestampOf(batch, 0);
+  const minTimestamp = baseTimestamp + survey.timestampDeltaMin;
+  const maxTimestamp = baseTimestamp + survey.timestampDeltaMax;
+  if (minTimestamp < 0 || maxTimestamp > Number.MAX_SAFE_INTEGER) return null;
+  const isInTime =
+    minTimestamp >= nowMs - config.timestampBeforeMsMax && maxTimestamp <= nowMs + config.timestampAfterMsMax;
+  if (!isInTime && config.timestampType === 'CreateTime') return null;
+  return {
+    maxTimestamp,
+    indexOfMaxTimestamp: survey.indexOfMaxTimestamp,
+    isDense: true,
+    hasNegativeTimestamp: false,
+    errorCode: 0,
+    errorCount: 0,
+    recordErrors: [],
+  };
+}
+
 function refusedRecords(walk: Walk): RefusedBatch {
   return {
     errorCode: walk.errorCode as RefusedBatch['errorCode'],
@@ -288,6 +317,12 @@ function rebuilt(
   });
 }
 
+function cursorOf(batch: Buffer, plain: Buffer | null, config: ValidateConfig): RecordCursor {
+  const cursor = new RecordCursor();
+  cursor.openPlain(batch, 0, plain, config.decompressedSizeBytesMax);
+  return cursor;
+}
+
 function validateRecords(
   source: Buffer,
   config: ValidateConfig,
@@ -300,9 +335,9 @@ function validateRecords(
   const plain = isPlain
     ? null
     : decompress(sourceCode, source.subarray(HEADER_SIZE_BYTES), plainSizeBytesMax);
-  const cursor = new RecordCursor();
-  cursor.openPlain(source, 0, plain, config.decompressedSizeBytesMax);
-  const walk = walkRecords(cursor, source, config, nowMs);
+  const walk =
+    walkUsual(source, plain, config, nowMs) ??
+    walkRecords(cursorOf(source, plain, config), source, config, nowMs);
   if (walk.errorCode !== 0) return refusedRecords(walk);
 
   const isAppendTime = config.timestampType === 'LogAppendTime';
@@ -311,8 +346,7 @@ function validateRecords(
   if (sourceCode !== target) {
     const fault = rebuildFault(source, walk);
     if (fault !== null) return refused(AppendErrorCode.UNKNOWN_SERVER_ERROR, fault);
-    cursor.openPlain(source, 0, plain, config.decompressedSizeBytesMax);
-    batch = rebuilt(cursor, source, config, target, nowMs);
+    batch = rebuilt(cursorOf(source, plain, config), source, config, target, nowMs);
     if (batch.length > config.messageSizeBytesMax) {
       return refused(
         AppendErrorCode.MESSAGE_TOO_LARGE,

@@ -1,0 +1,100 @@
+/**
+ * One pass over the records of a usual batch, several times as fast as a `RecordCursor`, because it keeps no
+ * field of a record. It gives up at anything unusual or wrong, and leaves the verdict to the cursor.
+ */
+
+export interface RecordSurvey {
+  readonly timestampDeltaMin: number;
+  readonly timestampDeltaMax: number;
+  /** The first record with the largest timestamp. */
+  readonly indexOfMaxTimestamp: number;
+  readonly hasNullKey: boolean;
+}
+
+/** No varint of four bytes reaches it. */
+const DELTA_LIMIT = 1 << 28;
+const TOO_LONG = -1;
+
+/**
+ * The varint at `at`, as one small integer: its zigzag bits, and below them two bits for its size less one.
+ * TOO_LONG beyond four bytes.
+ */
+function varintAt(bytes: Uint8Array, at: number): number {
+  const first = bytes[at] as number;
+  if (first < 0x80) return first << 2;
+  const second = bytes[at + 1] as number;
+  return second < 0x80 ? ((first & 0x7f) << 2) | (second << 9) | 1 : longVarintAt(bytes, at);
+}
+
+function longVarintAt(bytes: Uint8Array, at: number): number {
+  const low = (((bytes[at] as number) & 0x7f) << 2) | (((bytes[at + 1] as number) & 0x7f) << 9);
+  const third = bytes[at + 2] as number;
+  if (third < 0x80) return low | (third << 16) | 2;
+  const fourth = bytes[at + 3] as number;
+  return fourth < 0x80 ? low | ((third & 0x7f) << 16) | (fourth << 23) | 3 : TOO_LONG;
+}
+
+/** The sign of zigzag. TOO_LONG has it too. */
+const NEGATIVE = 4;
+
+/** Position behind `count` headers at `from`, or -1 if they do not end by `end`. */
+function behindHeaders(bytes: Uint8Array, from: number, end: number, count: number): number {
+  let at = from;
+  for (let left = count; left > 0; left--) {
+    const key = varintAt(bytes, at);
+    if (key & NEGATIVE) return -1;
+    at += (key & 3) + 1 + (key >> 3);
+    const value = varintAt(bytes, at);
+    at += (value & 3) + 1 + (value & NEGATIVE ? 0 : value >> 3);
+    if (value === TOO_LONG || at > end) return -1;
+  }
+  return at;
+}
+
+/**
+ * @returns null unless `bytes` holds exactly `count` whole records from `from` on, at least one, none larger than
+ * `recordSizeBytesMax`, with offset deltas that count from 0.
+ */
+export function surveyRecords(
+  bytes: Uint8Array,
+  from: number,
+  count: number,
+  recordSizeBytesMax: number,
+): RecordSurvey | null {
+  const { length } = bytes;
+  const sizeBytesMax = Math.min(recordSizeBytesMax, DELTA_LIMIT) | 0;
+  let timestampDeltaMin = DELTA_LIMIT;
+  let timestampDeltaMax = -DELTA_LIMIT;
+  let indexOfMaxTimestamp = -1;
+  let keys = 0;
+  let at = from;
+  for (let index = 0; index < count; index++) {
+    const size = varintAt(bytes, at);
+    at += (size & 3) + 1;
+    const end = at + (size >> 3);
+    if (size & NEGATIVE || end > length || size >> 3 > sizeBytesMax) return null;
+    // The first byte holds attributes, which have no meaning.
+    const timestamp = varintAt(bytes, at + 1);
+    at += (timestamp & 3) + 2;
+    const offset = varintAt(bytes, at);
+    at += (offset & 3) + 1;
+    const key = varintAt(bytes, at);
+    at += (key & 3) + 1 + (key & NEGATIVE ? 0 : key >> 3);
+    const value = varintAt(bytes, at);
+    at += (value & 3) + 1 + (value & NEGATIVE ? 0 : value >> 3);
+    const headers = varintAt(bytes, at);
+    at += (headers & 3) + 1;
+    if ((timestamp | key | value) < 0 || (offset | headers) & NEGATIVE || offset >> 3 !== index) return null;
+    if (headers >> 3 !== 0) at = behindHeaders(bytes, at, end, headers >> 3);
+    if (at !== end) return null;
+    keys |= key;
+    const delta = timestamp & NEGATIVE ? ~(timestamp >> 3) : timestamp >> 3;
+    if (delta < timestampDeltaMin) timestampDeltaMin = delta;
+    if (delta > timestampDeltaMax) {
+      timestampDeltaMax = delta;
+      indexOfMaxTimestamp = index;
+    }
+  }
+  if (at !== length || count <= 0) return null;
+  return { timestampDeltaMin, timestampDeltaMax, indexOfMaxTimestamp, hasNullKey: (keys & NEGATIVE) !== 0 };
+}
