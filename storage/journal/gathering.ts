@@ -3,18 +3,26 @@
  * requests in flight answer a burst of acknowledgements with as many new requests, microseconds apart. If the
  * first of them began a write, the others would wait for two syncs instead of one.
  *
- * No entry waits longer than a fraction of a sync takes, and an entry that comes alone does not wait at all.
+ * No entry waits longer than a sync takes, and an entry that comes alone does not wait at all.
  */
 
-/** Since the first entry that waits. */
-const GATHER_MS = 0.1;
+/**
+ * The first entry waits for this share of the time that writes take, within these bounds: the slower disk and
+ * processor are, the further apart requests arrive, and the more a second write costs.
+ */
+const GATHER_SHARE = 0.75;
+const GATHER_MS_MIN = 0.1;
+const GATHER_MS_MAX = 0.4;
+/** The weight of the last write in that time. */
+const LAST_WRITE_SHARE = 1 / 8;
 /**
  * Two sets of clients may take turns, each in a write of its own. Once in so many writes one set waits for
  * the other, so that they share a write from then on.
  */
 const MERGE_EVERY = 16;
-const MERGE_MS = 0.15;
-/** A bound for clocks that stand still between two turns. */
+/** That wait against the usual one. */
+const MERGE_FACTOR = 1.5;
+/** The event loop spins meanwhile. A bound for that, and for clocks that stand still between two turns. */
 const TURNS_MAX = 32;
 
 export class Gathering {
@@ -24,6 +32,7 @@ export class Gathering {
   #mergeUntilMs = 0;
   #writeCount = 0;
   #turns = 0;
+  #gatherMs = GATHER_MS_MIN;
 
   /** Entries wait for a journal write. */
   added(count: number, nowMs: number): void {
@@ -37,6 +46,12 @@ export class Gathering {
     this.#mergeUntilMs = 0;
   }
 
+  /** The journal took `tookMs` for a write. */
+  written(tookMs: number): void {
+    const gatherMs = Math.min(Math.max(tookMs * GATHER_SHARE, GATHER_MS_MIN), GATHER_MS_MAX);
+    this.#gatherMs += (gatherMs - this.#gatherMs) * LAST_WRITE_SHARE;
+  }
+
   /** `count` entries were acknowledged. */
   stored(count: number): void {
     this.#expectedCount = count;
@@ -47,7 +62,7 @@ export class Gathering {
     this.#writeCount++;
     if (this.#waitingCount === 0 || this.#writeCount % MERGE_EVERY !== 0) return;
     this.#expectedCount += this.#waitingCount;
-    this.#mergeUntilMs = nowMs + MERGE_MS;
+    this.#mergeUntilMs = nowMs + this.#gatherMs * MERGE_FACTOR;
   }
 
   /**
@@ -57,6 +72,6 @@ export class Gathering {
     if (this.#waitingCount === 0 || this.#waitingCount >= this.#expectedCount) return false;
     if (this.#turns >= TURNS_MAX) return false;
     this.#turns++;
-    return nowMs - this.#firstMs < GATHER_MS || nowMs < this.#mergeUntilMs;
+    return nowMs - this.#firstMs < this.#gatherMs || nowMs < this.#mergeUntilMs;
   }
 }

@@ -367,7 +367,12 @@ export class GroupCommit implements LogCommit {
     assert(write.sequence === journal.nextSequence);
     this.#unfinishedCount = 1 + write.bypassed.length;
     this.#isMarked = write.recordCount === 0;
-    journal.write(write, () => this.#partWritten());
+    const { timers } = this.#options;
+    const beganMs = timers.nowMs();
+    journal.write(write, () => {
+      this.#gathering.written(timers.nowMs() - beganMs);
+      this.#partWritten();
+    });
     for (const { log, entry } of write.bypassed) {
       if (log.failure !== null) this.#partFailed(log);
       else this.#bypass.whenSynced(log, entry, () => this.#partWritten());

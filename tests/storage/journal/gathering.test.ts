@@ -10,7 +10,7 @@ function after(count: number): Gathering {
   return gathering;
 }
 
-test('a write waits for as many entries as were just acknowledged, at most 0.1 ms', () => {
+test('a write waits for as many entries as were just acknowledged, at first 0.1 ms', () => {
   const gathering = after(5);
   expect(gathering.isWorthWaiting(1)).toBe(false);
   gathering.added(1, 1);
@@ -19,6 +19,25 @@ test('a write waits for as many entries as were just acknowledged, at most 0.1 m
   expect([gathering.isWorthWaiting(1.07), gathering.isWorthWaiting(1.11)]).toEqual([true, false]);
   gathering.added(1, 1.08);
   expect(gathering.isWorthWaiting(1.09)).toBe(false);
+});
+
+test.each([
+  { writeMs: 0.05, waitsMs: 0.1 },
+  { writeMs: 0.4, waitsMs: 0.3 },
+  { writeMs: 10, waitsMs: 0.4 },
+])('where a write takes $writeMs ms, it waits $waitsMs ms', ({ waitsMs, writeMs }) => {
+  const gathering = after(5);
+  for (let write = 0; write < 50; write++) gathering.written(writeMs);
+  gathering.added(1, 1);
+  const waits = [0.99, 1.01].map((share) => gathering.isWorthWaiting(1 + share * waitsMs));
+  expect(waits).toEqual([true, false]);
+});
+
+test('one slow write changes the wait little', () => {
+  const gathering = after(5);
+  gathering.written(5_000);
+  gathering.added(1, 1);
+  expect(gathering.isWorthWaiting(1.15)).toBe(false);
 });
 
 test('an entry that comes alone does not wait', () => {
