@@ -35,6 +35,7 @@ import type {
   RecordError,
   TransactionalWriter,
 } from '../types';
+import type { PartitionDriver } from './driver';
 
 /** What appends ask of their partition. */
 export interface AppendSide {
@@ -45,9 +46,8 @@ export interface AppendSide {
 }
 
 export interface AppendContext extends ReplicaContext {
-  /** Bytes of entries that are not applied yet, over all partitions of the broker. */
-  readonly driver: { readonly uncommittedSizeBytes: number };
-  /** Above this many, appends are refused. */
+  readonly driver: Pick<PartitionDriver, 'proposed' | 'uncommittedSizeBytes'>;
+  /** Above so many bytes of entries that are not applied yet, over all partitions of the broker, appends are refused. */
   readonly uncommittedSizeBytesMax: number;
 }
 
@@ -213,6 +213,7 @@ export class Appends {
       logAppendTimeMs,
     );
     if (facts !== null) this.#noteProducer(entry.index, facts);
+    this.#context.driver.proposed(batch.length);
     traffic.messagesIn += nextOffset - baseOffset;
     traffic.bytesIn += batch.length;
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;

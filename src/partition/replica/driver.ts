@@ -40,6 +40,12 @@ export interface DrivenReplica {
  */
 const REPLICAS_PER_TURN = 128;
 
+/**
+ * Reading and checking so many bytes takes about as long as writing them. So a batch of this size begins its write
+ * before the next one is read, and its answer does not wait for that either.
+ */
+const LARGE_SIZE_BYTES = 100 << 10;
+
 /** Only a full disk can heal. */
 function isFinal(error: DiskError): boolean {
   return error.code !== 'ENOSPC';
@@ -69,6 +75,9 @@ export class PartitionDriver implements LogDriver {
   /** Replicas that are marked while `#onPlaced` runs; null at all other times. */
   #markedByPlaced: DrivenReplica[] | null = null;
   #isScheduled = false;
+  #isHurried = false;
+  /** The last batch of a client was large. */
+  #isAmongLarge = false;
   #isClosed = false;
   /** Why the whole store refuses appends, or null. */
   #failure: DiskError | null = null;
@@ -78,7 +87,14 @@ export class PartitionDriver implements LogDriver {
    * serves all partitions.
    */
   readonly woken: FetchPark[] = [];
-  readonly #turn = () => this.#onTurn();
+  readonly #turn = () => {
+    this.#isScheduled = false;
+    this.#onTurn();
+  };
+  readonly #hurriedTurn = () => {
+    this.#isHurried = false;
+    this.#onTurn();
+  };
   readonly #wake = () => {
     for (const park of this.woken.splice(0)) park.wake();
   };
@@ -91,7 +107,9 @@ export class PartitionDriver implements LogDriver {
   readonly storeEvents: StoreEvents = {
     onStored: (log, index, term) => {
       const replica = this.#replicas.get(log);
-      if (replica?.onStored(index, term) === true) this.mark(replica);
+      if (replica?.onStored(index, term) !== true) return;
+      this.mark(replica);
+      if (this.#isAmongLarge) this.#hurry();
     },
     onHardStateStored: (log, state) => {
       const replica = this.#replicas.get(log);
@@ -174,6 +192,19 @@ export class PartitionDriver implements LogDriver {
     this.#host.endOfTurn(this.#turn);
   }
 
+  /** A batch of a client was proposed. */
+  proposed(sizeBytes: number): void {
+    this.#isAmongLarge = sizeBytes >= LARGE_SIZE_BYTES;
+    if (this.#isAmongLarge) this.#hurry();
+  }
+
+  /** A turn follows the current callback, before the other sockets are read. */
+  #hurry(): void {
+    if (this.#isHurried) return;
+    this.#isHurried = true;
+    this.#host.afterCall(this.#hurriedTurn);
+  }
+
   /** Bytes of entries that are not applied yet, over all partitions. */
   get uncommittedSizeBytes(): number {
     return this.#uncommittedSizeBytes;
@@ -193,7 +224,6 @@ export class PartitionDriver implements LogDriver {
     assert(this.#store !== null);
     if (this.#isClosed) return;
     const turning = this.#nextMarked();
-    this.#isScheduled = false;
     if (this.#marked.size > turning.length) this.schedule();
     for (const replica of turning) {
       this.#marked.delete(replica);

@@ -1,0 +1,23 @@
+import { buildBatch } from '../../../../protocol/batch';
+import { PartitionWorld } from '../../../support/partition-world';
+
+/** Whether the store has a batch when the next event of the same turn, the read of another socket, comes. */
+function isStoringWithinTurn(valueSizeBytes: number): boolean {
+  const world = new PartitionWorld();
+  const partition = world.create();
+  const batchOf = (sizeBytes: number): Buffer =>
+    buildBatch({ records: [{ timestamp: 1, key: null, value: Buffer.alloc(sizeBytes) }] });
+  world.append(partition, batchOf(1));
+  const answer = world.ask(partition, batchOf(valueSizeBytes));
+  let pendingSizeBytes = -1;
+  world.machine.host.afterCall(() => {
+    pendingSizeBytes = world.store.pendingSizeBytes;
+  });
+  world.until(() => answer.isThere);
+  expect([answer.value!.baseOffset, pendingSizeBytes >= 0]).toEqual([1, true]);
+  return pendingSizeBytes > 0;
+}
+
+test('a large batch goes to the store at once, and small ones together at the end of the turn', () => {
+  expect([isStoringWithinTurn(110_000), isStoringWithinTurn(90_000)]).toEqual([true, false]);
+});
