@@ -36,9 +36,9 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
         context.broker.groups.commitOffsets(
           { groupId, generationId, memberId, groupInstanceId, retentionTimeMs, canMissGroup, topics },
           (committed) => {
-            const codes = committed.topics.flatMap(({ partitions }) =>
-              partitions.map((one) => one.errorCode),
-            );
+            const codes: ErrorCode[] = [];
+            for (const { partitions } of committed.topics)
+              for (const one of partitions) codes.push(one.errorCode);
             fulfil(answer(sorted, codes, context));
           },
         );

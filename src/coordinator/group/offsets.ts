@@ -62,7 +62,19 @@ export class OffsetStore {
 /** Records have separate copies of the topic id; the partitions of a topic share one. */
 function sharingId(committed: CommittedOffset, others: TopicOffsets): CommittedOffset {
   const [other] = others.values();
-  return other?.topicId === committed.topicId ? { ...committed, topicId: other.topicId } : committed;
+  return other?.topicId === committed.topicId
+    ? copyOf(committed, other.topicId, committed.recordOffset)
+    : committed;
+}
+
+/** Field by field, because a spread takes several times as long. */
+function copyOf(
+  from: Omit<CommittedOffset, 'recordOffset'>,
+  topicId: string,
+  recordOffset: number,
+): CommittedOffset {
+  const { offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs } = from;
+  return { topicId, offset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, recordOffset };
 }
 
 /** State of the operations below. `group` creates a group for offsets that are committed without members. */
@@ -115,7 +127,7 @@ export function commitOffsets(
     apply: (baseOffset) => {
       state.simpleGroup(groupId);
       for (const [at, { topic, partition, committed }] of kept.entries()) {
-        const written = { ...committed, recordOffset: baseOffset + at };
+        const written = copyOf(committed, committed.topicId, baseOffset + at);
         if (transaction === undefined) state.offsets.put(groupId, topic, partition, written);
         else
           state.pendingOffsets.put(transaction.producerId, {
