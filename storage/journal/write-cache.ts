@@ -28,6 +28,12 @@ interface AtRisk {
 
 /** Share of a cap that may wait, while the rest is on its way to the disk. */
 const SHARE_WAITING = 0.5;
+/**
+ * So many entries of a log, or bytes, share a write well enough, however large the caps are. The event loop stands
+ * still while it lays out the entries, and the disk is idle while bytes wait.
+ */
+const WAITING_COUNT_MAX = 256;
+const WAITING_SIZE_BYTES_MAX = 1 << 20;
 /** Timers are not more exact than this. */
 const TIMER_GRAIN_MS = 1;
 
@@ -78,6 +84,8 @@ export class WriteCache {
     if (atRisk.waitingSizeBytes === 0) atRisk.waitingIndex = entries[0]!.index;
     atRisk.waitingSizeBytes += sizeBytes;
     if (atRisk.waitingSizeBytes >= caps.sizeBytesMax * SHARE_WAITING) return false;
+    const waitingCount = log.lastIndex - atRisk.waitingIndex + 1;
+    if (waitingCount >= WAITING_COUNT_MAX || atRisk.waitingSizeBytes >= WAITING_SIZE_BYTES_MAX) return false;
     this.#arm(nowMs + caps.msMax * SHARE_WAITING);
     return true;
   }

@@ -42,3 +42,24 @@ test('above write.caching.max.bytes an append waits for the sync', () => {
   world.crash();
   expect(world.create(0, cached).highWatermark).toBe(1);
 });
+
+test.each([
+  { count: 256, valueSizeBytes: 1 },
+  { count: 11, valueSizeBytes: 100_000 },
+])(
+  'below large caps, $count batches of $valueSizeBytes bytes wait for no more',
+  ({ count, valueSizeBytes }) => {
+    const caps = { 'write.caching.max.ms': '60000', 'write.caching.max.bytes': '16777216' };
+    const config = topicConfig({ 'write.caching': 'true', ...caps });
+    const keptOf = (appendedCount: number): number => {
+      const world = new PartitionWorld();
+      const partition = world.create(0, config);
+      for (let at = 0; at < appendedCount; at++)
+        world.append(partition, textBatch(`a=${'x'.repeat(valueSizeBytes)}`));
+      world.pass(1_000);
+      world.crash();
+      return world.create(0, config).highWatermark;
+    };
+    expect([keptOf(count - 1), keptOf(count)]).toEqual([0, count]);
+  },
+);
