@@ -254,12 +254,12 @@ function bind(
 }
 
 /** Options for a socket that reads into the handler's buffers. Node takes them only in the constructor. */
-function readInto(handler: StreamHandler, heard: () => void): SocketConstructorOpts {
+function readInto(handler: StreamHandler, heard: (sizeBytes: number) => void): SocketConstructorOpts {
   return {
     onread: {
       buffer: () => handler.readBuffer(),
       callback: (sizeBytes: number): boolean => {
-        heard();
+        heard(sizeBytes);
         handler.onData(sizeBytes);
         return true;
       },
@@ -275,6 +275,12 @@ function readInto(handler: StreamHandler, heard: () => void): SocketConstructorO
 const TURN_SIZE_BYTES = 262_144;
 /** Smaller writes are not split: a batch of 256 KiB with its header is written at once. */
 const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
+
+/**
+ * A client's stream is not read for the rest of a turn after so many bytes. Node would read on, up to 32 times, as
+ * long as more is there, while completed writes of the disk and other clients wait.
+ */
+const READ_SIZE_BYTES_MAX = 1 << 20;
 
 /** Shared by all streams of one network. */
 interface Neighbours {
@@ -312,6 +318,10 @@ class NodeStream implements Stream {
   #isBulk = false;
   /** `smallReads` at the last large write. */
   #knownSmallReads: number;
+  /** Since reading last gave way to other events. */
+  #readSizeBytes = 0;
+  /** By the handler. */
+  #isPaused = false;
 
   constructor(id: number, socket: Socket, neighbours: Neighbours) {
     this.#neighbours = neighbours;
@@ -329,7 +339,7 @@ class NodeStream implements Stream {
     // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
     // handle, the data is copied instead.
     if (handle !== undefined && handle !== null) {
-      this.#socket = new Socket({ handle, ...readInto(handler, this.#heard) } as SocketConstructorOpts);
+      this.#socket = new Socket({ handle, ...readInto(handler, this.#read) } as SocketConstructorOpts);
       this.#socket.setNoDelay(true);
     } else {
       const socket = this.#socket;
@@ -386,6 +396,17 @@ class NodeStream implements Stream {
     if (this.#unwritten.length === 1) this.#writeTurn();
   }
 
+  readonly #read = (sizeBytes: number): void => {
+    this.#heard();
+    this.#readSizeBytes += sizeBytes;
+    if (this.#readSizeBytes < READ_SIZE_BYTES_MAX) return;
+    this.#readSizeBytes = 0;
+    this.#socket.pause();
+    setImmediate(() => {
+      if (!this.#isPaused) this.#socket.resume();
+    });
+  };
+
   readonly #heard = (): void => {
     if (!this.#isBulk) this.#neighbours.smallReads++;
   };
@@ -427,11 +448,13 @@ class NodeStream implements Stream {
   }
 
   pauseReading(): void {
+    this.#isPaused = true;
     if (this.#readsAfterHandshake === null) this.#socket.pause();
     else this.#readsAfterHandshake = false;
   }
 
   resumeReading(): void {
+    this.#isPaused = false;
     if (this.#readsAfterHandshake === null) this.#socket.resume();
     else this.#readsAfterHandshake = true;
   }

@@ -18,9 +18,9 @@ interface Accepted extends StreamHandler {
   isClosed: boolean;
 }
 
-async function listen(): Promise<{ listener: Listener; accepted: Accepted[] }> {
+async function listen(bufferSizeBytes = 1024): Promise<{ listener: Listener; accepted: Accepted[] }> {
   const accepted: Accepted[] = [];
-  const memory = Buffer.alloc(1024);
+  const memory = Buffer.alloc(bufferSizeBytes);
   const listener = await new Promise<Listener>((bound, failed) =>
     host.network.listen(
       { host: '127.0.0.1', port: 0 },
@@ -137,6 +137,38 @@ test('a paused stream is not read until it resumes', async () => {
   await until(() => Buffer.concat(received).toString() === 'firstsecond');
   stream.destroy();
   await until(() => accepted[0]!.isClosed);
+});
+
+test('a client that sends without a pause leaves time for other events after each MiB', async () => {
+  const { listener, accepted } = await listen(1 << 17);
+  const client = await dial(listener.port);
+  await until(() => accepted.length === 1);
+  client.write(Buffer.alloc(32 << 20));
+  const turns: number[] = [];
+  await until(() => {
+    turns.push(Buffer.concat(accepted[0]!.received.splice(0)).length);
+    return turns.reduce((sum, sizeBytes) => sum + sizeBytes) === 32 << 20;
+  });
+  expect(Math.max(...turns)).toBeLessThan((1 << 20) + (1 << 17));
+});
+
+test('a stream that its handler pauses in such a read stays paused', async () => {
+  const { listener, accepted } = await listen(1 << 17);
+  const client = await dial(listener.port);
+  await until(() => accepted.length === 1);
+  const [handler] = accepted;
+  let total = 0;
+  handler!.onData = (sizeBytes) => {
+    if (total < 1 << 20 && total + sizeBytes >= 1 << 20) handler!.stream.pauseReading();
+    total += sizeBytes;
+  };
+  client.write(Buffer.alloc(2 << 20));
+  await until(() => total >= 1 << 20);
+  let turns = 0;
+  await until(() => ++turns === 20);
+  expect(total).toBeLessThan((1 << 20) + (1 << 17));
+  handler!.stream.resumeReading();
+  await until(() => total === 2 << 20);
 });
 
 test('a large write is split over several turns while other streams are active', async () => {
