@@ -1,0 +1,252 @@
+/** A socket of Node as a stream of the host: it reads into the handler's memory, and leaves time for other streams. */
+import { Socket, type SocketConstructorOpts } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import type { Stream, StreamHandler } from '../host';
+import type { Handshake } from './secure-server';
+
+/** Options for a socket that reads into the handler's buffers. Node takes them only in the constructor. */
+export function readInto(handler: StreamHandler, heard: (sizeBytes: number) => void): SocketConstructorOpts {
+  return {
+    onread: {
+      buffer: () => handler.readBuffer(),
+      callback: (sizeBytes: number): boolean => {
+        heard(sizeBytes);
+        handler.onData(sizeBytes);
+        return true;
+      },
+    },
+  } as unknown as SocketConstructorOpts;
+}
+
+/**
+ * Bytes that one stream writes per turn of the event loop while other streams have small requests. The kernel
+ * copies them at once, and on the same machine also does the receiver's work: writing 4 MB to a client that
+ * reads old records would delay all others by more than a millisecond.
+ */
+const TURN_SIZE_BYTES = 262_144;
+/** Smaller writes are not split: a batch of 256 KiB with its header is written at once. */
+const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
+
+/**
+ * A client's stream is not read for the rest of a turn after so many bytes. Node would read on, up to 32 times, as
+ * long as more is there, while completed writes of the disk and other clients wait.
+ */
+const READ_SIZE_BYTES_MAX = 1 << 20;
+
+/** Shared by all streams of one network. */
+export interface Neighbours {
+  /** Number of reads from streams whose last write was not large. */
+  smallReads: number;
+}
+
+/** A write that takes several turns, or waits behind such a write. */
+interface Unwritten {
+  readonly buffers: readonly Uint8Array[];
+  readonly written: () => void;
+  /** Index of the first unwritten buffer, and how many of its bytes are written. */
+  next: number;
+  skipped: number;
+}
+
+export class NodeStream implements Stream {
+  readonly id: number;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  readonly localPort: number;
+  peerCertificate: Buffer | null = null;
+  hasTls = false;
+  #socket: Socket;
+  /** During a TLS handshake: whether it is to be read afterwards. */
+  #readsAfterHandshake: boolean | null = null;
+  #closeError: Error | null = null;
+  /** Oldest first; one piece is written per turn. */
+  readonly #unwritten: Unwritten[] = [];
+  /** `end` was called; the socket closes after the unwritten data. */
+  #isEnding = false;
+  readonly #neighbours: Neighbours;
+  /** The last write was large. */
+  #isBulk = false;
+  /** `smallReads` at the last large write. */
+  #knownSmallReads: number;
+  /** Since reading last gave way to other events. */
+  #readSizeBytes = 0;
+  /** By the handler. */
+  #isPaused = false;
+
+  constructor(id: number, socket: Socket, neighbours: Neighbours) {
+    this.#neighbours = neighbours;
+    this.#knownSmallReads = neighbours.smallReads;
+    this.id = id;
+    this.#socket = socket;
+    this.remoteAddress = plainAddress(socket.remoteAddress);
+    this.remotePort = socket.remotePort ?? 0;
+    this.localAddress = plainAddress(socket.localAddress);
+    this.localPort = socket.localPort ?? 0;
+  }
+
+  startAccepted(handler: StreamHandler): void {
+    const handle = (this.#socket as unknown as { readonly _handle?: unknown })._handle;
+    // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
+    // handle, the data is copied instead.
+    if (handle !== undefined && handle !== null) {
+      this.#socket = new Socket({ handle, ...readInto(handler, this.#read) } as SocketConstructorOpts);
+      this.#socket.setNoDelay(true);
+    } else {
+      const socket = this.#socket;
+      socket.on('data', (chunk) => deliver(socket, handler, chunk));
+    }
+    this.start(handler);
+  }
+
+  shakeHands(handler: StreamHandler): Handshake {
+    this.#readsAfterHandshake = true;
+    return {
+      done: (socket) => {
+        const isRead = this.#readsAfterHandshake;
+        this.#readsAfterHandshake = null;
+        this.startSecured(socket, handler);
+        if (isRead === false) socket.pause();
+      },
+      failed: (error) => handler.onClose(error),
+    };
+  }
+
+  /** @param socket  Without TLS where that is optional. */
+  startSecured(socket: TLSSocket | Socket, handler: StreamHandler): void {
+    this.#socket = socket;
+    if ('getPeerX509Certificate' in socket) {
+      this.hasTls = true;
+      this.peerCertificate = socket.getPeerX509Certificate()?.raw ?? null;
+    }
+    socket.on('data', (chunk) => {
+      this.#heard();
+      deliver(socket, handler, chunk);
+    });
+    this.start(handler);
+  }
+
+  /** The socket must already read into the handler's buffers. */
+  start(handler: StreamHandler): void {
+    this.#socket.on('error', (error) => {
+      this.#closeError = error;
+    });
+    // A client that has stopped sending does not need the answers that it waits for.
+    this.#socket.on('end', () => this.#socket.destroy());
+    this.#socket.on('close', () => handler.onClose(this.#closeError));
+    this.#socket.resume();
+  }
+
+  write(buffers: readonly Uint8Array[], written: () => void): void {
+    let sizeBytes = 0;
+    for (const buffer of buffers) sizeBytes += buffer.length;
+    this.#isBulk = sizeBytes > LARGE_SIZE_BYTES;
+    const fitsTurn = !this.#isBulk || this.#isAmongBulk();
+    if (fitsTurn && this.#unwritten.length === 0) return this.#handOver(buffers, written);
+    this.#unwritten.push({ buffers, written, next: 0, skipped: 0 });
+    if (this.#unwritten.length === 1) this.#writeTurn();
+  }
+
+  readonly #read = (sizeBytes: number): void => {
+    this.#heard();
+    this.#readSizeBytes += sizeBytes;
+    if (this.#readSizeBytes < READ_SIZE_BYTES_MAX) return;
+    this.#readSizeBytes = 0;
+    this.#socket.pause();
+    setImmediate(() => {
+      if (!this.#isPaused) this.#socket.resume();
+    });
+  };
+
+  readonly #heard = (): void => {
+    if (!this.#isBulk) this.#neighbours.smallReads++;
+  };
+
+  /**
+   * True if no other stream had small requests since the last large write: splitting the write would only
+   * cost throughput.
+   */
+  #isAmongBulk(): boolean {
+    const { smallReads } = this.#neighbours;
+    const isAmongBulk = smallReads === this.#knownSmallReads;
+    this.#knownSmallReads = smallReads;
+    return isAmongBulk;
+  }
+
+  readonly #writeTurn = (): void => {
+    const first = this.#unwritten[0]!;
+    const piece = takePiece(first);
+    const isLast = first.next === first.buffers.length;
+    this.#handOver(piece, () => {
+      if (isLast) this.#unwritten.shift();
+      if (this.#unwritten.length > 0) setImmediate(this.#writeTurn);
+      else if (this.#isEnding) this.#socket.destroySoon();
+      if (isLast) first.written();
+    });
+  };
+
+  #handOver(buffers: readonly Uint8Array[], written: () => void): void {
+    const socket = this.#socket;
+    const last = buffers.length - 1;
+    if (last === 0) {
+      socket.write(buffers[0]!, written);
+      return;
+    }
+    socket.cork();
+    for (let at = 0; at < last; at++) socket.write(buffers[at]!);
+    socket.write(buffers[last]!, written);
+    socket.uncork();
+  }
+
+  pauseReading(): void {
+    this.#isPaused = true;
+    if (this.#readsAfterHandshake === null) this.#socket.pause();
+    else this.#readsAfterHandshake = false;
+  }
+
+  resumeReading(): void {
+    this.#isPaused = false;
+    if (this.#readsAfterHandshake === null) this.#socket.resume();
+    else this.#readsAfterHandshake = true;
+  }
+
+  end(): void {
+    this.#isEnding = true;
+    if (this.#unwritten.length === 0) this.#socket.destroySoon();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+}
+
+/** Takes the next bytes of a write, up to the limit of a turn. */
+function takePiece(write: Unwritten): Uint8Array[] {
+  const piece: Uint8Array[] = [];
+  for (let left = TURN_SIZE_BYTES; left > 0 && write.next < write.buffers.length; ) {
+    const buffer = write.buffers[write.next]!;
+    const part = buffer.subarray(write.skipped, write.skipped + left);
+    piece.push(part);
+    left -= part.length;
+    write.skipped += part.length;
+    if (write.skipped < buffer.length) continue;
+    write.next++;
+    write.skipped = 0;
+  }
+  return piece;
+}
+
+function deliver(socket: Socket, handler: StreamHandler, chunk: Buffer): void {
+  for (let at = 0; at < chunk.length && !socket.destroyed; ) {
+    const into = handler.readBuffer();
+    const sizeBytes = Math.min(into.length, chunk.length - at);
+    into.set(chunk.subarray(at, at + sizeBytes));
+    handler.onData(sizeBytes);
+    at += sizeBytes;
+  }
+}
+
+/** Shows the address of an IPv4 client on a dual-stack listener as IPv4. */
+function plainAddress(address: string | undefined): string {
+  return (address ?? '').replace(/^::ffff:(?=\d+\.)/, '');
+}
