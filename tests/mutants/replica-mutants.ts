@@ -49,8 +49,8 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     name: 'sequences of a batch that is not committed yet are not known',
     rule: 'producers write each batch once',
     file: 'src/partition/replica/append.ts',
-    find: 'if (facts !== null) this.#noteProducer(entry.index, facts);\n    traffic',
-    replace: 'traffic',
+    find: 'if (facts !== null) this.#noteProducer(entry.index, facts);\n    this.#context.driver',
+    replace: 'this.#context.driver',
     simulation: producers,
   },
   {

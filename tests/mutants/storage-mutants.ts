@@ -16,8 +16,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'acknowledges when the journal write is submitted',
     rule: 'synced before acknowledged',
     file: 'storage/journal/group-commit.ts',
-    find: 'journal.write(write, () => this.#partWritten());',
-    replace: 'journal.write(write, () => {});\n    this.#partWritten();',
+    find: '- beganMs);\n      this.#partWritten();\n    });',
+    replace: '- beganMs);\n    });\n    this.#partWritten();',
     simulation,
   },
   {
