@@ -11,7 +11,7 @@
  * 5. The handler's header comment and test, and the generated `docs/protocol-support.md`.
  */
 
-export { addressText } from './address';
+export { addressText, hostForClient } from './address';
 export { decode, decodedEnd, encode, encodeRequest, encodeResponse, encodeToBuffer } from './codec';
 export {
   ErrorCode,

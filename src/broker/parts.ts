@@ -1,4 +1,5 @@
 /** Constructs and connects everything between the store and the server. */
+import { hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore } from '../../storage';
 import { ClientMetrics } from '../client-metrics/client-metrics';
 import type { BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
@@ -516,9 +517,7 @@ export class BrokerParts {
       const isSeenHere = host === '127.0.0.1' && config.advertisedListeners === null;
       if (host !== '' && !isSeenHere) return { host, port };
       const address = host || this.#cluster!.addressOf(nodeId);
-      // A broker reached over the loopback runs on this machine, which the client has
-      // reached by this address.
-      return { host: /^(127\.|::1$)/.test(address) ? connection.localAddress : address, port };
+      return { host: hostForClient(address, connection.localAddress), port };
     }
     if (config.advertisedListeners === null) {
       return { host: connection.localAddress, port: connection.localPort };

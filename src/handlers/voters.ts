@@ -1,5 +1,5 @@
 /** What the requests about the voters of the metadata log have in common. */
-import { ErrorCode, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
+import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
 import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
 import { refused } from '../metadata/refused';
 import type { Verdict, VoterChange } from '../metadata/types';
@@ -18,9 +18,7 @@ export function controllerAddress(
   if (nodeId === broker.nodeId) return { host: connection.localAddress, port: connection.localPort };
   const configured = broker.config.cluster?.voters.find((voter) => voter.nodeId === nodeId);
   if (configured === undefined) return broker.advertisedEndpoint(nodeId, connection);
-  // A node reached over the loopback runs on this machine, which the tool has reached by this address.
-  const isHere = /^(127\.|::1$|localhost$)/.test(configured.host);
-  return { host: isHere ? connection.localAddress : configured.host, port: configured.port };
+  return { host: hostForClient(configured.host, connection.localAddress), port: configured.port };
 }
 
 export async function changeVoter(
