@@ -47,8 +47,8 @@ export class Member extends Reader {
   #memberId = '';
   #generationId = -1;
   /**
-   * When the last request was sent that the coordinator took for a sign of life. SyncGroup is none once the group is
-   * stable, as in Kafka.
+   * When the last request was sent that the coordinator took for a sign of life. As in Kafka, SyncGroup is none once
+   * the group is stable, nor is a JoinGroup that leaves the member in its generation.
    */
   #heardMs = 0;
   #commitCount = 0;
@@ -97,7 +97,8 @@ export class Member extends Reader {
       else if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = '';
       else {
         accept(errorCode, `JoinGroup ${groupId}`);
-        this.#heardMs = sentMs;
+        const isRepeated = joined.generationId === this.#generationId && joined.memberId === this.#memberId;
+        if (!isRepeated) this.#heardMs = sentMs;
         this.#memberId = joined.memberId;
         this.#generationId = joined.generationId;
         const isLeader = joined.leader === joined.memberId;
