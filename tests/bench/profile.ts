@@ -19,7 +19,7 @@ import { parts, sharesOf } from './shares';
 
 /** One of each kind of load. */
 const USUAL = `produce-4x256k,produce-4x16k,produce-1x1m,produce-100x4k,produce-100x4k-deep,records-none,records-lz4,
-records-zstd,fetch-256k,latency-20000,small-1,small-16,small-64,commits-1,commits-16`;
+records-zstd,fetch-256k,latency-1000,latency-20000,small-1,small-16,small-64,commits-1,commits-16`;
 const WARM_UP_S = 10;
 const SAMPLED_S = 3;
 /** Linux counts processor time in hundredths of a second. */
