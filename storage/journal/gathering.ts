@@ -3,7 +3,7 @@
  * requests in flight answer a burst of acknowledgements with as many new requests, microseconds apart. If the
  * first of them began a write, the others would wait for two syncs instead of one.
  *
- * No entry waits longer than a sync takes, and an entry that comes alone does not wait at all.
+ * An entry waits for less than a millisecond, and an entry that comes alone does not wait at all.
  */
 
 /**

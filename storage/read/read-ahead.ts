@@ -6,7 +6,7 @@
  */
 import type { Segment } from '../log/segment';
 import type { LogStoreOptions } from '../types';
-import type { ReadBuffers } from './read-buffers';
+import { bufferSizeBytesFor, type ReadBuffers } from './read-buffers';
 
 /** Bytes that no reader asks for are given up after this time, or at most twice as long. */
 const KEPT_MS = 2_000;
@@ -51,7 +51,9 @@ export class ReadAhead {
 
   /** Does nothing when memory is short: answers need it more. */
   begin(segment: Segment, position: number, sizeBytes: number, fill: Fill): void {
-    const isFull = this.#reads.length === COUNT_MAX || this.#sizeBytes + sizeBytes > this.#sizeBytesMax;
+    const isFull =
+      this.#reads.length === COUNT_MAX ||
+      this.#sizeBytes + bufferSizeBytesFor(sizeBytes) > this.#sizeBytesMax;
     if (isFull || this.#buffers.isFull || this.#isStopped) return;
     const buffer = this.#buffers.take(sizeBytes);
     const read: Ahead = {

@@ -13,6 +13,12 @@ export const READ_BUFFER_SIZE_BYTES_MAX = 2 << 20;
 const KEPT_SIZE_BYTES_MIN = 1 << 20;
 const KEPT_MS = 120_000;
 
+/** The size of the buffer that `take` returns. */
+export function bufferSizeBytesFor(sizeBytes: number): number {
+  const size = Math.max(sizeBytes, SIZE_BYTES_MIN);
+  return size <= READ_BUFFER_SIZE_BYTES_MAX ? 2 ** Math.ceil(Math.log2(size)) : size;
+}
+
 export class ReadBuffers {
   readonly #free = new Map<number, Buffer[]>();
   readonly #usedSizeBytesMax: number;
@@ -37,8 +43,7 @@ export class ReadBuffers {
 
   /** A buffer of at least `sizeBytes`. It is not cleared. */
   take(sizeBytes: number): Buffer {
-    let size = Math.max(sizeBytes, SIZE_BYTES_MIN);
-    if (size <= READ_BUFFER_SIZE_BYTES_MAX) size = 2 ** Math.ceil(Math.log2(size));
+    const size = bufferSizeBytesFor(sizeBytes);
     this.#usedSizeBytes += size;
     this.#usedMostSizeBytes = Math.max(this.#usedMostSizeBytes, this.#usedSizeBytes);
     const kept = this.#free.get(size)?.pop();

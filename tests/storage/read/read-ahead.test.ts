@@ -85,7 +85,8 @@ test('bytes that no reader asks for are given up', () => {
 });
 
 test('reading ahead takes at most a quarter of the memory for answers', () => {
-  const { read } = oldRecords(1 << 20);
+  // A quarter holds two batches, but not their buffer of 512 KiB.
+  const { read } = oldRecords(2_000_000);
   read(0, 2);
   expect(read(2, 2)).toEqual({ got: [2, 3], reads: [2] });
 });
