@@ -79,8 +79,21 @@ async function stopChild(child: ChildProcess): Promise<string | null> {
   return `after SIGTERM: exit ${child.exitCode}, signal ${child.signalCode}`;
 }
 
-/** A port that was free a moment ago. */
-export function freePort(): Promise<number> {
+/** The system may name a port again as long as its user does not listen on it. */
+const givenPorts = new Set<number>();
+/** Older ports are taken or given up by now, and the system has only some thousands. */
+const GIVEN_PORTS_MAX = 1_000;
+
+/** A port that was free a moment ago, and that no recent call has returned. */
+export async function freePort(): Promise<number> {
+  let port = await unusedPort();
+  while (givenPorts.has(port)) port = await unusedPort();
+  givenPorts.add(port);
+  if (givenPorts.size > GIVEN_PORTS_MAX) givenPorts.delete(givenPorts.values().next().value!);
+  return port;
+}
+
+function unusedPort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once('error', reject);

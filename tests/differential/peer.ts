@@ -38,6 +38,7 @@ export class NoPeerError extends Error {
 /** On a busy machine the JVM takes minutes to start. */
 const START_WITHIN_MS = 240_000;
 const STOP_WITHIN_MS = 15_000;
+const ENDED_ALONE = 'ended by itself';
 
 const jars = () => join(cacheFolder('java'), 'lib', '*');
 
@@ -200,7 +201,7 @@ async function startAll(
   const stop = async (): Promise<string | null> => {
     const problems = await Promise.all(nodes.map((node) => node.stop()));
     // In a cluster the last nodes may wait in vain for a quorum.
-    return nodes.length === 1 ? problems[0]! : null;
+    return problems.find((problem) => nodes.length === 1 || problem?.startsWith(ENDED_ALONE)) ?? null;
   };
   await startEach();
   return {
@@ -244,7 +245,7 @@ async function launch(
 
 async function end(child: ChildProcess): Promise<string | null> {
   const said = () => `exit ${child.exitCode}, signal ${child.signalCode}`;
-  if (child.exitCode !== null || child.signalCode !== null) return `ended by itself: ${said()}`;
+  if (child.exitCode !== null || child.signalCode !== null) return `${ENDED_ALONE}: ${said()}`;
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
   child.kill('SIGTERM');
   const late = setTimeout(() => child.kill('SIGKILL'), STOP_WITHIN_MS);

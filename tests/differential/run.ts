@@ -164,7 +164,10 @@ async function runWith(
     const kafka = await start(given === null ? startKafka(folder, config, nodeCount) : runningKafka(given));
     const program = options.program ?? 'dist/pyralog.js';
     const ours = options.isKafkaOnly ? null : await start(startOurs(folder, config, nodeCount, program));
-    await use(kafka, ours);
+    await use(kafka, ours).catch((error: unknown) => {
+      if (ours !== null) console.log(`The log of Pyralog ends with:\n${ours.logTail()}`);
+      throw error;
+    });
   } finally {
     for (const broker of brokers) {
       const problem = await broker.stop();
