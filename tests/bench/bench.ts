@@ -8,6 +8,7 @@
  *   --caching            a third side: this broker with write.caching
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
+ *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
  *   --seconds 2          of load in a turn
  *   --write              stores each row in docs/performance.json when it is measured, and updates the table
  *                        and the chart of docs/performance.md and the headlines of README.md from there
@@ -56,8 +57,9 @@ import {
   warmPageCache,
   writeBetween,
 } from './rivals';
-import { type Lifecycle, type Scenario, type Setup, scenarios } from './scenarios';
-import { type Figures, inTurns, type Side } from './turns';
+import { CACHING_SETTINGS, type Lifecycle, type Scenario, type Setup, scenarios } from './scenarios';
+import { withStolenTime } from './stolen-time';
+import { type Figures, inRotation, inTurns, type Side } from './turns';
 
 const PUBLISHED = 'docs/performance.json';
 /** A JVM needs half a minute of load to reach its full speed. */
@@ -81,6 +83,7 @@ interface Options {
   readonly rival: string | null;
   readonly hasCaching: boolean;
   readonly rounds: number;
+  readonly copies: number;
   readonly seconds: number;
 }
 
@@ -88,12 +91,6 @@ const brokersOf = (setup: Setup): number => (setup === 'three' ? 3 : 1);
 
 /** Otherwise the delay before the first rebalance would dominate the results for groups. */
 const ofBoth = ['group.initial.rebalance.delay.ms=0'];
-/** Large batches need larger limits than the defaults. */
-const CACHING_SETTINGS = [
-  'write.caching=true',
-  'write.caching.max.ms=1000',
-  'write.caching.max.bytes=16777216',
-];
 /** Deletes the files of a topic before the next turn instead of during it. */
 const ofRival = ['log.segment.delete.delay.ms=0'];
 
@@ -141,30 +138,33 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
   const rounds = isOnce ? 1 : options.rounds * (isOfClient ? 2 : 1);
   const started: Brokers[] = [];
   const sides: Side[] = [];
-  const add = (name: string, brokers: Brokers): void => {
+  const sideOf = (name: string, brokers: Brokers): Side => {
     const trial = () => turn(scenario, brokers, brokers === rival ? RIVAL_TRIAL_S : TRIAL_S);
     // Coordinators are created on demand, and not every client waits for them.
     const patientTrial = () => trial().catch(() => pause(COORDINATOR_MS).then(trial));
-    const measureOne = (isTrial: boolean) => (isTrial ? patientTrial() : turn(scenario, brokers, seconds));
-    sides.push({ name, measure: measureOne });
+    const measured = () => withStolenTime(() => turn(scenario, brokers, seconds));
+    return { name, measure: (isTrial) => (isTrial ? patientTrial() : measured()) };
   };
   try {
     if (typeof load === 'string') sides.push(...lifecycleSides(load as Lifecycle, options));
     else {
       const ours = async (name: string, overrides: readonly string[], program?: string): Promise<void> => {
-        const data = name.replace(/\W/g, '-');
-        const brokers = await startOurs(data, brokersOf(setup), [...ofBoth, ...overrides], program);
-        started.push(brokers);
-        add(name, brokers);
+        const copies: Side[] = [];
+        do {
+          const data = `${name.replace(/\W/g, '-')}-${copies.length}`;
+          started.push(await startOurs(data, brokersOf(setup), [...ofBoth, ...overrides], program));
+          copies.push(sideOf(name, started.at(-1)!));
+        } while (copies.length < options.copies);
+        sides.push(inRotation(copies));
       };
       await ours(OURS, []);
       if (hasCaching) await ours(CACHING, CACHING_SETTINGS);
       if (options.otherBuild !== null) await ours(options.rival!, [], options.otherBuild);
       if (options.against === 'processes' && setup === 'one') {
         started.push(await startProcesses('processes', 2, ofBoth));
-        add(options.rival!, started.at(-1)!);
+        sides.push(sideOf(options.rival!, started.at(-1)!));
       }
-      if (rival !== null) add(options.rival!, rival);
+      if (rival !== null) sides.push(sideOf(options.rival!, rival));
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
     const results = await inTurns(rounds, sides, restDisk);
@@ -286,6 +286,7 @@ async function main(): Promise<number> {
     rival: against === 'kafka' ? await nameOfKafka() : against,
     hasCaching: has('--caching'),
     rounds: Number(after('--rounds', '3')),
+    copies: Number(after('--copies', '1')),
     seconds: Number(after('--seconds', '2')),
   };
   let chosen = has('--render') ? [] : chosenOf(after('--only', ''));

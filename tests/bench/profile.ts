@@ -3,7 +3,7 @@
  *
  *   npm run bench:profile -- [--only NAME,NAME] [--write]
  *
- * `--write` replaces the table in docs/performance.md.
+ * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/performance.md.
  */
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
@@ -14,12 +14,14 @@ import { isInstalled, runOk } from '../../compat-tests/process';
 import { pause } from './cluster-failover';
 import { buildGenerator, generatorMissing, turn } from './generator';
 import { commandWords, end, folder, restDisk, runProgram, startCommand, watch, writeBetween } from './rivals';
-import { type Scenario, scenarios } from './scenarios';
+import { CACHING_SETTINGS, type Scenario, scenarios } from './scenarios';
 import { parts, sharesOf } from './shares';
 
 /** One of each kind of load. */
-const USUAL = `produce-4x256k,produce-4x16k,produce-1x1m,produce-100x4k,produce-100x4k-deep,records-none,records-lz4,
-records-zstd,fetch-256k,latency-1000,latency-20000,small-1,small-16,small-64,commits-1,commits-16`;
+const USUAL = `produce-4x256k,produce-long,produce-4x16k,produce-1x1m,produce-100x4k,produce-100x4k-deep,records-none,
+records-lz4,records-zstd,fetch-256k,fetch-4k,latency-1000,latency-20000,small-1,small-16,small-64,commits-1,commits-16,
+produce-4x256k+caching,produce-1x1m+caching,records-none+caching,small-1+caching,small-64+caching`;
+const CACHING = '+caching';
 const WARM_UP_S = 10;
 const SAMPLED_S = 3;
 /** Linux counts processor time in hundredths of a second. */
@@ -35,9 +37,9 @@ function usedMs(pid: number): readonly [own: number, all: number] {
 }
 
 /** The cells of one row. */
-async function sample(pid: number): Promise<string[]> {
+async function sample(pid: number, warmUpS: number): Promise<string[]> {
   const file = join(folder, 'perf.data');
-  await pause(1000 * WARM_UP_S);
+  await pause(1000 * warmUpS);
   const record = ['record', '-q', '-e', 'cpu-clock', '-F', '1000', '-p', String(pid), '-o', file];
   await runOk('perf', [...record, '--', 'sleep', String(SAMPLED_S)]);
   // Counted without `perf`, which takes processor time too.
@@ -49,20 +51,24 @@ async function sample(pid: number): Promise<string[]> {
   return [cores, ...ofParts.map(percent), top === null ? '' : `\`${top.name}\` ${percent(top.share)}`];
 }
 
-async function profile(scenario: Scenario): Promise<string[]> {
+async function profile(scenario: Scenario, settings: readonly string[]): Promise<string[]> {
   const port = await freePort();
-  const [node = '', ...words] = startCommand(port, scenario.name, ['--admin-port', '0']);
+  const overrides = settings.flatMap((pair) => ['--override', pair]);
+  const [node = '', ...words] = startCommand(port, scenario.name, ['--admin-port', '0', ...overrides]);
   const flags = ['--perf-basic-prof', '--no-logfile-per-isolate', '--logfile=/dev/null'];
   const child = spawn(node, [...flags, ...words], { stdio: 'ignore' });
   watch(child);
   await untilConnectable(port, child, 60_000);
+  const brokers = { addresses: `127.0.0.1:${port}`, pids: [] };
+  const warmUpS = Math.max(WARM_UP_S, scenario.seconds ?? 0);
+  // The first turn fills the topic that the others read.
+  if (typeof scenario.load === 'object' && scenario.load.includes('--fill')) await turn(scenario, brokers, 0);
   let isSampled = false;
   const load = async (): Promise<void> => {
     // A load that reads a topic ends by itself.
-    while (!isSampled)
-      await turn(scenario, { addresses: `127.0.0.1:${port}`, pids: [] }, WARM_UP_S + SAMPLED_S + 3);
+    while (!isSampled) await turn(scenario, brokers, warmUpS + SAMPLED_S + 3);
   };
-  const sampled = sample(child.pid!).finally(() => {
+  const sampled = sample(child.pid!, warmUpS).finally(() => {
     isSampled = true;
   });
   const [cells] = await Promise.all([sampled, load()]);
@@ -70,7 +76,7 @@ async function profile(scenario: Scenario): Promise<string[]> {
   for (const path of [join(folder, scenario.name), `/tmp/perf-${child.pid}.map`])
     rmSync(path, { recursive: true, force: true });
   await restDisk();
-  return [`\`${scenario.name}\``, ...cells];
+  return cells;
 }
 
 async function main(): Promise<number> {
@@ -87,9 +93,9 @@ async function main(): Promise<number> {
   add(head);
   add(head.map((_, at) => (at === 0 ? '---' : '--:')));
   for (const name of after('--only', USUAL).split(/,\s*/)) {
-    const scenario = scenarios.find((one) => one.name === name && one.setup === 'one');
+    const scenario = scenarios.find((one) => one.name === name.replace(CACHING, '') && one.setup === 'one');
     if (scenario === undefined) throw new Error(`--only ${name}: no scenario of one broker has that name`);
-    add(await profile(scenario));
+    add([`\`${name}\``, ...(await profile(scenario, name.endsWith(CACHING) ? CACHING_SETTINGS : []))]);
   }
   if (has('--write')) writeBetween('docs/performance.md', 'profile', rows.join('\n'));
   return 0;

@@ -121,3 +121,15 @@ test('three digits, thousands apart', () => {
   const texts = [0.0341, 1.006, 29.44, 16_900, 51_234].map(figure);
   expect(texts).toEqual(['0.034', '1.01', '29.4', '16,900', '51,200']);
 });
+
+test('the notes name scenarios in which the host withheld processor time, and no others', () => {
+  const stolen = (ours: number, theirs: number) => ({
+    ...common,
+    sides: { [OURS]: [{ stolen_percent: ours }], Kafka: [{ stolen_percent: theirs }] },
+  });
+  const measured = { 'latency-1000': stolen(0.4, 1), 'latency-20000': stolen(8.2, 0.9) };
+  expect(renderNotes({ ...results, measured })).toBe(
+    'Measured on 2026-01-31: a machine; medians of 2 × 1 s. ' +
+      'Processor time that the host withheld (Pyralog / Kafka): `latency-20000` 8 / 1 %.',
+  );
+});

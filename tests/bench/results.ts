@@ -33,7 +33,7 @@ export function thisMachine(): string {
 /** Without figures that no table shows, and without insignificant digits. */
 export function keptFigures(scenario: Scenario, figures: Figures): Figures {
   const kept = ['p50_ms', 'p99_ms', 'p99.9_ms', 'cpu_s_per_gb', 'peak_rss_mb', 'mb_s', 'send_lag_p99_ms'];
-  const names = new Set([...scenario.rows.map((row) => row.figure), ...kept]);
+  const names = new Set([...scenario.rows.map((row) => row.figure), ...kept, 'stolen_percent']);
   return Object.fromEntries(
     Object.entries(figures)
       .filter(([name]) => names.has(name))
@@ -148,7 +148,23 @@ export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
   const dates = [...new Set(all.map(({ at }) => at.slice(0, 10)))].sort();
   const sizes = [...new Set(all.map(({ rounds, seconds }) => `${rounds} × ${seconds} s`))];
-  return `Measured on ${dates.join(', ')}: ${results.machine}; medians of ${sizes.join(', ')}.`;
+  const notes = `Measured on ${dates.join(', ')}: ${results.machine}; medians of ${sizes.join(', ')}.`;
+  return [notes, ...stolenNotes(results)].join(' ');
+}
+
+/** Less than this hardly shows in a p99. */
+const STOLEN_PERCENT_MIN = 3;
+
+/** Names the scenarios in which the host stopped the machine, if there are any. */
+function stolenNotes({ measured, rival }: Results): readonly string[] {
+  const sides = rival === null ? [OURS] : [OURS, rival];
+  const stopped = scenarios.flatMap(({ name }) => {
+    const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
+    if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
+    return [`\`${name}\` ${percents.map(Math.round).join(' / ')} %`];
+  });
+  if (stopped.length === 0) return [];
+  return [`Processor time that the host withheld (${sides.join(' / ')}): ${stopped.join(', ')}.`];
 }
 
 /** For the terminal: one scenario, with a line for each side. */
@@ -164,6 +180,7 @@ export function renderMeasured({ name, rows }: Scenario, { sides }: Measured, ri
       ...percentiles.flatMap((name) => cell(name, `ms ${name.replace('_ms', '')}`)),
       ...cell('cpu_s_per_gb', 'CPU s/GB'),
       ...cell('peak_rss_mb', 'MB peak'),
+      ...cell('stolen_percent', '% stolen'),
     ];
     return `  ${side.padEnd(20)}${cells.join('  ')}`;
   });

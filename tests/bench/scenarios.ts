@@ -60,6 +60,13 @@ export interface Scenario {
   readonly rows: readonly Row[];
 }
 
+/** Of the side with `write.caching`. Large batches need larger limits than the defaults. */
+export const CACHING_SETTINGS = [
+  'write.caching=true',
+  'write.caching.max.ms=1000',
+  'write.caching.max.bytes=16777216',
+];
+
 type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline'>>;
 
 const more = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({

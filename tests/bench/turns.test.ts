@@ -1,4 +1,4 @@
-import { inTurns, median, medianOf, ratioOf } from './turns';
+import { inRotation, inTurns, median, medianOf, ratioOf } from './turns';
 
 test('the median of few', () => {
   expect([median([3]), median([4, 1]), median([9, 1, 5])]).toEqual([3, 2.5, 5]);
@@ -25,4 +25,18 @@ test('sides alternate, the disk is idle before each turn, and the first round do
   const results = await inTurns(2, [side('k'), side('o')], rest);
   expect(order.join('')).toBe('ko-k-o-o-k');
   expect(results).toEqual({ k: [{ at: 4 }, { at: 10 }], o: [{ at: 6 }, { at: 8 }] });
+});
+
+test('copies of a side all warm up, and share the rounds', async () => {
+  const trials: number[] = [];
+  const copy = (number: number) => ({
+    name: 'o',
+    measure: async (isTrial: boolean) => {
+      if (isTrial) trials.push(number);
+      return { number };
+    },
+  });
+  const results = await inTurns(4, [inRotation([1, 2, 3].map(copy))], async () => {});
+  expect(trials).toEqual([1, 2, 3]);
+  expect(results).toEqual({ o: [1, 2, 3, 1].map((number) => ({ number })) });
 });

@@ -52,3 +52,16 @@ export async function inTurns(
   }
   return results;
 }
+
+/** One side of several like ones: all have their trial, and each measured turn is that of the next one. */
+export function inRotation(copies: readonly Side[]): Side {
+  let turns = 0;
+  return {
+    name: copies[0]!.name,
+    async measure(isTrial) {
+      if (!isTrial) return copies[turns++ % copies.length]!.measure(false);
+      for (const copy of copies) await copy.measure(true);
+      return {};
+    },
+  };
+}
