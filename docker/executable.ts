@@ -81,7 +81,7 @@ async function main(): Promise<void> {
     ...{ bundle: true, platform: 'node', target: 'node20', format: 'cjs', logLevel: 'error' },
     // Node keeps compiled code only of programs without `import()`.
     supported: { 'dynamic-import': false },
-    inject: ['src/node-globals.ts'],
+    inject: ['src/host/node/globals.ts'],
     plugins: [embed(files)],
   };
   try {

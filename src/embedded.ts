@@ -4,10 +4,10 @@
  * generated from this file, so public ones must not refer to types of other files.
  */
 import { addressText } from '../protocol';
-import { adminTokenOf } from './admin/access';
-import { type AdminServer, startAdmin } from './admin/admin';
-import type { RunningBroker } from './broker';
+import type { RunningBroker } from './broker/broker';
 import { EmbeddedNodes, OptionMistakes } from './embedded/nodes';
+import { adminTokenOf } from './http/auth';
+import { type AdminServer, startAdmin } from './http/server';
 import { TestControls } from './test-controls/controls';
 import { say as sayTo } from './test-controls/door';
 

@@ -5,13 +5,13 @@
 import module from 'node:module';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { completionScript, shells } from './command-line/completion';
-import { calledTool } from './command-line/kafka-tool';
-import { withoutNamingOptions } from './command-line/kafka-words';
-import { explained, valueMistake } from './command-line/mistakes';
-import { commandAt, nameOf, type Outline, outlineOf } from './command-line/outline';
-import { readPlainStart, startOptions } from './start-arguments';
-import { printable } from './terminal-text';
+import { completionScript, shells } from './cli/parse/completion';
+import { calledTool } from './cli/parse/kafka-tool';
+import { withoutNamingOptions } from './cli/parse/kafka-words';
+import { explained, valueMistake } from './cli/parse/mistakes';
+import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline';
+import { readPlainStart, startOptions } from './cli/start/arguments';
+import { printable } from './text/printable';
 import { version } from './version';
 
 const { enableCompileCache } = module as { readonly enableCompileCache?: () => void };
@@ -32,14 +32,17 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['test', 'Move the time of a broker, order faults, save and restore its state'],
 ];
 
-const clientSide = (): Promise<typeof import('./commands/commands')> => import('./commands/commands');
-const brokerSide = async (): Promise<typeof import('./start')> => {
-  if (enableCompileCache !== undefined) return import('./start');
-  const { loadKept } = await import('./kept-code');
-  return (loadKept(join(__dirname, 'start.js')) as typeof import('./start') | null) ?? import('./start');
+const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
+const brokerSide = async (): Promise<typeof import('./cli/start/start')> => {
+  if (enableCompileCache !== undefined) return import('./cli/start/start');
+  const { loadKept } = await import('./cli/start/code-cache');
+  return (
+    (loadKept(join(__dirname, 'start.js')) as typeof import('./cli/start/start') | null) ??
+    import('./cli/start/start')
+  );
 };
 
-const toolSide = (): Promise<typeof import('./kafka-tools/tools')> => import('./kafka-tools/tools');
+const toolSide = (): Promise<typeof import('./cli/kafka-tools/tools')> => import('./cli/kafka-tools/tools');
 
 const START = 'start [config]';
 const TOOLS = 'tools <what> [directories..]';

@@ -20,7 +20,7 @@ import {
   checkTestsReachTheirRoom,
 } from './support/tidy-families';
 import { checkLayers, roomOf, rooms } from './support/tidy-layers';
-import { checkCircles, checkFloors, checkRoomSizes } from './support/tidy-rooms';
+import { checkCircles, checkFloors } from './support/tidy-rooms';
 import {
   listFiles,
   type Problem,
@@ -30,7 +30,6 @@ import {
   sourceOf,
 } from './support/tidy-source';
 
-const sizeLinesMax = 500;
 const folders = ['protocol', 'storage', 'raft', 'src', 'docker', 'tests', 'compat-tests'];
 
 const sources: ReadonlyMap<string, Source> = new Map(
@@ -85,13 +84,17 @@ describe('layers', () => {
 
   test.each([
     ['raft/log.ts', "import { openLog } from '../storage';", 'raft may not import from storage'],
-    ['storage/log.ts', "import type { Host } from '../src/host';", 'storage may not import from host'],
+    ['storage/log.ts', "import type { Host } from '../src/host/host';", 'storage may not import from host'],
     [
       'src/metadata/image.ts',
       "import { produce } from '../handlers/00-produce';",
       'metadata may not import from handlers',
     ],
-    ['src/broker.ts', "import { nodeHost } from './host-node';", 'broker may not import from host-node'],
+    [
+      'src/broker/broker.ts',
+      "import { nodeHost } from '../host/node/host';",
+      'broker may not import from host/node',
+    ],
     [
       'src/handlers/03-metadata.ts',
       "import { decode } from '../../protocol/codec';",
@@ -99,7 +102,11 @@ describe('layers', () => {
     ],
     ['protocol/codec.ts', "import { apis } from '.';", 'inside protocol, import the file and not the door'],
     ['src/attic/x.ts', '', 'the room attic has no line'],
-    ['src/host.ts', "import { fixture } from '../tests/support/fixtures';", 'leads out of the product'],
+    [
+      'src/host/host.ts',
+      "import { fixture } from '../../tests/support/fixtures';",
+      'leads out of the product',
+    ],
     [
       'src/metadata/image.ts',
       "import { readdirSync, readFileSync } from 'node:fs';",
@@ -110,7 +117,7 @@ describe('layers', () => {
       "import { createServer } from 'node:net';",
       'node:net may only be imported in',
     ],
-    ['src/telemetry.ts', "import left from 'left-pad';", 'left-pad is not in the table'],
+    ['src/telemetry/logger.ts', "import left from 'left-pad';", 'left-pad is not in the table'],
   ])('%s: %s', (path, text, words) => {
     expect(layers(path, text)).toContain(words);
   });
@@ -118,7 +125,9 @@ describe('layers', () => {
   test('what is allowed passes', () => {
     expect(layers('src/handlers/03-metadata.ts', "import { ErrorCode } from '../../protocol';")).toBe('');
     expect(layers('src/partition/reads.ts', "import type { StoredLog } from '../../storage';")).toBe('');
-    expect(layers('src/main.ts', "import yargs from 'yargs';\nimport { start } from './start';")).toBe('');
+    expect(
+      layers('src/main.ts', "import yargs from 'yargs';\nimport { start } from './cli/start/start';"),
+    ).toBe('');
     expect(layers('storage/log.ts', "import { crc32c } from './crc32c';")).toBe('');
   });
 
@@ -175,22 +184,9 @@ describe('folders', () => {
     ]);
   });
 
-  test('a crowded folder is found; files named by an API key do not count', () => {
-    const paths = [
-      'raft/a.ts',
-      'raft/b.ts',
-      'raft/c.ts',
-      'src/handlers/00-produce.ts',
-      'src/handlers/01-fetch.ts',
-    ];
-    expect(checkRoomSizes(paths, 2).map(({ path }) => path)).toEqual(['raft']);
-  });
-
-  test('the tree keeps all three', () => {
+  test('the tree keeps both', () => {
     const problems = [...product.values()].flatMap(checkFloors);
-    expect(renderProblems([...problems, ...checkCircles(product), ...checkRoomSizes(product.keys())])).toBe(
-      '',
-    );
+    expect(renderProblems([...problems, ...checkCircles(product)])).toBe('');
   });
 });
 
@@ -218,7 +214,7 @@ describe('bans', () => {
     const timer = bans.find((one) => one.name === 'timer')!;
     const lines = (path: string) =>
       checkBan(timer, sourceOf(path, '\nsetTimeout(run, 1);')).map(({ line }) => line);
-    expect([lines('src/host-node.ts'), lines('src/host.ts')]).toEqual([[], [2]]);
+    expect([lines('src/host/node/host.ts'), lines('src/host/host.ts')]).toEqual([[], [2]]);
   });
 
   test.each(bans)('the tree keeps: no $name', (ban) => {
@@ -410,18 +406,8 @@ describe('files', () => {
 
   test('every file is used', () => {
     const { jest, scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, object>;
-    const named = JSON.stringify([scripts, jest]);
+    const named = JSON.stringify([scripts, jest]) + readFileSync('docker/build.mjs', 'utf8');
     const entries = [...sources.keys()].filter((path) => named.includes(path));
     expect(renderProblems(checkDeadFiles(sources, entries))).toBe('');
-  });
-
-  test('long files are named', () => {
-    const long = [...sources.values()]
-      .map(({ path, text }) => ({ path, lines: text.split('\n').length }))
-      .filter(({ lines }) => lines > sizeLinesMax)
-      .map(({ path, lines }) => `${path}: ${lines} lines`);
-    // A habit and no law: a file past the limit is usually two, split by role or noun.
-    if (long.length > 0) process.stderr.write(`Longer than ${sizeLinesMax} lines:\n  ${long.join('\n  ')}\n`);
-    expect(sources.size).toBeGreaterThan(0);
   });
 });

@@ -8,7 +8,7 @@ import { freshTopic, type Suite, type SuiteContext } from '../suite';
 import { optionsOf } from './options';
 import { comparedTools, ToolServer } from './tool-server';
 
-const folder = 'tests/src/kafka-tools';
+const folder = 'tests/src/cli/kafka-tools';
 const optionsFile = join(folder, 'kafka-options.txt');
 
 const isRecording = process.env.UPDATE === '1';

@@ -6,12 +6,12 @@ import { PeerLinks } from '../cluster/peers';
 import type { PeerIdentity, PeerListener, RaftMessage } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { type BrokerAddress, type ClusterConfig, PEER_LISTENER } from '../config/quorum';
-import type { Host, Network, Stream, StreamHandler, Timer, TlsSettings } from '../host';
+import type { Host, Network, Stream, StreamHandler, Timer, TlsSettings } from '../host/host';
 import { randomUuid } from '../metadata/topic-id';
 import type { BrokerImage } from '../metadata/types';
-import type { SaslLogin } from '../sasl/login';
+import type { SaslLogin } from '../security/sasl/client';
 import type { BoundListener } from '../server/server';
-import type { Logger } from '../telemetry';
+import type { Logger } from '../telemetry/logger';
 import { withLogin } from './link-login';
 
 export interface BrokerClusterOptions {

@@ -10,7 +10,7 @@ import { LocalTransactionCoordinator } from '../coordinator/transaction/coordina
 import { joinTransactions } from '../handlers/24-add-partitions-to-txn';
 import { writeMarkers } from '../handlers/27-write-txn-markers';
 import type { BrokerServices } from '../handlers/handler';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import { TRANSACTION_VERSION } from '../metadata/features';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
@@ -20,7 +20,7 @@ import {
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
 import { SharePartitions } from '../share/share-partitions';
-import type { Logger } from '../telemetry';
+import type { Logger } from '../telemetry/logger';
 import { RoutedShareStates } from './share-states';
 
 export interface CoordinatorsOptions {

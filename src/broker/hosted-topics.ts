@@ -1,7 +1,7 @@
 /** Keeps the replicas and coordinators of this broker in line with the metadata image. */
 import type { BrokerConfig } from '../config/broker-config';
 import { resolveTopicConfig, type TopicConfig, topicConfigResolver } from '../config/topic-config';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import type { ClusterImage } from '../metadata/image';
 import type { LeaderTable } from '../metadata/leaders';
 import type { ImageDelta } from '../metadata/log/machine';
@@ -12,8 +12,8 @@ import type { Assignment } from '../partition/context';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import { ANY_INCARNATION } from '../partition/raft/target';
 import type { PartitionReplica } from '../partition/replica/partition';
-import type { Logger } from '../telemetry';
-import type { PartitionTraffic } from '../telemetry-counters';
+import type { PartitionTraffic } from '../telemetry/counters';
+import type { Logger } from '../telemetry/logger';
 import type { Coordinators } from './coordinators';
 
 export interface HostedTopicsOptions {

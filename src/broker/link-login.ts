@@ -14,8 +14,8 @@ import {
   SaslHandshakeResponse,
   type ValueOf,
 } from '../../protocol';
-import type { Host, Network, Stream, StreamHandler, Timer } from '../host';
-import { type ClientExchange, clientExchange, SaslError, type SaslLogin } from '../sasl/login';
+import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
+import { type ClientExchange, clientExchange, SaslError, type SaslLogin } from '../security/sasl/client';
 
 /** Every broker knows these versions. */
 const HANDSHAKE_VERSION = 1;

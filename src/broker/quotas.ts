@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import { ClientQuotas } from '../quotas/client-quotas';
 
 export function clientQuotas(config: BrokerConfig, { network }: Pick<Host, 'network'>): ClientQuotas {

@@ -11,7 +11,7 @@ import type {
 } from '../coordinator/share-state/types';
 import type { BrokerServices } from '../handlers/handler';
 import { whenInternalTopic } from '../handlers/internal-topics';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import { SHARE_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 
 export interface RoutedShareStatesOptions {

@@ -1,6 +1,6 @@
-import type { Host, Timer } from '../host';
+import type { Host, Timer } from '../host/host';
 import type { Metadata } from '../metadata/types';
-import { isOver } from '../sasl/delegation-token';
+import { isOver } from '../security/sasl/delegation-token';
 
 /** Removes delegation tokens that are over. They are of no use before that, but take memory. */
 export class TokenSweep {

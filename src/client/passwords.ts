@@ -1,5 +1,5 @@
 /** Gives users a password, of which brokers get only what SCRAM needs. */
-import type { ScramMechanism } from '../sasl/scram';
+import type { ScramMechanism } from '../security/sasl/scram';
 import type { Cluster } from './cluster';
 import { alterCredentials } from './quotas';
 import { randomOctets } from './random';
@@ -19,7 +19,7 @@ export async function setPassword(
   mechanisms: readonly ScramMechanism[],
 ): Promise<void> {
   // Loaded here, since it would slow the start of all commands.
-  const { ITERATIONS_MIN, saltedPassword } = await import('../sasl/scram');
+  const { ITERATIONS_MIN, saltedPassword } = await import('../security/sasl/scram');
   // One request for each, since Kafka takes a user only once in a request.
   for (const mechanism of mechanisms) {
     const salt = randomOctets(SALT_BYTES);

@@ -6,7 +6,7 @@ import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
 } from '../../protocol';
-import { clientExchange, SaslError, type SaslLogin } from '../sasl/login';
+import { clientExchange, SaslError, type SaslLogin } from '../security/sasl/client';
 import type { ClientConnection } from './connection';
 import { AuthenticationError } from './errors';
 

@@ -1,7 +1,7 @@
 /** The link that another node opened: it carries everything that node sends. */
 import type { ReplicaId } from '../../raft';
 import type { LogKey } from '../../storage';
-import type { Stream, StreamHandler } from '../host';
+import type { Stream, StreamHandler } from '../host/host';
 import { LinkFormatError, LinkReader, type ReceivedFrame } from './frame-reader';
 import { decodeHelloBody, type Hello } from './hello';
 import { FrameKind, LOGS_MAX } from './link-frames';

@@ -1,8 +1,8 @@
 /** The link that this node opened: it carries everything sent to one peer. */
 
 import type { LogKey } from '../../storage';
-import type { Host, Stream, StreamHandler } from '../host';
-import type { LinkTraffic } from '../telemetry-counters';
+import type { Host, Stream, StreamHandler } from '../host/host';
+import type { LinkTraffic } from '../telemetry/counters';
 import { LinkFormatError } from './frame-reader';
 import { FrameWriter } from './frame-writer';
 import { decodeHelloAnswer, encodeHello, type Hello, type HelloAnswer } from './hello';

@@ -1,9 +1,9 @@
 /** The links of one node to all others: opens and accepts them, and has one heartbeat timer for all. */
 import assert from 'node:assert/strict';
 import type { LogKey } from '../../storage';
-import type { Host, Stream, StreamHandler, Timer } from '../host';
-import type { Logger } from '../telemetry';
-import { LinkTraffic } from '../telemetry-counters';
+import type { Host, Stream, StreamHandler, Timer } from '../host/host';
+import { LinkTraffic } from '../telemetry/counters';
+import type { Logger } from '../telemetry/logger';
 import { Contact, type ContactContext, type ContactLimits } from './contact';
 import { LinkFormatError } from './frame-reader';
 import {

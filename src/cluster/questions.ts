@@ -1,5 +1,5 @@
 /** Questions to one node that have no answer yet. */
-import type { Host, Timer } from '../host';
+import type { Host, Timer } from '../host/host';
 import { PeerRequestError } from './types';
 
 export type AnswerTaker = (error: PeerRequestError | null, answer: Buffer | null) => void;

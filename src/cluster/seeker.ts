@@ -1,7 +1,7 @@
 /** Dials an address until the node there tells its id. */
 
-import type { Host, Timer } from '../host';
-import { LinkTraffic } from '../telemetry-counters';
+import type { Host, Timer } from '../host/host';
+import { LinkTraffic } from '../telemetry/counters';
 import { DialledLink } from './dialled-link';
 import type { Hello } from './hello';
 import type { Address } from './peer-address';

@@ -1,4 +1,4 @@
-import type { BrokerTime, Timer } from '../host';
+import type { BrokerTime, Timer } from '../host/host';
 
 const NOT_WAITING = -1;
 

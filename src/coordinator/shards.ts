@@ -1,5 +1,5 @@
 import { coordinatorPartition } from '../../protocol';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import type { Machine, Refusal } from '../replicated/machine';
 import { LogRuntime, type MachineLog } from '../replicated/runtime';
 

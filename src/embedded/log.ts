@@ -1,6 +1,7 @@
 /** Log entries of an embedded broker, for standard error or for a function of the program. */
-import { LogOutput, StreamTarget } from '../log-output';
-import type { Logger } from '../telemetry';
+
+import type { Logger } from '../telemetry/logger';
+import { LogOutput, StreamTarget } from '../telemetry/output';
 
 type Level = 'debug' | 'info' | 'warn' | 'error';
 

@@ -1,13 +1,13 @@
 /** The brokers of one `Broker` object: how they start, where their data is, and how they start again. */
 import { join } from 'node:path';
 import { MemoryDisk } from '../../storage';
-import { type BeforeClients, type BrokerOptions, type RunningBroker, startBroker } from '../broker';
+import { type BeforeClients, type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
-import { startInDirectory } from '../directory-broker';
-import type { Listener } from '../host';
-import { nodeHost } from '../host-node';
-import { localNodeOverrides } from '../local-nodes';
-import type { Seeding } from '../seed/seeding';
+import type { Listener } from '../host/host';
+import { nodeHost } from '../host/node/host';
+import { startInDirectory } from '../launch/directory-broker';
+import { localNodeOverrides } from '../launch/local-nodes';
+import type { Seeding } from '../launch/seed/seeding';
 import type { TestControls } from '../test-controls/controls';
 import { DirectoryPlace, MemoryPlace, type Place, type TestWorld } from '../test-controls/places';
 import { type LogChoice, loggerOf } from './log';
@@ -70,7 +70,8 @@ export class EmbeddedNodes implements TestWorld {
     const logger = loggerOf(options.log ?? 'error');
     const { seed } = options;
     // Most programs have none, and do not pay for the client.
-    const seeding = seed === undefined ? null : (await import('../seed/seeding')).Seeding.of(seed, logger);
+    const seeding =
+      seed === undefined ? null : (await import('../launch/seed/seeding')).Seeding.of(seed, logger);
     const all = new EmbeddedNodes(options, { controls, logger }, seeding);
     await all.#start(seeding);
     controls.serve(all);

@@ -1,6 +1,6 @@
 /** What is wrong with the options of an embedded broker, in the words of the program that gives them. */
-import { LOCAL_NODES_MAX } from '../local-nodes';
-import { nearest } from '../nearest';
+import { LOCAL_NODES_MAX } from '../launch/local-nodes';
+import { nearest } from '../text/suggest';
 
 /** Enough for the journal and some records. */
 const MEMORY_BYTES_MIN = 32 * 1024 * 1024;

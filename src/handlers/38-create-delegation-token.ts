@@ -6,8 +6,8 @@ import {
 } from '../../protocol';
 import { integerValue } from '../config/keys';
 import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
-import type { DelegationToken } from '../sasl/delegation-token';
 import { Operation, Resource } from '../security/authorizer/actions';
+import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { Handler, RequestContext } from './handler';
 import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
 

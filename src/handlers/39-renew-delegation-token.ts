@@ -5,7 +5,7 @@ import {
   type RenewDelegationTokenResponse,
 } from '../../protocol';
 import { integerValue } from '../config/keys';
-import { isOver } from '../sasl/delegation-token';
+import { isOver } from '../security/sasl/delegation-token';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 

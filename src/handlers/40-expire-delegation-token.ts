@@ -4,7 +4,7 @@ import {
   type ExpireDelegationTokenResponse,
   type InputOf,
 } from '../../protocol';
-import { isOver } from '../sasl/delegation-token';
+import { isOver } from '../security/sasl/delegation-token';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 

@@ -4,8 +4,8 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import type { DelegationToken } from '../sasl/delegation-token';
 import { Operation, Resource } from '../security/authorizer/actions';
+import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { Handler, RequestContext } from './handler';
 import { asNamed, asText, mayRenew, requesterOf, tokenProblem } from './tokens';
 

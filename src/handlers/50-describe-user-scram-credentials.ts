@@ -4,7 +4,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import { scramMechanisms } from '../sasl/scram';
+import { scramMechanisms } from '../security/sasl/scram';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof DescribeUserScramCredentialsResponse>;

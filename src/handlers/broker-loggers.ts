@@ -3,7 +3,7 @@ import { ErrorCode, type IncrementalAlterConfigsRequest } from '../../protocol';
 import { type ConfigEntry, ConfigSource } from '../config/config-entry';
 import { clipped } from '../metadata/refused';
 import type { Verdict } from '../metadata/types';
-import { type LogLevel, type LogLevels, logLevels, ROOT_LOGGER } from '../telemetry-levels';
+import { type LogLevel, type LogLevels, logLevels, ROOT_LOGGER } from '../telemetry/levels';
 import type { BrokerServices } from './handler';
 
 type AlteredLoggers = IncrementalAlterConfigsRequest['resources'][number];

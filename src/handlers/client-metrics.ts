@@ -1,7 +1,8 @@
 /** The client of a telemetry request, and what is asked of it. */
-import type { ReportingClient, Wanted } from '../client-metrics/client-metrics';
-import { wantedOf } from '../client-metrics/subscriptions';
+
 import { ResourceType } from '../config/config-entry';
+import type { ReportingClient, Wanted } from '../telemetry/client-metrics/client-metrics';
+import { wantedOf } from '../telemetry/client-metrics/subscriptions';
 import type { RequestContext } from './handler';
 import { matching } from './pattern';
 

@@ -1,12 +1,11 @@
 /** The interface of a handler, and the services it may use. */
 import type { ErrorCode } from '../../protocol';
-import type { ClientMetrics } from '../client-metrics/client-metrics';
 import type { BrokerConfig } from '../config/broker-config';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
 import type { ShareStates } from '../coordinator/share-state/types';
 import type { JoinTransaction } from '../coordinator/transaction/joining';
 import type { TransactionCoordinator } from '../coordinator/transaction/types';
-import type { Host, Stream, StreamHandler } from '../host';
+import type { Host, Stream, StreamHandler } from '../host/host';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
 import type { ClientQuotas } from '../quotas/client-quotas';
@@ -16,9 +15,10 @@ import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { ClientSession } from '../security/listeners/session';
 import type { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { SharePartitions } from '../share/share-partitions';
-import type { Logger } from '../telemetry';
-import type { BrokerCounters } from '../telemetry-counters';
-import type { LogLevels } from '../telemetry-levels';
+import type { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
+import type { BrokerCounters } from '../telemetry/counters';
+import type { LogLevels } from '../telemetry/levels';
+import type { Logger } from '../telemetry/logger';
 import type { FetchSessions } from './fetch/fetch-sessions';
 
 export interface RequestHeader {

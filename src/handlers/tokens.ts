@@ -1,7 +1,7 @@
 /** Who may ask for delegation tokens, and how principals are written in them. */
 import { ErrorCode } from '../../protocol';
-import type { DelegationToken } from '../sasl/delegation-token';
 import { anonymous, type Principal, principalText } from '../security/principal';
+import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { RequestContext } from './handler';
 
 export interface NamedPrincipal {

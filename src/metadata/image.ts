@@ -2,8 +2,8 @@
 import { zeroUuid } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
 import { entityKey, type QuotaEntity, type QuotaImage } from '../quotas/entity';
-import type { DelegationToken } from '../sasl/delegation-token';
-import type { ScramCredential, ScramMechanism } from '../sasl/scram';
+import type { DelegationToken } from '../security/sasl/delegation-token';
+import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
 import { MetadataLogError } from './errors';
 import { PersistentMap } from './persistent-map';
 import type { MetadataRecord } from './records';

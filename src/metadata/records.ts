@@ -6,8 +6,8 @@ import {
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
 import { entityOf, namesOf, type QuotaEntity } from '../quotas/entity';
-import type { DelegationToken } from '../sasl/delegation-token';
-import { type ScramCredential, type ScramMechanism, scramMechanisms } from '../sasl/scram';
+import type { DelegationToken } from '../security/sasl/delegation-token';
+import { type ScramCredential, type ScramMechanism, scramMechanisms } from '../security/sasl/scram';
 import type { DeletedEpoch } from './deleted-epochs';
 import { MetadataLogError } from './errors';
 import { METADATA_VERSION, METADATA_VERSION_LEVEL, servedFeatures } from './features';

@@ -1,4 +1,4 @@
-import type { Random } from '../host';
+import type { Random } from '../host/host';
 
 /** A random UUID (version 4), canonical lower-case text. */
 export function randomUuid(random: Random): string {

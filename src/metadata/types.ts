@@ -3,8 +3,8 @@ import type { ErrorCode } from '../../protocol';
 import type { LogPosition, ReplicaId } from '../../raft';
 import type { MutationOrigin } from '../quotas/client-quotas';
 import type { QuotaEntity, QuotaImage } from '../quotas/entity';
-import type { DelegationToken } from '../sasl/delegation-token';
-import type { ScramCredential, ScramMechanism } from '../sasl/scram';
+import type { DelegationToken } from '../security/sasl/delegation-token';
+import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
 
 export interface EndpointImage {
   readonly listenerName: string;

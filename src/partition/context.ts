@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { LogPosition, Node, RaftConfig, ReplicaId, SharedMemberships } from '../../raft';
 import type { LogEntry, LogKey } from '../../storage';
 import type { Peers, RaftMessage } from '../cluster/types';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import type { DeadlineWheel } from './deadlines';
 
 /** The Raft state machine of one replica. Its entries carry their Kafka offsets. */

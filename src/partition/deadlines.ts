@@ -1,4 +1,4 @@
-import type { MonotonicClock, Timer } from '../host';
+import type { MonotonicClock, Timer } from '../host/host';
 
 const TICK_MS = 5;
 const SLOT_COUNT = 2048;

@@ -3,7 +3,7 @@
 import type { ValidateConfig } from '../../protocol/batch';
 import type { LogConfig } from '../../storage';
 import type { TopicConfig } from '../config/topic-config';
-import type { Random } from '../host';
+import type { Random } from '../host/host';
 
 /**
  * `segment.jitter.ms` is random for each log, so that logs that were created together do not begin new

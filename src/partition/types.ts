@@ -6,7 +6,7 @@
  * Offsets are safe integers; `startOffset` is inclusive, `endOffset` exclusive. Error codes are Kafka's.
  */
 import type { ErrorCode } from '../../protocol';
-import type { PartitionTraffic } from '../telemetry-counters';
+import type { PartitionTraffic } from '../telemetry/counters';
 
 /**
  * Memory of the server (the frame of a request) that is not reused between `retain` and `release`. If a topic

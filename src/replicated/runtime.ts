@@ -9,7 +9,7 @@
  */
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../protocol';
-import type { MonotonicClock, Timer } from '../host';
+import type { MonotonicClock, Timer } from '../host/host';
 import type { MachinePartition, PartitionListener } from '../partition/types';
 import type { AnswersWhen, Machine, OperationResult, Outcome, Refusal, Runtime } from './machine';
 import { encodeMachineBatch, replayBatch } from './records';

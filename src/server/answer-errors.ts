@@ -1,6 +1,6 @@
 /** Counts the error codes in answers, at all places where the schema of an API has them. */
 import type { Api, Fields } from '../../protocol';
-import type { BrokerCounters } from '../telemetry-counters';
+import type { BrokerCounters } from '../telemetry/counters';
 
 /** A field that is an error code, or leads to some. */
 interface Place {

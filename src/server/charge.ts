@@ -2,7 +2,7 @@
 import type { Frame } from '../../protocol';
 import { quotaClient } from '../handlers/quota-client';
 import type { ClientQuotas } from '../quotas/client-quotas';
-import type { RequestStages } from '../telemetry-counters';
+import type { RequestStages } from '../telemetry/counters';
 import type { StartedRequest } from './dispatch';
 
 const PRODUCE_KEY = 0;

@@ -1,5 +1,5 @@
 import type { ApiVersionsRequest } from '../../protocol';
-import type { ConnectionFacts } from '../telemetry-counters';
+import type { ConnectionFacts } from '../telemetry/counters';
 import type { StartedRequest } from './dispatch';
 
 /** How a client names itself in ApiVersions (KIP-511). null: not at all, or in a way that was refused. */

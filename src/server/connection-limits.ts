@@ -1,8 +1,8 @@
 /** Counts connections and compares them with `max.connections`, `max.connections.per.ip` and its overrides. */
 import type { BrokerConfig } from '../config/broker-config';
 import type { BrokerServices } from '../handlers/handler';
-import type { Network } from '../host';
-import type { Logger } from '../telemetry';
+import type { Network } from '../host/host';
+import type { Logger } from '../telemetry/logger';
 
 export interface ExceededLimit {
   /** The limit with its key, as a line of the log ends. */

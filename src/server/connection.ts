@@ -7,9 +7,9 @@
 import { type Frame, FrameReader, FrameSizeError, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
-import type { Stream, StreamHandler } from '../host';
+import type { Stream, StreamHandler } from '../host/host';
 import type { SaslDialogue } from '../security/listeners/session';
-import type { ConnectionFacts, RequestStages } from '../telemetry-counters';
+import type { ConnectionFacts, RequestStages } from '../telemetry/counters';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
 import type { ServerContext } from './context';

@@ -1,9 +1,9 @@
 import type { FramePool } from '../../protocol';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import type { ClientQuotas } from '../quotas/client-quotas';
-import type { Logger } from '../telemetry';
-import type { BrokerCounters } from '../telemetry-counters';
+import type { BrokerCounters } from '../telemetry/counters';
+import type { Logger } from '../telemetry/logger';
 import type { Dispatcher } from './dispatch';
 import type { FramesInFlight } from './frames-in-flight';
 

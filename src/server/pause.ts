@@ -1,4 +1,4 @@
-import type { MonotonicClock, Timer } from '../host';
+import type { MonotonicClock, Timer } from '../host/host';
 
 /** The time in which a client that is above its quota is not served. */
 export class Pause {

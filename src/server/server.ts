@@ -5,7 +5,7 @@ import { integerValue } from '../config/keys';
 import type { ListenerConfig } from '../config/listeners';
 import { PEER_LISTENER } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
-import type { Listener, Stream, StreamHandler, Timer } from '../host';
+import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
 import { type ClientSession, ownSession } from '../security/listeners/session';
 import { Connection, type ConnectionContext } from './connection';
 import { ConnectionLimits, type ExceededLimit } from './connection-limits';

@@ -8,7 +8,7 @@ import {
   type StateAnswer,
   type StateBatch,
 } from '../coordinator/share-state/types';
-import type { Host } from '../host';
+import type { Host } from '../host/host';
 import type { MetadataImage } from '../metadata/types';
 import type { Partition } from '../partition/types';
 import { acknowledge, release } from './partition/acknowledge';

@@ -1,7 +1,7 @@
 /** One member asks for records: it waits for some that no other holds, reads them, and holds them then. */
 import { ErrorCode, errorOf } from '../../protocol';
 import type { SharePlace } from '../coordinator/share-state/types';
-import type { Host, Timer } from '../host';
+import type { Host, Timer } from '../host/host';
 import type { FetchOutcome, Isolation, ParkedFetch, Partitions } from '../partition/types';
 import { acquire } from './partition/acquire';
 import { type Acquired, ShareRefusal } from './partition/types';

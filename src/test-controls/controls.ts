@@ -4,8 +4,8 @@
  * pass words on to it.
  */
 import type { Handler } from '../handlers/handler';
-import type { Host } from '../host';
-import type { Logger } from '../telemetry';
+import type { Host } from '../host/host';
+import type { Logger } from '../telemetry/logger';
 import { ControlledDisk } from './disk-controls';
 import { explainDisk, explainGroup, explainTopic, explainTransaction } from './explain';
 import { durationMs } from './fault-rule';

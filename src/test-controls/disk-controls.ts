@@ -3,7 +3,7 @@
  * operations of the real one end with a callback, so one place holds them all.
  */
 import { type Disk, DiskError, type DiskFile, type DiskSpace, isRecycledFile } from '../../storage';
-import type { MonotonicClock } from '../host';
+import type { MonotonicClock } from '../host/host';
 import type { Faults } from './faults';
 
 type Callback = (error: DiskError | null, value?: unknown) => void;

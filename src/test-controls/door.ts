@@ -1,5 +1,5 @@
 /** Says the words of a test to the controls: a word and its values in, a value for JSON out. */
-import { nearest } from '../nearest';
+import { nearest } from '../text/suggest';
 import { TestControlError, type TestControls } from './controls';
 import { type Kind, words } from './words';
 

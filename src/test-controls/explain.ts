@@ -1,6 +1,6 @@
 /** Answers "why": what waits for what, in words, from the state of the brokers and from what happened before. */
 import { ErrorCode } from '../../protocol';
-import type { RunningBroker } from '../broker';
+import type { RunningBroker } from '../broker/broker';
 import { Cluster } from '../client/cluster';
 import { RefusedError } from '../client/errors';
 import { describeAnyGroup } from '../client/group-descriptions';

@@ -3,7 +3,7 @@
  * happens to them, and how often.
  */
 import { apis, type ErrorCode, errorCodes } from '../../protocol';
-import { nearest } from '../nearest';
+import { nearest } from '../text/suggest';
 
 export interface FaultRule {
   /** Kafka's names, such as `Produce`; every API when left out. */

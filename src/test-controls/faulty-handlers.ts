@@ -1,7 +1,7 @@
 /** Handlers that obey the rules of a test, and are the real ones otherwise. */
 import type { FetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
-import type { MonotonicClock } from '../host';
+import type { MonotonicClock } from '../host/host';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 import type { History } from './history';

@@ -1,6 +1,6 @@
 /** What happened, for questions of "why": the lines that brokers log and the records that they refuse. Bounded. */
 import { ErrorCode, errorName, type ProduceResponse } from '../../protocol';
-import type { Logger } from '../telemetry';
+import type { Logger } from '../telemetry/logger';
 
 const EVENTS_MAX = 2_000;
 /** Names and messages of clients may be long. */

@@ -2,7 +2,7 @@
  * The broker time of a test: it passes as real time does, and can be moved, stopped and continued. The
  * monotonic clock does not move with it, so that no connection and no election notices.
  */
-import type { BrokerTime, Timer } from '../host';
+import type { BrokerTime, Timer } from '../host/host';
 
 interface Waiting extends Timer {
   readonly dueMs: number;

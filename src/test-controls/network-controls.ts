@@ -3,7 +3,7 @@
  * links between two brokers obey the rules of the test. Each broker dials the others, so the side that dials
  * is enough.
  */
-import type { Listener, MonotonicClock, Network, Stream, StreamHandler } from '../host';
+import type { Listener, MonotonicClock, Network, Stream, StreamHandler } from '../host/host';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 

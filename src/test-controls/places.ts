@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MemoryDisk } from '../../storage';
-import type { RunningBroker } from '../broker';
+import type { RunningBroker } from '../broker/broker';
 
 export interface Place {
   names(): Promise<readonly string[]>;

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage } from '../../src/cluster/types';
-import { nodeHost } from '../../src/host-node';
+import { nodeHost } from '../../src/host/node/host';
 import { PartitionRegistry } from '../../src/partition/hosted/partitions';
 import { PartitionDriver } from '../../src/partition/replica/driver';
 import { ownedMemory } from '../../src/partition/types';

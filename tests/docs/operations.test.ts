@@ -1,6 +1,6 @@
 // The table of metrics in docs/operations.md and the metrics page name the same things.
 import { readFileSync } from 'node:fs';
-import { scrape } from '../src/admin/scrape';
+import { scrape } from '../src/http/scrape';
 import { BrokerWorld } from '../support/broker-world';
 
 test('every metric stands in the table, and the table names no other', async () => {

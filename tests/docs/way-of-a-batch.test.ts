@@ -22,7 +22,7 @@ function listedBelow(heading: string): ReadonlyMap<string, readonly string[]> {
 }
 
 /** The simulated broker has a simulated host: these files are on the way of a real one. */
-const ofRealHost = ['src/host-node/stream.ts', 'storage/disk/disk-node.ts'];
+const ofRealHost = ['src/host/node/stream.ts', 'storage/disk/disk-node.ts'];
 
 const productFile = /\/((?:src|storage|raft|protocol)\/[\w./-]+\.ts)/;
 

@@ -5,12 +5,12 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { encodeRequest, SaslAuthenticateRequest, SaslHandshakeRequest } from '../../protocol';
-import { type RunningBroker, startBroker } from '../../src/broker';
+import { type RunningBroker, startBroker } from '../../src/broker/broker';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { handlers } from '../../src/handlers';
-import type { Network, Stream, StreamHandler } from '../../src/host';
-import { clientExchange } from '../../src/sasl/login';
+import type { Network, Stream, StreamHandler } from '../../src/host/host';
 import { anonymous } from '../../src/security/principal';
+import { clientExchange } from '../../src/security/sasl/client';
 import type { Connection } from '../../src/server/connection';
 import { createServer } from '../../src/server/server';
 import { createWorld, SimulatedMachine, type World } from '../sim/host';

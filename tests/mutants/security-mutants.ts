@@ -4,7 +4,7 @@ const login = 'tests/src/handlers/36-sasl-authenticate.test.ts';
 const sessions = 'tests/src/security/listeners/sasl-session.test.ts';
 const rights = 'tests/src/handlers/access/table.test.ts';
 const rules = 'tests/src/security/authorizer/rules.test.ts';
-const certificates = 'tests/src/host-node/secure-server.test.ts';
+const certificates = 'tests/src/host/node/secure-server.test.ts';
 const links = 'tests/src/broker/link-login.test.ts';
 
 /** Slips by which a stranger gets in, or learns what is none of its business. */
@@ -44,7 +44,7 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
   {
     name: 'a certificate of a stranger passes where none is required',
     rule: 'only proven users are served',
-    file: 'src/host-node/secure-server.ts',
+    file: 'src/host/node/secure-server.ts',
     find: 'const isInvalid = !socket.authorized && socket.getPeerX509Certificate() !== undefined;',
     replace: 'const isInvalid = false;',
     simulation: certificates,

@@ -1,4 +1,4 @@
-import type { Stream, StreamHandler } from '../../src/host';
+import type { Stream, StreamHandler } from '../../src/host/host';
 import { createWorld, SimulatedMachine } from './host';
 
 /** Reads into a small buffer and collects all bytes. */

@@ -5,7 +5,7 @@
  */
 
 import { codecsInTurns } from '../../protocol/batch';
-import type { Host, Stream, StreamHandler } from '../../src/host';
+import type { Host, Stream, StreamHandler } from '../../src/host/host';
 import { SimulatedDisk } from './disk';
 import { type DiskFaults, noDiskFaults } from './disk-faults';
 import { SimulatedNetwork } from './network';

@@ -2,7 +2,7 @@
  * Byte streams between simulated processes and in-memory clients. Order within a stream is kept. Random are:
  * the sizes of reads, the travel time, and whether a reset overtakes bytes sent before it.
  */
-import type { Listener, Network, Stream, StreamHandler } from '../../src/host';
+import type { Listener, Network, Stream, StreamHandler } from '../../src/host/host';
 import type { SeededRandom } from './random';
 import type { Lifetime, Scheduler } from './scheduler';
 

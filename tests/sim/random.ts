@@ -2,7 +2,7 @@
  * The only source of randomness in a simulated run: equal seeds draw equal numbers on every machine.
  * Generator: sfc32 (Doty-Humphrey, PractRand), seeded through splitmix32.
  */
-import type { Random } from '../../src/host';
+import type { Random } from '../../src/host/host';
 
 /**
  * The numbers depend on the order of the calls; `split` gives a stream that later

@@ -4,7 +4,7 @@
  */
 
 import { crc32c } from '../../protocol/batch/crc32c';
-import type { BrokerTime, MonotonicClock, Timer } from '../../src/host';
+import type { BrokerTime, MonotonicClock, Timer } from '../../src/host/host';
 
 /** The lifetime of a process: its events are dropped once it has ended. */
 export class Lifetime {

@@ -1,6 +1,6 @@
 /** A broker on a simulated machine, used through its services or over the simulated network. */
 
-import { type RunningBroker, startBroker } from '../../src/broker';
+import { type RunningBroker, startBroker } from '../../src/broker/broker';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import type { CreatableTopic, CreatedTopic, DeletedTopic } from '../../src/metadata/types';
 import {

@@ -3,7 +3,7 @@
  * any request to each of them.
  */
 import type { Fields, InputOf, Message, ValueOf } from '../../protocol';
-import { type RunningBroker, startBroker } from '../../src/broker';
+import { type RunningBroker, startBroker } from '../../src/broker/broker';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { createWorld, SimulatedMachine } from '../sim/host';
 import { lineLogger, replicasPerTurn } from './fixtures';

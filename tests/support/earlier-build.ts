@@ -21,6 +21,7 @@ export async function buildOf(commit: string): Promise<string> {
     'protocol',
     'storage',
     'raft',
+    'docker',
   ]);
   await runOk('tar', ['-xf', archive, '-C', folder]);
   await runOk('npm', ['run', '--silent', '--prefix', folder, 'build:code'], { timeoutMs: 300_000 });

@@ -6,7 +6,7 @@
 import { buildBatch, CompressionCode } from '../../protocol/batch';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { resolveTopicConfig, type TopicConfig } from '../../src/config/topic-config';
-import type { Logger } from '../../src/telemetry';
+import type { Logger } from '../../src/telemetry/logger';
 
 /** Settings of a topic with `overrides`, on a broker with default settings. */
 export function topicConfig(overrides: Readonly<Record<string, string>> = {}): TopicConfig {

@@ -9,7 +9,7 @@ import {
   responseHeaderVersion,
   type ValueOf,
 } from '../../protocol';
-import type { Stream, StreamHandler } from '../../src/host';
+import type { Stream, StreamHandler } from '../../src/host/host';
 import type { World } from '../sim/host';
 import { Lifetime } from '../sim/scheduler';
 

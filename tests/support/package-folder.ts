@@ -1,10 +1,10 @@
 /**
- * A folder with the package installed in `node_modules/pyralog`, built by the scripts of package.json. It
+ * A folder with the package installed in `node_modules/pyralog`, built by docker/build.mjs. It
  * lies inside the project, where the dependencies are found, and outside node_modules, which jest ignores.
  */
-import { execFileSync, execSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 
 const root = join(__dirname, '../..');
 
@@ -23,14 +23,8 @@ export function makePackageFolder(options: { readonly types: boolean }): Package
   const installed = join(path, 'node_modules/pyralog');
   const dist = join(installed, 'dist');
   mkdirSync(dist, { recursive: true });
-  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-    readonly scripts: Readonly<Record<string, string>>;
-  };
-  const binaries = join(root, 'node_modules/.bin');
-  const env = { ...process.env, PATH: `${binaries}${delimiter}${process.env.PATH}` };
-  execSync(scripts['build:code']!.replace('--outdir=dist', `--outdir=${dist}`), { cwd: root, env });
-  if (options.types)
-    execSync(`${scripts['build:types']} --outDir ${join(dist, 'types')}`, { cwd: root, env });
+  const steps = options.types ? ['code', 'types'] : ['code'];
+  execFileSync(process.execPath, [join(root, 'docker/build.mjs'), ...steps, '--outdir', dist]);
   cpSync(join(root, 'package.json'), join(installed, 'package.json'));
   return {
     path,

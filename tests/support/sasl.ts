@@ -8,7 +8,7 @@ import {
   SaslHandshakeResponse,
   type ValueOf,
 } from '../../protocol';
-import { clientExchange, type SaslLogin } from '../../src/sasl/login';
+import { clientExchange, type SaslLogin } from '../../src/security/sasl/client';
 import type { World } from '../sim/host';
 import { decodeAnswer, elapseUntil, type MemoryClient } from './memory-client';
 

@@ -1,8 +1,8 @@
 /** A broker in this process on a simulated host, and clients that can send it any request. */
 import { apis, type Fields, type InputOf, type Message, type ValueOf } from '../../protocol';
-import { type RunningBroker, startBroker } from '../../src/broker';
+import { type RunningBroker, startBroker } from '../../src/broker/broker';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
-import type { Logger } from '../../src/telemetry';
+import type { Logger } from '../../src/telemetry/logger';
 import { createWorld, SimulatedMachine, type World } from '../sim/host';
 import { replicasPerTurn } from './fixtures';
 import { decodeAnswer, elapseUntil, MemoryClient } from './memory-client';

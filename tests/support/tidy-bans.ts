@@ -23,11 +23,10 @@ const all = [...product, 'tests/', 'compat-tests/'];
 const mayWait = [
   'src/handlers/',
   'src/server/',
-  'src/admin/',
+  'src/http/',
   'src/test-controls/',
-  'src/inspect/',
+  'src/data-dir/',
   'src/broker/',
-  'src/broker.ts',
 ];
 
 export const bans: readonly Ban[] = [
@@ -36,7 +35,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,
     where: product,
-    except: ['src/host-node.ts', ...worldFiles.main],
+    except: ['src/host/node/host.ts', ...worldFiles.main],
     bad: [
       'const nowMs = Date.now();',
       'const at = new Date();',
@@ -50,7 +49,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.random',
     pattern: /\bMath\.random\b|\brandom(?:UUID|Bytes|Int|FillSync)\b|\bgetRandomValues\b/g,
     where: product,
-    except: ['src/host-node.ts', 'src/client/random.ts', ...worldFiles.lock],
+    except: ['src/host/node/host.ts', 'src/client/random.ts', ...worldFiles.lock],
     bad: ['const at = Math.random() * 5;', 'const id = randomUUID();', 'crypto.randomBytes(16)'],
     good: ['host.random.bytes(16)', 'random.below(5)'],
   },
@@ -60,10 +59,8 @@ export const bans: readonly Ban[] = [
     pattern: /\bset(?:Timeout|Interval|Immediate)\b|\bprocess\.nextTick\b|\bqueueMicrotask\b/g,
     where: product,
     except: [
-      'src/host-node.ts',
-      'src/host-node/',
-      'src/node-globals.ts',
-      ...worldFiles.admin,
+      'src/host/node/',
+      ...worldFiles.http,
       ...worldFiles.disk,
       ...worldFiles.lock,
       ...worldFiles.main,
@@ -96,7 +93,7 @@ export const bans: readonly Ban[] = [
   },
   {
     name: 'console',
-    instead: 'take a Logger (src/telemetry.ts)',
+    instead: 'take a Logger (src/telemetry/logger.ts)',
     pattern: /\bconsole\./g,
     where: product,
     except: [],
@@ -105,7 +102,7 @@ export const bans: readonly Ban[] = [
   },
   {
     name: 'module state',
-    instead: 'several brokers live in one process: hold state in what broker.ts constructs',
+    instead: 'several brokers live in one process: hold state in what broker/broker.ts constructs',
     pattern:
       /^(?:export )?(?:declare )?(?:let|var)\b|^\s+(?:(?:public|private|protected) )?static (?!readonly\b|async\b|\*)#?\w+\s*[:=]/gm,
     where: product,

@@ -75,7 +75,7 @@ export function handlerHeader(
 }
 
 /** Tested in a separate process, so no test imports them. */
-const processRooms: readonly string[] = ['main', 'start'];
+const processRooms: readonly string[] = ['main', 'cli/start'];
 
 /** A test in the folder of a room must reach at least one file of that room. */
 export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): readonly Problem[] {
@@ -125,8 +125,8 @@ export function checkDeadFiles(
   sources: ReadonlyMap<string, Source>,
   entries: readonly string[],
 ): readonly Problem[] {
-  // The build puts node-globals.ts into each bundle.
-  const product = reachable(sources, ['src/main.ts', 'src/embedded.ts', 'src/node-globals.ts']);
+  // The build puts globals.ts into each bundle.
+  const product = reachable(sources, ['src/main.ts', 'src/embedded.ts', 'src/host/node/globals.ts']);
   const tests = [...sources.keys()].filter((path) => path.endsWith('.test.ts'));
   const rest = reachable(sources, [...tests, ...entries]);
   const problems: Problem[] = [];

@@ -4,24 +4,19 @@
  */
 import type { Problem, Source } from './tidy-source';
 
-/** What every room of `src/` from `cluster` upwards may use. */
-const ground = [
-  ...[
-    'protocol',
-    'protocol/batch',
-    'storage',
-    'raft',
-    'host',
-    'config',
-    'errors',
-    'telemetry',
-    'telemetry-counters',
-    'telemetry-levels',
-    'version',
-  ],
+/** What every room from `security` upwards may import. */
+const ground: readonly string[] = [
+  'protocol',
+  'protocol/batch',
+  'storage',
+  'raft',
+  'host',
+  'config',
+  'telemetry',
+  'version',
 ];
 
-/** Room to the rooms it may import from. A room may always import itself, as far as `floors` says. */
+/** Each room, lowest first, with the rooms that it may import from. Inside a room, `floors` applies. */
 export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
@@ -31,42 +26,30 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   storage: ['protocol/batch'],
   // Decides; knows no disk, no network, no Kafka.
   raft: [],
-  host: ['protocol/batch', 'storage'],
-  'host-node': ['protocol/batch', 'host', 'storage'],
-  'directory-lock': [],
   version: [],
+  // Spelling suggestions, and escaping of users' text for terminals.
+  text: [],
+  // Clocks, random numbers, network and disk as interfaces.
+  host: ['protocol/batch', 'storage'],
+  // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.
+  'host/node': ['protocol/batch', 'host', 'storage'],
   config: ['protocol', 'protocol/batch', 'storage', 'host'],
-  errors: ['protocol', 'protocol/batch', 'storage', 'raft', 'host'],
-  telemetry: ['protocol', 'host', 'log-output', 'terminal-text'],
-  // Takes lines or drops them; never waits for a reader.
-  'log-output': [],
-  // How text of users is shown where it could act as a command.
-  'terminal-text': [],
-  // Numbers that hot paths add to; knows nothing.
-  'telemetry-counters': [],
-  'telemetry-levels': ['telemetry'],
-  // What clients may use, and how much they do; decides by the time it is given.
+  // Logs, counters, and the metrics that clients push.
+  telemetry: ['protocol', 'protocol/batch', 'host', 'config', 'text'],
+  // Client quotas and usage; the caller passes the time.
   quotas: [],
-  // Which replicas should move where; moves none.
-  balance: [],
-  // Exchanges of SASL, for clients and brokers.
-  sasl: [],
-  // Who may connect, and who may do what.
-  security: [...ground, 'sasl'],
+  // TLS, SASL and ACLs, for brokers and clients.
+  security: ground,
   cluster: ground,
   partition: [...ground, 'cluster'],
   replicated: [...ground, 'partition'],
-  metadata: [...ground, 'quotas', 'sasl', 'cluster', 'partition', 'replicated'],
+  metadata: [...ground, 'quotas', 'security', 'cluster', 'partition', 'replicated'],
   coordinator: [...ground, 'replicated', 'metadata'],
-  // What share groups do with records, where the partition is led; its state is the coordinator's.
+  // Share partitions, on the partition's leader; the coordinator stores their state.
   share: [...ground, 'partition', 'metadata', 'coordinator'],
-  // What clients report of themselves.
-  'client-metrics': ground,
   handlers: [
     ...ground,
-    'client-metrics',
     'quotas',
-    'sasl',
     'security',
     'cluster',
     'partition',
@@ -76,124 +59,81 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'share',
   ],
   server: [...ground, 'quotas', 'security', 'cluster', 'handlers'],
-  // Constructs everything, over whatever host it is given: the simulator builds it too.
+  // Constructs everything over the host that it is given: the simulator builds it too.
   broker: [
     ...ground,
-    ...[
-      'balance',
-      'client-metrics',
-      'quotas',
-      'sasl',
-      'security',
-      'cluster',
-      'partition',
-      'replicated',
-      'metadata',
-      'coordinator',
-      'share',
-      'handlers',
-      'server',
-    ],
+    'quotas',
+    'security',
+    'cluster',
+    'partition',
+    'replicated',
+    'metadata',
+    'coordinator',
+    'share',
+    'handlers',
+    'server',
   ],
-  // What a test may order of brokers: time that moves, faults. It wraps their host and handlers, which know
-  // nothing of it.
-  'test-controls': [...ground, 'nearest', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
-  // Looks at a running broker and changes nothing.
-  admin: [...ground, 'quotas', 'partition', 'metadata', 'coordinator', 'handlers', 'broker'],
-  // A client of brokers, ours and others: knows the protocol and nothing of how it is served.
-  client: ['protocol', 'protocol/batch', 'version', 'sasl'],
-  // How a client proves who it is: connects its settings with the code that brokers have for theirs.
-  'client-security': ['protocol', 'host', 'host-node', 'sasl', 'security', 'client'],
-  // Looks at the files of a broker that does not run.
-  inspect: ['protocol', 'protocol/batch', 'storage', 'raft', 'directory-lock', 'metadata', 'partition'],
-  // Backup and recovery of a data directory, without its broker.
-  rescue: ['storage', 'raft', 'config', 'host-node', 'inspect', 'metadata', 'partition', 'replicated'],
-  // Certificates for tests and small clusters.
-  certificates: [],
-  commands: [
+  // A client for any Kafka broker; knows the protocol and nothing of how it is served.
+  client: ['protocol', 'protocol/batch', 'version', 'host', 'host/node', 'security'],
+  // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
+  'test-controls': [...ground, 'text', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
+  // The HTTP server: health, metrics and the routes of the test controls.
+  http: [...ground, 'quotas', 'partition', 'metadata', 'coordinator', 'handlers', 'broker'],
+  // Starts brokers on Node's host and a real directory, and applies seed data through the client.
+  launch: [
     'protocol',
     'protocol/batch',
-    'balance',
-    'certificates',
-    'config',
-    'client',
-    'client-security',
-    'rescue',
-    'inspect',
-    'terminal-text',
-    'test-controls',
-  ],
-  // The command lines of Kafka's own tools, over the same client.
-  'kafka-tools': ['protocol', 'protocol/batch', 'config', 'client', 'client-security', 'commands'],
-  // What knows the real world and the broker: a broker on a directory, one inside a program, one in a process.
-  'directory-broker': ['storage', 'config', 'telemetry', 'host-node', 'directory-lock', 'broker'],
-  // Which brokers make a cluster on one machine; knows none of them.
-  'local-nodes': [],
-  embedded: [
-    'protocol',
-    'nearest',
-    'local-nodes',
-    'log-output',
-    'host',
     'storage',
     'config',
     'telemetry',
-    'host-node',
-    'directory-broker',
-    'seed',
-    'test-controls',
-    'admin',
+    'host',
+    'host/node',
+    'client',
     'broker',
   ],
-  // What a broker is started with; knows how to read it, and loads nothing.
-  'start-arguments': [],
-  'kept-code': [],
-  // When a signal stops a broker; decides, and sends none.
-  'stop-signals': [],
-  // When V8 looks for garbage; decides and listens, changes nothing itself.
-  'heap-growth': [],
-  // Whether the memory is enough; reads no limit itself.
-  'memory-limit': [],
-  // The environment of a container as settings; the only place that runs commands of the user.
-  'container-settings': ['start-arguments', 'config', 'telemetry'],
-  // What a cluster begins with; brings it there as any client would.
-  seed: ['protocol', 'protocol/batch', 'client', 'host', 'telemetry'],
-  start: [
-    ...[
-      'protocol',
-      'start-arguments',
-      'container-settings',
-      'seed',
-      'heap-growth',
-      'memory-limit',
-      'stop-signals',
-      'log-output',
-      'local-nodes',
-      'config',
-      'telemetry',
-      'version',
-      'directory-broker',
-      'test-controls',
-      'admin',
-      'broker',
-    ],
+  // Inspection, backup and recovery of the data directory of a stopped broker.
+  'data-dir': [
+    'protocol',
+    'protocol/batch',
+    'storage',
+    'raft',
+    'config',
+    'host/node',
+    'metadata',
+    'partition',
+    'replicated',
   ],
-  // What the words of a command line mean, and what is wrong with them; runs nothing.
-  'command-line': ['nearest'],
-  // What a mistyped word may have meant.
-  nearest: [],
-  // Built into every bundle in place of the globals with the same names.
-  'node-globals': [],
-  main: [
-    'version',
-    'start-arguments',
-    'kept-code',
-    'start',
-    'commands',
-    'kafka-tools',
-    'command-line',
-    'terminal-text',
+  embedded: [
+    'protocol',
+    'storage',
+    'text',
+    'host',
+    'host/node',
+    'config',
+    'telemetry',
+    'launch',
+    'test-controls',
+    'http',
+    'broker',
   ],
+  // Parses a command line and explains usage errors; runs nothing.
+  'cli/parse': ['text'],
+  // A broker in a process of its own.
+  'cli/start': ['protocol', 'version', 'config', 'telemetry', 'launch', 'test-controls', 'http', 'broker'],
+  'cli/commands': [
+    'protocol',
+    'protocol/batch',
+    'text',
+    'config',
+    'security',
+    'metadata',
+    'client',
+    'data-dir',
+    'test-controls',
+  ],
+  // The command lines of Kafka's own tools, over the same client.
+  'cli/kafka-tools': ['protocol', 'protocol/batch', 'config', 'client', 'cli/commands'],
+  main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
 };
 
 /**
@@ -217,9 +157,20 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     'transaction',
   ],
   'src/broker': ['moves', '.'],
+  'src/http': ['metrics', '.'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
-  'src/kafka-tools': ['java', 'shell', 'topics', 'consoles', 'groups', 'shares', 'streams', 'configs', '.'],
+  'src/cli/kafka-tools': [
+    'java',
+    'shell',
+    'topics',
+    'consoles',
+    'groups',
+    'shares',
+    'streams',
+    'configs',
+    '.',
+  ],
 };
 
 /** The libraries, each with one door: other folders import its index and nothing behind it. */
@@ -233,26 +184,21 @@ export const worldFiles = {
     'protocol/batch/codecs-node.ts',
     'protocol/batch/embedded-files.ts',
   ],
-  network: ['src/host-node.ts', 'src/host-node/', 'src/client/connection.ts'],
-  lock: ['src/directory-lock.ts'],
+  network: ['src/host/node/', 'src/client/connection.ts'],
+  lock: ['src/host/node/directory-lock.ts'],
   main: [
     'src/main.ts',
-    'src/kept-code.ts',
-    'src/start.ts',
-    'src/start/',
+    'src/cli/commands/',
+    'src/cli/kafka-tools/',
+    'src/cli/start/',
     'src/embedded.ts',
     'src/embedded/',
-    'src/directory-broker.ts',
-    'src/container-settings.ts',
-    'src/seed/',
-    'src/rescue/',
+    'src/launch/',
+    'src/data-dir/backup.ts',
+    'src/data-dir/recover.ts',
     'src/client/',
-    'src/client-security.ts',
-    'src/client-security/',
-    'src/commands/',
-    'src/kafka-tools/',
   ],
-  admin: ['src/admin/'],
+  http: ['src/http/'],
 } as const;
 
 const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
@@ -266,43 +212,47 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     ...worldFiles.disk,
     ...worldFiles.lock,
     ...worldFiles.main,
-    'src/log-output.ts',
+    'src/telemetry/output.ts',
     'protocol/batch/compression/zstd-library.ts',
-    'src/host-node/',
+    'src/host/node/',
     'src/test-controls/places.ts',
-    'src/admin/linux-metrics.ts',
+    'src/http/metrics/linux-metrics.ts',
   ],
   'node:fs/promises': [...worldFiles.main, 'src/test-controls/places.ts'],
   // Variables of wurstmeister and bitnami hold commands that print a value. Older Node does not know every volume.
   'node:child_process': [
-    ...['src/container-settings.ts', 'storage/disk/volume.ts', 'src/kafka-tools/server-start.ts'],
-    'src/start/processes.ts',
+    ...['src/cli/start/container-env.ts', 'storage/disk/volume.ts', 'src/cli/kafka-tools/server-start.ts'],
+    'src/cli/start/processes.ts',
   ],
-  'node:readline': ['src/start/processes.ts'],
+  'node:readline': ['src/cli/start/processes.ts'],
   'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/places.ts'],
   'node:os': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
-  'node:module': ['src/main.ts', 'src/kept-code.ts'],
+  'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
   // Flags are of the process: only a broker that has one of its own sets them.
-  'node:v8': ['src/start.ts'],
-  'node:dns': ['src/host-node.ts', ...worldFiles.admin],
+  'node:v8': ['src/cli/start/start.ts'],
+  'node:dns': ['src/host/node/host.ts', ...worldFiles.http],
   'node:net': [...worldFiles.network, ...worldFiles.lock],
   'node:tls': [...worldFiles.network],
   // Protections use what it computes; random numbers come from the host, except those of tools.
   'node:crypto': [
-    ...['src/host-node.ts', 'src/sasl/', 'src/security/', 'src/certificates/', 'src/kafka-tools/'],
-    ...['src/kept-code.ts', 'src/admin/access.ts'],
+    ...['src/host/node/host.ts', 'src/security/', 'src/cli/kafka-tools/'],
+    ...['src/cli/start/code-cache.ts', 'src/http/auth.ts'],
     ...worldFiles.lock,
   ],
   // Expressions that clients send are stopped when they take too long; a library is loaded a second time.
-  'node:vm': ['src/kept-code.ts', 'src/handlers/pattern.ts', 'protocol/batch/compression/zstd-library.ts'],
+  'node:vm': [
+    'src/cli/start/code-cache.ts',
+    'src/handlers/pattern.ts',
+    'protocol/batch/compression/zstd-library.ts',
+  ],
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
-  'node:zlib': ['protocol/batch/', 'src/host-node.ts'],
+  'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
-  'node:http': [...worldFiles.admin, 'src/host-node/'],
-  'node:https': ['src/host-node/'],
-  'node:stream': [...worldFiles.admin, 'src/client/connection.ts', 'src/seed/inside-socket.ts'],
-  'node:perf_hooks': [...worldFiles.admin, 'src/heap-growth.ts', 'src/node-globals.ts'],
-  'node:timers': ['src/node-globals.ts'],
+  'node:http': [...worldFiles.http, 'src/host/node/'],
+  'node:https': ['src/host/node/'],
+  'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
+  'node:perf_hooks': [...worldFiles.http, 'src/cli/start/heap-growth.ts', 'src/host/node/globals.ts'],
+  'node:timers': ['src/host/node/globals.ts'],
   'crc-32': ['protocol/batch/'],
   'crc-32/crc32c': ['protocol/batch/'],
   '@node-rs/crc32': ['protocol/batch/'],
@@ -311,19 +261,22 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
   // Key stores of Java, and names in certificates.
   'jks-js': ['src/security/tls/'],
-  'node-forge': ['src/security/tls/', 'src/certificates/'],
-  pino: ['src/telemetry.ts'],
-  'pino-pretty': ['src/telemetry.ts'],
+  'node-forge': ['src/security/tls/'],
+  pino: ['src/telemetry/logger.ts'],
+  'pino-pretty': ['src/telemetry/logger.ts'],
   re2js: ['src/coordinator/pattern.ts'],
   // Lists that people write.
   yaml: ['src/test-controls/'],
-  yargs: ['src/main.ts', 'src/commands/', 'src/command-line/'],
+  yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],
 };
 
 /** The room of a file, or null when the file is none of the product's. */
 export function roomOf(path: string): string | null {
-  const [first, second] = path.split('/');
-  if (first === 'src' && second !== undefined) return second.replace(/\.ts$/, '');
+  const [first, second, third] = path.split('/');
+  if (first === 'src' && second !== undefined) {
+    const nested = `${second}/${third}`;
+    return nested in rooms ? nested : second.replace(/\.ts$/, '');
+  }
   return doors.find((door) => path.startsWith(`${door}/`)) ?? null;
 }
 

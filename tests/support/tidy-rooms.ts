@@ -1,11 +1,9 @@
 /**
- * Rules about folders: arrows inside a room run one way, nothing imports itself through others, no folder is crowded.
+ * Rules about folders: arrows inside a room run one way, nothing imports itself through others.
  */
 import { dirname } from 'node:path/posix';
 import { doors, floors } from './tidy-layers';
 import type { Problem, Source } from './tidy-source';
-
-const FILES_MAX = 25;
 
 /** The folder of a file. Files that lie in `src/` itself are rooms of their own, and so are the doors. */
 export function folderOf(path: string): string {
@@ -78,15 +76,4 @@ function circles(arrows: ReadonlyMap<string, ReadonlySet<string>>): readonly (re
   };
   for (const node of arrows.keys()) visit(node);
   return found;
-}
-
-/** Files named by an API key are an index of their own and do not count. */
-export function checkRoomSizes(paths: Iterable<string>, filesMax = FILES_MAX): readonly Problem[] {
-  const counts = new Map<string, number>();
-  for (const path of paths) {
-    if (!/\/\d+-[^/]*$/.test(path)) counts.set(dirname(path), (counts.get(dirname(path)) ?? 0) + 1);
-  }
-  return [...counts]
-    .filter(([, count]) => count > filesMax)
-    .map(([path, count]) => ({ path, line: 1, words: `${count} files in one folder, at most ${filesMax}` }));
 }

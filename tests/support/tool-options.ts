@@ -1,7 +1,7 @@
 /** Compares the options of Kafka's tools with those of ours. */
 import { readFileSync } from 'node:fs';
-import type { OptionTable } from '../../src/kafka-tools/shell/options';
-import { optionTables } from '../../src/kafka-tools/tools';
+import type { OptionTable } from '../../src/cli/kafka-tools/shell/options';
+import { optionTables } from '../../src/cli/kafka-tools/tools';
 
 export interface ToolOptions {
   /** The words that call the tool, or a part of it. */
@@ -14,7 +14,7 @@ export interface ToolOptions {
 
 /** Recorded by `UPDATE=1 npm run compat -- kafka-tools`. */
 export function readToolOptions(): readonly ToolOptions[] {
-  const lines = readFileSync('tests/src/kafka-tools/kafka-options.txt', 'utf8').trimEnd().split('\n');
+  const lines = readFileSync('tests/src/cli/kafka-tools/kafka-options.txt', 'utf8').trimEnd().split('\n');
   return lines.map((line) => {
     const words = line.split(' ');
     const called = words.filter((word) => !word.startsWith('-')).join(' ');

@@ -17,8 +17,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Terminal } from '../../src/kafka-tools/shell/terminal';
-import { runNamed } from '../../src/kafka-tools/tools';
+import type { Terminal } from '../../src/cli/kafka-tools/shell/terminal';
+import { runNamed } from '../../src/cli/kafka-tools/tools';
 
 export interface ToolOutcome {
   readonly code: number | null;

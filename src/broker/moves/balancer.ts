@@ -3,17 +3,17 @@
  * metadata, so the next controller goes on where this one stops.
  */
 import { ErrorCode } from '../../../protocol';
-import { type BalancedBroker, type BalancedPartition, planMoves } from '../../balance/plan';
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
 import { booleanValue, integerValue } from '../../config/keys';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
+import { type BalancedBroker, type BalancedPartition, planMoves } from '../../metadata/controller/balance';
 import { servesMoves } from '../../metadata/features';
 import { isMoving, targetOf } from '../../metadata/transitions';
 import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import { type Usage, UsageSurvey } from './usage';
 
 export interface BalancerOptions {

@@ -1,5 +1,5 @@
 /** Transfers leaderships: to other brokers when this one stops, and back to the preferred replicas. */
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Partition } from '../../partition/types';
 import type { Transfers } from './transfers';

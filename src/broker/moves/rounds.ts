@@ -1,4 +1,4 @@
-import type { Host } from '../../host';
+import type { Host } from '../../host/host';
 
 type Done = (hasSucceeded: boolean) => void;
 

@@ -3,7 +3,7 @@
  * (docs/decisions/0019-replicas-move.md, 0020-two-replicas.md).
  */
 import { ErrorCode } from '../../../protocol';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import type { ReplicaReport } from '../../metadata/controller/reassignments';
 import { servesMoves } from '../../metadata/features';
 import type { BrokerMetadata } from '../../metadata/log/metadata';

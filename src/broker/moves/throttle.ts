@@ -3,7 +3,7 @@ import type { LogKey } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
 import { ResourceType } from '../../config/config-entry';
 import { integerValue, listElements } from '../../config/keys';
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import { configsOf } from '../../metadata/image';
 import type { Metadata, TopicImage } from '../../metadata/types';
 import { defaultRaftConfig, type Pace } from '../../partition/context';

@@ -2,7 +2,7 @@
  * Planned transfers of leadership, a few at a time: in a batch of hundreds, each partition would be without a
  * leader until all the elections are over.
  */
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import type { PartitionReplica } from '../../partition/replica/partition';
 
 /** The part of a replica that a transfer uses. */

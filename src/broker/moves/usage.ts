@@ -1,6 +1,6 @@
 /** Asks the leaders of all partitions how large and how busy they are. */
 import type { Peers } from '../../cluster/types';
-import type { MonotonicClock } from '../../host';
+import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 
 export interface Usage {

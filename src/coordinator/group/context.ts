@@ -1,10 +1,10 @@
 /** Types that the operations on groups share. */
 import type { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import type { Random } from '../../host';
+import type { Random } from '../../host/host';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord } from '../../replicated/machine';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import type { DeadlineHeap } from '../deadlines';
 import type { GroupSettings } from './settings';
 

@@ -1,7 +1,7 @@
 /** The groups whose partitions of `__consumer_offsets` this node leads. */
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import type { MetadataImage } from '../../metadata/types';
 import type {
   AnswersWhen,
@@ -12,7 +12,7 @@ import type {
   TransactionEnd,
 } from '../../replicated/machine';
 import type { LogRuntime, MachineLog } from '../../replicated/runtime';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import type { DeadlineHeap } from '../deadlines';
 import { coordinatorErrorOf } from '../errors';
 import { inOrder } from '../in-order';

@@ -2,12 +2,12 @@
 import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { integerValue } from '../../config/keys';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord, Outcome, Refusal } from '../../replicated/machine';
 import type { PrunedLog } from '../../replicated/runtime';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { CoordinatorShards } from '../shards';
 import { prune, snapshotResting } from './pruning';

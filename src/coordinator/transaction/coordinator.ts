@@ -1,10 +1,10 @@
 /** The transactions whose partitions of `__transaction_state` this node leads. */
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import type { AnswersWhen, Outcome, Refusal } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { inOrder } from '../in-order';
 import { type CoordinatorShard, CoordinatorShards } from '../shards';

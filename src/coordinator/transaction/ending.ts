@@ -1,5 +1,5 @@
 /** The end of a prepared transaction, and the requests that wait for it. */
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import type { Markers } from './markers';
 
 interface Waiter {

@@ -1,8 +1,8 @@
 /** Writes the markers of a decided transaction to its partitions, with retries until each has its own. */
 import { ErrorCode, type WriteTxnMarkersRequest } from '../../../protocol';
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import type { AnswersWhen } from '../../replicated/machine';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import type { TransactionBrokers } from './brokers';
 import { eachPartition, type Transaction } from './transaction';
 import type { TopicPartition } from './types';

@@ -1,6 +1,6 @@
 /** State and result of the controller's operations, which are pure functions of state and request. */
 import type { BrokerConfig } from '../../config/broker-config';
-import type { Random } from '../../host';
+import type { Random } from '../../host/host';
 import type { MutationOrigin, MutationVerdict } from '../../quotas/client-quotas';
 import type { DeletedEpochs } from '../deleted-epochs';
 import type { ClusterImage } from '../image';

@@ -8,7 +8,7 @@ import {
   type ScramMechanism,
   saltedPassword,
   scramMechanisms,
-} from '../../sasl/scram';
+} from '../../security/sasl/scram';
 import type { MetadataRecord } from '../records';
 import { refused } from '../refused';
 import type { AlteredCredentials, DeletedCredential, SetCredential, UserVerdict, Verdict } from '../types';

@@ -2,11 +2,11 @@
 import { ErrorCode } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
-import type { Host } from '../../host';
+import type { Host } from '../../host/host';
 import type { Partitions } from '../../partition/types';
 import type { OperationResult, Refusal, Runtime } from '../../replicated/machine';
-import type { Logger } from '../../telemetry';
-import type { Spread } from '../../telemetry-counters';
+import type { Spread } from '../../telemetry/counters';
+import type { Logger } from '../../telemetry/logger';
 import type { BrokerRegistration } from '../controller/brokers';
 import {
   aclCreation,

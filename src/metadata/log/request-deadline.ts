@@ -1,4 +1,4 @@
-import type { Host } from '../../host';
+import type { Host } from '../../host/host';
 
 /** Timeout of one request: later results are ignored. */
 export class RequestDeadline {

@@ -4,7 +4,7 @@
  * that the next controller has them.
  */
 import type { PeerIdentity, Peers } from '../../cluster/types';
-import type { MonotonicClock, Timer } from '../../host';
+import type { MonotonicClock, Timer } from '../../host/host';
 import type { BrokerImage } from '../types';
 
 export interface BrokerSessionsOptions {

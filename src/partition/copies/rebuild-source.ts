@@ -7,8 +7,8 @@
 import { membershipAt, type ReplicaId } from '../../../raft';
 import type { LogBeginning, LogEdge, LogEntry, StoredLog } from '../../../storage';
 import type { Peers } from '../../cluster/types';
-import type { Host } from '../../host';
-import type { Logger } from '../../telemetry';
+import type { Host } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import type { Pace } from '../context';
 import { encodeSavedState } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../protocol';
-import { PartitionTraffic } from '../../telemetry-counters';
+import { PartitionTraffic } from '../../telemetry/counters';
 import { notAppended } from '../outcomes';
 import type {
   AppendListener,

@@ -3,8 +3,8 @@ import { type RaftConfig, type ReplicaId, SharedMemberships, sameReplica } from 
 import type { FullDiskUse, LogKey, LogStore } from '../../../storage';
 import type { PeerListener, Peers } from '../../cluster/types';
 import type { TopicConfig } from '../../config/topic-config';
-import type { Host } from '../../host';
-import type { Logger } from '../../telemetry';
+import type { Host } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import { type Assignment, defaultRaftConfig, fullPace, noPeers, type Pace, replicaPeersOf } from '../context';
 import { EntryReads, paced } from '../copies/entry-reads';
 import { RebuildSource } from '../copies/rebuild-source';

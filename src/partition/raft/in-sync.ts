@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '../../../protocol';
 import { NOTHING } from '../../../storage';
-import type { MonotonicClock } from '../../host';
+import type { MonotonicClock } from '../../host/host';
 import type { RaftNode } from '../context';
 import type { Acks } from '../log/acks';
 import type { ReplicaFacts } from '../types';

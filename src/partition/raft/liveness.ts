@@ -5,7 +5,7 @@
  */
 import type { LogKey } from '../../../storage';
 import type { PeerIdentity, PeerListener, RaftMessage } from '../../cluster/types';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import type { TickedMember } from '../context';
 import type { EarlyMessages } from './early-messages';
 import { Elections } from './elections';

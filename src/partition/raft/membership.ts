@@ -13,8 +13,8 @@ import {
   type ReplicaId,
 } from '../../../raft';
 import { NOTHING } from '../../../storage';
-import { isDamage } from '../../errors';
 import type { Assignment, RaftNode, ReplicaContext } from '../context';
+import { isDamage } from '../errors';
 import type { PartitionLog, SavedAt } from '../log/partition-log';
 import type { RecoveredState } from '../log/recovery';
 import type { PartitionListener, ReplicaFacts } from '../types';

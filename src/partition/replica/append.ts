@@ -14,10 +14,10 @@ import {
 } from '../../../protocol/batch';
 import { EntryKind } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
-import { proposalErrorCode } from '../../errors';
-import type { PartitionTraffic } from '../../telemetry-counters';
+import type { PartitionTraffic } from '../../telemetry/counters';
 import type { ReplicaContext } from '../context';
 import { Deadline } from '../deadlines';
+import { proposalErrorCode } from '../errors';
 import type { PartitionLog } from '../log/partition-log';
 import { Awaiting, type OutcomeListener } from '../log/pending';
 import { noteAppended } from '../log/recovery';

@@ -10,7 +10,7 @@ import {
 } from '../../../protocol/batch';
 import type { StoredLog } from '../../../storage';
 import type { TopicConfig } from '../../config/topic-config';
-import { storageErrorCode } from '../../errors';
+import { storageErrorCode } from '../errors';
 import type { ProducerState } from '../producers/producer-state';
 import type { RaftMembership } from '../raft/membership';
 import type {

@@ -5,8 +5,8 @@
 import { ErrorCode } from '../../../protocol';
 import type { CompactionResult } from '../../../storage';
 import { CompactionEndedError, DiskError, OffsetOutOfRangeError } from '../../../storage';
-import type { Host, Timer } from '../../host';
-import type { Logger } from '../../telemetry';
+import type { Host, Timer } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import type { PartitionReplica } from '../replica/partition';
 import { type CleanerSettings, type CleaningPlan, type CleaningPolicy, planCleaning } from './cleaning';
 

@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '../../../protocol';
 import type { SegmentFacts } from '../../../storage';
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import { evictedFrom } from './total-retention';

@@ -2,7 +2,7 @@
  * Reads all logs once after a start, slowly, to find damage while other brokers still have the data: then it
  * is repaired (`repair.ts`).
  */
-import type { Host, Timer } from '../../host';
+import type { Host, Timer } from '../../host/host';
 import type { PartitionReplica } from '../replica/partition';
 
 /** One piece per pause: 20 MiB a second, which takes some two percent of a core. */

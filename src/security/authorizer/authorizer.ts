@@ -1,7 +1,7 @@
 /** Decides who may do what, as Kafka's StandardAuthorizer (KIP-801). */
 import type { BrokerConfig } from '../../config/broker-config';
 import { booleanValue } from '../../config/keys';
-import type { Logger } from '../../telemetry';
+import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
 import { RefusedSettingError } from '../refused-setting';
 import { operationNames, Resource, resourceNames } from './actions';

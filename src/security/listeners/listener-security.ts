@@ -2,9 +2,9 @@
 import { integerValue } from '../../config/keys';
 import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import type { Stream } from '../../host';
-import type { SaslLogin } from '../../sasl/login';
+import type { Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
+import type { SaslLogin } from '../sasl/client';
 import { linkLogin } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
 import { type PrincipalRules, parsePrincipalRules } from '../tls/principal-rules';

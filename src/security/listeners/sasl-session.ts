@@ -3,7 +3,7 @@
  * long after.
  */
 import { ErrorCode } from '../../../protocol';
-import type { Host } from '../../host';
+import type { Host } from '../../host/host';
 import { anonymous, type Principal, principalText } from '../principal';
 import { type Exchange, nothing, type Step } from '../sasl/exchange';
 import { type Mechanism, OAUTHBEARER } from '../sasl/mechanisms';

@@ -1,6 +1,6 @@
 /** What one connection has proven about its client, and what it may ask for until then. */
 import type { ErrorCode } from '../../../protocol';
-import type { Stream } from '../../host';
+import type { Stream } from '../../host/host';
 import { anonymous, type Principal, thisBroker } from '../principal';
 import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';

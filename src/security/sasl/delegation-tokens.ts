@@ -3,15 +3,15 @@
  * secret that all brokers share, and is kept nowhere.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import type { BrokerTime, Random } from '../../host';
-import { type DelegationToken, isOver } from '../../sasl/delegation-token';
+import type { BrokerTime, Random } from '../../host/host';
+import { type DelegationToken, isOver } from './delegation-token';
 import {
   credentialOf,
   ITERATIONS_MIN,
   type ScramCredential,
   type ScramMechanism,
   saltedPassword,
-} from '../../sasl/scram';
+} from './scram';
 
 export interface TokenLogin {
   readonly owner: string;

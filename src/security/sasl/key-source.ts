@@ -1,6 +1,6 @@
 /** The keys of an identity provider, from a file or an address, read again from time to time. */
-import type { Host, Timer } from '../../host';
-import type { Logger } from '../../telemetry';
+import type { Host, Timer } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import { parseKeySet, type SigningKey } from './json-web-token';
 
 export interface KeySourceOptions {

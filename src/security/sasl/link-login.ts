@@ -3,8 +3,8 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import { isAlone } from '../../config/quorum';
-import type { SaslLogin } from '../../sasl/login';
 import { RefusedSettingError } from '../refused-setting';
+import type { SaslLogin } from './client';
 import { optionsOf, PLAIN_MODULE } from './jaas';
 import { loginModules, type MechanismOptions } from './mechanisms';
 

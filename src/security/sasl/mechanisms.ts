@@ -2,9 +2,8 @@
 import type { BrokerConfig } from '../../config/broker-config';
 import { booleanValue, integerValue, listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
-import type { Host } from '../../host';
-import { isScram, type ScramCredential, type ScramMechanism, scramMechanisms } from '../../sasl/scram';
-import type { Logger } from '../../telemetry';
+import type { Host } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import { RefusedSettingError } from '../refused-setting';
 import type { TokenLogin } from './delegation-tokens';
 import type { Exchange } from './exchange';
@@ -12,6 +11,7 @@ import { type LoginModule, optionsOf, PLAIN_MODULE, parseJaasFile, parseJaasLine
 import { KeySource } from './key-source';
 import { OAuthBearerExchange, type TokenVerdict } from './oauth-bearer';
 import { plainExchange } from './plain';
+import { isScram, type ScramCredential, type ScramMechanism, scramMechanisms } from './scram';
 import { ScramExchange } from './scram-exchange';
 import { judgeToken, judgeUnsecuredToken, type TokenRules } from './token-rules';
 

@@ -1,6 +1,7 @@
 /** OAUTHBEARER (RFC 7628): the client shows a token of an identity provider. */
-import { plainName } from '../../sasl/scram';
+
 import { type Exchange, failed, nothing, type Step } from './exchange';
+import { plainName } from './scram';
 
 /** Who the token is for and until when, or why it is not accepted. */
 export type TokenVerdict =

@@ -1,6 +1,8 @@
 /** SCRAM from the broker's side. */
 import { createHmac } from 'node:crypto';
-import type { Random } from '../../host';
+import type { Random } from '../../host/host';
+import type { TokenLogin } from './delegation-tokens';
+import { type Exchange, failed, type Step } from './exchange';
 import {
   type ClientFirst,
   digestSizeBytes,
@@ -12,9 +14,7 @@ import {
   type ScramMechanism,
   serverFirstText,
   serverSignature,
-} from '../../sasl/scram';
-import type { TokenLogin } from './delegation-tokens';
-import { type Exchange, failed, type Step } from './exchange';
+} from './scram';
 
 export interface ScramOptions {
   readonly mechanism: ScramMechanism;

@@ -1,6 +1,6 @@
 /** TLS from the `ssl.*` keys, in the part that brokers and clients have in common, and TLS of a client. */
 import { listElements } from '../../config/keys';
-import type { OwnersFiles, TlsSettings, TlsVersion } from '../../host';
+import type { OwnersFiles, TlsSettings, TlsVersion } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type OwnKey, readOwnKey, readTrusted } from './stores';
 

@@ -2,7 +2,7 @@
 import type { BrokerConfig } from '../../config/broker-config';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import type { OwnersFiles, TlsSettings } from '../../host';
+import type { OwnersFiles, TlsSettings } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { readAuthorities, readKey, setTo, suitesOf, type Value, versionsOf } from './client-settings';
 

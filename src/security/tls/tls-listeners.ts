@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
 import { booleanValue } from '../../config/keys';
 import type { ListenerConfig } from '../../config/listeners';
-import type { Host, Listener, TlsSettings } from '../../host';
-import type { Logger } from '../../telemetry';
+import type { Host, Listener, TlsSettings } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
 import { readTlsSettings, tlsFiles } from './settings';
 
 type Named = Pick<ListenerConfig, 'name' | 'securityProtocol'>;

@@ -12,7 +12,7 @@ import {
   responseHeaderVersion,
   type ValueOf,
 } from '../../../protocol';
-import type { Stream, StreamHandler, Timer } from '../../../src/host';
+import type { Stream, StreamHandler, Timer } from '../../../src/host/host';
 import type { World } from '../host';
 import { Lifetime } from '../scheduler';
 import { check } from '../violation';

@@ -1,7 +1,7 @@
 /** A machine with a broker, which is started again whenever its process has ended. */
-import { type RunningBroker, startBroker } from '../../../src/broker';
+import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import type { Logger } from '../../../src/telemetry';
+import type { Logger } from '../../../src/telemetry/logger';
 import { SimulatedMachine } from '../host';
 import { check, Violation } from '../violation';
 import type { NodePlan } from './plan';

@@ -8,7 +8,7 @@ import { latestTimestamp, listOffsets } from '../../../src/client/offsets';
 import { Producer } from '../../../src/client/producer';
 import { createTopics } from '../../../src/client/topics';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import { type DirectoryBroker, startInDirectory } from '../../../src/directory-broker';
+import { type DirectoryBroker, startInDirectory } from '../../../src/launch/directory-broker';
 import { certificatePath } from '../../support/certificates';
 import { lineLogger, replicasPerTurn } from '../../support/fixtures';
 

@@ -1,8 +1,8 @@
 // What a broker proves to another before either tells the other anything.
 import { withLogin } from '../../../src/broker/link-login';
 import { encodeHello } from '../../../src/cluster/hello';
-import type { Network, Stream, StreamHandler } from '../../../src/host';
-import type { SaslLogin } from '../../../src/sasl/login';
+import type { Network, Stream, StreamHandler } from '../../../src/host/host';
+import type { SaslLogin } from '../../../src/security/sasl/client';
 import { Lifetime } from '../../sim/scheduler';
 import { alice, authorizerSettings, bob } from '../../support/acls';
 import { elapse, elapseUntil } from '../../support/memory-client';

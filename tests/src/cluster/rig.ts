@@ -8,7 +8,7 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices } from '../../../src/handlers/handler';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
 import { createServer } from '../../../src/server/server';
-import { BrokerCounters } from '../../../src/telemetry-counters';
+import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { LogKey } from '../../../storage';
 import { createWorld, SimulatedMachine, type World } from '../../sim/host';
 import { lineLogger } from '../../support/fixtures';

@@ -5,7 +5,7 @@ import {
   DescribeUserScramCredentialsResponse,
   ErrorCode,
 } from '../../../protocol';
-import { saltedPassword, scramMechanisms } from '../../../src/sasl/scram';
+import { saltedPassword, scramMechanisms } from '../../../src/security/sasl/scram';
 import { exchange, logIn, plainListener } from '../../support/sasl';
 import { startSimulatedBroker } from '../../support/simulated-broker';
 

@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '../../../protocol';
 import { isControl, producerIdOf, recordsOf } from '../../../protocol/batch';
-import type { Host } from '../../../src/host';
+import type { Host } from '../../../src/host/host';
 import type { Machine, Outcome } from '../../../src/replicated/machine';
 import { replayBatch } from '../../../src/replicated/records';
 import { LogRuntime, type MachineLog } from '../../../src/replicated/runtime';

@@ -4,7 +4,7 @@ import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { alterConfigs, describeConfigs, ResourceType } from '../../../src/client/configs';
 import { passwordMechanisms, setPassword } from '../../../src/client/passwords';
 import { describeCredentials } from '../../../src/client/quotas';
-import { clientSecurity } from '../../../src/client-security';
+import { clientSecurity } from '../../../src/client/security';
 import { Broker } from '../../../src/embedded';
 import { certificatePath, certificateText } from '../../support/certificates';
 import { PLAIN } from '../../support/secured-listener';

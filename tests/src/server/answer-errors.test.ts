@@ -1,6 +1,6 @@
 import { apiByKey } from '../../../protocol';
 import { errorCounter } from '../../../src/server/answer-errors';
-import { BrokerCounters } from '../../../src/telemetry-counters';
+import { BrokerCounters } from '../../../src/telemetry/counters';
 
 test('counts error codes at every depth, each time they occur', () => {
   const counters = new BrokerCounters();

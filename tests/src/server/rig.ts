@@ -5,8 +5,8 @@ import type { BrokerServices, Handled, Handler } from '../../../src/handlers/han
 import type { ClientQuotas } from '../../../src/quotas/client-quotas';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
 import { createServer, type Server } from '../../../src/server/server';
-import type { Logger } from '../../../src/telemetry';
-import { BrokerCounters } from '../../../src/telemetry-counters';
+import { BrokerCounters } from '../../../src/telemetry/counters';
+import type { Logger } from '../../../src/telemetry/logger';
 import { createWorld, SimulatedMachine, type World } from '../../sim/host';
 import { elapse, MemoryClient } from '../../support/memory-client';
 import { noShares } from '../../support/no-shares';

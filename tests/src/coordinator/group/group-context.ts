@@ -4,7 +4,7 @@ import type { GroupContext } from '../../../../src/coordinator/group/context';
 import { groupSettings } from '../../../../src/coordinator/group/settings';
 import { LocalShareStates } from '../../../../src/coordinator/share-state/states';
 import type { ShareStates } from '../../../../src/coordinator/share-state/types';
-import type { Host } from '../../../../src/host';
+import type { Host } from '../../../../src/host/host';
 import { emptyImage } from '../../../../src/metadata/image';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { lineLogger } from '../../../support/fixtures';

@@ -15,7 +15,7 @@ import { type Deadline, DeadlineHeap } from '../../../../src/coordinator/deadlin
 import { LocalGroupCoordinator } from '../../../../src/coordinator/group/all/coordinator';
 import type { JoinedGroup, JoinGroup, SyncedGroup } from '../../../../src/coordinator/group/classic/types';
 import type { CommitOffsets, ParkedRequest } from '../../../../src/coordinator/group/types';
-import type { BrokerTime } from '../../../../src/host';
+import type { BrokerTime } from '../../../../src/host/host';
 import { emptyImage } from '../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../support/fixtures';
 import { type PartitionHome, PartitionWorld, RecordFeed } from '../../../support/partition-world';

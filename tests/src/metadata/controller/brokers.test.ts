@@ -4,7 +4,7 @@ import { fenceBroker, registerBroker, unregisterBroker } from '../../../../src/m
 import { brokerRegistration } from '../../../../src/metadata/controller/changes';
 import { alterCredentials } from '../../../../src/metadata/controller/users';
 import type { MetadataMachine } from '../../../../src/metadata/log/machine';
-import { credentialOf, saltedPassword } from '../../../../src/sasl/scram';
+import { credentialOf, saltedPassword } from '../../../../src/security/sasl/scram';
 import { applyRecords, brokerRecord, free, metadataMachine } from '../support';
 
 const record = brokerRecord(2);

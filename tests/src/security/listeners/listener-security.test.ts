@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
-import type { Stream } from '../../../../src/host';
+import type { Stream } from '../../../../src/host/host';
 import { ListenerSecurity } from '../../../../src/security/listeners/listener-security';
 import type { ClientSession } from '../../../../src/security/listeners/session';
 import { principalText } from '../../../../src/security/principal';

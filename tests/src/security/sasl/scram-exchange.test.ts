@@ -1,5 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { clientProof, credentialOf, parseServerFirst, saltedPassword } from '../../../../src/sasl/scram';
+import {
+  clientProof,
+  credentialOf,
+  parseServerFirst,
+  saltedPassword,
+} from '../../../../src/security/sasl/scram';
 import { ScramExchange } from '../../../../src/security/sasl/scram-exchange';
 
 const mechanism = 'SCRAM-SHA-256';

@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
-import type { Listener, TlsSettings } from '../../../../src/host';
+import type { Listener, TlsSettings } from '../../../../src/host/host';
 import { TlsListeners } from '../../../../src/security/tls/tls-listeners';
 import { certificatePath, certificateText } from '../../../support/certificates';
 import { lineLogger } from '../../../support/fixtures';

@@ -12,7 +12,7 @@ import type {
 } from '../../../../../src/coordinator/group/consumer/types';
 import type { CommitOffsets, CommittedOffsets } from '../../../../../src/coordinator/group/types';
 import type { ShareStates } from '../../../../../src/coordinator/share-state/types';
-import type { Host } from '../../../../../src/host';
+import type { Host } from '../../../../../src/host/host';
 import { type ClusterImage, emptyImage, ImageEdit } from '../../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../../support/fixtures';
 import { PartitionWorld, RecordFeed } from '../../../../support/partition-world';

@@ -4,7 +4,7 @@ import { defaultBrokerConfig } from '../../../../../src/config/broker-config';
 import type { ShareHeartbeat, ShareHeartbeatAnswer } from '../../../../../src/coordinator/group/share/types';
 import { LocalShareStates } from '../../../../../src/coordinator/share-state/states';
 import type { ShareStates } from '../../../../../src/coordinator/share-state/types';
-import type { Host } from '../../../../../src/host';
+import type { Host } from '../../../../../src/host/host';
 import { lineLogger, topicConfig } from '../../../../support/fixtures';
 import { ConsumerWorld, writtenText } from '../consumer/consumer-world';
 

@@ -1,0 +1,255 @@
+/** The composition root: constructs a whole broker over the host it is given. */
+import { type DiskSpace, type JournalConfig, type LogStore, openLogStore } from '../../storage';
+import { type BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
+import { isAlone } from '../config/quorum';
+import { handlers } from '../handlers';
+import type { BrokerServices, Handler } from '../handlers/handler';
+import type { Host, Stream, StreamHandler } from '../host/host';
+import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
+import { PartitionDriver } from '../partition/replica/driver';
+import { authorizerOf } from '../security/authorizer/authorizer';
+import { ListenerSecurity } from '../security/listeners/listener-security';
+import { type BoundListener, createServer, type Server } from '../server/server';
+import { LogLevels } from '../telemetry/levels';
+import type { Logger } from '../telemetry/logger';
+import { DiskTrouble, failureNotice } from './disk-trouble';
+import { BrokerParts } from './parts';
+import type { RemoteEnds } from './remote-ends';
+import type { Upkeep } from './upkeep';
+
+/** `connect` serves a client in this process. */
+export type BeforeClients = (connect: (stream: Stream) => StreamHandler) => Promise<void>;
+
+export interface BrokerOptions {
+  readonly host: Host;
+  readonly config: BrokerConfig;
+  readonly logger: Logger;
+  /** Serves the clients. Left out: the real server. null: none, the broker is used through its services. */
+  readonly server?: ((services: BrokerServices) => Server) | null;
+  /**
+   * Limit on replicas that are handled in one turn of the event loop. Left out: one for each kind of work, as many as
+   * take some milliseconds.
+   */
+  readonly replicasPerTurn?: number | undefined;
+  /** Puts a host and handlers that obey a test in the place of the real ones. */
+  readonly controls?:
+    | {
+        logger(real: Logger): Logger;
+        host(real: Host, nodeId: number): Host;
+        handlers(real: readonly Handler[]): readonly Handler[];
+      }
+    | undefined;
+  /** Rejects to end a start, which may otherwise wait for other brokers forever. */
+  readonly abandoned?: Promise<never>;
+  /**
+   * Called once when this process can be served and clients cannot yet. Not called for one of several brokers:
+   * the others wait for it.
+   */
+  readonly beforeClients?: BeforeClients | undefined;
+}
+
+export interface RunningBroker {
+  readonly clusterId: string;
+  readonly nodeId: number;
+  /** The incarnation of the data directory, in Kafka's form of an id. */
+  readonly directoryId: string;
+  readonly listeners: readonly BoundListener[];
+  readonly services: BrokerServices;
+  /** null for a single broker, which has all partitions. */
+  readonly remoteEnds: RemoteEnds | null;
+  readonly upkeep: Upkeep;
+  /** null when clients are served in full, otherwise the reason, for readiness checks. */
+  impediment(): string | null;
+  /**
+   * Refuses new work, gives pending answers a short time to leave, and closes the store in order. Further
+   * calls return the same promise.
+   */
+  stop(): Promise<void>;
+}
+
+/** The data directory belongs to another node or cluster than the configured one. */
+export class IdentityMismatchError extends Error {
+  override readonly name = 'IdentityMismatchError';
+  readonly code = 'IDENTITY_MISMATCH';
+
+  constructor(key: string, configured: string | number, stored: string | number) {
+    super(
+      `The configuration says ${key}=${configured}, and the data directory belongs to ${key}=${stored}. ` +
+        `Use the directory of ${configured}, or set ${key}=${stored}.`,
+    );
+  }
+}
+
+const RESERVE_DELAY_MS = 1_000;
+const JOURNAL_FILE_SHARE_MAX = 1 / 32;
+const JOURNAL_LAZY_SHARE_MAX = 1 / 40;
+const JOURNAL_SHARE_SIZE_BYTES_MIN = 1 << 20;
+
+/** Part of the second that a stop may take. */
+const ANSWERS_GRACE_MS = 500;
+
+/**
+ * Starts a broker: opens the store, reads the metadata log, registers, opens its partitions, then listens.
+ * Rejects with a typed error that names the cause and a remedy: the storage's, `MetadataLogError`,
+ * `MetadataLogDamagedError`, `IdentityMismatchError`, `ListenError`, `RefusedSettingError`.
+ */
+export async function startBroker(given: BrokerOptions): Promise<RunningBroker> {
+  const live = new LiveBrokerConfig(given.config);
+  const { controls } = given;
+  const levels = new LogLevels(controls?.logger(given.logger) ?? given.logger);
+  const options = {
+    ...given,
+    host: controls?.host(given.host, given.config.nodeId) ?? given.host,
+    config: live.config,
+    logger: levels.named('broker'),
+  };
+  const { abandoned, host, config, logger, replicasPerTurn } = options;
+  const security = new ListenerSecurity({
+    ...{ config, host, logger: levels.named('security') },
+    credentialOf: (mechanism, user) => parts.credentialOf(mechanism, user),
+    tokenOf: (mechanism, id) => parts.services.tokens.loginOf(mechanism, id),
+  });
+  const authorizer = authorizerOf({
+    ...{ config, logger: levels.named('authorizer') },
+    rules: () => parts.acls,
+  });
+  const driver = new PartitionDriver(host, replicasPerTurn);
+  const trouble = new DiskTrouble();
+  const store = await Promise.race([
+    openStore({ ...options, logger: levels.named('storage') }, driver, trouble),
+    trouble.lost,
+  ]);
+  const parts = new BrokerParts({
+    host,
+    config,
+    store,
+    driver,
+    live,
+    levels,
+    trouble,
+    replicasPerTurn,
+    security,
+    authorizer,
+  });
+  const close = (): Promise<void> => Promise.race([parts.close(), trouble.lost]);
+  const { services } = parts;
+  const server =
+    options.server === null
+      ? null
+      : (options.server ?? ((all) => createServer(all, controls?.handlers(handlers) ?? handlers)))(services);
+  try {
+    checkIdentity(store, config);
+    // In a cluster the other brokers must reach this one before it can serve; early clients wait.
+    let listeners = config.cluster === null ? [] : ((await server?.listen()) ?? []);
+    await Promise.race([
+      parts.start(listeners),
+      trouble.lost,
+      ...(abandoned === undefined ? [] : [abandoned]),
+    ]);
+    if (server !== null && isAlone(config.cluster))
+      await options.beforeClients?.((stream) => server.connect(stream));
+    if (config.cluster === null) listeners = (await server?.listen()) ?? [];
+    server?.open();
+    const stop = async (): Promise<void> => {
+      await parts.leave();
+      parts.stopWaiting();
+      await server?.stop(ANSWERS_GRACE_MS);
+      await close();
+    };
+    let stopping: Promise<void> | null = null;
+    return {
+      clusterId: parts.clusterId,
+      nodeId: config.nodeId,
+      directoryId: uuidToBase64(store.identity.incarnation),
+      listeners: listeners.filter(({ isForPeers }) => !isForPeers),
+      services,
+      remoteEnds: parts.remoteEnds,
+      upkeep: parts.upkeep,
+      impediment: () => (stopping !== null ? 'stopping' : trouble.words),
+      stop: () => {
+        stopping ??= stop();
+        return stopping;
+      },
+    };
+  } catch (error) {
+    await server?.stop(0);
+    // The start's own error is reported; the next start recovers a directory that was not closed in order.
+    await close().catch((closing: Error) => logger.warn(closing.message));
+    throw error;
+  }
+}
+
+/**
+ * On a small volume the journal takes less: it may have eight files, and what is in it and not in its segments yet
+ * must fit in the reserve when the disk is full.
+ */
+function journalOn({ totalBytes }: DiskSpace, journal: JournalConfig): JournalConfig {
+  if (totalBytes < 0) return journal;
+  const share = (part: number): number => Math.max(JOURNAL_SHARE_SIZE_BYTES_MIN, totalBytes * part);
+  return {
+    ...journal,
+    fileSizeBytes: Math.min(journal.fileSizeBytes, share(JOURNAL_FILE_SHARE_MAX)),
+    lazySizeBytesMax: Math.min(journal.lazySizeBytesMax, share(JOURNAL_LAZY_SHARE_MAX)),
+  };
+}
+
+async function openStore(
+  { host, config, logger }: BrokerOptions,
+  driver: PartitionDriver,
+  trouble: DiskTrouble,
+): Promise<LogStore> {
+  const space = await new Promise<DiskSpace>((fulfil) => {
+    host.disk.space((error, found) => fulfil(error === null ? found : { totalBytes: -1, usableBytes: -1 }));
+  });
+  const journal = journalOn(space, config.journal);
+  const identityIfNew = {
+    // In a cluster the id follows once the other brokers are known.
+    clusterId: config.cluster === null ? (config.clusterId ?? newClusterId(host)) : '',
+    nodeId: config.nodeId,
+    incarnation: randomUuid(host.random),
+  };
+  return new Promise((fulfil, reject) => {
+    openLogStore(
+      host.disk,
+      {
+        ...driver.storeEvents,
+        onStorageFailed: (log, error) => {
+          driver.storeEvents.onStorageFailed(log, error);
+          if (log === null) trouble.failed(error);
+          // The storage itself logs when the disk is full and when it has space again.
+          if (log !== null || error.code !== 'ENOSPC') logger.error(failureNotice(log, error));
+        },
+        onStorageHealed: () => {
+          driver.storeEvents.onStorageHealed();
+          trouble.healed();
+        },
+        identityIfNew,
+        timers: host.monotonic,
+        elapsedMs: () => host.brokerTime.elapsedMs(),
+        endOfTurn: host.endOfTurn,
+        journal,
+        codecs: host.codecs,
+        // Room for one more journal file. Reserved after a delay, so that short-lived
+        // brokers do not pay for it.
+        reserve: { sizeBytes: config.journal.fileSizeBytes, delayMs: RESERVE_DELAY_MS },
+        onNotice: (level, message) => logger[level](message),
+      },
+      (error, store) => (error === null ? fulfil(store) : reject(error)),
+    );
+  });
+}
+
+/** Kafka's form: a random UUID in 22 characters. Tools would take a leading dash for an option. */
+function newClusterId(host: Host): string {
+  for (;;) {
+    const id = uuidToBase64(randomUuid(host.random));
+    if (!id.startsWith('-')) return id;
+  }
+}
+
+function checkIdentity({ identity }: LogStore, { nodeId, clusterId }: BrokerConfig): void {
+  if (identity.nodeId !== nodeId) throw new IdentityMismatchError('node.id', nodeId, identity.nodeId);
+  if (clusterId !== null && identity.clusterId !== '' && identity.clusterId !== clusterId) {
+    throw new IdentityMismatchError('cluster.id', clusterId, identity.clusterId);
+  }
+}

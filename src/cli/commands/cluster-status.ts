@@ -1,0 +1,102 @@
+/** What the `cluster` commands know of a cluster, and how they show it. */
+import { pause } from '../../client/cluster';
+import { describeConfigs, ResourceType } from '../../client/configs';
+import { describeLayout, type Layout, type PlacedPartition } from '../../client/membership';
+import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
+import type { Session } from './session';
+
+export const ALL_BROKERS = { type: ResourceType.broker, name: '' } as const;
+const LOOK_MS = 200;
+const PROGRESS_MS = 2_000;
+
+export const isMoving = ({ adding, removing }: PlacedPartition): boolean =>
+  adding.length + removing.length > 0;
+
+export const targetOf = ({ removing, replicas }: PlacedPartition): readonly number[] =>
+  replicas.filter((id) => !removing.includes(id));
+
+export const sizeOf = ({ sizesBytes }: PlacedPartition): number => Math.max(0, ...sizesBytes.values());
+
+export const megabytesOf = (partitions: readonly PlacedPartition[]): string =>
+  `${Math.round(partitions.reduce((sum, one) => sum + sizeOf(one), 0) / 1e6)} MB`;
+
+export async function drainedOf({ cluster }: Session): Promise<readonly number[]> {
+  const [configs] = await cluster.retrying(() => describeConfigs(cluster, [ALL_BROKERS]));
+  return drainedBrokers(configs!.find(({ name }) => name === DRAINED_BROKERS)?.value ?? null);
+}
+
+/** Looks at the cluster until `lackOf` returns null, and prints what it returns now and then. */
+export async function watch(
+  session: Session,
+  lackOf: (layout: Layout) => Promise<string | null> | string | null,
+): Promise<Layout> {
+  let told = { words: '', atMs: Number.NEGATIVE_INFINITY };
+  for (;;) {
+    const layout = await describeLayout(session.cluster);
+    const words = await lackOf(layout);
+    if (words === null) return layout;
+    if (!session.isJson && words !== told.words && performance.now() - told.atMs >= PROGRESS_MS) {
+      told = { words, atMs: performance.now() };
+      await session.line(words);
+    }
+    await pause(LOOK_MS);
+  }
+}
+
+export async function status(session: Session): Promise<void> {
+  const { controllerId, nodes: all, partitions } = await describeLayout(session.cluster);
+  const drained = await drainedOf(session);
+  const nodes = all.map(({ address, id, isAlive, isVoter, rack }) => {
+    const own = partitions.filter(({ replicas }) => replicas.includes(id));
+    const whileUp = drained.includes(id) ? (own.length > 0 ? 'draining' : 'drained') : 'up';
+    return {
+      ...{ id, address, rack },
+      state: isAlive ? whileUp : 'down',
+      quorum: id === controllerId ? 'leader' : isVoter ? 'voter' : 'observer',
+      replicas: own.length,
+      leaders: own.filter(({ leaderId }) => leaderId === id).length,
+      sizeBytes: isAlive ? own.reduce((sum, { sizesBytes }) => sum + (sizesBytes.get(id) ?? 0), 0) : null,
+    };
+  });
+  const moves = partitions.filter(isMoving).map((partition) => {
+    const { adding, index, name, replicas, sizesBytes } = partition;
+    const sizeBytes = sizeOf(partition);
+    const copiedBytes = Math.min(sizeBytes, ...adding.map((id) => sizesBytes.get(id) ?? 0));
+    return {
+      topic: name,
+      partition: index,
+      from: replicas.filter((id) => !adding.includes(id)),
+      to: targetOf(partition),
+      copiedBytes,
+      sizeBytes,
+    };
+  });
+  const leaderless = partitions.filter(({ leaderId }) => leaderId < 0).length;
+  const underReplicated = partitions.filter(
+    ({ adding, inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length - adding.length,
+  ).length;
+  await session.show(
+    { nodes, partitions: partitions.length, leaderless, underReplicated, moves },
+    async () => {
+      await session.table(
+        ['NODE', 'ADDRESS', 'RACK', 'STATE', 'QUORUM', 'REPLICAS', 'LEADERS', 'BYTES'],
+        nodes.map((node) => Object.values(node)),
+      );
+      await session.line(
+        `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,
+      );
+      if (moves.length === 0) return;
+      await session.table(
+        ['TOPIC', 'PARTITION', 'FROM', 'TO', 'COPIED', 'BYTES'],
+        moves.map((move) => [
+          move.topic,
+          move.partition,
+          move.from.join(),
+          move.to.join(),
+          move.copiedBytes,
+          move.sizeBytes,
+        ]),
+      );
+    },
+  );
+}

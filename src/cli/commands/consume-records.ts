@@ -1,0 +1,250 @@
+/** Reads topics for as long as it takes, alone or as a member of a group, over restarts of their brokers. */
+import { type Cluster, pause, type Topic } from '../../client/cluster';
+import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/group-member';
+import { committedOffsets } from '../../client/groups';
+import { latestTimestamp, listOffsets } from '../../client/offsets';
+import { type Position, Reader, type ReadRecord } from '../../client/reader';
+import { Patience } from './patience';
+import { readersOfOutput } from './pipe-readers';
+import { offsetsAt, type Point } from './points';
+import { chosenPartitions } from './topic';
+
+export interface Consuming {
+  readonly topics: readonly string[];
+  /** As `0,2,5-7`; by default all. */
+  readonly partitions: string | undefined;
+  /** Where to begin, in a group where it has no position. */
+  readonly point: Point;
+  /** Ends where the topics end now. */
+  readonly endsAtEnd: boolean;
+  readonly isolation: 'read_committed' | 'read_uncommitted';
+  readonly group: string | null;
+  /** Whether positions are committed; by default they are. */
+  readonly commits?: boolean;
+  /** Whether a missing topic may be created by the broker; by default it may not. */
+  readonly createsTopics?: boolean;
+}
+
+/** Takes records. false: the reader of the output has gone, and took only a part. */
+export type Show = (records: readonly ReadRecord[]) => Promise<boolean>;
+
+/** Limit for one poll, and so for the time until an interrupt is noticed. */
+const POLL_MS = 500;
+const COMMIT_INTERVAL_MS = 5_000;
+
+/**
+ * Decides when to end: after a number of records, after a time without any, at an interrupt, or when the
+ * output has no reader.
+ */
+export class Ending {
+  #isStopped = false;
+  readonly #readers = readersOfOutput();
+  readonly #idleMs: number;
+  #left: number;
+  #lastMs = performance.now();
+  #signalNumber: number | null = null;
+  readonly stop = (_signal?: string, signalNumber?: number): void => {
+    this.#isStopped = true;
+    this.#signalNumber = signalNumber ?? null;
+  };
+
+  /** @param idleMs  By default it waits for records as long as it takes. */
+  constructor(num = Number.POSITIVE_INFINITY, idleMs = Number.POSITIVE_INFINITY) {
+    this.#left = num;
+    this.#idleMs = idleMs;
+    // A second interrupt ends the process as usual.
+    process.once('SIGINT', this.stop);
+    process.once('SIGTERM', this.stop);
+  }
+
+  get isReached(): boolean {
+    return this.#isStopped || this.#left === 0 || this.isIdle || this.#readers?.haveGone() === true;
+  }
+
+  /** The exit code by which shells know a program that a signal has ended; 0 without a signal. */
+  get signalCode(): number {
+    return this.#signalNumber === null ? 0 : 128 + this.#signalNumber;
+  }
+
+  get isIdle(): boolean {
+    return this.#left > 0 && performance.now() - this.#lastMs > this.#idleMs;
+  }
+
+  /** How long a poll may last at most. */
+  get pollMs(): number {
+    return Math.min(POLL_MS, this.#idleMs);
+  }
+
+  /** The time without records begins anew. */
+  begin(): void {
+    this.#lastMs = performance.now();
+  }
+
+  /** The first of `records`, as many as may still be printed. */
+  take<T>(records: readonly T[]): readonly T[] {
+    const taken = records.length > this.#left ? records.slice(0, this.#left) : records;
+    this.#left -= taken.length;
+    if (taken.length > 0) this.begin();
+    return taken;
+  }
+
+  close(): void {
+    process.off('SIGINT', this.stop);
+    process.off('SIGTERM', this.stop);
+  }
+}
+
+export async function consumeRecords(
+  cluster: Cluster,
+  what: Consuming,
+  show: Show,
+  ending: Ending,
+): Promise<void> {
+  if (what.group === null) await consumeAlone(cluster, what, show, ending);
+  else await consumeInGroup(cluster, what, what.group, show, ending);
+}
+
+async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, ending: Ending): Promise<void> {
+  const { createsTopics, endsAtEnd, isolation, partitions, point, topics } = what;
+  const positions: Position[] = [];
+  for (const name of topics) {
+    await cluster.topic(name, createsTopics);
+    const begin = async (topic: Topic): Promise<readonly Position[]> => {
+      const indexes = chosenPartitions(topic, '--partitions', partitions);
+      const offsets = await offsetsAt(cluster, topic, point, indexes);
+      const ends = endsAtEnd ? await listOffsets(cluster, topic, latestTimestamp, indexes) : null;
+      return indexes.map((partition) => {
+        const endOffset = ends?.get(partition) ?? null;
+        return { topic: name, partition, offset: offsets.get(partition)!, endOffset };
+      });
+    };
+    positions.push(...(await cluster.retryingOn(name, begin)));
+  }
+  await cluster.describe(topics);
+  ending.begin();
+  const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
+  const patience = patienceOf(cluster, what);
+  while (!ending.isReached && !reader.isAtEnd) {
+    const records = await patience.attempt(() => reader.poll());
+    if (!(await show(ending.take(records ?? [])))) ending.stop();
+  }
+}
+
+/** A consumer that follows waits for its brokers as long as it takes. */
+const patienceOf = (cluster: Cluster, { endsAtEnd }: Consuming): Patience =>
+  new Patience(endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
+
+async function consumeInGroup(
+  cluster: Cluster,
+  what: Consuming,
+  group: string,
+  show: Show,
+  ending: Ending,
+): Promise<void> {
+  const { createsTopics, endsAtEnd, isolation, point, topics } = what;
+  for (const name of topics) await cluster.topic(name, createsTopics);
+  const member = new GroupMember(cluster, group, topics);
+  const patience = patienceOf(cluster, what);
+  const printed: Printed = new Map();
+  const readOnce = async (): Promise<boolean> => {
+    const assigned = await member.join();
+    patience.found();
+    const positions = await positionsOf(cluster, group, assigned, point, endsAtEnd);
+    continueBehind(printed, positions);
+    // Also where nothing is read: the next member begins there, and not at the end that is then.
+    for (const { offset, partition, topic } of positions)
+      printed.set(`${topic} ${partition}`, { topic, partition, offset });
+    await cluster.describe(topics);
+    ending.begin();
+    const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
+    return readGeneration(member, reader, what, show, ending, printed);
+  };
+  try {
+    let isAtEnd = false;
+    while (!ending.isReached && !isAtEnd) isAtEnd = (await patience.attempt(readOnce)) ?? false;
+  } finally {
+    // A broker that is away forgets the member after the session timeout.
+    if (!patience.isWaiting) await member.leave();
+  }
+}
+
+/** Positions that are not committed yet, behind the printed records, by topic and partition. */
+type Printed = Map<string, { readonly topic: string; readonly partition: number; readonly offset: number }>;
+
+/**
+ * After an outage some printed records are not committed: they are not printed again. Those of partitions that belong
+ * to another member now are its own.
+ */
+function continueBehind(printed: Printed, positions: readonly Position[]): void {
+  const keys = new Set(positions.map(({ partition, topic }) => `${topic} ${partition}`));
+  for (const key of printed.keys()) if (!keys.has(key)) printed.delete(key);
+  for (const position of positions) {
+    const { offset = 0 } = printed.get(`${position.topic} ${position.partition}`) ?? {};
+    position.offset = Math.max(position.offset, offset);
+  }
+}
+
+/** Reads until the generation ends (false) or all is done (true), and commits the printed records. */
+async function readGeneration(
+  member: GroupMember,
+  reader: Reader,
+  { commits = true, endsAtEnd }: Consuming,
+  show: Show,
+  ending: Ending,
+  printed: Printed,
+): Promise<boolean> {
+  const commit = async (): Promise<void> => {
+    if (!commits) return;
+    await member.commit([...printed.values()]);
+    printed.clear();
+  };
+  let heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
+  let commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
+  // A member without partitions waits for some that others may leave.
+  while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
+    const records = ending.take(await reader.poll());
+    if (await show(records)) {
+      for (const { topic, partition, offset } of records)
+        printed.set(`${topic} ${partition}`, { topic, partition, offset: offset + 1 });
+    } else ending.stop();
+    if (reader.positions.length === 0) await pause(POLL_MS);
+    if (performance.now() >= commitAtMs) {
+      await commit();
+      commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
+    }
+    if (performance.now() < heartbeatAtMs) continue;
+    heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
+    if (await member.heartbeat()) continue;
+    await commit();
+    return false;
+  }
+  await commit();
+  return true;
+}
+
+async function positionsOf(
+  cluster: Cluster,
+  group: string,
+  assigned: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+  point: Point,
+  endsAtEnd: boolean,
+): Promise<readonly Position[]> {
+  const committed = new Map(
+    (await committedOffsets(cluster, group)).map(({ topic, partition, offset }) => [
+      `${topic} ${partition}`,
+      offset,
+    ]),
+  );
+  const positions: Position[] = [];
+  for (const { topic: name, partitions } of assigned) {
+    const [defaults, ends] = await cluster.retryingOn(name, async (topic) => [
+      await offsetsAt(cluster, topic, point, partitions),
+      endsAtEnd ? await listOffsets(cluster, topic, latestTimestamp, partitions) : null,
+    ]);
+    for (const partition of partitions) {
+      const offset = committed.get(`${name} ${partition}`) ?? defaults.get(partition)!;
+      positions.push({ topic: name, partition, offset, endOffset: ends?.get(partition) ?? null });
+    }
+  }
+  return positions;
+}

@@ -1,0 +1,80 @@
+/** `pyralog health`: a health check for containers; the exit code tells whether a broker serves. */
+
+import type { Argv } from 'yargs';
+import { addressText } from '../../../protocol';
+import { Cluster, parseBootstrap } from '../../client/cluster';
+import type { Address } from '../../client/connection';
+import { AuthenticationError } from '../../client/errors';
+import { jsonText, tell, write } from './output';
+import { type ProtectionArguments, protectionOf, withProtectionOptions } from './protections';
+import { BOOTSTRAP_VARIABLE } from './session';
+
+interface HealthArguments extends ProtectionArguments {
+  readonly bootstrap: string | undefined;
+  readonly host: string | undefined;
+  readonly port: number | undefined;
+  readonly timeout: number;
+  readonly json: boolean;
+}
+
+export function healthCommand(command: Argv): Argv {
+  return withProtectionOptions(command)
+    .option('bootstrap', {
+      alias: ['b', 'bootstrap-server'],
+      type: 'string',
+      describe: 'The broker as host:port',
+      defaultDescription: `$${BOOTSTRAP_VARIABLE}`,
+    })
+    .option('host', { type: 'string', describe: 'Address of the broker', defaultDescription: 'localhost' })
+    .option('port', { type: 'number', describe: 'Its port for clients', defaultDescription: '9092' })
+    .conflicts('bootstrap', ['host', 'port'])
+    .option('timeout', { type: 'number', default: 2_000, describe: 'Milliseconds to wait for an answer' })
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as Argv;
+}
+
+/** Of several bootstrap servers the first is asked. null: the option is no address. */
+function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
+  const isNamed = host !== undefined || port !== undefined;
+  const text = bootstrap ?? (isNamed ? undefined : process.env[BOOTSTRAP_VARIABLE]);
+  if (text) return parseBootstrap(text)?.[0] ?? null;
+  return { host: host ?? 'localhost', port: port ?? 9092 };
+}
+
+/** Healthy: the broker answers ApiVersions and Metadata, and every partition in its metadata has a leader. */
+export async function runHealth(argv: HealthArguments): Promise<void> {
+  const { json, timeout: timeoutMs } = argv;
+  const address = addressOf(argv);
+  if (address === null || address.port < 1 || address.port > 65_535) {
+    const wrong =
+      address === null
+        ? `--bootstrap ${argv.bootstrap ?? process.env[BOOTSTRAP_VARIABLE]}: expected host:port`
+        : `--port ${address.port}: expected a whole number from 1 to 65535`;
+    tell(`pyralog: ${wrong}\n`);
+    process.exitCode = 1;
+    return;
+  }
+  const { host, port } = address;
+  const at = addressText(address);
+  let cluster: Cluster | null = null;
+  const startMs = performance.now();
+  let problem: string | null = null;
+  let leaderless = 0;
+  try {
+    const protection = await protectionOf(argv);
+    cluster = new Cluster({ ...protection, bootstrap: [address], clientId: 'pyralog-health', timeoutMs });
+    const view = await cluster.describe(null);
+    for (const { partitions } of view.topics)
+      leaderless += partitions.filter(({ leaderId }) => leaderId < 0).length;
+    if (leaderless > 0) problem = `${leaderless} partitions have no leader`;
+  } catch (error) {
+    if (error instanceof AuthenticationError) problem = error.words;
+    else problem = error instanceof Error ? error.message : String(error);
+  } finally {
+    cluster?.close();
+  }
+  const answerMs = Math.round(performance.now() - startMs);
+  if (json) await write(jsonText({ healthy: problem === null, host, port, answerMs, problem }));
+  else if (problem === null) await write(`${at} serves, answered in ${answerMs} ms\n`);
+  else tell(`pyralog: ${at}: ${problem}\n`);
+  process.exitCode = problem === null ? 0 : 1;
+}

@@ -1,0 +1,169 @@
+/** `pyralog produce TOPIC`: each line of standard input is a record. */
+import type { Argv } from 'yargs';
+import { CompressionCode } from '../../../protocol/batch';
+import { Producer, RecordTooLargeError, type Written } from '../../client/producer';
+import { type InputRecord, InputRecords } from './input-records';
+import { LineSplitter } from './lines';
+import { ArgumentError, tell, write } from './output';
+import { unescaped } from './record-format';
+import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
+
+const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+
+interface ProduceArguments extends SessionArguments {
+  readonly topic: string;
+  readonly key: string | undefined;
+  readonly keyDelimiter: string | undefined;
+  readonly delimiter: string | undefined;
+  readonly header: readonly string[];
+  readonly partition: number | undefined;
+  readonly acks: string;
+  readonly compression: (typeof codecs)[number];
+  readonly nullOnEmpty: boolean;
+  readonly timestamp: number | undefined;
+  readonly autoCreate: boolean;
+}
+
+/** Size limit for one request, well below the default limit of brokers. */
+const BATCH_SIZE_BYTES_MAX = 512 * 1024;
+const BATCH_RECORDS_MAX = 10_000;
+
+export function produceCommand(command: Argv): Argv {
+  return withSessionOptions(command)
+    .usage('$0 produce <topic>  < lines')
+    .describe('json', 'Print JSON, and take the records that consume --json prints')
+    .positional('topic', { type: 'string', demandOption: true, describe: 'Topic' })
+    .option('key-delimiter', {
+      alias: 'K',
+      type: 'string',
+      describe: 'Divides key and value of a line; a line without it has no key',
+    })
+    .option('key', { alias: 'k', type: 'string', describe: 'Key of every record' })
+    .conflicts('key', 'key-delimiter')
+    .option('header', {
+      alias: 'H',
+      type: 'string',
+      array: true,
+      nargs: 1,
+      default: [] as string[],
+      describe: 'name=value for every record; may be repeated',
+    })
+    .option('partition', {
+      alias: 'p',
+      type: 'number',
+      describe: 'Partition of every record',
+      defaultDescription: 'by key, in turns without one',
+    })
+    .option('acks', {
+      alias: ['a', 'request-required-acks'],
+      type: 'string',
+      choices: ['all', '-1', '1', '0'],
+      default: 'all',
+      describe: 'Copies to wait for',
+    })
+    .option('compression', {
+      alias: ['z', 'compression-codec'],
+      choices: codecs,
+      default: 'none' as const,
+      describe: 'Codec',
+    })
+    .option('delimiter', {
+      alias: 'D',
+      type: 'string',
+      describe: 'Divides records',
+      defaultDescription: 'the end of a line, \\n or \\r\\n',
+    })
+    .option('null-on-empty', {
+      alias: 'Z',
+      type: 'boolean',
+      default: false,
+      describe: 'An empty key or value is null: a tombstone',
+    })
+    .option('timestamp', { type: 'number', describe: 'Unix milliseconds of every record' })
+    .option('auto-create', {
+      type: 'boolean',
+      default: true,
+      describe: 'Let the broker create a missing topic, if it does that',
+    }) as Argv;
+}
+
+export function runProduce(argv: ProduceArguments): Promise<void> {
+  return inSession(argv, (session) => produce(session, argv));
+}
+
+async function produce(session: Session, argv: ProduceArguments): Promise<void> {
+  const input = new InputRecords(argv);
+  if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
+    throw new ArgumentError(`--partition ${argv.partition}: expected a number from 0 on`);
+  const producer = new Producer(session.cluster, {
+    topic: argv.topic,
+    acks: argv.acks === 'all' ? -1 : (Number(argv.acks) as -1 | 0 | 1),
+    compression: CompressionCode[argv.compression],
+    partition: argv.partition ?? null,
+    allowAutoTopicCreation: argv.autoCreate,
+  });
+  await producer.start();
+  const summary = new Map<number, number>();
+  const told = async (written: readonly Written[]): Promise<void> => {
+    for (const { partition, baseOffset, count } of written) {
+      summary.set(partition, (summary.get(partition) ?? 0) + count);
+      if (argv.json) await write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
+    }
+  };
+  const lines = new LineSplitter(unescaped(argv.delimiter ?? '\\n'));
+  const send = (some: readonly Buffer[]): Promise<void> => writeAll(producer, input, some, told);
+  // While one chunk is being written the next ones gather in the pipe: batches grow under load, and a
+  // single typed line is sent at once.
+  for await (const chunk of process.stdin) await send(lines.add(chunk as Buffer));
+  await send(lines.end());
+  if (process.stderr.isTTY === true && !argv.json) {
+    for (const [partition, count] of [...summary].sort(([left], [right]) => left - right))
+      tell(`${argv.topic}-${partition}: ${count} written\n`);
+  }
+}
+
+/** Writes what `lines` hold. After a line that is no record, those before it are still written. */
+async function writeAll(
+  producer: Producer,
+  input: InputRecords,
+  lines: readonly Buffer[],
+  told: (written: readonly Written[]) => Promise<void>,
+): Promise<void> {
+  let batch: InputRecord[] = [];
+  let sizeBytes = 0;
+  const send = async (): Promise<void> => {
+    if (batch.length > 0) await told(await written(producer, batch));
+    batch = [];
+    sizeBytes = 0;
+  };
+  for (const line of lines) {
+    let record: InputRecord | null;
+    try {
+      record = input.take(line, Date.now());
+    } catch (error) {
+      await send();
+      throw error;
+    }
+    if (record === null) continue;
+    const isFull = batch.length === BATCH_RECORDS_MAX || sizeBytes + line.length > BATCH_SIZE_BYTES_MAX;
+    if (isFull) await send();
+    batch.push(placed(record, producer.partitionCount));
+    sizeBytes += line.length;
+  }
+  await send();
+}
+
+/** A copy of a topic may have fewer partitions: records of the others go by their keys. */
+function placed(record: InputRecord, partitionCount: number): InputRecord {
+  return (record.partition ?? 0) < partitionCount ? record : { ...record, partition: null };
+}
+
+async function written(producer: Producer, batch: readonly InputRecord[]): Promise<readonly Written[]> {
+  try {
+    return await producer.write(batch);
+  } catch (error) {
+    if (!(error instanceof RecordTooLargeError)) throw error;
+    const { line } = error.record as InputRecord;
+    throw new ArgumentError(`Line ${line}: ${error.message}`);
+  }
+}

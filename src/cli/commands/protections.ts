@@ -1,0 +1,94 @@
+/** How a command reaches a broker that wants TLS or a login. */
+import { readFileSync } from 'node:fs';
+import type { Argv } from 'yargs';
+import type { ClientSecurity } from '../../client/security';
+import { ArgumentError } from './output';
+import { passwordIn, typedPassword } from './passwords';
+
+export interface ProtectionArguments {
+  readonly commandConfig: string | undefined;
+  readonly tls: boolean | undefined;
+  readonly ca: string | undefined;
+  readonly cert: string | undefined;
+  readonly sasl: string | undefined;
+  readonly saslMechanism: string | undefined;
+  readonly saslPasswordFile: string | undefined;
+}
+
+/** A properties file for commands without `--command-config`. */
+const CONFIG_VARIABLE = 'PYRALOG_COMMAND_CONFIG';
+/** The password of the user of `--sasl`. */
+const PASSWORD_VARIABLE = 'PYRALOG_PASSWORD';
+
+const STRONGEST = 'SCRAM-SHA-512';
+
+export function withProtectionOptions<T>(command: Argv<T>): Argv<T & ProtectionArguments> {
+  return command
+    .option('command-config', {
+      type: 'string',
+      describe: "Properties file of a client, as Kafka's tools take it",
+      defaultDescription: `$${CONFIG_VARIABLE}`,
+    })
+    .option('tls', { type: 'boolean', describe: 'Connect with TLS' })
+    .option('ca', {
+      type: 'string',
+      describe: 'TLS, and the authority of the broker: PEM, PKCS12 or JKS file',
+    })
+    .option('cert', { type: 'string', describe: 'TLS, and your own key and certificate: PEM file' })
+    .option('sasl', { type: 'string', describe: 'Log in as this user' })
+    .option('sasl-mechanism', {
+      choices: ['PLAIN', 'SCRAM-SHA-256', STRONGEST],
+      describe: 'How to log in',
+      defaultDescription: STRONGEST,
+    })
+    .option('sasl-password-file', {
+      type: 'string',
+      describe: 'File with the password of the user',
+      defaultDescription: `$${PASSWORD_VARIABLE}, or you are asked`,
+    }) as Argv<unknown> as Argv<T & ProtectionArguments>;
+}
+
+/** @throws ArgumentError, ClientSecurityError */
+export async function protectionOf(argv: ProtectionArguments): Promise<ClientSecurity> {
+  const settings = new Map(await settingsIn(argv.commandConfig ?? process.env[CONFIG_VARIABLE]));
+  const protocol = settings.get('security.protocol') ?? 'PLAINTEXT';
+  const { ca, cert, sasl: user, saslMechanism: mechanism, saslPasswordFile: file } = argv;
+  if (user === undefined && (mechanism ?? file) !== undefined)
+    throw new ArgumentError(
+      `--sasl-${mechanism === undefined ? 'password-file' : 'mechanism'} needs --sasl USER`,
+    );
+  const hasTls = argv.tls ?? (ca !== undefined || cert !== undefined || /SSL$/i.test(protocol));
+  const logsIn = user !== undefined || /^SASL/i.test(protocol);
+  // One that is wrong is named in the error.
+  if (/^(?:SASL_)?(?:PLAINTEXT|SSL)$/i.test(protocol))
+    settings.set('security.protocol', `${logsIn ? 'SASL_' : ''}${hasTls ? 'SSL' : 'PLAINTEXT'}`);
+  if (ca !== undefined) settings.set('ssl.truststore.location', ca);
+  if (cert !== undefined) settings.set('ssl.keystore.location', cert);
+  if (user !== undefined) settings.set('sasl.mechanism', mechanism ?? STRONGEST);
+  const { clientSecurity } = await import('../../client/security');
+  return clientSecurity(
+    settings,
+    null,
+    user === undefined ? null : { user, password: await passwordOf(user, file) },
+  );
+}
+
+async function settingsIn(path: string | undefined): Promise<ReadonlyMap<string, string>> {
+  if (!path) return new Map();
+  const { readProperties } = await import('../../config/properties');
+  try {
+    return readProperties(readFileSync(path)).values;
+  } catch (error) {
+    throw new ArgumentError(`--command-config ${path}: ${(error as Error).message}`);
+  }
+}
+
+async function passwordOf(user: string, file: string | undefined): Promise<string> {
+  if (file !== undefined) return passwordIn('--sasl-password-file', file);
+  const password = process.env[PASSWORD_VARIABLE];
+  if (password) return password;
+  if (process.stdin.isTTY === true) return typedPassword(`Password of ${user}: `, process.stdin);
+  throw new ArgumentError(
+    `--sasl ${user} needs a password: in --sasl-password-file or $${PASSWORD_VARIABLE}`,
+  );
+}

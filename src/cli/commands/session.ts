@@ -1,0 +1,104 @@
+/** Shared by all commands that connect to a broker: options, connection, exit code. */
+import type { Argv } from 'yargs';
+import { Cluster, parseBootstrap } from '../../client/cluster';
+import { printable } from '../../text/printable';
+import type { Cell } from './output';
+import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
+import { type ProtectionArguments, protectionOf, withProtectionOptions } from './protections';
+
+export interface SessionArguments extends ProtectionArguments {
+  readonly bootstrap: string;
+  readonly timeout: number;
+  readonly json: boolean;
+}
+
+/** Names the brokers for commands without `--bootstrap`. */
+export const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
+const DEFAULT_BOOTSTRAP = 'localhost:9092';
+
+export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArguments> {
+  return withProtectionOptions(command)
+    .option('bootstrap', {
+      alias: ['b', 'bootstrap-server'],
+      type: 'string',
+      default: process.env[BOOTSTRAP_VARIABLE] || DEFAULT_BOOTSTRAP,
+      defaultDescription: `$${BOOTSTRAP_VARIABLE}, or ${DEFAULT_BOOTSTRAP}`,
+      describe: 'Brokers to begin with, host:port, separated by commas',
+    })
+    .option('timeout', { type: 'number', default: 10_000, describe: 'Milliseconds to wait for an answer' })
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+}
+
+/** Timers of Node end at 24 days, and other waits are added. */
+const TIMEOUT_MAX_MS = 24 * 3_600_000;
+
+export interface Session {
+  readonly cluster: Cluster;
+  readonly isJson: boolean;
+  table(columns: readonly string[], rows: readonly (readonly Cell[])[]): Promise<unknown>;
+  /** Prints the value with --json, the result of `readable` without. */
+  show(value: unknown, readable: () => Promise<unknown>): Promise<unknown>;
+  line(text: string): Promise<unknown>;
+  /** Reports a partial failure; the rest of the work goes on, and the exit code is 1. */
+  failed(error: unknown): void;
+}
+
+/** Runs `work` with a connection to the cluster; exit code 1 and one line on standard error when it fails. */
+export async function inSession(
+  argv: SessionArguments,
+  work: (session: Session) => Promise<void>,
+): Promise<void> {
+  const failed = (error: unknown): void => {
+    tell(errorText(error));
+    process.exitCode = 1;
+  };
+  let cluster: Cluster | null = null;
+  try {
+    const bootstrap = parseBootstrap(argv.bootstrap);
+    if (bootstrap === null)
+      throw new ArgumentError(`--bootstrap ${argv.bootstrap}: expected host:port, separated by commas`);
+    if (!(argv.timeout > 0 && argv.timeout <= TIMEOUT_MAX_MS))
+      throw new ArgumentError(`--timeout ${argv.timeout}: expected milliseconds, up to a day`);
+    const protection = await protectionOf(argv);
+    cluster = new Cluster({ ...protection, bootstrap, clientId: 'pyralog-cli', timeoutMs: argv.timeout });
+    await work({
+      cluster,
+      isJson: argv.json,
+      table: (columns, rows) => write(tableText(columns, rows)),
+      show: (value, readable) => (argv.json ? write(jsonText(value)) : readable()),
+      line: (text) => write(`${printable(text)}\n`),
+      failed,
+    });
+  } catch (error) {
+    failed(error);
+  } finally {
+    cluster?.close();
+  }
+}
+
+/** `key=value` words. @throws ArgumentError */
+export function parsePairs(option: string, words: readonly string[]): readonly (readonly [string, string])[] {
+  return words.map((word) => {
+    const equals = word.indexOf('=');
+    if (equals <= 0) throw new ArgumentError(`${option} ${word}: expected key=value`);
+    return [word.slice(0, equals), word.slice(equals + 1)];
+  });
+}
+
+/** No cluster has as many partitions. */
+const PARTITION_MAX = 1_000_000;
+
+/** Parses `0,2,5-7`; null when the option is missing. @throws ArgumentError */
+export function parsePartitions(option: string, text: string | undefined): readonly number[] | null {
+  if (text === undefined) return null;
+  const partitions = new Set<number>();
+  for (const part of text.split(',')) {
+    const match = /^\s*(\d+)(?:-(\d+))?\s*$/.exec(part);
+    const first = Number(match?.[1]);
+    const last = Number(match?.[2] ?? match?.[1]);
+    if (!(first <= last && last <= PARTITION_MAX))
+      throw new ArgumentError(`${option} ${text}: expected numbers, as 0,2,5-7`);
+    for (let index = first; index <= last; index++) partitions.add(index);
+  }
+  return [...partitions];
+}

@@ -1,0 +1,125 @@
+/** `pyralog test …`: orders of a test to a broker that was started with `--test-controls`. */
+import { readFileSync } from 'node:fs';
+import type { Argv, Options } from 'yargs';
+import { type Kind, type Word, words } from '../../test-controls/words';
+import { printable } from '../../text/printable';
+import { ArgumentError, type Cell, errorText, jsonText, tableText, tell, write } from './output';
+
+interface TestArguments {
+  readonly admin: string;
+  readonly json: boolean;
+}
+
+/** Names the admin port for commands without `--admin`. */
+const ADMIN_VARIABLE = 'PYRALOG_ADMIN';
+const DEFAULT_ADMIN = 'localhost:9644';
+
+const optionOf: Readonly<Record<Kind, Options>> = {
+  text: { type: 'string' },
+  texts: { type: 'string', array: true, nargs: 1 },
+  number: { type: 'number' },
+  numbers: { type: 'number', array: true, nargs: 2 },
+  flag: { type: 'boolean' },
+  lines: { type: 'string' },
+};
+
+const dashed = (name: string): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+
+export function testCommand(command: Argv): Argv {
+  const own = command
+    .usage('$0 test <what>')
+    .option('admin', {
+      type: 'string',
+      default: process.env[ADMIN_VARIABLE] || DEFAULT_ADMIN,
+      defaultDescription: `$${ADMIN_VARIABLE}, or ${DEFAULT_ADMIN}`,
+      describe: 'Admin port of the broker, host:port',
+    })
+    .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
+  for (const [word, { describe, first }] of Object.entries(words)) {
+    const positional = first === undefined ? '' : first.startsWith('[') ? ` ${first}` : ` <${first}>`;
+    own.command(
+      `${word}${positional}`,
+      describe,
+      (each) => declare(each as Argv, words[word]!),
+      (argv) => run(word, argv as unknown as TestArguments & Readonly<Record<string, unknown>>),
+    );
+  }
+  return own.demandCommand(1, 'Name what to do, for instance: pyralog test advance 7d');
+}
+
+function declare(command: Argv, { first, values }: Word): Argv {
+  const alone = first?.replace(/[[\]]/g, '');
+  for (const [name, { describe, kind }] of Object.entries(values)) {
+    if (name === alone) command.positional(name, { type: kind === 'number' ? 'number' : 'string', describe });
+    else command.option(dashed(name), { ...optionOf[kind], describe });
+  }
+  return command;
+}
+
+async function run(word: string, argv: TestArguments & Readonly<Record<string, unknown>>): Promise<void> {
+  try {
+    const values = Object.fromEntries(
+      Object.entries(words[word]!.values)
+        .map(([name, { kind }]) => [name, inFile(kind, argv[name] ?? argv[dashed(name)])])
+        .filter(([, value]) => value !== undefined),
+    );
+    const answer = await say(argv.admin, word, values);
+    await write(argv.json ? jsonText(answer) : readable(answer));
+  } catch (error) {
+    tell(errorText(error));
+    process.exitCode = 1;
+  }
+}
+
+function inFile(kind: Kind, given: unknown): unknown {
+  if (kind !== 'lines') return given;
+  try {
+    const lines = readFileSync(String(given), 'utf8').split('\n');
+    return lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line) as unknown);
+  } catch (error) {
+    throw new ArgumentError(`${given}: ${(error as Error).message}`);
+  }
+}
+
+async function say(admin: string, word: string, values: object): Promise<Readonly<Record<string, unknown>>> {
+  let response: Response;
+  try {
+    response = await fetch(`http://${admin}/test/${word}`, { method: 'POST', body: JSON.stringify(values) });
+  } catch (error) {
+    const { cause, message } = error as Error;
+    throw new ArgumentError(`${admin}: ${cause instanceof Error ? cause.message : message}`);
+  }
+  const answer = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
+  if (answer === null) throw new ArgumentError(`${admin} is not the admin port of a broker`);
+  if (!response.ok) throw new ArgumentError(String(answer.error));
+  return answer;
+}
+
+/** Lists become tables, other values lines. A recording is for a file. */
+function readable(answer: Readonly<Record<string, unknown>>): string {
+  if (Array.isArray(answer.recording))
+    return answer.recording.map((line) => `${JSON.stringify(line)}\n`).join('');
+  if (Array.isArray(answer.explanation))
+    return answer.explanation.map((line) => `${printable(String(line))}\n`).join('');
+  return Object.entries(answer)
+    .map(([name, value]) => (Array.isArray(value) ? tableOf(name, value) : `${name} ${cellOf(value)}\n`))
+    .join('');
+}
+
+function tableOf(name: string, rows: readonly unknown[]): string {
+  const objects = rows.map((row) =>
+    typeof row === 'object' && row !== null ? (row as Readonly<Record<string, unknown>>) : { [name]: row },
+  );
+  const columns = [...new Set(objects.flatMap((row) => Object.keys(row)))];
+  if (columns.length === 0) return `no ${name}\n`;
+  const heads = columns.map((column) => dashed(column).replaceAll('-', ' ').toUpperCase());
+  return tableText(
+    heads,
+    objects.map((row) => columns.map((column) => cellOf(row[column]))),
+  );
+}
+
+const cellOf = (value: unknown): Cell => {
+  if (value === null || value === undefined) return null;
+  return typeof value === 'number' || typeof value === 'string' ? value : JSON.stringify(value);
+};

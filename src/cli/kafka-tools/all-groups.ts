@@ -1,0 +1,81 @@
+/** `kafka-groups`: the groups of all types. */
+import type { Cluster } from '../../client/cluster';
+import { type ListedGroup, listGroups } from '../../client/groups';
+import { exceptionText, illegal, sentenceOf, traceText } from './java/errors';
+import { adminOf, awaitAdmin, readSettings } from './shell/connect';
+import { exclude, flag, type Given, text, UsageError } from './shell/options';
+import { padded, type Terminal } from './shell/terminal';
+import type { Tool } from './shell/tool';
+
+const options = {
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  list: flag('List the groups'),
+  'group-type': text('type', 'Only groups of this type: classic, consumer, share or streams'),
+  protocol: text('protocol', 'Only groups of this protocol'),
+  consumer: flag('Only groups of consumers, of any type'),
+  share: flag('Only share groups'),
+  streams: flag('Only streams groups'),
+} as const;
+
+type AllGiven = Given<keyof typeof options>;
+
+const types: Readonly<Record<string, string>> = {
+  ...{ classic: 'Classic', consumer: 'Consumer', share: 'Share', streams: 'Streams' },
+};
+const PATIENCE_MS = 30_000;
+
+export const allGroupsTool: Tool = {
+  about: 'This tool helps to list groups of all types.',
+  options,
+  run: async (given: AllGiven, terminal) => {
+    if (!given.has('bootstrap-server')) throw new UsageError('Missing required option(s) [bootstrap-server]');
+    if (!given.has('list')) throw new UsageError('Command must include exactly one action: --list.');
+    const type = given.text('group-type')?.toLowerCase();
+    if (type !== undefined && !Object.hasOwn(types, type)) {
+      const error = illegal('--group-type must be a valid group type.');
+      terminal.tell(`${sentenceOf(error)}\n${exceptionText(error)}\n`);
+      return 1;
+    }
+    exclude(given, 'consumer', 'group-type', 'protocol', 'share', 'streams');
+    exclude(given, 'share', 'consumer', 'group-type', 'protocol', 'streams');
+    exclude(given, 'streams', 'consumer', 'group-type', 'protocol', 'share');
+    let cluster: Cluster | null = null;
+    try {
+      cluster = await adminOf(
+        given.text('bootstrap-server')!,
+        await readSettings(given.text('command-config')),
+      );
+      await awaitAdmin(cluster, terminal, 'listGroups', PATIENCE_MS);
+      await print((await listGroups(cluster)).filter(filterOf(given, type)), terminal);
+      return 0;
+    } catch (error) {
+      await terminal.print(`Error while executing groups command : ${sentenceOf(error)}\n`);
+      terminal.tell(traceText(error));
+      return 1;
+    } finally {
+      await cluster?.close();
+    }
+  },
+};
+
+function filterOf(given: AllGiven, chosen: string | undefined): (group: ListedGroup) => boolean {
+  const wanted = given.text('protocol');
+  if (chosen !== undefined || wanted !== null)
+    return ({ protocol, type }) =>
+      (chosen === undefined || type === chosen) && (wanted === null || protocol === wanted);
+  if (given.has('consumer'))
+    return ({ protocol, type }) => protocol === 'consumer' || protocol === '' || type === 'consumer';
+  const own = (['share', 'streams'] as const).find((type) => given.has(type));
+  return ({ type }) => own === undefined || type === own;
+}
+
+async function print(groups: readonly ListedGroup[], terminal: Terminal): Promise<void> {
+  const rows = groups.map(({ group, protocol, type }) => [group, types[type] ?? '', protocol]);
+  const widths = Array(3).fill(Math.max(20, ...rows.flat().map((cell) => cell.length)));
+  const lines = [
+    padded(['GROUP', 'TYPE', 'PROTOCOL'], widths),
+    ...rows.map((row) => `${padded(row, widths)} `),
+  ];
+  await terminal.print(lines.map((line) => `${line}\n`).join(''));
+}

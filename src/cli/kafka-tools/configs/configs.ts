@@ -1,0 +1,183 @@
+/** `kafka-configs`: shows and changes settings of topics, brokers, groups, users and others. */
+import type { Cluster } from '../../../client/cluster';
+import {
+  alterConfigs,
+  type Config,
+  type ConfigChange,
+  ConfigSource,
+  describeConfigs,
+  listConfigured,
+  ResourceType,
+} from '../../../client/configs';
+import { listGroups } from '../../../client/groups';
+import { illegal, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
+import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, patienceOf, readSettings } from '../shell/connect';
+import { OptionError, UsageError } from '../shell/options';
+import type { Terminal } from '../shell/terminal';
+import type { Tool } from '../shell/tool';
+import {
+  type ConfigsGiven,
+  type ConfigType,
+  checkActions,
+  configOptions,
+  type Entity,
+  entitiesOf,
+  settingsIn,
+} from './options';
+import { alterClientConfigs, describeClientConfigs } from './quotas';
+
+export const configsTool: Tool = {
+  about:
+    'This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group',
+  options: configOptions,
+  run: async (given: ConfigsGiven, terminal) => {
+    let cluster: Cluster | null = null;
+    try {
+      checkActions(given);
+      const entities = entitiesOf(given);
+      const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+      const settings = await readSettings(given.text('command-config'));
+      cluster = await adminOf(servers, settings);
+      if (given.has('alter')) {
+        const changes = await changesOf(given);
+        await awaitAdmin(cluster, terminal, 'incrementalAlterConfigs', patienceOf(settings));
+        await alter(cluster, entities, changes, terminal);
+      } else {
+        await awaitAdmin(cluster, terminal, 'describeConfigs', patienceOf(settings));
+        await describe(cluster, entities, given.has('all'), terminal);
+      }
+      return 0;
+    } catch (error) {
+      if (error instanceof UsageError || error instanceof OptionError) throw error;
+      if (isPlain(error)) terminal.tell(`${sentenceOf(error)}\n`);
+      else {
+        terminal.tell(`Error while executing config command with args '${given.words.join(' ')}'\n`);
+        terminal.tell(traceText(error));
+      }
+      return 1;
+    } finally {
+      await cluster?.close();
+    }
+  },
+};
+
+/** Mistakes in the words are told without the words. */
+const isPlain = (error: unknown): boolean =>
+  error instanceof JavaError && /IllegalArgument|InvalidConfiguration/.test(error.exception);
+
+const resourceTypes: Readonly<Partial<Record<ConfigType, (typeof ResourceType)[keyof typeof ResourceType]>>> =
+  {
+    topics: ResourceType.topic,
+    brokers: ResourceType.broker,
+    'broker-loggers': ResourceType.brokerLogger,
+    'client-metrics': ResourceType.clientMetrics,
+    groups: ResourceType.group,
+  };
+
+/** One of them, as in `topic orders`. */
+const singular = (type: ConfigType): string => type.slice(0, -1);
+
+async function changesOf(given: ConfigsGiven): Promise<readonly ConfigChange[]> {
+  const words = given.text('add-config');
+  const added = words === null ? await readSettings(given.text('add-config-file')) : settingsIn(words);
+  const wrong = [...added.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key));
+  if (wrong !== undefined) throw illegal(`Invalid character found for config key: ${wrong}`);
+  const deleted = given.texts('delete-config').flatMap((list) => list.split(','));
+  return [
+    ...[...added].map(([key, value]) => ({ operation: 'set', key, value }) as const),
+    ...deleted.map((key) => ({ operation: 'delete', key: key.trim(), value: '' }) as const),
+  ];
+}
+
+async function alter(
+  cluster: Cluster,
+  entities: readonly Entity[],
+  changes: readonly ConfigChange[],
+  terminal: Terminal,
+): Promise<void> {
+  const [{ name = '', type }] = entities as [Entity];
+  const resourceType = resourceTypes[type];
+  if (resourceType === undefined) await alterClientConfigs(cluster, entities, changes);
+  else {
+    if (type === 'broker-loggers') await checkLoggers(cluster, name, changes);
+    try {
+      await alterConfigs(cluster, { type: resourceType, name }, changes);
+    } catch (error) {
+      throw wrapped(error);
+    }
+  }
+  await terminal.print(
+    name === ''
+      ? `Completed updating default config for ${type} in the cluster.\n`
+      : `Completed updating config for ${singular(type)} ${name}.\n`,
+  );
+}
+
+async function checkLoggers(cluster: Cluster, name: string, changes: readonly ConfigChange[]): Promise<void> {
+  const [loggers] = await describeConfigs(cluster, [{ type: ResourceType.brokerLogger, name }]);
+  const unknown = changes.filter(({ key }) => !loggers!.some((logger) => logger.name === key));
+  if (unknown.length > 0)
+    throw new JavaError(
+      'org.apache.kafka.common.errors.InvalidConfigurationException',
+      `Invalid broker logger(s): ${unknown.map(({ key }) => key).join(',')}`,
+    );
+}
+
+async function describe(
+  cluster: Cluster,
+  entities: readonly Entity[],
+  isAll: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  const [{ name, type }] = entities as [Entity];
+  const resourceType = resourceTypes[type];
+  if (resourceType === undefined) {
+    await describeClientConfigs(cluster, entities, terminal);
+    return;
+  }
+  const known = await namesOf(cluster, type);
+  if (name && !known.includes(name)) {
+    await terminal.print(`The ${singular(type)} '${name}' doesn't exist and doesn't have dynamic config.\n`);
+    return;
+  }
+  for (const one of name === undefined ? known : [name]) {
+    const [configs] = await describeConfigs(cluster, [{ type: resourceType, name: one }]);
+    const shown = configs!
+      .filter(({ source }) => isAll || isDynamic(type, one, source))
+      .sort((left, right) => (left.name < right.name ? -1 : 1));
+    const head =
+      one === ''
+        ? `Default configs for ${type} in the cluster are:`
+        : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${one} are:`;
+    await terminal.print(`${[head, ...shown.map(lineOf)].join('\n')}\n`);
+  }
+}
+
+/** Those that exist; of brokers and their defaults. */
+async function namesOf(cluster: Cluster, type: ConfigType): Promise<readonly string[]> {
+  if (type === 'topics') return (await cluster.describe(null)).topics.map(({ name }) => name).sort();
+  if (type === 'client-metrics') return listConfigured(cluster, ResourceType.clientMetrics);
+  if (type === 'groups') {
+    const groups = (await listGroups(cluster)).map(({ group }) => group);
+    return [...new Set([...groups, ...(await listConfigured(cluster, ResourceType.group))])].sort();
+  }
+  const { brokers } = await cluster.describe([]);
+  const ids = brokers.map(({ id }) => String(id));
+  return type === 'brokers' ? [...ids, ''] : ids;
+}
+
+/** Whether a value was set for this entity, and not for all or in a file. */
+function isDynamic(type: ConfigType, name: string, source: number): boolean {
+  const sources: Readonly<Partial<Record<ConfigType, string>>> = {
+    topics: 'DYNAMIC_TOPIC_CONFIG',
+    brokers: name === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : 'DYNAMIC_BROKER_CONFIG',
+    'client-metrics': 'DYNAMIC_CLIENT_METRICS_CONFIG',
+    groups: 'DYNAMIC_GROUP_CONFIG',
+  };
+  return sources[type] === undefined || ConfigSource[source] === sources[type];
+}
+
+function lineOf({ isSensitive, name, synonyms, value }: Config): string {
+  const others = synonyms.map((one) => `${ConfigSource[one.source]}:${one.name}=${one.value}`).join(', ');
+  return `  ${name}=${value} sensitive=${isSensitive} synonyms={${others}}`;
+}

@@ -1,0 +1,272 @@
+/** `kafka-console-consumer`: prints records of topics. */
+import type { Cluster } from '../../../client/cluster';
+import { AuthenticationError, RefusedError } from '../../../client/errors';
+import type { ReadRecord } from '../../../client/reader';
+import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
+import type { Point } from '../../commands/points';
+import { exceptionText, JavaError, traceText } from '../java/errors';
+import {
+  awaitBroker,
+  bootstrapWithoutZookeeper,
+  CONFIG_EXCEPTION,
+  clusterOf,
+  durationOf,
+  readSettings,
+  type Settings,
+} from '../shell/connect';
+import { flag, type Given, OptionError, require, text, UsageError, whole } from '../shell/options';
+import { pairsOf } from '../shell/pairs';
+import { logLine, type Terminal } from '../shell/terminal';
+import type { Tool } from '../shell/tool';
+import { patternOf } from '../topics/names';
+import { type Format, formatOf } from './formatter';
+
+const FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter';
+
+const options = {
+  topic: text('topic', 'The topic to read'),
+  include: text('pattern', 'A regular expression of the topics to read'),
+  whitelist: text('pattern', 'The older name of --include', { means: 'include' }),
+  partition: whole('number', 'Read only this partition'),
+  offset: text(
+    'offset',
+    'Where to begin in the partition: earliest, latest, or a number; latest is the default',
+  ),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'command-property': text('name=value', 'A setting of the client; may be repeated'),
+  'consumer-property': text('name=value', 'The older name of --command-property', {
+    means: 'command-property',
+  }),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  'consumer.config': text('file', 'The older name of --command-config', { means: 'command-config' }),
+  formatter: text('class', `${FORMATTER} is the default`),
+  'formatter-property': text('name=value', 'How a record is printed: print.key, key.separator and others'),
+  property: text('name=value', 'The older name of --formatter-property', { means: 'formatter-property' }),
+  'formatter-config': text('file', 'A properties file with the same'),
+  'from-beginning': flag('Begin with the earliest record, where the group has no position'),
+  'max-messages': whole('number', 'End after so many records'),
+  'timeout-ms': whole('ms', 'End after so long without a record'),
+  'skip-message-on-error': flag('Go on after a record that cannot be printed'),
+  'key-deserializer': text('class', "The class that reads keys, of Kafka's own"),
+  'value-deserializer': text('class', "The class that reads values, of Kafka's own"),
+  'enable-systest-events': flag('Print shutdown_complete at the end'),
+  'isolation-level': text('level', 'read_committed or read_uncommitted, the default'),
+  group: text('group', 'Join this group and commit its positions'),
+  'new-consumer': flag('Has no effect'),
+  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+} as const;
+
+type ConsumerGiven = Given<keyof typeof options>;
+
+const SOURCE = 'org.apache.kafka.tools.consumer.ConsoleConsumer';
+
+export const consoleConsumerTool: Tool = {
+  about: 'This tool helps to read data from Kafka topics and outputs it to standard output.',
+  options,
+  run: async (given: ConsumerGiven, terminal) => {
+    check(given);
+    const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+    let plan: Plan;
+    try {
+      plan = await planOf(given, servers, terminal);
+    } catch (error) {
+      if (error instanceof UsageError || error instanceof OptionError) throw error;
+      // Kafka's tool reads the settings of the client when it has a log.
+      const isLogged = error instanceof JavaError && error.exception === CONFIG_EXCEPTION;
+      terminal.tell(isLogged ? failureLine(error) : traceText(error));
+      return 1;
+    }
+    const { cluster, format, reading } = plan;
+    const printer = new Printer(format, given.has('skip-message-on-error'), terminal);
+    try {
+      return await read(cluster, given, reading, terminal, printer);
+    } catch (error) {
+      // As with Kafka's tool, brokers that refuse the client end it like the last record.
+      const isRefused = error instanceof AuthenticationError || error instanceof RefusedError;
+      terminal.tell(isRefused ? endLine(traceText(error).trimEnd()) : failureLine(error));
+      return isRefused ? 0 : 1;
+    } finally {
+      terminal.tell(`Processed a total of ${printer.count} messages\n`);
+      if (given.has('enable-systest-events')) await terminal.print('shutdown_complete\n');
+      await cluster.close();
+    }
+  },
+};
+
+const failureLine = (error: unknown): string =>
+  logLine('ERROR', `Unknown error when running consumer: ${exceptionText(error)}`, SOURCE);
+
+const endLine = (reason: string): string =>
+  logLine('ERROR', `Error processing message, terminating consumer process: ${reason}`, SOURCE);
+
+interface Plan {
+  readonly cluster: Cluster;
+  readonly reading: Reading;
+  readonly format: Format;
+}
+
+async function planOf(given: ConsumerGiven, servers: string, terminal: Terminal): Promise<Plan> {
+  const settings = new Map([
+    ...(await readSettings(given.text('command-config'))),
+    ...pairsOf(given.texts('command-property')),
+  ]);
+  const reading = readingOf(given, settings);
+  const format = await formatFor(given, terminal);
+  const timeoutMs = durationOf(settings, 'default.api.timeout.ms', 60_000);
+  return {
+    reading,
+    format,
+    cluster: await clusterOf({ servers, settings, clientId: 'console-consumer', timeoutMs }),
+  };
+}
+
+/** Prints records, and counts them. */
+class Printer {
+  count = 0;
+
+  constructor(
+    private readonly format: Format,
+    private readonly skips: boolean,
+    private readonly terminal: Terminal,
+  ) {}
+
+  /** false: the output has no reader any more. @throws Error  for a record that cannot be printed */
+  async show(records: readonly ReadRecord[]): Promise<boolean> {
+    const parts: Buffer[] = [];
+    let failure: unknown = null;
+    for (const record of records) {
+      this.count++;
+      try {
+        parts.push(this.format(record));
+      } catch (error) {
+        if (!this.skips) {
+          failure = error;
+          break;
+        }
+        const words = `Error processing message, skipping this message: ${exceptionText(error)}`;
+        this.terminal.tell(logLine('ERROR', words, SOURCE));
+      }
+    }
+    const text = Buffer.concat(parts);
+    const isRead = text.length === 0 || (await this.terminal.print(text));
+    if (!isRead) this.terminal.tell('Unable to write to standard out, closing consumer.\n');
+    if (failure !== null) throw failure;
+    return isRead;
+  }
+}
+
+function check(given: ConsumerGiven): void {
+  if (given.has('topic') === given.has('include'))
+    throw new UsageError('Exactly one of the following arguments is required: [topic], [include]');
+  if (given.has('partition')) {
+    if (!given.has('topic')) throw new UsageError('The topic is required when partition is specified.');
+    if (given.has('from-beginning') && given.has('offset'))
+      throw new UsageError('Options from-beginning and offset cannot be specified together.');
+  } else if (given.has('offset')) throw new UsageError('The partition is required when offset is specified.');
+  if (!given.has('zookeeper')) require(given, 'bootstrap-server');
+}
+
+type Reading = Omit<Consuming, 'topics'>;
+
+function readingOf(given: ConsumerGiven, settings: Settings): Reading {
+  const partition = given.whole('partition');
+  const groups = new Set(
+    [given.text('group'), settings.get('group.id') ?? null].filter((one) => one !== null),
+  );
+  if (groups.size > 1)
+    throw new UsageError(
+      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via" +
+        ` '--consumer.config') do not match. Detected group ids: ${[...groups].map((one) => `'${one}'`).join(', ')}`,
+    );
+  const [group = null] = groups;
+  if (group !== null && partition !== null)
+    throw new UsageError('Options group and partition cannot be specified together.');
+  if (settings.get('group.protocol')?.toLowerCase() === 'consumer')
+    throw new UsageError('group.protocol=consumer is not served by Pyralog: it joins classic groups');
+  const isolation = given.text('isolation-level') ?? settings.get('isolation.level') ?? 'read_uncommitted';
+  if (isolation !== 'read_committed' && isolation !== 'read_uncommitted')
+    throw new JavaError(
+      CONFIG_EXCEPTION,
+      `Invalid value ${isolation} for configuration isolation.level: String must be one of: read_committed, read_uncommitted`,
+    );
+  return {
+    ...{ group, isolation, endsAtEnd: false, createsTopics: true },
+    partitions: partition === null ? undefined : String(partition),
+    point: pointOf(given, settings),
+    commits: settings.get('enable.auto.commit')?.toLowerCase() !== 'false',
+  };
+}
+
+const START: Point = { kind: 'start', plus: 0 };
+const END: Point = { kind: 'end', minus: 0 };
+
+function pointOf(given: ConsumerGiven, settings: Settings): Point {
+  const reset = settings.get('auto.offset.reset');
+  if (given.has('from-beginning') && (reset ?? 'earliest') !== 'earliest')
+    throw new OptionError(
+      `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
+    );
+  const offset = given.text('offset')?.toLowerCase() ?? null;
+  if (offset === null) return given.has('from-beginning') || reset === 'earliest' ? START : END;
+  if (offset === 'earliest') return START;
+  if (offset === 'latest') return END;
+  if (/^\+?\d+$/.test(offset) && Number.isSafeInteger(Number(offset)))
+    return { kind: 'offset', offset: Number(offset) };
+  throw new UsageError(
+    `The provided offset value '${given.text('offset')}' is incorrect.` +
+      " Valid values are 'earliest', 'latest', or a non-negative long.",
+  );
+}
+
+async function formatFor(given: ConsumerGiven, terminal: Terminal): Promise<Format> {
+  const properties = new Map(await readSettings(given.text('formatter-config')));
+  for (const what of ['key', 'value'] as const) {
+    const className = given.text(`${what}-deserializer`);
+    if (className) properties.set(`${what}.deserializer`, className);
+  }
+  for (const [name, value] of pairsOf(given.texts('formatter-property'))) properties.set(name, value);
+  const warn = (words: string): void => terminal.tell(logLine('ERROR', words, FORMATTER));
+  try {
+    return formatOf(given.text('formatter') ?? FORMATTER, properties, warn);
+  } catch (error) {
+    throw error instanceof JavaError ? new UsageError(error.message) : error;
+  }
+}
+
+/** Returns the exit code. */
+async function read(
+  cluster: Cluster,
+  given: ConsumerGiven,
+  reading: Reading,
+  terminal: Terminal,
+  printer: Printer,
+): Promise<number> {
+  const idleMs = given.whole('timeout-ms', 64) ?? -1;
+  const most = given.whole('max-messages') ?? -1;
+  const ending = new Ending(most < 0 ? undefined : most, idleMs < 0 ? undefined : idleMs);
+  try {
+    while (!ending.isReached && !(await awaitBroker(cluster, terminal, ending.pollMs, SOURCE)));
+    const topics = ending.isReached ? [] : await topicsOf(cluster, given, ending);
+    if (topics.length > 0)
+      await consumeRecords(cluster, { ...reading, topics }, (records) => printer.show(records), ending);
+    if (ending.isIdle) terminal.tell(endLine('org.apache.kafka.common.errors.TimeoutException'));
+    return ending.signalCode;
+  } finally {
+    ending.close();
+  }
+}
+
+/** Waits until there is a topic that matches. */
+async function topicsOf(cluster: Cluster, given: ConsumerGiven, ending: Ending): Promise<readonly string[]> {
+  const topic = given.text('topic');
+  if (topic !== null) return [topic];
+  const matches = patternOf(given.text('include'));
+  for (;;) {
+    const { topics } = await cluster.describe(null);
+    const found = topics
+      .filter(({ isInternal, name }) => !isInternal && matches(name))
+      .map(({ name }) => name);
+    if (found.length > 0 || ending.isReached) return found;
+    await new Promise((over) => setTimeout(over, ending.pollMs));
+  }
+}

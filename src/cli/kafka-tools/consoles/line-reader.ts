@@ -1,0 +1,94 @@
+/** Records from lines, as `kafka-console-producer` divides them: headers, key and value. */
+import type { NewHeader } from '../../../../protocol/batch';
+import { JavaError } from '../java/errors';
+
+export interface LineRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: readonly NewHeader[];
+}
+
+/** What may be told with `--reader-property`, and its default. */
+const defaults = {
+  'parse.key': 'false',
+  'key.separator': '\t',
+  'parse.headers': 'false',
+  'headers.delimiter': '\t',
+  'headers.separator': ',',
+  'headers.key.separator': ':',
+  'ignore.error': 'false',
+} as const;
+
+type Key = keyof typeof defaults | 'null.marker';
+
+const refused = (message: string): JavaError =>
+  new JavaError('org.apache.kafka.common.KafkaException', message);
+
+export class LineReader {
+  readonly #text: (key: Key) => string | undefined;
+  readonly #is: (key: Key) => boolean;
+  readonly #nullMarker: string | undefined;
+  #line = 0;
+
+  /** @throws JavaError  for separators that could not be told apart */
+  constructor(properties: ReadonlyMap<string, string>) {
+    this.#text = (key) => properties.get(key) ?? (defaults as Partial<Record<Key, string>>)[key];
+    this.#is = (key) => this.#text(key)!.trim().toLowerCase() === 'true';
+    this.#nullMarker = this.#text('null.marker');
+    const distinct: readonly (readonly [Key, Key])[] = [
+      ['headers.delimiter', 'headers.separator'],
+      ['headers.delimiter', 'headers.key.separator'],
+      ['headers.separator', 'headers.key.separator'],
+      ['null.marker', 'key.separator'],
+      ['null.marker', 'headers.separator'],
+      ['null.marker', 'headers.delimiter'],
+      ['null.marker', 'headers.key.separator'],
+    ];
+    for (const [one, other] of distinct)
+      if (this.#text(one) === this.#text(other)) throw refused(`${one} and ${other} may not be equal`);
+  }
+
+  /** @throws JavaError  for a line without a separator that it must have */
+  take(bytes: Uint8Array): LineRecord {
+    this.#line++;
+    const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const line = whole[whole.length - 1] === 13 ? whole.subarray(0, -1) : whole;
+    const [headers, afterHeaders] = this.#cut(line, line, 'parse.headers', 'headers.delimiter');
+    const [key, value] = this.#cut(line, afterHeaders, 'parse.key', 'key.separator');
+    return {
+      key: key === null ? null : this.#orNull(key),
+      value: this.#orNull(value),
+      headers: headers === null || this.#orNull(headers) === null ? [] : this.#headersOf(headers.toString()),
+    };
+  }
+
+  /** What stands before the separator, and the rest. */
+  #cut(line: Buffer, rest: Buffer, enabled: Key, separator: Key): readonly [Buffer | null, Buffer] {
+    if (!this.#is(enabled)) return [null, rest];
+    const mark = Buffer.from(this.#text(separator)!);
+    const at = rest.indexOf(mark);
+    if (at >= 0) return [rest.subarray(0, at), rest.subarray(at + mark.length)];
+    if (this.#is('ignore.error')) return [null, rest];
+    const name = separator.replace('.', ' ');
+    throw refused(`No ${name} found on line number ${this.#line}: '${line.toString()}'`);
+  }
+
+  #orNull(bytes: Buffer): Buffer | null {
+    return this.#nullMarker !== undefined && bytes.equals(Buffer.from(this.#nullMarker)) ? null : bytes;
+  }
+
+  #headersOf(text: string): readonly NewHeader[] {
+    const separator = this.#text('headers.key.separator')!;
+    return text.split(new RegExp(this.#text('headers.separator')!)).map((pair) => {
+      const at = pair.indexOf(separator);
+      if (at < 0) {
+        if (this.#is('ignore.error')) return { key: pair, value: null };
+        throw refused(`No header key separator found in pair '${pair}' on line number ${this.#line}`);
+      }
+      const key = pair.slice(0, at);
+      if (key === this.#nullMarker)
+        throw refused(`Header keys should not be equal to the null marker '${key}' as they can't be null`);
+      return { key, value: this.#orNull(Buffer.from(pair.slice(at + separator.length))) };
+    });
+  }
+}

@@ -1,0 +1,231 @@
+/** `kafka-console-producer`: each line of standard input is a record. */
+import { CompressionCode } from '../../../../protocol/batch';
+import type { Cluster } from '../../../client/cluster';
+import { AuthenticationError, RefusedError } from '../../../client/errors';
+import { type ProducedRecord, Producer } from '../../../client/producer';
+import { LineSplitter } from '../../commands/lines';
+import { exceptionText, JavaError, traceText } from '../java/errors';
+import {
+  awaitBroker,
+  bootstrapWithoutZookeeper,
+  CONFIG_EXCEPTION,
+  clusterOf,
+  durationOf,
+  readSettings,
+} from '../shell/connect';
+import { flag, type Given, OptionError, optional, require, text, UsageError, whole } from '../shell/options';
+import { pairsOf } from '../shell/pairs';
+import { logLine, type Terminal } from '../shell/terminal';
+import type { Tool } from '../shell/tool';
+import { LineReader } from './line-reader';
+
+const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
+
+const options = {
+  topic: text('topic', 'REQUIRED: the topic to write to'),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'broker-list': text('host:port,...', 'The older name of --bootstrap-server', { means: 'bootstrap-server' }),
+  sync: flag('Wait for the answer to each record before the next one is sent'),
+  'compression-codec': optional('codec', 'none, gzip, snappy, lz4 or zstd; gzip without a value'),
+  'batch-size': whole('bytes', 'Has no effect: what waits is sent together'),
+  'message-send-max-retries': whole(
+    'number',
+    'Has no effect: tries go on until the time of a record is over',
+  ),
+  'retry-backoff-ms': whole('ms', 'Has no effect: 100 ms pass before the next try'),
+  timeout: whole('ms', 'Has no effect: nothing waits for more records'),
+  'request-required-acks': text('acks', 'all, -1, 1 or 0; all is the default'),
+  'request-timeout-ms': whole('ms', 'How long to wait for an answer'),
+  'metadata-expiry-ms': whole('ms', 'Has no effect: leaders are looked up when one has changed'),
+  'max-block-ms': whole('ms', 'How long to wait for a broker and the topic; 60000 is the default'),
+  'max-memory-bytes': whole('bytes', 'Has no effect: input is read as fast as it is written'),
+  'max-partition-memory-bytes': whole('bytes', 'Has no effect: what waits is sent together'),
+  'line-reader': text('class', `Only ${LINE_READER}`),
+  'socket-buffer-size': whole('bytes', "Has no effect: the system's size is used"),
+  'reader-property': text('name=value', 'How a line is divided: parse.key, key.separator and others'),
+  property: text('name=value', 'The older name of --reader-property', { means: 'reader-property' }),
+  'reader-config': text('file', 'A properties file with the same'),
+  'command-property': text('name=value', 'A setting of the client; may be repeated'),
+  'producer-property': text('name=value', 'The older name of --command-property', {
+    means: 'command-property',
+  }),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  'producer.config': text('file', 'The older name of --command-config', { means: 'command-config' }),
+  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+} as const;
+
+type ProducerGiven = Given<keyof typeof options>;
+
+export const consoleProducerTool: Tool = {
+  about: 'This tool helps to read data from standard input and publish it to Kafka.',
+  options,
+  run: async (given: ProducerGiven, terminal) => {
+    require(given, 'topic');
+    const servers = serversOf(given, terminal);
+    try {
+      return await produce(given, servers, terminal);
+    } catch (error) {
+      if (error instanceof UsageError || error instanceof OptionError) throw error;
+      terminal.tell(`${exceptionText(error)}\n`);
+      return 1;
+    }
+  },
+};
+
+function serversOf(given: ProducerGiven, terminal: Terminal): string {
+  const servers = given.text('bootstrap-server');
+  if (servers === null && given.has('zookeeper')) return bootstrapWithoutZookeeper(terminal);
+  if (!servers?.trim()) throw new UsageError('Error while validating the bootstrap address\n');
+  if (!servers.split(',').every((server) => /:\d+$/.test(server.trim())))
+    throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
+  return servers;
+}
+
+const acksOf: Readonly<Record<string, -1 | 0 | 1>> = { all: -1, '-1': -1, '0': 0, '1': 1 };
+
+const SOURCE = 'org.apache.kafka.tools.ConsoleProducer';
+
+async function produce(given: ProducerGiven, servers: string, terminal: Terminal): Promise<number> {
+  if ((given.text('line-reader') ?? LINE_READER) !== LINE_READER)
+    throw new JavaError('java.lang.ClassNotFoundException', given.text('line-reader')!);
+  const reader = new LineReader(
+    new Map([
+      ...(await readSettings(given.text('reader-config'))),
+      ...pairsOf(given.texts('reader-property')),
+    ]),
+  );
+  const settings = new Map([
+    ...(await readSettings(given.text('command-config'))),
+    ...pairsOf(given.texts('command-property')),
+  ]);
+  const codec = given.has('compression-codec')
+    ? given.text('compression-codec') || 'gzip'
+    : (settings.get('compression.type') ?? 'none');
+  if (!Object.hasOwn(CompressionCode, codec))
+    throw new JavaError(
+      CONFIG_EXCEPTION,
+      `Invalid value ${codec} for configuration compression.type: String must be one of: ${Object.keys(CompressionCode).join(', ')}`,
+    );
+  const acksText = given.text('request-required-acks') ?? settings.get('acks') ?? 'all';
+  const acks = acksOf[acksText];
+  if (acks === undefined)
+    throw new JavaError(
+      CONFIG_EXCEPTION,
+      `Invalid value ${acksText} for configuration acks: String must be one of: all, -1, 0, 1`,
+    );
+  const patienceMs = given.whole('max-block-ms', 64) ?? durationOf(settings, 'max.block.ms', 60_000);
+  const cluster = await clusterOf({
+    ...{ servers, settings, clientId: 'console-producer' },
+    timeoutMs: durationOf(settings, 'delivery.timeout.ms', Math.max(patienceMs, 1_000)),
+  });
+  const topic = given.text('topic')!;
+  try {
+    const sender = new Sender(
+      new Producer(cluster, {
+        ...{ topic, acks, partition: null, allowAutoTopicCreation: true },
+        compression: CompressionCode[codec as keyof typeof CompressionCode],
+      }),
+      cluster,
+      terminal,
+      topic,
+      patienceMs,
+    );
+    await sendAll(reader, sender, given.has('sync'), terminal);
+    return 0;
+  } finally {
+    await cluster.close();
+  }
+}
+
+/** While records are written the next ones gather in the pipe, and go out together. */
+async function sendAll(
+  reader: LineReader,
+  sender: Sender,
+  isSync: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  const lines = new LineSplitter(Buffer.from('\n'));
+  const send = async (some: readonly Uint8Array[]): Promise<void> => {
+    const records: ProducedRecord[] = [];
+    try {
+      for (const line of some) {
+        records.push({ ...reader.take(line), timestamp: Date.now() });
+        if (isSync) await sender.send(records.splice(0));
+      }
+    } finally {
+      await sender.send(records);
+    }
+  };
+  const prompt = (): unknown => (terminal.isTyped ? terminal.print('>') : null);
+  await prompt();
+  for await (const chunk of terminal.input) {
+    await send(lines.add(Buffer.from(chunk)));
+    await prompt();
+  }
+  await send(lines.end());
+}
+
+/** Size limits for one request, well below the default limit of brokers. */
+const REQUEST_SIZE_BYTES_MAX = 512 * 1024;
+const REQUEST_RECORDS_MAX = 10_000;
+
+/** Finds the topic with the first record; a record that cannot be written is told, and the next ones follow. */
+class Sender {
+  #isStarted = false;
+
+  constructor(
+    private readonly producer: Producer,
+    private readonly cluster: Cluster,
+    private readonly terminal: Terminal,
+    private readonly topic: string,
+    private readonly patienceMs: number,
+  ) {}
+
+  async send(records: readonly ProducedRecord[]): Promise<void> {
+    let from = 0;
+    let sizeBytes = 0;
+    for (const [at, { key, value }] of records.entries()) {
+      const recordBytes = (key?.length ?? 0) + (value?.length ?? 0);
+      if (
+        at > from &&
+        (at - from === REQUEST_RECORDS_MAX || sizeBytes + recordBytes > REQUEST_SIZE_BYTES_MAX)
+      ) {
+        await this.#write(records.slice(from, at));
+        from = at;
+        sizeBytes = 0;
+      }
+      sizeBytes += recordBytes;
+    }
+    if (from < records.length) await this.#write(records.slice(from));
+  }
+
+  async #write(records: readonly ProducedRecord[]): Promise<void> {
+    try {
+      await this.#start();
+      await this.producer.write(records);
+    } catch (error) {
+      const [{ key, value }] = records as [ProducedRecord];
+      const what = `with key: ${key === null ? 'null' : `${key.length} bytes`}, value: ${value?.length ?? 0} bytes`;
+      this.terminal.tell(
+        logLine(
+          'ERROR',
+          `Error when sending message to topic ${this.topic} ${what} with error: ${traceText(error).trimEnd()}`,
+          SOURCE,
+        ),
+      );
+      const isTold = [AuthenticationError, JavaError, RefusedError].some((kind) => error instanceof kind);
+      if (!isTold) throw error;
+    }
+  }
+
+  async #start(): Promise<void> {
+    if (this.#isStarted) return;
+    if (!(await awaitBroker(this.cluster, this.terminal, this.patienceMs, SOURCE)))
+      throw new JavaError(
+        'org.apache.kafka.common.errors.TimeoutException',
+        `Topic ${this.topic} not present in metadata after ${this.patienceMs} ms.`,
+      );
+    await this.producer.start();
+    this.#isStarted = true;
+  }
+}

@@ -1,0 +1,88 @@
+/** `cub`, with which scripts of Confluent's images wait for brokers. */
+import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
+import { illegal, sentenceOf } from './java/errors';
+import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
+import { type Given, text, whole } from './shell/options';
+import type { ToolOfParts } from './shell/subcommands';
+import type { Terminal } from './shell/terminal';
+
+const ready = {
+  'bootstrap-server': text('host:port,...', 'The brokers to begin with'),
+  b: text('host:port,...', '', { means: 'bootstrap-server' }),
+  bootstrap_broker_list: text('host:port,...', '', { means: 'bootstrap-server' }),
+  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+  z: text('host:port', '', { means: 'zookeeper' }),
+  zookeeper_connect: text('host:port', '', { means: 'zookeeper' }),
+  config: text('file', 'A properties file with settings of the client'),
+  c: text('file', '', { means: 'config' }),
+  security: text('protocol', 'PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL'),
+  s: text('protocol', '', { means: 'security' }),
+} as const;
+
+export const cubTool: ToolOfParts = {
+  about: 'Confluent Platform Utility Belt: waits until brokers are there.',
+  parts: {
+    'kafka-ready': {
+      about: 'kafka-ready -b HOST:PORT BROKERS SECONDS: wait for so many brokers',
+      options: ready,
+      required: [],
+      run: kafkaReady,
+    },
+    'zk-ready': {
+      about: 'zk-ready HOST:PORT SECONDS: is content at once, since Kafka has no ZooKeeper',
+      options: { retries: whole('number', 'Has no effect'), wait: whole('seconds', 'Has no effect') },
+      required: [],
+      run: async (_, terminal) => {
+        await terminal.print('Kafka has no ZooKeeper any more: there is nothing to wait for\n');
+        return 0;
+      },
+    },
+  },
+};
+
+const RETRY_PAUSE_MS = 200;
+
+async function kafkaReady(given: Given, terminal: Terminal): Promise<number> {
+  try {
+    const [expected, seconds] = given.others.map(Number);
+    if (!(expected! >= 0 && seconds! > 0 && given.others.length === 2))
+      throw illegal(
+        'Expected the number of brokers and the seconds to wait, as in: cub kafka-ready -b HOST:PORT 1 40',
+      );
+    const settings = new Map(await readSettings(given.text('config')));
+    const protocol = given.text('security');
+    if (protocol !== null) settings.set('security.protocol', protocol);
+    const security = await securityOf(settings);
+    const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+    const bootstrap = parseServers(servers);
+    const found = await awaitBrokers({ ...security, bootstrap }, expected!, seconds! * 1_000);
+    if (found.length >= expected!) return 0;
+    terminal.tell(
+      `Expected ${expected} brokers but found only ${found.length}. Brokers found [${found.join(', ')}].\n`,
+    );
+  } catch (error) {
+    terminal.tell(`${sentenceOf(error)}\n`);
+  }
+  return 1;
+}
+
+/** Returns the brokers that are there in the end. */
+async function awaitBrokers(
+  options: Pick<ClusterOptions, 'bootstrap' | 'dial' | 'login'>,
+  expected: number,
+  patienceMs: number,
+): Promise<readonly string[]> {
+  const deadlineMs = performance.now() + patienceMs;
+  const cluster = new Cluster({ ...options, clientId: 'cub', timeoutMs: Math.min(patienceMs, 30_000) });
+  let found: readonly string[] = [];
+  try {
+    for (;;) {
+      const view = await cluster.describe([]).catch(() => null);
+      found = view?.brokers.map(({ host, id, port }) => `${host}:${port} (id: ${id})`) ?? found;
+      if (found.length >= expected || performance.now() + RETRY_PAUSE_MS > deadlineMs) return found;
+      await pause(RETRY_PAUSE_MS);
+    }
+  } finally {
+    await cluster.close();
+  }
+}

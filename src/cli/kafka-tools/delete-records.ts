@@ -1,0 +1,106 @@
+/** `kafka-delete-records`: deletes what lies before the offsets that a file names. */
+import { readFile } from 'node:fs/promises';
+import { ErrorCode } from '../../../protocol';
+import type { Cluster } from '../../client/cluster';
+import { RefusedError } from '../../client/errors';
+import { deleteRecords } from '../../client/topics';
+import { exceptionText, JavaError, sentenceOf, traceText } from './java/errors';
+import { adminOf, awaitAdmin, patienceOf, readSettings } from './shell/connect';
+import { type Given, OptionError, require, text, UsageError } from './shell/options';
+import type { Terminal } from './shell/terminal';
+import type { Tool } from './shell/tool';
+
+const options = {
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  'offset-json-file': text(
+    'file',
+    'REQUIRED: {"partitions": [{"topic": "foo", "partition": 1, "offset": 1}], "version": 1}; -1 deletes all',
+  ),
+} as const;
+
+export const deleteRecordsTool: Tool = {
+  about: 'This tool helps to delete records of the given partitions down to the specified offset.',
+  options,
+  run: async (given: Given<keyof typeof options>, terminal) => {
+    require(given, 'bootstrap-server', 'offset-json-file');
+    let cluster: Cluster | null = null;
+    try {
+      const settings = await readSettings(given.text('command-config'));
+      cluster = await adminOf(given.text('bootstrap-server')!, settings);
+      const wanted = await wantedOf(given.text('offset-json-file')!);
+      await awaitAdmin(cluster, terminal, 'deleteRecords(api=METADATA)', patienceOf(settings));
+      await remove(cluster, wanted, terminal);
+      return 0;
+    } catch (error) {
+      if (error instanceof UsageError || error instanceof OptionError) throw error;
+      terminal.tell(`${sentenceOf(error)}\n${traceText(error)}`);
+      return 1;
+    } finally {
+      await cluster?.close();
+    }
+  },
+};
+
+interface Wanted {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+const refused = (message: string): JavaError =>
+  new JavaError('org.apache.kafka.tools.AdminOperationException', message);
+
+/** @throws JavaError */
+async function wantedOf(file: string): Promise<readonly Wanted[]> {
+  const bytes = await readFile(file, 'utf8').catch(() => {
+    throw new JavaError('java.io.IOException', `Unable to read file ${file}`);
+  });
+  let json: { readonly version?: unknown; readonly partitions?: unknown } | null;
+  try {
+    json = JSON.parse(bytes) as typeof json;
+  } catch {
+    throw refused('The input string is not a valid JSON');
+  }
+  if (json?.version !== undefined && json.version !== 1)
+    throw refused(`Not supported version field value ${json.version}`);
+  if (!Array.isArray(json?.partitions)) throw refused('Missing partitions field');
+  const wanted = (json.partitions as readonly (Partial<Wanted> | null)[]).map((one) => {
+    const { offset, partition, topic } = one ?? {};
+    if (typeof topic !== 'string' || !Number.isSafeInteger(partition) || !Number.isSafeInteger(offset))
+      throw refused(`Expected topic, partition and offset in ${JSON.stringify(one)}`);
+    return { topic, partition: partition!, offset: offset! };
+  });
+  const names = wanted.map(({ partition, topic }) => `${topic}-${partition}`);
+  const twice = new Set(names.filter((name, at) => names.indexOf(name) !== at));
+  if (twice.size > 0)
+    throw new JavaError(
+      'org.apache.kafka.tools.AdminCommandFailedException',
+      `Offset json file contains duplicate topic partitions: ${[...twice].join(',')}`,
+    );
+  return wanted;
+}
+
+async function remove(cluster: Cluster, wanted: readonly Wanted[], terminal: Terminal): Promise<void> {
+  await terminal.print('Executing records delete operation\n');
+  const lines: string[] = [];
+  const failed = ({ partition, topic }: Wanted, error: unknown): unknown =>
+    lines.push(`partition: ${topic}-${partition}\terror: ${exceptionText(error)}\n`);
+  for (const name of new Set(wanted.map(({ topic }) => topic))) {
+    const own = wanted.filter(({ topic }) => topic === name);
+    const [topic] = (await cluster.describe([name])).topics;
+    const known = own.filter(({ partition }) => topic!.partitions.some(({ index }) => index === partition));
+    for (const one of own)
+      if (!known.includes(one))
+        failed(
+          one,
+          new RefusedError(topic!.errorCode || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name}`),
+        );
+    const offsets = new Map(known.map(({ offset, partition }) => [partition, offset]));
+    for (const { error, partition, startOffset } of await deleteRecords(cluster, topic!, offsets)) {
+      if (error === null) lines.push(`partition: ${name}-${partition}\tlow_watermark: ${startOffset}\n`);
+      else failed(known.find((one) => one.partition === partition)!, error);
+    }
+  }
+  await terminal.print(`Records delete operation completed:\n${lines.join('')}`);
+}

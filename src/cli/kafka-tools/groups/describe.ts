@@ -1,0 +1,196 @@
+/** `kafka-consumer-groups --describe`: positions and lag, members, or states. */
+import type { Cluster } from '../../../client/cluster';
+import {
+  describeConsumerGroup,
+  type GroupDescription,
+  type MemberDescription,
+} from '../../../client/group-descriptions';
+import { type CommittedOffset, committedOffsets } from '../../../client/groups';
+import { wrapped } from '../java/errors';
+import { padded, type Terminal } from '../shell/terminal';
+import { endOffsets } from './log-offsets';
+import { chosenGroups, type GroupsGiven, type Partition, printError } from './options';
+
+export async function describeGroups(
+  cluster: Cluster,
+  given: GroupsGiven,
+  terminal: Terminal,
+): Promise<void> {
+  const groups: GroupDescription[] = [];
+  for (const name of [...(await chosenGroups(cluster, given))].sort()) {
+    try {
+      groups.push(await describeConsumerGroup(cluster, name));
+    } catch (error) {
+      throw wrapped(error);
+    }
+  }
+  const isVerbose = given.has('verbose');
+  for (const group of groups) {
+    if (given.has('members')) await printMembers(group, isVerbose, terminal);
+    else if (given.has('state')) await printState(cluster, group, isVerbose, terminal);
+    else await printPositions(cluster, group, isVerbose, terminal);
+  }
+}
+
+/** Says what is to be said of the state. false: there is nothing more to print. */
+async function tellState({ group, state }: GroupDescription, terminal: Terminal): Promise<boolean> {
+  if (state === 'Dead') {
+    await printError(terminal, `Consumer group '${group}' does not exist.`);
+    return false;
+  }
+  if (state === 'Empty') terminal.tell(`\nConsumer group '${group}' has no active members.\n`);
+  else if (state !== 'Stable') terminal.tell(`\nWarning: Consumer group '${group}' is rebalancing.\n`);
+  return true;
+}
+
+const widest = (least: number, words: readonly string[]): number =>
+  Math.max(least, ...words.map(({ length }) => length));
+
+const orDash = (value: string | number | null | undefined): string | number => value ?? '-';
+
+type Row = Partition & { readonly member: MemberDescription | null };
+
+async function printPositions(
+  cluster: Cluster,
+  description: GroupDescription,
+  isVerbose: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  const { group, members } = description;
+  const committed = new Map<string, CommittedOffset>(
+    (await committedOffsets(cluster, group)).map((one) => [`${one.topic} ${one.partition}`, one]),
+  );
+  const rows = rowsOf(members, [...committed.values()]);
+  if (!(await tellState(description, terminal)) || rows.length === 0) return;
+  const ends = await endOffsets(cluster, rows);
+  const cells = rows.map(({ member, partition, topic }) => {
+    const position = committed.get(`${topic} ${partition}`);
+    const end = ends.get(`${topic} ${partition}`);
+    const lag = position === undefined || end === undefined ? null : end - position.offset;
+    const epoch = position === undefined || position.leaderEpoch < 0 ? null : position.leaderEpoch;
+    return [
+      ...[group, topic, partition, ...(isVerbose ? [orDash(epoch)] : [])],
+      ...[orDash(position?.offset), orDash(end), orDash(lag)],
+      ...[orDash(member?.memberId), orDash(member?.host), orDash(member?.clientId)],
+    ];
+  });
+  const head = [
+    ...['GROUP', 'TOPIC', 'PARTITION', ...(isVerbose ? ['LEADER-EPOCH'] : [])],
+    ...['CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'CONSUMER-ID', 'HOST', 'CLIENT-ID'],
+  ];
+  const present = members.filter((member) => rows.some((row) => row.member === member));
+  const widths = [
+    widest(15, [group]),
+    widest(
+      15,
+      rows.map(({ topic }) => topic),
+    ),
+    ...[10, 15, 15, 15, ...(isVerbose ? [15] : [])],
+    widest(
+      15,
+      present.map(({ memberId }) => memberId),
+    ),
+    widest(
+      15,
+      present.map(({ host }) => host),
+    ),
+  ];
+  await terminal.print(`${[head, ...cells].map((row) => `\n${padded(row, widths)}`).join('')}\n`);
+}
+
+/** Partitions of the members, the busiest first, then those that have a position and no member. */
+function rowsOf(members: readonly MemberDescription[], committed: readonly Partition[]): readonly Row[] {
+  const byCount = [...members].sort((left, right) => countOf(right) - countOf(left));
+  const held = byCount.flatMap((member) =>
+    member.assigned
+      .flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition, member })))
+      .sort(inOrder),
+  );
+  const isHeld = ({ partition, topic }: Partition): boolean =>
+    held.some((one) => one.topic === topic && one.partition === partition);
+  const free = committed.filter((one) => !isHeld(one));
+  return [...held, ...free.map(({ partition, topic }) => ({ topic, partition, member: null }))];
+}
+
+const inOrder = (left: Partition, right: Partition): number =>
+  left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1;
+
+const countOf = ({ assigned }: MemberDescription): number =>
+  assigned.reduce((sum, { partitions }) => sum + partitions.length, 0);
+
+async function printMembers(
+  description: GroupDescription,
+  isVerbose: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  const { group, members } = description;
+  if (!(await tellState(description, terminal))) return;
+  const hasInstances = members.some(({ instanceId }) => instanceId !== null);
+  const hasUpgrades = isVerbose && members.some(({ isUpgraded }) => isUpgraded !== null);
+  const head = [
+    ...['GROUP', 'CONSUMER-ID', ...(hasInstances ? ['GROUP-INSTANCE-ID'] : []), 'HOST', 'CLIENT-ID'],
+    ...['#PARTITIONS'],
+    ...(isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : ['']),
+    ...(hasUpgrades ? ['UPGRADED'] : []),
+  ];
+  const rows = members.map((member) => [
+    ...[group, member.memberId, ...(hasInstances ? [member.instanceId ?? ''] : [])],
+    ...[member.host, member.clientId, countOf(member)],
+    ...(isVerbose ? assignmentCells(description, member) : ['']),
+    ...(hasUpgrades ? [orDash(member.isUpgraded === null ? null : String(member.isUpgraded))] : []),
+  ]);
+  const column = (name: string, least: number): number => {
+    const at = head.indexOf(name);
+    return widest(
+      least,
+      rows.map((row) => String(row[at])),
+    );
+  };
+  const widths = [
+    ...[column('GROUP', 15), column('CONSUMER-ID', 15)],
+    ...(hasInstances ? [column('GROUP-INSTANCE-ID', 17)] : []),
+    ...[column('HOST', 15), column('CLIENT-ID', 15), 15],
+    ...(isVerbose ? [15, column('CURRENT-ASSIGNMENT', 20), 15, column('TARGET-ASSIGNMENT', 20)] : []),
+  ];
+  await terminal.print(`\n${[head, ...rows].map((row) => `${padded(row, widths)}\n`).join('')}`);
+}
+
+function assignmentCells({ targetEpoch }: GroupDescription, member: MemberDescription): readonly string[] {
+  const text = (assignment: MemberDescription['assigned'] | null): string =>
+    assignment === null || assignment.length === 0
+      ? '-'
+      : [...assignment]
+          .sort((left, right) => (left.topic < right.topic ? -1 : 1))
+          .map(({ partitions, topic }) => `${topic}:${[...partitions].sort((a, b) => a - b).join(',')}`)
+          .join(';');
+  return [
+    ...[String(orDash(member.epoch)), text(member.assigned)],
+    ...[String(orDash(member.target === null ? null : targetEpoch)), text(member.target)],
+  ];
+}
+
+async function printState(
+  cluster: Cluster,
+  description: GroupDescription,
+  isVerbose: boolean,
+  terminal: Terminal,
+): Promise<void> {
+  const { assignor, epoch, group, members, state, targetEpoch } = description;
+  if (!(await tellState(description, terminal))) return;
+  const { host, port } = description.coordinator;
+  const { brokers } = await cluster.describe([]);
+  const id = brokers.find((broker) => broker.host === host && broker.port === port)?.id ?? -1;
+  const coordinator = `${host}:${port}  (${id})`;
+  const head = [
+    ...['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE'],
+    ...(isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
+    '#MEMBERS',
+  ];
+  const row = [
+    ...[group, coordinator, assignor || '-', state],
+    ...(isVerbose ? [orDash(epoch), orDash(targetEpoch)] : []),
+    members.length,
+  ];
+  const widths = [widest(15, [group]), widest(25, [coordinator]), 20, 20, ...(isVerbose ? [15, 25] : [])];
+  await terminal.print(`\n${padded(head, widths)}\n${padded(row, widths)}\n`);
+}

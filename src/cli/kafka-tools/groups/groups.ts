@@ -1,0 +1,176 @@
+/** `kafka-consumer-groups`: lists, describes, deletes and resets groups. */
+import type { Cluster } from '../../../client/cluster';
+import { deleteGroup } from '../../../client/groups';
+import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
+import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
+import { exclude, require, UsageError } from '../shell/options';
+import { padded, type Terminal } from '../shell/terminal';
+import type { Tool } from '../shell/tool';
+import { describeGroups } from './describe';
+import {
+  chosenGroups,
+  consumerGroups,
+  excludeScenarios,
+  filterOf,
+  type GroupsGiven,
+  type GroupsOption,
+  groupOptions,
+  printError,
+} from './options';
+import { deletePositions } from './positions';
+import { resetOffsets } from './reset';
+
+const actions = [
+  ...(['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const),
+];
+
+export const consumerGroupsTool: Tool = {
+  about: 'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
+  options: groupOptions,
+  run: async (given: GroupsGiven, terminal) => {
+    if (!given.has('validate-regex')) require(given, 'bootstrap-server');
+    check(given, terminal);
+    if (actions.filter((action) => given.has(action)).length !== 1)
+      throw new UsageError(
+        `Command must include exactly one action: ${actions.map((action) => `--${action}`).join(', ')}`,
+      );
+    if (given.has('validate-regex')) return validateRegex(given.text('validate-regex')!, terminal);
+    let cluster: Cluster | null = null;
+    try {
+      const settings = await readSettings(given.text('command-config'));
+      const timeoutMs = given.whole('timeout', 64) ?? 30_000;
+      const servers = given.text('bootstrap-server')!;
+      cluster = await adminOf(servers, settings);
+      await awaitGroups(cluster, given, terminal, timeoutMs);
+      await act(cluster, given, terminal);
+    } catch (error) {
+      if (error instanceof UsageError) throw error;
+      await printError(terminal, `Executing consumer group command failed due to ${sentenceOf(error)}`);
+      terminal.tell(traceText(error));
+    } finally {
+      await cluster?.close();
+    }
+    // Kafka's tool ends so after a failure too.
+    return 0;
+  },
+};
+
+/** Kafka's tool tells by the action what it could not ask. */
+async function awaitGroups(
+  cluster: Cluster,
+  given: GroupsGiven,
+  terminal: Terminal,
+  timeoutMs: number,
+): Promise<void> {
+  try {
+    await awaitAdmin(cluster, terminal, 'describeConsumerGroups(api=FIND_COORDINATOR)', timeoutMs);
+  } catch (error) {
+    if (!given.has('list') && !given.has('all-groups')) throw wrapped(error);
+    const failure = 'org.apache.kafka.common.KafkaException: Failed to find brokers to send ListGroups';
+    throw new JavaError('java.lang.RuntimeException', `java.util.concurrent.ExecutionException: ${failure}`);
+  }
+}
+
+const named = (...options: readonly GroupsOption[]): string =>
+  options.map((option) => `[${option}]`).join(', ');
+
+function check(given: GroupsGiven, terminal: Terminal): void {
+  const hasGroups = given.has('group') || given.has('all-groups');
+  for (const action of ['describe', 'delete', 'reset-offsets'] as const) {
+    if (action === 'reset-offsets' && given.has(action)) checkExecution(given, terminal);
+    if (given.has(action) && !hasGroups)
+      throw new UsageError(`Option [${action}] takes one of these options: ${named('group', 'all-groups')}`);
+  }
+  if (given.has('describe')) {
+    const parts = (['members', 'offsets', 'state'] as const).filter((part) => given.has(part));
+    if (parts.length > 1)
+      throw new UsageError(
+        `Option [describe] takes at most one of these options: ${named('members', 'offsets', 'state')}`,
+      );
+    if (given.text('state') !== null)
+      throw new UsageError('Option [describe] does not take a value for [state]');
+  }
+  if (given.has('delete') && given.has('topic'))
+    throw new UsageError(
+      'The consumer does not support topic-specific offset deletion from a consumer group.',
+    );
+  if (given.has('delete-offsets') && !(given.has('group') && given.has('topic')))
+    throw new UsageError(`Option [delete-offsets] takes the following options: ${named('group', 'topic')}`);
+  if (given.has('reset-offsets')) {
+    excludeScenarios(given);
+  }
+  exclude(given, 'group', 'all-groups', 'list');
+  exclude(given, 'topic', 'list', 'describe');
+}
+
+function checkExecution(given: GroupsGiven, terminal: Terminal): void {
+  if (given.has('dry-run') && given.has('execute'))
+    throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
+  if (!given.has('dry-run') && !given.has('execute'))
+    terminal.tell('WARN: No action will be performed as the --execute option is missing.\n');
+}
+
+async function validateRegex(pattern: string, terminal: Terminal): Promise<number> {
+  try {
+    new RegExp(pattern, 'u');
+    await terminal.print(`The regular expression \`${pattern}\` is valid.\n`);
+  } catch (error) {
+    const reason = (error as Error).message.replace(/^.*: /, '').toLowerCase();
+    await terminal.print(`The regular expression \`${pattern}\` is invalid: ${reason}.\n`);
+  }
+  return 0;
+}
+
+async function act(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+  if (given.has('list')) await list(cluster, given, terminal);
+  else if (given.has('describe')) await describeGroups(cluster, given, terminal);
+  else if (given.has('delete')) await remove(cluster, given, terminal);
+  else if (given.has('reset-offsets')) await resetOffsets(cluster, given, terminal);
+  else await deletePositions(cluster, given.text('group')!, { words: given.texts('topic') }, terminal);
+}
+
+const states: readonly string[] = [
+  ...['Empty', 'Assigning', 'Reconciling', 'Dead', 'Stable', 'PreparingRebalance', 'CompletingRebalance'],
+];
+const types: readonly string[] = ['Consumer', 'Classic'];
+
+const TYPES: Readonly<Record<string, string>> = { classic: 'Classic', consumer: 'Consumer' };
+
+async function list(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+  const inStates = filterOf('state', given.text('state'), states);
+  const ofTypes = filterOf('types', given.text('type'), types);
+  const groups = (await consumerGroups(cluster)).map(({ group, state, type }) => ({
+    ...{ GROUP: group, TYPE: TYPES[type] ?? 'Unknown', STATE: state },
+  }));
+  if (!given.has('state') && !given.has('type')) {
+    await terminal.print(groups.map(({ GROUP }) => `${GROUP}\n`).join(''));
+    return;
+  }
+  const shown = groups.filter(
+    ({ STATE, TYPE }) => (inStates?.has(STATE) ?? true) && (ofTypes?.has(TYPE) ?? true),
+  );
+  const columns = (['GROUP', 'TYPE', 'STATE'] as const).filter(
+    (column) => column === 'GROUP' || given.has(column === 'TYPE' ? 'type' : 'state'),
+  );
+  const widths = [Math.max(15, ...shown.map(({ GROUP }) => GROUP.length)) + 10, 20, 20];
+  const rows = [columns, ...shown.map((group) => columns.map((column) => group[column]))];
+  await terminal.print(rows.map((row) => `${padded(row, widths)}\n`).join(''));
+}
+
+async function remove(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+  const results = [];
+  for (const group of await chosenGroups(cluster, given)) results.push(await deleteGroup(cluster, group));
+  const failed = results.filter(({ error }) => error !== null);
+  const deleted = results
+    .filter(({ error }) => error === null)
+    .map(({ name }) => `'${name}'`)
+    .join(', ');
+  if (failed.length === 0) {
+    await terminal.print(`Deletion of requested consumer groups (${deleted}) was successful.\n`);
+    return;
+  }
+  await printError(terminal, 'Deletion of some consumer groups failed:');
+  for (const { error, name } of failed)
+    await terminal.print(`* Group '${name}' could not be deleted due to: ${exceptionText(error)}\n`);
+  if (deleted !== '') await terminal.print(`\nThese consumer groups were deleted successfully: ${deleted}\n`);
+}

@@ -1,0 +1,115 @@
+/** The options of `kafka-consumer-groups`, and the groups and partitions that they name. */
+import type { Cluster } from '../../../client/cluster';
+import { type ListedGroup, listGroups } from '../../../client/groups';
+import { exclude, flag, type Given, optional, text, UsageError, whole } from '../shell/options';
+import type { Terminal } from '../shell/terminal';
+
+export const scenarios = {
+  'to-current': flag('Reset to the current positions, or to the end where there is none'),
+  'to-earliest': flag('Reset to the earliest offset'),
+  'to-offset': whole('offset', 'Reset to this offset'),
+  'shift-by': whole('number', 'Reset to so many behind the current position, or before it'),
+  'from-file': text('file', 'Reset to what a file has that --export has written'),
+  'to-datetime': text('time', 'Reset to the first record at or after YYYY-MM-DDThh:mm:ss.sss'),
+  'by-duration': text('duration', 'Reset to the first record of the last PnDTnHnMnS'),
+  'to-latest': flag('Reset to the end'),
+} as const;
+
+export const groupOptions = {
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  group: text('group', 'The group; may be repeated'),
+  topic: text('topic[:0,1]', 'The topic whose positions are reset or deleted; may be repeated'),
+  'all-topics': flag('Reset the positions in all topics of the group'),
+  'all-groups': flag('Describe, delete or reset all groups'),
+  list: flag('List the groups'),
+  describe: flag('Show positions and lag of groups'),
+  delete: flag('Delete groups without members'),
+  'delete-offsets': flag('Delete positions of a group'),
+  'reset-offsets': flag('Reset positions of a group without members'),
+  'validate-regex': text('pattern', 'Say whether it is a regular expression'),
+  timeout: whole('ms', 'How long to wait for an answer; 30000 is the default'),
+  'dry-run': flag('Show the new positions and set none; the default'),
+  execute: flag('Set the new positions'),
+  export: flag('Print them as a file for --from-file'),
+  ...scenarios,
+  members: flag('Describe the members', { beside: ['describe'] }),
+  offsets: flag('Describe the positions; the default', { beside: ['describe'] }),
+  verbose: flag('Describe more', { beside: ['describe'] }),
+  state: optional('state,...', 'Describe the state; or list states, or only groups in these', {
+    beside: ['describe', 'list'],
+  }),
+  type: optional('type,...', 'List types, or only groups of these', { beside: ['list'] }),
+} as const;
+
+/** What the plan of a reset depends on. */
+export type ScenarioGiven = Given<keyof typeof scenarios | 'group'>;
+
+/** In which order Kafka's tools look for a second one. */
+const scenarioOrder = [
+  ...(['to-offset', 'to-datetime', 'by-duration', 'to-earliest', 'to-latest'] as const),
+  ...(['to-current', 'shift-by', 'from-file'] as const),
+];
+
+/** @throws UsageError  when several are given */
+export function excludeScenarios(given: ScenarioGiven): void {
+  const [first, second] = scenarioOrder.filter((one) => given.has(one));
+  if (second !== undefined) exclude(given, first!, second);
+}
+
+export type GroupsOption = keyof typeof groupOptions;
+export type GroupsGiven = Given<GroupsOption>;
+
+export interface Partition {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+/** Only groups of consumers, of both protocols. */
+export async function consumerGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
+  const groups = await listGroups(cluster);
+  return groups.filter(
+    ({ protocol, type }) =>
+      type === 'consumer' || (type !== 'share' && type !== 'streams' && isConsumer(protocol)),
+  );
+}
+
+const isConsumer = (protocol: string): boolean => protocol === 'consumer' || protocol === '';
+
+export async function chosenGroups(cluster: Cluster, given: GroupsGiven): Promise<readonly string[]> {
+  if (!given.has('all-groups')) return [...new Set(given.texts('group'))];
+  return (await consumerGroups(cluster)).map(({ group }) => group);
+}
+
+/** `topic:0,1`. @throws UsageError */
+export function partitionsIn(word: string): readonly Partition[] {
+  const [topic, list, ...more] = word.split(':');
+  if (list === undefined || list === '' || more.length > 0)
+    throw new UsageError(`Invalid topic arg '${word}', expected topic name and partitions`);
+  return list.split(',').map((number) => {
+    if (!/^[+-]?\d+$/.test(number))
+      throw new UsageError(`Invalid partition '${number}' specified in topic arg '${word}''`);
+    return { topic: topic!, partition: Number(number) };
+  });
+}
+
+/** Values of a list in any case; null: all. @throws UsageError */
+export function filterOf(
+  what: string,
+  text: string | null,
+  known: readonly string[],
+): ReadonlySet<string> | null {
+  if (!text) return null;
+  const chosen = text
+    .split(',')
+    .map((word) => known.find((one) => one.toLowerCase() === word.trim().toLowerCase()));
+  if (chosen.includes(undefined))
+    throw new UsageError(
+      `Invalid ${what} list '${text}'. Valid ${what === 'state' ? 'states' : what} are: ${known.join(', ')}`,
+    );
+  return new Set(chosen as string[]);
+}
+
+/** A failure is told on standard output, as Kafka does. */
+export const printError = (terminal: Terminal, message: string): Promise<boolean> =>
+  terminal.print(`\nError: ${message}\n`);

@@ -1,0 +1,229 @@
+/** `kafka-consumer-groups --reset-offsets`: plans new positions, shows or exports them, and sets them. */
+import { readFile } from 'node:fs/promises';
+import type { Cluster } from '../../../client/cluster';
+import { RefusedError } from '../../../client/errors';
+import { describeConsumerGroup } from '../../../client/group-descriptions';
+import { commitOffsets, committedOffsets } from '../../../client/groups';
+import { illegal, JavaError } from '../java/errors';
+import { durationOf, timeOf } from '../java/time';
+import { UsageError } from '../shell/options';
+import { logLine, padded, type Terminal } from '../shell/terminal';
+import { endsOf, keyOf, type Offsets, offsetsOf, startsOf } from './log-offsets';
+import {
+  chosenGroups,
+  type GroupsGiven,
+  type Partition,
+  partitionsIn,
+  printError,
+  type ScenarioGiven,
+  scenarios,
+} from './options';
+
+export interface Move extends Partition {
+  readonly offset: number;
+}
+
+export async function resetOffsets(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+  const plans: (readonly [string, readonly Move[]])[] = [];
+  for (const group of await chosenGroups(cluster, given)) {
+    const state = await stateOf(cluster, group);
+    if (state === 'Empty' || state === 'Dead') {
+      const partitions = await scopeOf(cluster, group, given);
+      const moves = await planOf(cluster, group, partitions, given, terminal);
+      if (given.has('execute')) await commitOffsets(cluster, group, moves);
+      plans.push([group, moves]);
+      continue;
+    }
+    await printError(
+      terminal,
+      `Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`,
+    );
+    plans.push([group, []]);
+  }
+  await terminal.print(given.has('export') ? csvOf(plans, given) : tableOf(plans));
+}
+
+/** A group that does not exist is made by its new positions. */
+async function stateOf(cluster: Cluster, group: string): Promise<string> {
+  try {
+    return (await describeConsumerGroup(cluster, group)).state;
+  } catch (error) {
+    if (error instanceof RefusedError && error.code === 'GROUP_ID_NOT_FOUND') return 'Dead';
+    throw error;
+  }
+}
+
+export type Plans = readonly (readonly [group: string, moves: readonly Move[]])[];
+
+export function tableOf(plans: Plans): string {
+  const rows = plans.flatMap(([group, moves]) =>
+    moves.map(({ offset, partition, topic }) => [group, topic, partition, offset]),
+  );
+  const width = (at: number): number => Math.max(15, ...rows.map((row) => String(row[at]).length));
+  const widths = [width(0), width(1), 10];
+  const all = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows];
+  return `${all.map((row) => `\n${padded(row, widths)}`).join('')}\n`;
+}
+
+/** The group is left out where there is one. */
+export function csvOf(plans: Plans, given: ScenarioGiven): string {
+  const isSingle = given.texts('group').length === 1;
+  const lines = plans.flatMap(([group, moves]) =>
+    moves.map(({ offset, partition, topic }) =>
+      [...(isSingle ? [] : [group]), topic, partition, offset].map(csvCell).join(','),
+    ),
+  );
+  return `${lines.map((line) => `${line}\n`).join('')}\n`;
+}
+
+const csvCell = (value: string | number): string => {
+  const text = String(value);
+  // Kafka's writer does not look into longer ones.
+  return /[",\s]/.test(text) || text.length > 24 ? `"${text.replaceAll('"', '""')}"` : text;
+};
+
+/** Where each partition is to go on. */
+export async function planOf(
+  cluster: Cluster,
+  group: string,
+  partitions: readonly Partition[],
+  given: ScenarioGiven,
+  terminal: Terminal,
+  readPositions: (cluster: Cluster, group: string) => Promise<readonly Move[]> = committedOffsets,
+): Promise<readonly Move[]> {
+  const moves = (offsets: Offsets): readonly Move[] =>
+    partitions.map((partition) => ({ ...partition, offset: offsets.get(keyOf(partition))! }));
+  if (given.has('to-offset')) {
+    const offset = given.whole('to-offset', 64)!;
+    return within(
+      cluster,
+      partitions.map((partition) => ({ ...partition, offset })),
+      terminal,
+    );
+  }
+  if (given.has('to-earliest')) return moves(await startsOf(cluster, partitions));
+  if (given.has('to-latest')) return moves(await endsOf(cluster, partitions));
+  if (given.has('shift-by')) {
+    const current = byKey(await readPositions(cluster, group));
+    const shifted = partitions.map((partition) => {
+      const offset = current.get(keyOf(partition));
+      if (offset === undefined)
+        throw illegal(
+          `Cannot shift offset for partition ${partition.topic}-${partition.partition} since there is no current committed offset`,
+        );
+      return { ...partition, offset: offset + given.whole('shift-by', 64)! };
+    });
+    return within(cluster, shifted, terminal);
+  }
+  if (given.has('to-datetime') || given.has('by-duration')) {
+    const time = given.text('to-datetime');
+    const timestamp = time === null ? Date.now() - durationOf(given.text('by-duration')!) : timeOf(time);
+    return moves(await offsetsAt(cluster, partitions, timestamp, terminal));
+  }
+  if (given.has('from-file')) return fromFile(cluster, group, given, terminal);
+  if (given.has('to-current')) {
+    const current = byKey(await readPositions(cluster, group));
+    const without = partitions.filter((partition) => !current.has(keyOf(partition)));
+    return moves(new Map([...current, ...(await endsOf(cluster, without))]));
+  }
+  const all = Object.keys(scenarios).map((name) => `[${name}]`);
+  throw new UsageError(
+    `Option '[reset-offsets]' requires one of the following scenarios: [${all.join(', ')}]`,
+  );
+}
+
+const byKey = (positions: readonly Move[]): Offsets =>
+  new Map(positions.map((one) => [keyOf(one), one.offset]));
+
+async function scopeOf(cluster: Cluster, group: string, given: GroupsGiven): Promise<readonly Partition[]> {
+  if (given.has('all-topics'))
+    return (await committedOffsets(cluster, group)).map(({ partition, topic }) => ({ topic, partition }));
+  const words = given.texts('topic');
+  if (words.length === 0 && !given.has('from-file'))
+    throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.');
+  return partitionsNamed(cluster, words);
+}
+
+/** Of words such as `orders` and `orders:0,1`. */
+export async function partitionsNamed(
+  cluster: Cluster,
+  words: readonly string[],
+): Promise<readonly Partition[]> {
+  const partitions: Partition[] = words.filter((word) => word.includes(':')).flatMap(partitionsIn);
+  for (const word of words.filter((one) => !one.includes(':'))) {
+    const topic = await cluster.topic(word);
+    partitions.push(...topic.partitions.map(({ index }) => ({ topic: word, partition: index })));
+  }
+  return partitions;
+}
+
+/** Offsets outside of the log become its start or its end. */
+async function within(
+  cluster: Cluster,
+  moves: readonly Move[],
+  terminal: Terminal,
+): Promise<readonly Move[]> {
+  const [starts, ends] = [await startsOf(cluster, moves), await endsOf(cluster, moves)];
+  return moves.map((move) => {
+    const [start, end] = [starts.get(keyOf(move))!, ends.get(keyOf(move))!];
+    const offset = Math.min(Math.max(move.offset, start), end);
+    if (offset === move.offset) return move;
+    const what = move.offset > end ? 'higher than latest' : 'lower than earliest';
+    const words = `New offset (${move.offset}) is ${what} offset for topic partition ${move.topic}-${move.partition}. Value will be set to ${offset}.`;
+    terminal.tell(logLine('WARN', words, 'org.apache.kafka.tools.GroupOffsetsResetter'));
+    return { ...move, offset };
+  });
+}
+
+/** Where no record is that late, the end. */
+async function offsetsAt(
+  cluster: Cluster,
+  partitions: readonly Partition[],
+  timestamp: number,
+  terminal: Terminal,
+): Promise<Offsets> {
+  const found = new Map(await offsetsOf(cluster, partitions, timestamp));
+  const late = partitions.filter((partition) => found.get(keyOf(partition))! < 0);
+  for (const { partition, topic } of late)
+    await terminal.print(
+      `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
+    );
+  for (const [key, offset] of await endsOf(cluster, late)) found.set(key, offset);
+  return found;
+}
+
+/** Lines are `topic,partition,offset`, or begin with the group. */
+async function fromFile(
+  cluster: Cluster,
+  group: string,
+  given: ScenarioGiven,
+  terminal: Terminal,
+): Promise<readonly Move[]> {
+  const file = given.text('from-file')!;
+  const text = await readFile(file, 'utf8').catch(() => {
+    throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
+  });
+  const rows = text
+    .split(/\r?\n/)
+    .filter((line) => line.trim() !== '')
+    .map((line) => line.split(',').map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')));
+  const isSingle = given.texts('group').length === 1;
+  const own = rows
+    .map((row) => (row.length === 3 && isSingle ? [group, ...row] : row))
+    .map(([name, topic, partition, offset, ...more]) => {
+      const numbers = [Number(partition), Number(offset)] as const;
+      if (more.length > 0 || !numbers.every((number) => Number.isSafeInteger(number)))
+        throw new JavaError(
+          'java.lang.RuntimeException',
+          `${file}: expected lines as topic,partition,offset, or with the group before them`,
+        );
+      return { name, topic: topic!, partition: numbers[0], offset: numbers[1] };
+    })
+    .filter(({ name }) => name === group)
+    .map(({ offset, partition, topic }) => ({ topic, partition, offset }));
+  if (own.length === 0) {
+    await printError(terminal, `No reset plan for group ${group} found`);
+    return [];
+  }
+  return within(cluster, own, terminal);
+}

@@ -1,0 +1,101 @@
+/** Errors as Kafka's Java clients name them: scripts look for these names and sentences. */
+import { ErrorCode, errorName } from '../../../../protocol';
+import { AuthenticationError, BrokerConnectionError, RefusedError } from '../../../client/errors';
+
+/** Exceptions whose names do not follow from that of the error. */
+const names: Readonly<Record<number, string>> = {
+  [ErrorCode.UNKNOWN_SERVER_ERROR]: 'UnknownServerException',
+  [ErrorCode.CORRUPT_MESSAGE]: 'CorruptRecordException',
+  [ErrorCode.REQUEST_TIMED_OUT]: 'TimeoutException',
+  [ErrorCode.MESSAGE_TOO_LARGE]: 'RecordTooLargeException',
+  [ErrorCode.INVALID_TOPIC_EXCEPTION]: 'InvalidTopicException',
+  [ErrorCode.RECORD_LIST_TOO_LARGE]: 'RecordBatchTooLargeException',
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: 'TopicAuthorizationException',
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED]: 'GroupAuthorizationException',
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'ClusterAuthorizationException',
+  [ErrorCode.TOPIC_ALREADY_EXISTS]: 'TopicExistsException',
+  [ErrorCode.INVALID_CONFIG]: 'InvalidConfigurationException',
+  [ErrorCode.KAFKA_STORAGE_ERROR]: 'KafkaStorageException',
+  [ErrorCode.SASL_AUTHENTICATION_FAILED]: 'SaslAuthenticationException',
+  [ErrorCode.NON_EMPTY_GROUP]: 'GroupNotEmptyException',
+};
+
+/** What the Java clients say where a broker sends the number alone. */
+const sentences: Readonly<Record<number, string>> = {
+  [ErrorCode.UNKNOWN_SERVER_ERROR]: 'The server experienced an unexpected error when processing the request.',
+  [ErrorCode.OFFSET_OUT_OF_RANGE]:
+    'The requested offset is not within the range of offsets maintained by the server.',
+  [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: 'This server does not host this topic-partition.',
+  [ErrorCode.LEADER_NOT_AVAILABLE]:
+    'There is no leader for this topic-partition as we are in the middle of a leadership election.',
+  [ErrorCode.REQUEST_TIMED_OUT]: 'The request timed out.',
+  [ErrorCode.COORDINATOR_NOT_AVAILABLE]: 'The coordinator is not available.',
+  [ErrorCode.INVALID_GROUP_ID]: 'The configured groupId is invalid.',
+  [ErrorCode.UNKNOWN_MEMBER_ID]: 'The coordinator is not aware of this member.',
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: 'Topic authorization failed.',
+  [ErrorCode.GROUP_AUTHORIZATION_FAILED]: 'Group authorization failed.',
+  [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'Cluster authorization failed.',
+  [ErrorCode.NON_EMPTY_GROUP]: 'The group is not empty.',
+  [ErrorCode.GROUP_ID_NOT_FOUND]: 'The group id does not exist.',
+  [ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC]:
+    'Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.',
+};
+
+/** An error of the Java side that no broker sends: it has a class and a sentence. */
+export class JavaError extends Error {
+  override readonly name = 'JavaError';
+
+  constructor(
+    readonly exception: string,
+    message: string,
+    override readonly cause: unknown = null,
+  ) {
+    super(message);
+  }
+}
+
+export const illegal = (message: string): JavaError =>
+  new JavaError('java.lang.IllegalArgumentException', message);
+
+/** The sentence alone, without the class. */
+export function sentenceOf(error: unknown): string {
+  if (error instanceof RefusedError) return error.words ?? sentences[error.errorCode] ?? error.message;
+  if (error instanceof AuthenticationError)
+    return error.code === 'TLS' ? 'SSL handshake failed' : error.words;
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The class with its package. */
+export function exceptionOf(error: unknown): string {
+  if (error instanceof JavaError) return error.exception;
+  if (error instanceof RefusedError) {
+    const own = errorName(error.errorCode)
+      .split('_')
+      .map((word) => word.slice(0, 1) + word.slice(1).toLowerCase())
+      .join('');
+    return `org.apache.kafka.common.errors.${names[error.errorCode] ?? `${own}Exception`}`;
+  }
+  if (error instanceof AuthenticationError)
+    return `org.apache.kafka.common.errors.${error.code === 'TLS' ? 'Ssl' : 'Sasl'}AuthenticationException`;
+  if (error instanceof BrokerConnectionError) return 'org.apache.kafka.common.errors.TimeoutException';
+  return 'java.lang.IllegalArgumentException';
+}
+
+/** An error that a future of Java has wrapped: its sentence begins with the class of the other. */
+export const wrapped = (error: unknown): JavaError =>
+  new JavaError('java.util.concurrent.ExecutionException', exceptionText(error));
+
+/** `class: sentence`, as Java prints an exception. */
+export const exceptionText = (error: unknown): string => `${exceptionOf(error)}: ${sentenceOf(error)}`;
+
+/** An error as Java prints it with its causes, without the lines of code. */
+export function traceText(error: unknown): string {
+  const cause = causeOf(error);
+  return `${exceptionText(error)}\n${cause === null ? '' : `Caused by: ${traceText(cause)}`}`;
+}
+
+function causeOf(error: unknown): unknown {
+  if (error instanceof AuthenticationError && error.code === 'TLS')
+    return new JavaError('javax.net.ssl.SSLHandshakeException', error.words);
+  return error instanceof JavaError ? error.cause : null;
+}

@@ -1,0 +1,159 @@
+/** The cluster that a tool speaks to: its addresses and settings, and the wait for a broker that starts. */
+import { readFile } from 'node:fs/promises';
+import { Cluster, pause } from '../../../client/cluster';
+import type { Address } from '../../../client/connection';
+import { BrokerConnectionError } from '../../../client/errors';
+import { type ClientSecurity, clientSecurity } from '../../../client/security';
+import { readProperties } from '../../../config/properties';
+import { JavaError } from '../java/errors';
+import { logLine, type Terminal } from './terminal';
+
+export type Settings = ReadonlyMap<string, string>;
+
+/** Names the brokers of commands that are given none. */
+const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
+
+/** `--zookeeper` and its like: brokers are asked now, and its address says nothing of theirs. */
+export function bootstrapWithoutZookeeper(terminal: Terminal): string {
+  const bootstrap = process.env[BOOTSTRAP_VARIABLE] || 'localhost:9092';
+  terminal.tell(
+    `Kafka has no ZooKeeper any more: asking the broker at ${bootstrap} ($${BOOTSTRAP_VARIABLE})\n`,
+  );
+  return bootstrap;
+}
+
+/** Reads a file of client settings. null: none is named. @throws JavaError */
+export async function readSettings(file: string | null): Promise<Settings> {
+  if (file === null) return new Map();
+  try {
+    return readProperties(await readFile(file)).values;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') throw new JavaError('java.nio.file.NoSuchFileException', file);
+    throw new JavaError('java.io.IOException', `${file}: ${message}`);
+  }
+}
+
+export const CONFIG_EXCEPTION = 'org.apache.kafka.common.config.ConfigException';
+
+/** @throws JavaError  for anything but `host:port`, separated by commas */
+export function parseServers(servers: string): readonly Address[] {
+  const words = servers
+    .split(',')
+    .map((word) => word.trim())
+    .filter((word) => word !== '');
+  if (words.length === 0)
+    throw new JavaError(CONFIG_EXCEPTION, 'No resolvable bootstrap urls given in bootstrap.servers');
+  return words.map((word) => {
+    const match = /^(?:[\w]+:\/\/)?(?:\[([0-9a-fA-F:.%]+)\]|([-\w.]+)):(\d{1,5})$/.exec(word);
+    const port = Number(match?.[3]);
+    if (match === null || port > 65_535)
+      throw new JavaError(CONFIG_EXCEPTION, `Invalid url in bootstrap.servers: ${word}`);
+    return { host: match[1] ?? match[2]!, port };
+  });
+}
+
+/** How to connect with these settings. @throws JavaError */
+export async function securityOf(settings: Settings): Promise<ClientSecurity> {
+  // What images of Kafka give to Java, and to the tools that are called in them.
+  const jaasFile = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(process.env.KAFKA_OPTS ?? '')?.[1];
+  try {
+    return await clientSecurity(settings, jaasFile ?? null);
+  } catch (error) {
+    throw new JavaError(CONFIG_EXCEPTION, (error as Error).message);
+  }
+}
+
+const MOST_MS = 2 ** 31 - 1;
+
+export function durationOf(settings: Settings, key: string, defaultMs: number): number {
+  const value = settings.get(key);
+  if (value === undefined) return defaultMs;
+  if (!/^\d+$/.test(value.trim()))
+    throw new JavaError(CONFIG_EXCEPTION, `Invalid value ${value} for configuration ${key}: Not a number`);
+  return Math.min(Number(value), MOST_MS);
+}
+
+export interface Connecting {
+  readonly servers: string;
+  readonly settings: Settings;
+  readonly clientId: string;
+  /** How long to wait for an answer. */
+  readonly timeoutMs: number;
+}
+
+/** @throws JavaError */
+export async function clusterOf(connecting: Connecting): Promise<Cluster> {
+  const { clientId, servers, settings, timeoutMs } = connecting;
+  return new Cluster({
+    ...(await securityOf(settings)),
+    bootstrap: parseServers(servers),
+    clientId: settings.get('client.id') ?? clientId,
+    timeoutMs,
+  });
+}
+
+const unresolvable = (cause: unknown): JavaError =>
+  new JavaError(CONFIG_EXCEPTION, 'No resolvable bootstrap urls given in bootstrap.servers', cause);
+
+const RETRY_PAUSE_MS = 100;
+
+/** Waits for a broker that does not answer yet, as Kafka's clients do. false: none came in time.
+ *
+ * @throws JavaError  if none of the hosts exists
+ */
+export async function awaitBroker(
+  cluster: Cluster,
+  terminal: Terminal,
+  patienceMs: number,
+  source: string,
+): Promise<boolean> {
+  const deadlineMs = performance.now() + patienceMs;
+  const told = new Set<string>();
+  for (;;) {
+    try {
+      await cluster.any();
+      return true;
+    } catch (error) {
+      if (!(error instanceof BrokerConnectionError)) throw error;
+      if (error.code === 'UNKNOWN_HOST') throw unresolvable(error);
+      if (!told.has(error.message)) terminal.tell(logLine('WARN', error.message, source));
+      told.add(error.message);
+      if (performance.now() + RETRY_PAUSE_MS >= deadlineMs) return false;
+      await pause(RETRY_PAUSE_MS);
+    }
+  }
+}
+
+const ADMIN = 'org.apache.kafka.clients.NetworkClient';
+
+/** A cluster for administration, which is not asked yet. @throws JavaError */
+export async function adminOf(servers: string, settings: Settings): Promise<Cluster> {
+  try {
+    const timeoutMs = durationOf(settings, 'request.timeout.ms', 30_000);
+    return await clusterOf({ servers, settings, clientId: 'adminclient-1', timeoutMs });
+  } catch (error) {
+    throw new JavaError(
+      'org.apache.kafka.common.KafkaException',
+      'Failed to create new KafkaAdminClient',
+      error,
+    );
+  }
+}
+
+/** Waits as long as Kafka's admin client does. @throws JavaError  if no broker answers in time */
+export async function awaitAdmin(
+  cluster: Cluster,
+  terminal: Terminal,
+  call: string,
+  patienceMs: number,
+): Promise<void> {
+  if (await awaitBroker(cluster, terminal, patienceMs, ADMIN)) return;
+  throw new JavaError(
+    'org.apache.kafka.common.errors.TimeoutException',
+    `Timed out waiting for a node assignment. Call: ${call}`,
+  );
+}
+
+export const patienceOf = (settings: Settings): number =>
+  durationOf(settings, 'default.api.timeout.ms', 60_000);

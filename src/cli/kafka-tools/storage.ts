@@ -1,0 +1,183 @@
+/** `kafka-storage`: the id of a new cluster, and the directories that belong to it. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { randomOctets } from '../../client/random';
+import { firstUserText, parseFirstUser } from '../../config/first-users';
+import { parseProperties } from '../../config/properties';
+import { JavaError, traceText } from './java/errors';
+import { readSettings, type Settings } from './shell/connect';
+import { flag, type Given, text } from './shell/options';
+import { ITERATIONS, saltedPassword } from './shell/scram';
+import type { ToolOfParts } from './shell/subcommands';
+import type { Terminal } from './shell/terminal';
+
+const config = {
+  config: text('file', 'REQUIRED: the properties file of the broker'),
+  c: text('file', '', { means: 'config' }),
+} as const;
+
+export const storageTool: ToolOfParts = {
+  about: 'The Kafka storage tool.',
+  parts: {
+    info: {
+      about: 'Show whose the directories of a broker are',
+      options: config,
+      required: ['config'],
+      run: (given, terminal) => withSettings(given, terminal, info),
+    },
+    format: {
+      about: 'Give the directories of a broker to a cluster. A start does that too, with a new id',
+      options: {
+        ...config,
+        'cluster-id': text('id', 'REQUIRED: the id of the cluster'),
+        t: text('id', '', { means: 'cluster-id' }),
+        'ignore-formatted': flag('A directory that has an id is no error'),
+        g: flag('', { means: 'ignore-formatted' }),
+        'release-version': text('version', 'Has no effect: there is one format'),
+        r: text('version', '', { means: 'release-version' }),
+        feature: text('name=level', 'Has no effect: the cluster decides'),
+        f: text('name=level', '', { means: 'feature' }),
+        standalone: flag('Has no effect: the settings of the broker say which brokers form the cluster'),
+        s: flag('', { means: 'standalone' }),
+        'no-initial-controllers': flag('Has no effect, as --standalone'),
+        N: flag('', { means: 'no-initial-controllers' }),
+        'initial-controllers': text('id@host:port:directory', 'Has no effect, as --standalone'),
+        I: text('id@host:port:directory', '', { means: 'initial-controllers' }),
+        'add-scram': text(
+          'SCRAM-SHA-512=[name=alice,password=SECRET]',
+          'A user with which the cluster begins; may be repeated',
+        ),
+        S: text('credential', '', { means: 'add-scram' }),
+      },
+      required: ['config', 'cluster-id'],
+      run: (given, terminal) => withSettings(given, terminal, format),
+    },
+    'random-uuid': {
+      about: 'Print a new id for a cluster',
+      options: {},
+      required: [],
+      run: async (_, terminal) => {
+        await terminal.print(`${randomId()}\n`);
+        return 0;
+      },
+    },
+  },
+};
+
+/** An id that begins with a dash would be taken for an option. */
+function randomId(): string {
+  for (;;) {
+    const id = randomOctets(16).toString('base64url');
+    if (!id.startsWith('-')) return id;
+  }
+}
+
+type Work = (settings: Settings, given: Given, terminal: Terminal) => Promise<number>;
+
+async function withSettings(given: Given, terminal: Terminal, work: Work): Promise<number> {
+  try {
+    return await work(await readSettings(given.text('config')), given, terminal);
+  } catch (error) {
+    terminal.tell(traceText(error));
+    return 1;
+  }
+}
+
+/** Where a start finds the id that a directory was given. */
+const META = 'meta.properties';
+/** The same for the users of a new cluster. */
+const USERS = 'initial.scram.users';
+/** A broker has used the directory: it has an id of its own. */
+const IDENTITY = 'identity';
+
+const dataDirectoriesOf = (settings: Settings): readonly string[] =>
+  (settings.get('log.dirs') ?? settings.get('log.dir') ?? '/tmp/kafka-logs')
+    .split(',')
+    .map((directory) => directory.trim())
+    .filter((directory) => directory !== '');
+
+const directoriesOf = (settings: Settings): readonly string[] =>
+  [...new Set([...dataDirectoriesOf(settings), metadataDirectoryOf(settings)])].sort();
+
+const metadataDirectoryOf = (settings: Settings): string =>
+  settings.get('metadata.log.dir') ?? dataDirectoriesOf(settings)[0]!;
+
+const isFormatted = (directory: string): boolean =>
+  [META, IDENTITY].some((name) => existsSync(join(directory, name)));
+
+async function format(settings: Settings, given: Given, terminal: Terminal): Promise<number> {
+  const nodeId = settings.get('node.id') ?? settings.get('broker.id');
+  if (nodeId === undefined)
+    throw new JavaError(
+      'org.apache.kafka.common.config.ConfigException',
+      'Missing required configuration "node.id" which has no default value.',
+    );
+  const directories = directoriesOf(settings);
+  const taken = directories.filter(isFormatted);
+  if (taken.length > 0 && !given.has('ignore-formatted')) {
+    terminal.tell(
+      `Log directory ${taken[0]} is already formatted. Use --ignore-formatted to ignore this directory and format the others.\n`,
+    );
+    return 1;
+  }
+  if (taken.length === directories.length) {
+    await terminal.print('All of the log directories are already formatted.\n');
+    return 0;
+  }
+  const users = await usersText(given.texts('add-scram'));
+  const isVoter = given.has('standalone') || given.has('initial-controllers');
+  const metadataKind = isVoter ? 'dynamic metadata voter' : 'metadata';
+  for (const directory of directories.filter((one) => !taken.includes(one))) {
+    const lines = [
+      `node.id=${nodeId}`,
+      `directory.id=${randomId()}`,
+      'version=1',
+      `cluster.id=${given.text('cluster-id')}`,
+      ...(users === '' ? [] : [`${USERS}=${users.replaceAll('\\', '\\\\')}`]),
+    ];
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, META), `${lines.join('\n')}\n`);
+    const kind = directory === metadataDirectoryOf(settings) ? metadataKind : 'data';
+    await terminal.print(`Formatting ${kind} directory ${directory} with metadata.version 4.4-IV2.\n`);
+  }
+  return 0;
+}
+
+/** The users without the text of their passwords. */
+async function usersText(words: readonly string[]): Promise<string> {
+  const users = words.map(async (word) => {
+    const user = parseFirstUser(word);
+    const { mechanism, password } = user;
+    if (typeof password !== 'string') return firstUserText(user);
+    const iterations = user.iterations ?? ITERATIONS;
+    const salted = await saltedPassword(mechanism, password, iterations, user.salt ?? undefined);
+    return firstUserText({ ...user, iterations, salt: salted.salt, password: salted.saltedPassword });
+  });
+  return (await Promise.all(users)).join(';');
+}
+
+async function info(settings: Settings, _: Given, terminal: Terminal): Promise<number> {
+  const directories = directoriesOf(settings);
+  const found = directories.filter((directory) => existsSync(directory));
+  const problems = directories
+    .filter((directory) => !found.includes(directory))
+    .map((directory) => `${directory} does not exist`);
+  const formatted = found.filter((directory) => existsSync(join(directory, META)));
+  problems.push(
+    ...found.filter((one) => !isFormatted(one)).map((directory) => `${directory} is not formatted.`),
+  );
+  const parts: string[] = [];
+  const list = (head: string, lines: readonly string[]): void => {
+    if (lines.length > 0) parts.push(`${head}:\n${lines.map((line) => `  ${line}\n`).join('')}`);
+  };
+  list(found.length === 1 ? 'Found log directory' : 'Found log directories', found);
+  const [first] = formatted;
+  if (first !== undefined) {
+    const all = parseProperties(readFileSync(join(first, META), 'utf8'));
+    const values = [...all].filter(([key]) => key !== USERS).sort();
+    parts.push(`Found metadata: {${values.map(([key, value]) => `${key}=${value}`).join(', ')}}\n`);
+  }
+  list(problems.length === 1 ? 'Found problem' : 'Found problems', problems);
+  await terminal.print(`${parts.join('\n')}\n`);
+  return problems.length === 0 ? 0 : 1;
+}

@@ -1,0 +1,78 @@
+/** The options of `kafka-streams-groups`, and the groups that they name. */
+import type { Cluster } from '../../../client/cluster';
+import { type ListedGroup, listGroups } from '../../../client/groups';
+import { describeStreamsGroup, type StreamsDescription } from '../../../client/streams-groups';
+import { scenarios } from '../groups/options';
+import { illegal, wrapped } from '../java/errors';
+import { flag, type Given, optional, text, whole } from '../shell/options';
+
+export const streamsOptions = {
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  'command-config': text('file', 'A properties file with settings of the client'),
+  group: text('group', 'The group, which is the application id; may be repeated'),
+  'input-topic': text('topic[:0,1]', 'A topic whose positions are reset or deleted; may be repeated'),
+  'all-input-topics': flag('The positions in all topics that the application reads from others'),
+  'all-groups': flag('Describe, delete or reset all streams groups'),
+  list: flag('List the streams groups'),
+  describe: flag('Show positions and lag of groups'),
+  delete: flag('Delete groups without members'),
+  'delete-offsets': flag('Delete positions of a group'),
+  'reset-offsets': flag('Reset positions of a group without members'),
+  'delete-internal-topic': text(
+    'topic',
+    'Delete this topic of the application after a reset; may be repeated',
+  ),
+  'delete-all-internal-topics': flag('Delete all topics that the application has for itself'),
+  timeout: whole('ms', 'How long to wait for an answer; 30000 is the default'),
+  'dry-run': flag('Show the new positions and set none'),
+  execute: flag('Set the new positions'),
+  export: flag('Print them as a file for --from-file'),
+  ...scenarios,
+  members: flag('Describe the members with their tasks', { beside: ['describe'] }),
+  offsets: flag('Describe the positions; the default', { beside: ['describe'] }),
+  topology: flag('Describe the topology', {
+    beside: ['describe'],
+    refused: 'only a plug-in of Kafka stores its description',
+  }),
+  verbose: flag('Describe more', { beside: ['describe'] }),
+  state: optional('state,...', 'Describe the state; or list states, or only groups in these', {
+    beside: ['list', 'describe'],
+  }),
+} as const;
+
+export type StreamsOption = keyof typeof streamsOptions;
+export type StreamsGiven = Given<StreamsOption>;
+
+export const streamsGroups = async (cluster: Cluster): Promise<readonly ListedGroup[]> =>
+  (await listGroups(cluster)).filter(({ type }) => type === 'streams');
+
+export async function chosenGroups(cluster: Cluster, given: StreamsGiven): Promise<readonly string[]> {
+  if (!given.has('all-groups')) return given.texts('group');
+  return (await streamsGroups(cluster)).map(({ group }) => group);
+}
+
+/** @throws JavaError  also for a group that does not exist */
+export async function described(cluster: Cluster, group: string): Promise<StreamsDescription> {
+  try {
+    const found = await cluster.retrying(async () =>
+      describeStreamsGroup(await cluster.coordinator(group), group),
+    );
+    if (found !== null) return found;
+  } catch (error) {
+    throw wrapped(error);
+  }
+  throw illegal('The broker does not serve streams groups.');
+}
+
+/** The same where Kafka's tool names both futures that a failure went through. @throws JavaError */
+export async function describedInside(cluster: Cluster, group: string): Promise<StreamsDescription> {
+  try {
+    return await described(cluster, group);
+  } catch (error) {
+    throw wrapped(error);
+  }
+}
+
+/** Topics that the application reads and others write. */
+export const inputTopics = ({ topology }: StreamsDescription): ReadonlySet<string> =>
+  new Set((topology?.subtopologies ?? []).flatMap(({ sourceTopics }) => sourceTopics));

@@ -1,0 +1,86 @@
+/** `kafka-streams-groups --reset-offsets`: an application is to read its input again, or to leave some out. */
+import { ErrorCode } from '../../../../protocol';
+import type { Cluster } from '../../../client/cluster';
+import { RefusedError } from '../../../client/errors';
+import { commitOffsets, committedOffsets } from '../../../client/groups';
+import { deleteTopics } from '../../../client/topics';
+import { keyOf } from '../groups/log-offsets';
+import { type Partition, partitionsIn, printError } from '../groups/options';
+import { csvOf, type Move, type Plans, planOf } from '../groups/reset';
+import { sentenceOf } from '../java/errors';
+import { UsageError } from '../shell/options';
+import { padded, type Terminal } from '../shell/terminal';
+import { inputPartitions, internalTopics } from './delete';
+import { chosenGroups, describedInside, type StreamsGiven } from './options';
+
+export async function resetOffsets(cluster: Cluster, given: StreamsGiven, terminal: Terminal): Promise<void> {
+  const plans: (readonly [string, readonly Move[]])[] = [];
+  for (const group of await chosenGroups(cluster, given)) {
+    const { groupState } = await describedInside(cluster, group);
+    if (groupState !== 'Empty') {
+      await printError(
+        terminal,
+        `Assignments can only be reset if the group '${group}' is inactive, but the current state is ${groupState}.`,
+      );
+      plans.push([group, []]);
+      continue;
+    }
+    const partitions = await scopeOf(cluster, group, given, terminal);
+    const moves = await planOf(cluster, group, partitions, given, terminal);
+    plans.push([group, moves]);
+    if (!given.has('execute')) continue;
+    await commitOffsets(cluster, group, moves);
+    await deleteInternal(cluster, group, given, terminal);
+  }
+  await terminal.print(given.has('export') ? csvOf(plans, given) : tableOf(plans));
+}
+
+function tableOf(plans: Plans): string {
+  if (plans.length === 0) return '\n';
+  const rows = plans.flatMap(([group, moves]) =>
+    moves.map(({ offset, partition, topic }) => [group, topic, partition, offset]),
+  );
+  const all = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows];
+  return `${all.map((row) => `\n${padded(row, [30, 30, 10, 15])}`).join('')}\n`;
+}
+
+async function scopeOf(
+  cluster: Cluster,
+  group: string,
+  given: StreamsGiven,
+  terminal: Terminal,
+): Promise<readonly Partition[]> {
+  if (given.has('all-input-topics')) return inputPartitions(cluster, group);
+  const words = given.texts('input-topic');
+  if (words.length === 0 && !given.has('from-file'))
+    throw new UsageError('One of the reset scopes should be defined: --all-input-topics, --input-topic.');
+  const partitions: Partition[] = [];
+  for (const word of words) {
+    if (word.includes(':')) partitions.push(...partitionsIn(word));
+    else
+      partitions.push(
+        ...(await cluster.topic(word)).partitions.map(({ index }) => ({ topic: word, partition: index })),
+      );
+  }
+  const known = new Set((await committedOffsets(cluster, group)).map(keyOf));
+  if (partitions.every((partition) => known.has(keyOf(partition)))) return partitions;
+  await printError(terminal, `One or more topics are not part of the group '${group}'.`);
+  return [];
+}
+
+async function deleteInternal(
+  cluster: Cluster,
+  group: string,
+  given: StreamsGiven,
+  terminal: Terminal,
+): Promise<void> {
+  const topics = given.has('delete-all-internal-topics')
+    ? await internalTopics(cluster, group, terminal)
+    : given.texts('delete-internal-topic');
+  const failure = (await deleteTopics(cluster, topics)).find(({ error }) => error !== null)?.error;
+  if (failure === undefined) return;
+  const isMissing =
+    failure instanceof RefusedError && failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const reason = isMissing ? 'because the topics do not exist.' : `due to ${sentenceOf(failure)}`;
+  await printError(terminal, `Deleting internal topics for group '${group}' failed ${reason}`);
+}

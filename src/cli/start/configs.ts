@@ -1,0 +1,157 @@
+/** Makes the configuration of each broker from the arguments of `pyralog start`, its file and its environment. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type BrokerConfig, DEFAULT_ADMIN_PORT, loadBrokerConfig } from '../../config/broker-config';
+import type { Environment } from '../../config/environment/environment';
+import { clientListener, withClientPort } from '../../config/listeners';
+import { parseProperties, readProperties } from '../../config/properties';
+import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
+import type { Logger } from '../../telemetry/logger';
+import { type StartArguments, UsageError } from './arguments';
+
+export interface StartConfig {
+  readonly config: BrokerConfig;
+  /** The admin port is configured explicitly: the start fails without it. */
+  readonly needsAdmin: boolean;
+  /** A message in the names that the user has given: with `--env` those of variables. */
+  named(message: string): string;
+}
+
+/**
+ * One configuration for each broker of the command.
+ *
+ * @param logger  null if another process logs the same.
+ */
+export function readConfigs(
+  options: StartArguments,
+  environment: Environment | null,
+  logger: Logger | null,
+): readonly StartConfig[] {
+  const { processes, port = DEFAULT_PORT, dataDir = DEFAULT_DIRECTORY } = options;
+  const nodes = processes ?? options.nodes;
+  const option = processes === undefined ? '--nodes' : '--processes';
+  if (processes !== undefined) checkProcesses(options);
+  const file =
+    environment?.settings ?? (options.config === undefined ? null : readFile(options.config, logger));
+  if (nodes === undefined) return [readConfig(options, file, logger, environment)];
+  if (!Number.isInteger(nodes) || nodes < 1 || nodes > LOCAL_NODES_MAX)
+    throw new UsageError(`${option} ${nodes}: expected a whole number from 1 to ${LOCAL_NODES_MAX}`);
+  const listener = clientListener(file?.get('listeners') ?? '', file?.get('controller.listener.names') ?? '');
+  const host = options.host ?? /:\/\/\[?(.*?)\]?:-?\d+$/.exec(listener ?? '')?.[1] ?? '';
+  if (!servesLoopback.test(host)) {
+    const at = options.host === undefined ? `listeners=${listener}` : `--host ${host}`;
+    throw new UsageError(`${at} ${option}: nodes find each other at 127.0.0.1`);
+  }
+  if (port === 0) throw new UsageError(`--port 0 ${option}: nodes find each other by ports that are known`);
+  if (existsSync(join(dataDir, 'identity'))) {
+    const words = `${dataDir} has the data of a single broker, which ${option} does not take over`;
+    // Commands with --nodes have always started there.
+    if (processes !== undefined) throw new UsageError(`${words}: name another --data-dir`);
+    logger?.warn(`${words}: the nodes have their own in ${join(dataDir, '0')} and beside it`);
+  }
+  const ports = Array.from({ length: nodes }, (_, index) => port + index);
+  const shared = file === null ? null : forLocalNodes(file, listener);
+  return ports.map((own, index) => {
+    const ofNode = [...localNodeOverrides(index, ports)].map(([key, value]) => `${key}=${value}`);
+    // The first node of a process serves health and metrics.
+    const silent = index === 0 || processes !== undefined ? [] : ['admin.port=-1'];
+    const copies = processes !== undefined && file === null ? ONE_COPY : [];
+    const override = [...ofNode, ...silent, ...copies, ...options.override];
+    const ofOne = { ...options, override, port: own, dataDir: join(dataDir, String(index)) };
+    return readConfig(ofOne, shared, index === 0 ? logger : null, environment);
+  });
+}
+
+function checkProcesses({ faults, nodes, testControls }: StartArguments): void {
+  if (nodes !== undefined) throw new UsageError('--processes --nodes: give one of them');
+  if (testControls === undefined && faults === undefined) return;
+  const other = testControls === undefined ? '--faults' : '--test-controls';
+  throw new UsageError(`--processes ${other}: tests control the brokers of one process; use --nodes`);
+}
+
+/** @param logger  null if another broker of this process logs the same. */
+function readConfig(
+  options: StartArguments,
+  file: ReadonlyMap<string, string> | null,
+  logger: Logger | null,
+  environment: Environment | null,
+): StartConfig {
+  const overrides = new Map<string, string>();
+  for (const text of options.override) {
+    const equals = text.indexOf('=');
+    if (equals <= 0) throw new UsageError(`--override ${text}: expected key=value`);
+    overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
+  }
+  const setting = (key: string): string | undefined => overrides.get(key) ?? file?.get(key);
+  if (options.port !== undefined) {
+    const port = checkedPort('--port', options.port);
+    const listeners = setting('listeners') ?? 'PLAINTEXT://:9092';
+    overrides.set('listeners', withClientPort(listeners, setting('controller.listener.names') ?? '', port));
+  }
+  if (options.host !== undefined) {
+    const listeners = setting('listeners') ?? 'PLAINTEXT://:9092';
+    const changed = clientListener(listeners, setting('controller.listener.names') ?? '') ?? '';
+    const address = options.host.includes(':') ? `[${options.host}]` : options.host;
+    const atHost = changed.replace(/:\/\/.*(?=:-?\d+$)/, () => `://${address}`);
+    overrides.set(
+      'listeners',
+      listeners.replace(changed, () => atHost),
+    );
+    if (setting('admin.host') === undefined) overrides.set('admin.host', options.host);
+  }
+  if (options.adminPort !== undefined) {
+    overrides.set('admin.port', String(checkedPort('--admin-port', options.adminPort, -1)));
+  }
+  if (options.dataDir !== undefined) overrides.set('log.dirs', options.dataDir);
+  if (options.asVersion !== undefined) overrides.set('as.version', options.asVersion);
+  for (const [key, value] of formatted(setting('log.dirs') ?? setting('log.dir')))
+    if (setting(key) === undefined) overrides.set(key, value);
+  const needsAdmin = setting('admin.port') !== undefined;
+  if (environment !== null && !needsAdmin) overrides.set('admin.port', DEFAULT_ADMIN_PORT);
+  const sources = {
+    variable: (name: string) => process.env[name],
+    file: (path: string) => readFileSync(path, 'utf8'),
+  };
+  const { config, errors, warnings, withoutEffect } = loadBrokerConfig({ file, overrides, sources });
+  const named = (message: string): string => environment?.named(message, overrides) ?? message;
+  for (const warning of warnings) logger?.warn(named(warning));
+  if (config === null) throw new UsageError(errors.map(named).join('\n'));
+  if (withoutEffect.length > 0) {
+    logger?.info(`Settings of Kafka that have no effect here: ${withoutEffect.map(named).join(', ')}`);
+  }
+  return { config, needsAdmin, named };
+}
+
+/** What `kafka-storage format` gave to an unused directory: the id of its cluster, and the first users. */
+function formatted(directories = ''): readonly (readonly [key: string, value: string])[] {
+  const directory = directories.split(',')[0]!.trim();
+  if (directory === '' || existsSync(join(directory, 'identity'))) return [];
+  try {
+    const values = parseProperties(readFileSync(join(directory, 'meta.properties'), 'utf8'));
+    return [...values].filter(([key]) => ['cluster.id', 'initial.scram.users'].includes(key));
+  } catch {
+    // There is none, or the directory cannot be used at all, which the start tells.
+    return [];
+  }
+}
+
+function readFile(path: string, logger: Logger | null): ReadonlyMap<string, string> {
+  try {
+    const { values, warnings } = readProperties(readFileSync(path));
+    for (const warning of warnings) logger?.warn(warning);
+    return values;
+  } catch (error) {
+    throw new UsageError(`Cannot read ${path}: ${(error as Error).message}`);
+  }
+}
+
+function checkedPort(option: string, port: number, lowest = 0): number {
+  if (Number.isInteger(port) && port >= lowest && port <= 65_535) return port;
+  throw new UsageError(`${option} ${port}: expected a whole number from ${lowest} to 65535`);
+}
+
+/** Addresses of a listener that 127.0.0.1 reaches. */
+const servesLoopback = /^(?:|localhost|127\.0\.0\.1|0\.0\.0\.0|::)$/;
+
+const DEFAULT_PORT = 9092;
+const DEFAULT_DIRECTORY = './data';

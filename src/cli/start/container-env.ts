@@ -1,0 +1,75 @@
+/** `--env`: the environment and the files of this container, read as the images of Kafka do. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
+import { IMAGE_ADDRESS } from '../../config/environment/apache';
+import { dialects, type Environment, isDialect, readEnvironment } from '../../config/environment/environment';
+import type { Logger } from '../../telemetry/logger';
+import { type StartArguments, UsageError } from './arguments';
+
+/** null without `--env`: settings come from elsewhere. @throws UsageError */
+export function containerSettings(
+  { config, env: name, port }: StartArguments,
+  env: NodeJS.ProcessEnv,
+  logger: Logger,
+): Environment | null {
+  if (name === undefined) return null;
+  if (name !== '' && !isDialect(name))
+    throw new UsageError(`--env ${name}: expected ${Object.keys(dialects).join(', ')}, or nothing`);
+  if (config !== undefined)
+    throw new UsageError(`${config} beside --env: expected a properties file or the environment`);
+  const variables = Object.entries(env).filter((pair): pair is [string, string] => pair[1] !== undefined);
+  const environment = readEnvironment(
+    { variables: new Map(variables), file: fileOrNull, isVolume, run: outputOf },
+    name === '' ? null : name,
+  );
+  const { dialect, problems, unknown, warnings } = environment;
+  logger.info(`Settings come from the environment, as for the image of ${dialect}`);
+  for (const warning of warnings) logger.warn(warning);
+  if (unknown.length > 0) logger.warn(`Variables that name no setting are ignored: ${unknown.join(', ')}`);
+  if (problems.length > 0) throw new UsageError(problems.join('\n'));
+  const settings = new Map(environment.settings);
+  const key = 'advertised.listeners';
+  // With another port, clients are told the address that they have reached.
+  if (port !== undefined && settings.get(key) === IMAGE_ADDRESS && !environment.variableOf.has(key))
+    settings.delete(key);
+  return { ...environment, settings };
+}
+
+function fileOrNull(path: string): Uint8Array | null {
+  try {
+    return statSync(path).isFile() ? readFileSync(path) : null;
+  } catch (error) {
+    // ENOTDIR: what should be a folder is a file.
+    if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
+    throw error;
+  }
+}
+
+/** Images have a folder wherever a volume may be mounted; only the system knows where one is. */
+function isVolume(path: string): boolean {
+  const mounts = String(fileOrNull('/proc/self/mountinfo') ?? '').split('\n');
+  return mounts.some((line) => line.split(' ')[4] === path);
+}
+
+/** The command may hold secrets, so errors do not repeat it. */
+function outputOf(command: string): string {
+  const { error, signal, status, stdout } = spawnSync('/bin/sh', ['-c', command], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: COMMAND_MS_MAX,
+  });
+  if (status === 0) return stdout.trim();
+  throw new Error(
+    status === null ? `${(error as NodeJS.ErrnoException)?.code ?? signal}` : `exit code ${status}`,
+  );
+}
+
+const COMMAND_MS_MAX = 10_000;
+
+/** Scripts and test containers wait until one of these words of Kafka is in the log. */
+export const wordsOfStart = (nodeId: number): string =>
+  [
+    `In the words of Kafka: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
+    'Kafka Server started (kafka.server.KafkaRaftServer)',
+    'Transitioning from RECOVERY to RUNNING',
+  ].join('; ');

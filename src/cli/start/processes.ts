@@ -1,0 +1,129 @@
+/**
+ * `pyralog start --processes N`: the process of the command serves as the first broker, and keeps a process for
+ * each other one. They run the same command line, and only the first one hears of signals.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { realpathSync } from 'node:fs';
+import type { Logger } from '../../telemetry/logger';
+import { UsageError } from './arguments';
+
+/** Tells a process which of the brokers it is. */
+const INDEX_VARIABLE = 'PYRALOG_PROCESS';
+/** A broker that ends at once after each start must not take a core for itself. */
+const RESTART_MS = 500;
+
+/** Which broker this process is; 0 in the process of the command. */
+export const ownIndex = (): number =>
+  process.send === undefined ? 0 : Number(process.env[INDEX_VARIABLE] ?? 0);
+
+/** In a process other than the first. */
+export function obeyFirst(stop: () => void): void {
+  process.on('message', stop);
+  // The first process was killed, and the next command needs this port and directory at once. Synced records stay,
+  // as after any crash.
+  process.once('disconnect', () => process.exit(1));
+  // It may have ended while this process loaded its code: then that event is over.
+  if (!process.connected) process.exit(1);
+}
+
+/** In a process other than the first: its broker serves. */
+export const reportServing = (): void => void process.send!('serving', () => {});
+
+export class OtherProcesses {
+  readonly #logger: Logger;
+  readonly #failed: (error: Error) => void;
+  readonly #running = new Set<ChildProcess>();
+  #isStopping = false;
+
+  /** @param failed  A broker has ended before it served, so that another start would end in the same way. */
+  constructor(logger: Logger, failed: (error: Error) => void) {
+    this.#logger = logger;
+    this.#failed = failed;
+  }
+
+  /** Starts brokers 1 to `count` - 1. Resolves when all of them serve. */
+  async start(count: number): Promise<void> {
+    const start = (_: unknown, at: number) => new Promise<void>((serving) => this.#start(at + 1, serving));
+    await Promise.all(Array.from({ length: count - 1 }, start));
+  }
+
+  /** Resolves when all have ended. Rejects unless all have stopped in order. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    const stop = (child: ChildProcess) =>
+      new Promise<number | null>((ended) => {
+        child.once('close', ended);
+        // The process may have ended this moment.
+        child.send('stop', () => {});
+      });
+    const codes = await Promise.all([...this.#running].map(stop));
+    if (codes.some((code) => code !== 0)) throw new Error('not every process has stopped in order');
+  }
+
+  #start(index: number, serving: () => void): void {
+    if (this.#isStopping) return;
+    const logger = this.#logger.child({ node: index });
+    const child = spawn(process.execPath, ownWords(), {
+      argv0: process.argv0,
+      env: { ...process.env, [INDEX_VARIABLE]: String(index) },
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      // Ctrl-C and a hangup of the terminal go to the whole group of the command.
+      detached: true,
+      windowsHide: true,
+    });
+    let hasServed = false;
+    this.#running.add(child);
+    child.once('error', (error) =>
+      this.#failed(new UsageError(`Cannot start node ${index}: ${error.message}`)),
+    );
+    // A single broker starts without this module.
+    const { createInterface } = require('node:readline') as typeof import('node:readline');
+    for (const input of [child.stdout, child.stderr])
+      if (input) createInterface({ input }).on('line', (line) => passOn(line, logger));
+    child.once('message', () => {
+      hasServed = true;
+      logger.info({ pid: child.pid }, `Node ${index} is process ${child.pid}`);
+      serving();
+    });
+    child.once('close', (code, signal) => {
+      this.#running.delete(child);
+      if (this.#isStopping) return;
+      const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
+      if (!hasServed) return this.#failed(new UsageError(`Node ${index} has ended ${how} before it served`));
+      logger.warn(`Node ${index} has ended ${how}, and starts again`);
+      setTimeout(() => this.#start(index, serving), RESTART_MS);
+    });
+  }
+}
+
+/**
+ * The single executable has itself in the place of a script, and takes no options of Node. Unlike `ownProgram` this
+ * keeps the name of a link, which stands for the word `start` in `kafka-server-start`.
+ */
+function ownWords(): readonly string[] {
+  const [node, script, ...words] = process.argv as [string, string];
+  return isSameFile(node, script) ? words : [...process.execArgv, script, ...words];
+}
+
+function isSameFile(node: string, script: string): boolean {
+  try {
+    return realpathSync(node) === realpathSync(script);
+  } catch {
+    // The executable was found by its name in PATH.
+    return true;
+  }
+}
+
+/** All processes have one log, in one format. A line that is no JSON comes from Node: the report of a crash. */
+function passOn(line: string, logger: Logger): void {
+  let entry: { readonly level?: unknown; readonly time?: unknown; readonly msg?: unknown } | null = null;
+  try {
+    entry = JSON.parse(line);
+  } catch {
+    // It is passed on as text.
+  }
+  if (typeof entry?.level !== 'number') return logger.error(line);
+  const { level, time: _time, msg, ...fields } = entry;
+  const name = level >= 50 ? 'error' : level >= 40 ? 'warn' : level >= 30 ? 'info' : 'debug';
+  logger[name](fields, String(msg));
+}

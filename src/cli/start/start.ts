@@ -1,0 +1,306 @@
+/** `pyralog start`: runs a broker on a directory until a signal ends the process. */
+
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+import { addressText } from '../../../protocol';
+import type { RunningBroker } from '../../broker/broker';
+import type { BrokerConfig } from '../../config/broker-config';
+import { integerValue } from '../../config/keys';
+import { adminHostOf, adminTokenOf } from '../../http/auth';
+import { type AdminServer, startAdmin } from '../../http/server';
+import type { TestDoor } from '../../http/test-controls';
+import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
+import type { Seeding } from '../../launch/seed/seeding';
+import { createLogger, type Logger } from '../../telemetry/logger';
+import { type LineTarget, standardOutput } from '../../telemetry/output';
+import { TestControls } from '../../test-controls/controls';
+import { say } from '../../test-controls/door';
+import { orderFaults } from '../../test-controls/fault-file';
+import { DirectoryPlace } from '../../test-controls/places';
+import { version } from '../../version';
+import { type StartArguments, UsageError } from './arguments';
+import { readConfigs } from './configs';
+import { containerSettings, wordsOfStart } from './container-env';
+import { afterEachCollection, HeapGrowth } from './heap-growth';
+import { memoryProblem } from './memory-limit';
+import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
+import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
+
+/**
+ * A longer start opens the admin port early, to report the process as alive but not ready;
+ * a shorter one skips that work.
+ */
+const ADMIN_EARLY_MS = 300;
+
+/**
+ * Buffers of requests and decompressed batches lie outside V8's heap but count as its garbage: by default V8
+ * collected a heap of 10 MB eight times a second. Here the heap grows as `heap-growth.ts` decides, and the
+ * young generation is large from the start. Not for embedded brokers, whose program has its own settings.
+ */
+function tuneCollector(): void {
+  const growth = new HeapGrowth();
+  const allow = (): void => setFlagsFromString(`--heap-growing-percent=${growth.percent}`);
+  allow();
+  setFlagsFromString('--semi-space-growth-factor=8');
+  afterEachCollection((atMs) => {
+    growth.collected(atMs);
+    allow();
+  });
+}
+
+export async function start(options: StartArguments): Promise<void> {
+  tuneCollector();
+  // The broker's own log levels, which clients may change, decide what is written.
+  const output = standardOutput();
+  const logger = createLogger({ level: 'debug', readable: process.stdout.isTTY === true, target: output });
+  const exit = exitAfter(output);
+  let named = (message: string): string => message;
+  const index = ownIndex();
+  const others = new OtherProcesses(logger, (error) => fail(error, logger, exit));
+  const serving = stopWhenAsked(logger, exit, others);
+  try {
+    const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
+    if (problem !== null) throw new UsageError(problem);
+    const all = readConfigs(
+      options,
+      containerSettings(options, process.env, logger),
+      index === 0 ? logger : null,
+    );
+    const configs = options.processes === undefined ? all : [all[index]!];
+    const { config: first, needsAdmin } = configs[0]!;
+    // Seeds come in as a client does, and a node that is a controller only has none.
+    const hasSeeds = first.listeners.length > 0 && index === 0;
+    const seeding = hasSeeds ? await seedingOf(options, process.env, logger) : null;
+    const controls = controlsOf(options, first);
+    named = configs[0]!.named;
+    let brokers: readonly RunningBroker[] = [];
+    const door = controls === null ? null : doorOf(controls, options.testControls);
+    const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, door);
+    const early = setTimeout(admin.open, ADMIN_EARLY_MS);
+    const startAll = (seeds: Seeding | null, known: Partial<BrokerConfig> = {}): Promise<DirectoryBroker[]> =>
+      Promise.all(
+        configs.map(async ({ config }) => {
+          const own = configs.length === 1 ? logger : logger.child({ node: config.nodeId });
+          const options = {
+            logger: own,
+            beforeClients: seeds?.beforeClients,
+            controls: controls ?? undefined,
+          };
+          return startInDirectory({
+            directory: config.logDir,
+            config: { ...config, ...known },
+            ...options,
+          });
+        }),
+      );
+    // Clients use the cluster already, so that it goes on without the seeds.
+    const seedLater = async (seeds: Seeding | null): Promise<void> =>
+      seeds?.afterStart(first, brokers[0]!.listeners).catch((error: Error) => {
+        for (const line of error.message.split('\n')) logger.error(line);
+      });
+    const othersServe = index === 0 ? others.start(options.processes ?? 1) : null;
+    const started = await startAll(seeding);
+    brokers = started;
+    controls?.serve({
+      get brokers() {
+        return brokers;
+      },
+      places: configs.map(({ config }) => new DirectoryPlace(config.logDir)),
+      async restart(change, needsSeeds) {
+        // Clients remember the cluster, also when the directory is empty now.
+        const { clusterId } = brokers[0]!;
+        await Promise.all(brokers.map((broker) => broker.stop()));
+        await change();
+        const seeds = needsSeeds ? seeding : null;
+        brokers = await startAll(seeds, { clusterId });
+        serving(brokers);
+        await seedLater(seeds);
+      },
+    });
+    clearTimeout(early);
+    serving(started);
+    // Who waits for the line of the first broker finds all of them.
+    await othersServe;
+    for (const { clusterId, directory, listeners, nodeId } of started) {
+      const at = listeners.map(addressText).join(', ');
+      logger.info(
+        { clusterId, nodeId, dataDirectory: directory, startMs: Math.round(performance.now()) },
+        `Pyralog ${version} ${at === '' ? 'is a controller, without clients' : `serves Kafka on ${at}`}`,
+      );
+      if (options.env !== undefined) logger.info(wordsOfStart(nodeId));
+    }
+    await admin.open();
+    if (index > 0) reportServing();
+    await seedLater(seeding);
+  } catch (error) {
+    fail(error, logger, exit, named);
+  }
+}
+
+/** null without seeds. Their code is loaded on demand. */
+async function seedingOf(
+  { env, seed = [] }: StartArguments,
+  { KAFKA_CREATE_TOPICS: text = '', KAFKA_CREATE_TOPICS_SEPARATOR: separators }: NodeJS.ProcessEnv,
+  logger: Logger,
+): Promise<Seeding | null> {
+  const words = { variable: 'KAFKA_CREATE_TOPICS', text, separators: separators || ',' };
+  const hasWords = env !== undefined && text !== '';
+  if (seed.length === 0 && !hasWords) return null;
+  return (await import('../../launch/seed/seeding')).Seeding.read(seed, hasWords ? words : null, logger);
+}
+
+/** null: the broker is not for tests. */
+function controlsOf({ faults, testControls }: StartArguments, config: BrokerConfig): TestControls | null {
+  if (testControls === undefined && faults === undefined) return null;
+  if (!['', 'loopback', 'all', undefined].includes(testControls))
+    throw new UsageError(`--test-controls ${testControls}: expected nothing, loopback or all`);
+  if (testControls !== undefined && config.value('admin.port') === '-1')
+    throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
+  const controls = new TestControls();
+  if (faults !== undefined) orderFaults(controls, faults, readText(faults));
+  return controls;
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new UsageError(`Cannot read ${path}: ${(error as Error).message}`);
+  }
+}
+
+const doorOf = (controls: TestControls, heard: string | undefined): TestDoor | null =>
+  heard === undefined
+    ? null
+    : { isOpenToAll: heard === 'all', say: (word, values) => say(controls, word, values) };
+
+type Exit = (code: number) => void;
+
+/** How long the end of the process waits for a reader of the log that stands still. */
+const LAST_LINES_MS = 1_000;
+
+/** Returns a function that ends the process when the last lines of the log are written. */
+function exitAfter(output: LineTarget): Exit {
+  return (code) => {
+    setTimeout(() => process.exit(code), LAST_LINES_MS);
+    output.whenWritten(() => process.exit(code));
+  };
+}
+
+/** Ends the process after a failed start. */
+function fail(
+  error: unknown,
+  logger: Logger,
+  exit: Exit,
+  named = (message: string): string => message,
+): void {
+  // Errors with a code, and our own, have a message for the user; any other one is a bug and keeps its stack.
+  const isExplained = error instanceof UsageError || (error as { code?: unknown }).code !== undefined;
+  const words = isExplained ? named((error as Error).message) : String((error as Error).stack);
+  for (const line of words.split('\n')) logger.error(line);
+  // Timers and a socket of the failed start could keep the process alive.
+  exit(1);
+}
+
+/** `open` opens the admin port if there is one; further calls return the same promise. It never rejects. */
+function adminOf(
+  config: BrokerConfig,
+  isNeeded: boolean,
+  logger: Logger,
+  exit: Exit,
+  brokers: () => readonly RunningBroker[],
+  door: TestDoor | null,
+): { open(): Promise<void> } {
+  const firstPort = integerValue(config.value('admin.port')!);
+  // Each process has its own metrics.
+  const port = firstPort > 0 ? firstPort + ownIndex() : firstPort;
+  const host = adminHostOf(config);
+  const open = async (): Promise<void> => {
+    try {
+      const admin: AdminServer = await startAdmin({ host, port }, brokers, door, adminTokenOf(config));
+      logger.info(`Health and metrics on ${addressText(admin)}`);
+    } catch (error) {
+      if (isNeeded) fail(error, logger, exit);
+      else logger.info(`${(error as Error).message}; there is no admin port. --admin-port N takes another.`);
+    }
+  };
+  let opening: Promise<void> | null = null;
+  return {
+    open: () => {
+      if (port < 0) return Promise.resolve();
+      opening ??= open();
+      return opening;
+    },
+  };
+}
+
+/** Returns a function to call with the brokers once they serve. */
+function stopWhenAsked(
+  logger: Logger,
+  exit: Exit,
+  others: OtherProcesses,
+): (brokers: readonly RunningBroker[]) => void {
+  let serving: readonly RunningBroker[] | null = null;
+  const requests = new StopRequests();
+  const stopAll = (brokers: readonly RunningBroker[]): void => {
+    Promise.all([...brokers, others].map((each) => each.stop())).then(
+      () => {
+        logger.info('Stopped');
+        // Connections that are still closing must not keep the process.
+        exit(0);
+      },
+      (error: unknown) => {
+        logger.error(`Stop failed: ${String(error)}`);
+        // A failed disk may never answer; acknowledged data is in the journal.
+        exit(1);
+      },
+    );
+  };
+  const stop = (reason: string, code: number): void => {
+    const decision = requests.decide(performance.now());
+    // Acknowledged data is on disk. (By default the first process of a container would ignore the signal.)
+    if (decision === 'end') process.exit(code);
+    if (decision === 'repeated') return;
+    logger.info(`${reason}: stopping`);
+    if (serving !== null) stopAll(serving);
+    // A start that is nearly done is stopped in order; one that has much to recover is ended, which loses nothing.
+    else setTimeout(() => serving === null && process.exit(code), START_GRACE_MS);
+  };
+  const onSignal = (signal: NodeJS.Signals): void => stop(signal, 128 + constants.signals[signal]);
+  process.on('SIGINT', onSignal);
+  process.on('SIGTERM', onSignal);
+  // A service manager signals all processes, which is no second request.
+  if (ownIndex() > 0) obeyFirst(() => requests.isStopping || stop('Asked by node 0', 1));
+  let watch: NodeJS.Timeout | undefined;
+  if (isRunByNpm(process.env.npm_lifecycle_script)) {
+    const parent = new ParentWatch(process.ppid);
+    watch = setInterval(() => {
+      if (parent.hasEnded(process.ppid)) stop('npm has ended', 128 + constants.signals.SIGTERM);
+    }, PARENT_WATCH_MS);
+  }
+  // After a hangup that is ignored, npm may end without the broker.
+  process.on('SIGHUP', isHangupIgnored(launch()) ? () => clearInterval(watch) : onSignal);
+  return (brokers) => {
+    serving = brokers;
+    if (requests.isStopping) stopAll(brokers);
+  };
+}
+
+const START_GRACE_MS = 500;
+const PARENT_WATCH_MS = 100;
+
+function launch(): Launch {
+  const read = (path: string): string => {
+    try {
+      return readFileSync(path, 'utf8');
+    } catch {
+      return '';
+    }
+  };
+  return {
+    program: process.env._,
+    parentStatus: read(`/proc/${process.ppid}/status`),
+    standardInput: read('/proc/self/fdinfo/0'),
+  };
+}

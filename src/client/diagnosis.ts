@@ -1,0 +1,85 @@
+/** Why a broker turned a client away: brokers that want TLS or a login close the connection without a word. */
+import { addressText, SaslHandshakeRequest, SaslHandshakeResponse } from '../../protocol';
+import type { TlsSettings } from '../host/host';
+import { connectSecurely } from '../host/node/secure-server';
+import { type Address, ClientConnection } from './connection';
+import { AuthenticationError } from './errors';
+
+/** What the client does already. */
+export interface Protections {
+  readonly hasTls: boolean;
+  readonly logsIn: boolean;
+}
+
+const ANSWER_MS_MAX = 2_000;
+
+/** Asks the broker in the ways that the client has not tried. Sends no secret. null: the reason is another one. */
+export async function diagnosis(
+  address: Address,
+  { hasTls, logsIn }: Protections,
+  dial?: ClientConnectionOptions['dial'],
+): Promise<AuthenticationError | null> {
+  const refused = (code: 'SASL' | 'TLS', words: string): AuthenticationError =>
+    new AuthenticationError(code, addressText(address), words);
+  const mechanisms = await mechanismsOf(address, dial);
+  if (mechanisms !== null) {
+    if (logsIn || mechanisms.length === 0) return null;
+    const protocol = `SASL_${hasTls ? 'SSL' : 'PLAINTEXT'}`;
+    const names = mechanisms.join(', ');
+    return refused(
+      'SASL',
+      `the broker wants a login with ${names}: security.protocol=${protocol} (--sasl USER)`,
+    );
+  }
+  if (hasTls) {
+    const hasNone = (await mechanismsOf(address, undefined)) !== null;
+    return hasNone
+      ? refused('TLS', 'the broker has no TLS here: leave out --tls, or SSL in security.protocol')
+      : null;
+  }
+  const wantsTls = await speaksTls(address);
+  return wantsTls
+    ? refused('TLS', 'the broker wants TLS here: security.protocol=SSL or SASL_SSL (--tls)')
+    : null;
+}
+
+type ClientConnectionOptions = Parameters<typeof ClientConnection.open>[1];
+
+const handshake = { request: SaslHandshakeRequest, response: SaslHandshakeResponse };
+
+/** The mechanisms of a login; none where the broker wants no login. null: it does not answer this way. */
+async function mechanismsOf(
+  address: Address,
+  dial: ClientConnectionOptions['dial'],
+): Promise<readonly string[] | null> {
+  try {
+    const options = { clientId: 'pyralog', timeoutMs: ANSWER_MS_MAX, ...(dial ? { dial } : {}) };
+    const connection = await ClientConnection.open(address, options);
+    // No mechanism has this name: the answer has the names of all.
+    const answer = await connection.send(handshake, { mechanism: 'ANY' }).finally(() => connection.close());
+    return answer.mechanisms;
+  } catch {
+    return null;
+  }
+}
+
+/** Any certificate will do, since nothing is sent. */
+const anyTls: TlsSettings = {
+  ...{ own: null, trusted: null, versions: ['TLSv1.2', 'TLSv1.3'], ciphers: null },
+  ...{ clientCertificates: 'none', checksHostName: false },
+};
+
+function speaksTls(address: Address): Promise<boolean> {
+  return new Promise((fulfil) => {
+    const socket = connectSecurely(anyTls, address, () => end(true));
+    const end = (speaks: boolean): void => {
+      fulfil(speaks);
+      socket.destroy();
+    };
+    socket.setTimeout(ANSWER_MS_MAX, () => end(false));
+    // A certificate that is not accepted is one. Without TLS the socket fails, or its bytes make no sense.
+    socket.on('error', ({ code = '' }: NodeJS.ErrnoException) =>
+      end(!/^E[A-Z]+$|WRONG_VERSION|PACKET_LENGTH|RECORD/.test(code)),
+    );
+  });
+}

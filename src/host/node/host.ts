@@ -1,0 +1,252 @@
+/**
+ * The production host: Node's timers, sockets and random numbers. Only this file with its directory,
+ * disk-node.ts and main.ts use them.
+ */
+import { randomBytes } from 'node:crypto';
+import { lookup } from 'node:dns';
+import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
+import { nodeCodecs } from '../../../protocol/batch';
+import type { Disk } from '../../../storage';
+import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
+import { createMixedServer } from './mixed-server';
+import { ownersFiles } from './owners-files';
+import { connectSecurely, createSecureServer, type Handshake } from './secure-server';
+import { type Neighbours, NodeStream, readInto } from './stream';
+import { web } from './web';
+
+/** The longest delay of setTimeout. With a longer one Node calls back at once. */
+const timeoutMsMax = 2 ** 31 - 1;
+
+/**
+ * An idle connection is probed after this time. The peer may have lost power or its network without a word, and
+ * firewalls forget connections that are silent for some minutes.
+ */
+const KEEP_ALIVE_MS = 120_000;
+
+export const monotonicMs = (): number => performance.now();
+
+export function nodeHost(disk: Disk): Host {
+  const monotonic = nodeClock();
+  return {
+    monotonic,
+    brokerTime: { nowMs: () => Date.now(), elapsedMs: monotonicMs, after: monotonic.after },
+    random: nodeRandom(),
+    disk,
+    network: nodeNetwork(),
+    files: ownersFiles,
+    web,
+    codecs: nodeCodecs(),
+    endOfTurn: (run) => void setImmediate(run),
+    afterCall: (run) => process.nextTick(run),
+  };
+}
+
+function nodeClock(): MonotonicClock {
+  return {
+    nowMs: monotonicMs,
+    after(delayMs, run): Timer {
+      if (delayMs <= timeoutMsMax) {
+        const timeout = setTimeout(run, delayMs);
+        return { cancel: () => clearTimeout(timeout) };
+      }
+      let timeout: NodeJS.Timeout;
+      const wait = (remainingMs: number): void => {
+        timeout = setTimeout(
+          () => (remainingMs > timeoutMsMax ? wait(remainingMs - timeoutMsMax) : run()),
+          Math.min(remainingMs, timeoutMsMax),
+        );
+      };
+      wait(delayMs);
+      return { cancel: () => clearTimeout(timeout) };
+    },
+  };
+}
+
+/** Drawn in advance, because one call takes as long for many bytes as for a few. */
+const RANDOM_SIZE_BYTES = 4096;
+
+function nodeRandom(): Random {
+  let drawn = Buffer.alloc(0);
+  return {
+    below: (bound) => Math.floor(Math.random() * bound),
+    bytes(sizeBytes) {
+      if (sizeBytes > RANDOM_SIZE_BYTES) return randomBytes(sizeBytes);
+      if (drawn.length < sizeBytes) drawn = randomBytes(RANDOM_SIZE_BYTES);
+      const bytes = Buffer.from(drawn.subarray(0, sizeBytes));
+      drawn = drawn.subarray(sizeBytes);
+      return bytes;
+    },
+  };
+}
+
+function nodeNetwork(): Network {
+  let nextStreamId = 1;
+  const neighbours: Neighbours = { smallReads: 0 };
+  return {
+    lookup(name, done) {
+      lookup(name, { all: true }, (error, found) => {
+        done(error === null ? found.map(({ address }) => canonicalAddress(address)) : []);
+      });
+    },
+    listen({ host, port, tls = null, isTlsOptional = false }, accept, done) {
+      const open = (): OpenedServer => {
+        if (tls === null) return openServer(accepted);
+        return (isTlsOptional ? createMixedServer : createSecureServer)(tls, socketOptions, shakingHands);
+      };
+      const accepted = (socket: Socket): void => {
+        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        const handler = accept(stream);
+        if (handler === null) socket.destroy();
+        else stream.startAccepted(handler);
+      };
+      const shakingHands = (socket: Socket): Handshake | null => {
+        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        const handler = accept(stream);
+        return handler === null ? null : stream.shakeHands(handler);
+      };
+      const bound = (error: Error | null, servers: readonly OpenedServer[]): void =>
+        error === null ? done(null, listenerOf(servers)) : done(error, null);
+      if (host === '') {
+        bindAll([undefined], port, open, bound);
+        return;
+      }
+      lookup(host, { all: true }, (error, found) => {
+        if (error !== null) done(error, null);
+        else bindAll([...new Set(found.map(({ address }) => address))], port, open, bound);
+      });
+    },
+    connect({ host, port, timeoutMs, tls = null }, handler, done) {
+      const options = { host, port, ...socketOptions };
+      const connected = (): void => {
+        clearTimeout(late);
+        socket.off('error', failed);
+        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        if (tls === null) stream.start(handler);
+        else stream.startSecured(socket, handler);
+        done(null, stream);
+      };
+      const failed = (error: Error): void => {
+        clearTimeout(late);
+        socket.destroy();
+        done(error, null);
+      };
+      const late = setTimeout(() => {
+        socket.off('error', failed);
+        socket.on('error', () => {});
+        failed(Object.assign(new Error(`connect ETIMEDOUT ${host}:${port}`), { code: 'ETIMEDOUT' }));
+      }, timeoutMs);
+      const socket =
+        tls === null
+          ? new Socket(readInto(handler, () => neighbours.smallReads++)).connect(options, connected)
+          : connectSecurely(tls, options, connected);
+      socket.once('error', failed);
+    },
+  };
+}
+
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS } as const;
+
+interface OpenedServer {
+  readonly server: Server;
+  /** null without TLS. */
+  readonly replace: ((settings: TlsSettings) => void) | null;
+}
+
+/** Its sockets are paused, so that no data is read before the stream has the handler's buffer. */
+function openServer(onSocket: (socket: Socket) => void): OpenedServer {
+  const server = createServer({ pauseOnConnect: true, ...socketOptions });
+  server.on('connection', onSocket);
+  return { server, replace: null };
+}
+
+function listenerOf(servers: readonly OpenedServer[]): Listener {
+  const { address, port } = servers[0]!.server.address() as AddressInfo;
+  return {
+    host: address,
+    port,
+    replaceTls: (settings) => {
+      for (const { replace } of servers) replace?.(settings);
+    },
+    // The callback of `close` would never come: it waits for the accepted sockets, whose handles were
+    // moved to others.
+    close: (closed) => {
+      for (const { server } of servers) server.close();
+      setImmediate(closed);
+    },
+  };
+}
+
+/** Attempts to find a free port that all addresses have in common. */
+const PORT_ATTEMPTS = 5;
+
+type Bound = (error: Error | null, servers: readonly OpenedServer[]) => void;
+
+/**
+ * Binds the same port at each address, or none. An address that this machine lacks is left out if it has
+ * another one: `localhost` may be `::1` in a container without IPv6.
+ *
+ * @param addresses  undefined for all of the machine.
+ */
+function bindAll(
+  addresses: readonly (string | undefined)[],
+  port: number,
+  open: () => OpenedServer,
+  done: Bound,
+  attempt = 1,
+): void {
+  const servers: OpenedServer[] = [];
+  let missing: Error | null = null;
+  const bindFrom = (at: number): void => {
+    if (at === addresses.length) {
+      done(servers.length === 0 ? missing : null, servers);
+      return;
+    }
+    const common = servers.length === 0 ? port : (servers[0]!.server.address() as AddressInfo).port;
+    bind(addresses[at], common, open, (error, server) => {
+      if (server !== null) servers.push(server);
+      else if (/^(EADDRNOTAVAIL|EAFNOSUPPORT)$/.test(error!.code ?? '')) missing = error;
+      else {
+        for (const { server: other } of servers) other.close();
+        const isOtherPortFree = port === 0 && error!.code === 'EADDRINUSE' && attempt < PORT_ATTEMPTS;
+        if (isOtherPortFree) bindAll(addresses, port, open, done, attempt + 1);
+        else done(error, []);
+        return;
+      }
+      bindFrom(at + 1);
+    });
+  };
+  bindFrom(0);
+}
+
+function bind(
+  host: string | undefined,
+  port: number,
+  open: () => OpenedServer,
+  done: (error: NodeJS.ErrnoException | null, server: OpenedServer | null) => void,
+): void {
+  let opened: OpenedServer;
+  try {
+    opened = open();
+  } catch (error) {
+    // A key that does not belong to its certificate, for instance.
+    done(error as Error, null);
+    return;
+  }
+  const { server } = opened;
+  const failed = (error: Error): void => done(error, null);
+  server.once('error', failed);
+  server.listen({ ...(host === undefined ? {} : { host }), port, backlog: 1024 }, () => {
+    server.off('error', failed);
+    // A later accept error (EMFILE) affects only one new connection; the listener stays open.
+    server.on('error', () => {});
+    done(null, opened);
+  });
+}
+
+/** The text that the system uses for an address: `0:0:0:0:0:0:0:1` is `::1`. */
+function canonicalAddress(address: string): string {
+  // An address with a zone (`fe80::1%eth0`) is no part of a URL.
+  return /^[\da-f.]*:[\da-f:.]*$/i.test(address)
+    ? new URL(`http://[${address}]`).hostname.slice(1, -1)
+    : address;
+}

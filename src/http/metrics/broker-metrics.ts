@@ -1,0 +1,30 @@
+/** State of the broker as a whole. */
+import type { RunningBroker } from '../../broker/broker';
+import { type Family, single } from './exposition';
+import { SPELLINGS } from './spellings';
+
+/** Of Kafka's BrokerState. */
+const STARTING = 1;
+const RUNNING = 3;
+const SHUTTING_DOWN = 7;
+
+/** @param broker  null until it serves clients. */
+export function* brokerFamilies(broker: RunningBroker | null): Generator<Family> {
+  const impediment = broker?.impediment() ?? null;
+  const isStopping = impediment === 'stopping';
+  const state = broker === null ? STARTING : isStopping ? SHUTTING_DOWN : RUNNING;
+  yield single('kafka_server_kafkaserver_brokerstate', 'gauge', '1 starting, 3 serving, 7 stopping', state);
+  yield single(
+    'kafka_log_logmanager_offlinelogdirectorycount',
+    'gauge',
+    '1 while the disk takes no appends',
+    impediment === null || isStopping ? 0 : 1,
+  );
+  // Dashboards and alerts have panels for what cannot happen here, which say that all is well.
+  const unclean = 'Always 0: a replica without all committed records cannot become leader';
+  for (const [suffix, type] of SPELLINGS) {
+    yield single(`kafka_controller_controllerstats_uncleanleaderelections${suffix}`, type, unclean, 0);
+  }
+  const errors = 'Always 0: a broker that does not understand its metadata does not serve';
+  yield single('kafka_controller_kafkacontroller_metadataerrorcount', 'gauge', errors, 0);
+}

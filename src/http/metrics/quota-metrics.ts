@@ -1,0 +1,45 @@
+/** What clients with quotas use of them, as the JMX exporter names it. */
+import type { BrokerServices } from '../../handlers/handler';
+import type { Meter, Meters } from '../../quotas/meters';
+import type { Family, Sample } from './exposition';
+
+const MUTATIONS = 'kafka_server_controllermutation_';
+
+/** [name, help, quotas] */
+const rates = [
+  ['produce_byte_rate', 'Bytes that a client sends in a second', 'produce'],
+  ['fetch_byte_rate', 'Bytes that a client reads in a second', 'fetch'],
+  ['request_request_time', 'Percent of a processor that the requests of a client take', 'request'],
+] as const;
+
+export function* quotaFamilies({ host, quotas }: BrokerServices): Generator<Family> {
+  const nowMs = host.monotonic.nowMs();
+  for (const [name, help, kind] of rates) {
+    const { meters } = quotas[kind];
+    yield family(`kafka_server_${name}`, help, meters, ({ gauge }) => gauge.perSecond(nowMs));
+    yield waits(`kafka_server_${kind}_throttle_time`, meters);
+  }
+  const { meters } = quotas.mutations;
+  const help = 'New or deleted partitions that a client has left; below 0 it waits';
+  yield family(`${MUTATIONS}tokens`, help, meters, ({ gauge, limit }) => gauge.left(limit, nowMs));
+  yield waits(`${MUTATIONS}throttle_time`, meters);
+}
+
+const waits = (name: string, meters: Meters<unknown>): Family =>
+  family(name, 'Mean wait of a client above its quota since the last scrape, in ms', meters, (meter) =>
+    meter.waits.takeMeanMs(),
+  );
+
+function family<Gauge>(
+  name: string,
+  help: string,
+  meters: Meters<Gauge>,
+  measure: (meter: Meter<Gauge>) => number,
+): Family {
+  return { name, help, type: 'gauge', samples: samples(meters, measure) };
+}
+
+function* samples<Gauge>(meters: Meters<Gauge>, measure: (meter: Meter<Gauge>) => number): Generator<Sample> {
+  for (const meter of meters.values())
+    yield { labels: { user: meter.user, client_id: meter.clientId }, value: measure(meter) };
+}

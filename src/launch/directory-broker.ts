@@ -1,0 +1,138 @@
+/** A broker on a real directory, which is created if missing and locked until the broker stops. */
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { nodeDisk } from '../../storage';
+import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
+import { listElements } from '../config/keys';
+import { lockDirectory } from '../host/node/directory-lock';
+import { monotonicMs, nodeHost } from '../host/node/host';
+
+/** A problem with the data directory; the message begins with its path. */
+export class DataDirectoryError extends Error {
+  override readonly name = 'DataDirectoryError';
+  readonly code = 'DATA_DIRECTORY';
+}
+
+export interface DirectoryBroker extends RunningBroker {
+  /** Absolute. */
+  readonly directory: string;
+}
+
+/**
+ * Rejects with DataDirectoryError, DirectoryLockedError, or an error of `startBroker`. A stop that fails
+ * keeps the lock: the disk may still be busy with writes of this broker.
+ */
+export async function startInDirectory(
+  options: { readonly directory: string } & Omit<BrokerOptions, 'host'>,
+): Promise<DirectoryBroker> {
+  const { directory: _directory, ...rest } = options;
+  const directory = resolve(options.directory);
+  makeDirectory(directory);
+  const isOfKafka = isOfKafkaAlone(directory);
+  const lock = await lockDirectory(directory).catch((error: unknown) => {
+    throw unlockable(directory, error);
+  });
+  if (isOfKafka) {
+    rest.logger.warn(
+      `Data directory ${directory} has data of Apache Kafka, which stays as it is and is not read: this broker begins empty. Remove its folder logs before Kafka starts there again.`,
+    );
+  }
+  let broker: RunningBroker;
+  try {
+    broker = await startBroker({ host: nodeHost(nodeDisk(directory, monotonicMs)), ...rest });
+  } catch (error) {
+    lock.release();
+    throw namingDirectory(directory, error);
+  }
+  if (listElements(rest.config.value('process.roles') ?? '').includes('controller')) {
+    try {
+      describeToKafka(directory, broker);
+    } catch (error) {
+      rest.logger.warn(`kafka-metadata-quorum cannot add this node: ${(error as Error).message}`);
+    }
+  }
+  const stop = async (): Promise<void> => {
+    await broker.stop();
+    lock.release();
+  };
+  return { ...broker, directory, stop };
+}
+
+const META = 'meta.properties';
+
+/**
+ * `kafka-metadata-quorum add-controller` takes the id of the directory from this file. The id that
+ * `kafka-storage format` wrote cannot be kept: a directory that has lost its data must get a new one.
+ */
+function describeToKafka(directory: string, { clusterId, directoryId, nodeId }: RunningBroker): void {
+  if (hasPartitionsOfKafka(directory)) return;
+  const text = `node.id=${nodeId}\ndirectory.id=${directoryId}\nversion=1\ncluster.id=${clusterId}\n`;
+  const path = join(directory, META);
+  if (!hasFile(directory, META) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
+}
+
+/** The lock is the first file that a broker makes: its error tells whether the directory can be written. */
+function unlockable(directory: string, error: unknown): unknown {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === 'DIRECTORY_LOCKED') return error;
+  const reasons: Readonly<Record<string, string>> = {
+    EACCES: 'permission denied',
+    EPERM: 'operation not permitted',
+    EROFS: 'the file system is read-only',
+  };
+  const reason = reasons[code ?? ''];
+  const words =
+    reason === undefined
+      ? `Cannot lock data directory ${directory}: ${message}`
+      : `Cannot write to data directory ${directory}: ${reason} (${code})`;
+  return new DataDirectoryError(words, { cause: error });
+}
+
+/** Errors of the storage name files within the directory; this adds the path of the directory. */
+function namingDirectory(directory: string, error: unknown): unknown {
+  const isExplained = error instanceof Error && (error as { code?: unknown }).code !== undefined;
+  if (!isExplained || error.name === 'ListenError') return error;
+  return new DataDirectoryError(`Data directory ${directory}: ${error.message}`, { cause: error });
+}
+
+const hasFile = (directory: string, name: string): boolean =>
+  statSync(join(directory, name), { throwIfNoEntry: false })?.isFile() === true;
+
+/** A directory that is formatted only has `meta.properties`, from which the start takes the id of the cluster. */
+const hasPartitionsOfKafka = (directory: string): boolean =>
+  hasFile(directory, META) &&
+  readdirSync(directory, { withFileTypes: true }).some(
+    (entry) => entry.isDirectory() && /-\d+$/.test(entry.name),
+  );
+
+function isOfKafkaAlone(directory: string): boolean {
+  try {
+    return !hasFile(directory, 'identity') && hasPartitionsOfKafka(directory);
+  } catch (error) {
+    // A directory that may not be entered.
+    throw unlockable(directory, error);
+  }
+}
+
+function makeDirectory(directory: string): void {
+  try {
+    makeWithParents(directory);
+  } catch (error) {
+    const reason = (error as Error).message;
+    throw new DataDirectoryError(`Cannot create data directory ${directory}: ${reason}`, { cause: error });
+  }
+}
+
+/** Node's own option for this never returns where the system refuses every new directory, as in `/proc`. */
+function makeWithParents(directory: string): void {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return;
+  const parent = dirname(directory);
+  if (parent !== directory) makeWithParents(parent);
+  try {
+    mkdirSync(directory);
+  } catch (error) {
+    // Another broker may have made the same parent meanwhile.
+    const isThere = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
+    if (!isThere) throw error;
+  }
+}

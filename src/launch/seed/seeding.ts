@@ -1,0 +1,115 @@
+/** `--seed` and `KAFKA_CREATE_TOPICS`: what a broker is given before its clients come. */
+import { readFileSync, statSync } from 'node:fs';
+import { Cluster, type ClusterOptions } from '../../client/cluster';
+import { InsideSocket } from '../../client/in-process-socket';
+import type { Stream, StreamHandler } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
+import { type Planted, plant } from './plant';
+import { noSeeds, readSeedObjects, readSeeds, readTopicWords, SeedError, type Seeds } from './seeds';
+
+/** Seeds are read into memory. */
+const SIZE_BYTES_MAX = 64 * 1024 * 1024;
+const TIMEOUT_MS = 30_000;
+
+/** Topics in a variable of the environment. */
+export interface TopicWords {
+  readonly variable: string;
+  readonly text: string;
+  readonly separators: string;
+}
+
+interface BoundListener {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+interface ListenerChoice {
+  readonly interBrokerListenerName: string;
+  readonly listeners: readonly { readonly name: string; readonly securityProtocol: string }[];
+}
+
+/** One that takes a client without certificate and password; best that of the brokers, which all of them reach. */
+function openListener(config: ListenerChoice, bound: readonly BoundListener[]): BoundListener {
+  const open = config.listeners.filter((one) => one.securityProtocol === 'PLAINTEXT').map(({ name }) => name);
+  const name = open.find((one) => one === config.interBrokerListenerName) ?? open[0];
+  const found = bound.find((one) => one.name === name);
+  if (found !== undefined) return found;
+  throw new SeedError('Seeds are left out: in a cluster they need a listener with the protocol PLAINTEXT');
+}
+
+export class Seeding {
+  readonly #seeds: Seeds;
+  readonly #logger: Logger;
+  /** A broker that is alone has them since its last start. */
+  #isDone = false;
+
+  private constructor(seeds: Seeds, logger: Logger) {
+    this.#seeds = seeds;
+    this.#logger = logger;
+  }
+
+  /** @throws SeedError  for a file that cannot be read, and for its broken lines. */
+  static read(files: readonly string[], words: TopicWords | null, logger: Logger): Seeding {
+    const seeds = noSeeds();
+    let sizeBytes = 0;
+    for (const file of files) {
+      try {
+        sizeBytes += statSync(file).size;
+        if (sizeBytes <= SIZE_BYTES_MAX) readSeeds(seeds, file, readFileSync(file), Date.now());
+      } catch (error) {
+        throw error instanceof SeedError
+          ? error
+          : new SeedError(`Cannot read ${file}: ${(error as Error).message}`);
+      }
+      if (sizeBytes > SIZE_BYTES_MAX) {
+        const limit = `${SIZE_BYTES_MAX / 1024 / 1024} MiB in all, as seeds are read into memory`;
+        throw new SeedError(`${file}: expected ${limit}. Write larger amounts with pyralog produce`);
+      }
+    }
+    if (words !== null) readTopicWords(seeds, words.variable, words.text, words.separators);
+    return new Seeding(seeds, logger);
+  }
+
+  /** Of a program: a file, or what its lines hold. @throws SeedError */
+  static of(seed: string | readonly object[], logger: Logger): Seeding {
+    if (typeof seed === 'string') return Seeding.read([seed], null, logger);
+    const seeds = noSeeds();
+    readSeedObjects(seeds, seed, Date.now());
+    return new Seeding(seeds, logger);
+  }
+
+  /** For a broker that is alone: `connect` serves this process before any client. @throws SeedError */
+  readonly beforeClients = async (connect: (stream: Stream) => StreamHandler): Promise<void> => {
+    this.#isDone = false;
+    const dial = async (): Promise<InsideSocket> => new InsideSocket(connect);
+    await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false);
+  };
+
+  /** For one of several brokers, which clients reach already. @throws SeedError */
+  async afterStart(config: ListenerChoice, bound: readonly BoundListener[]): Promise<void> {
+    if (!this.#isDone) await this.#into({ bootstrap: [openListener(config, bound)] }, true);
+  }
+
+  async #into(options: Pick<ClusterOptions, 'bootstrap' | 'dial'>, hasClients: boolean): Promise<void> {
+    const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...options });
+    try {
+      // Others may have joined a broker that was configured alone.
+      if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
+      const planted = await plant(cluster, this.#seeds, hasClients);
+      this.#isDone = !hasClients;
+      this.#logger.info(`Seeds: ${wordsOf(planted)}`);
+    } finally {
+      await cluster.close();
+    }
+  }
+}
+
+/** `new are 3 topics, 1 offset`. */
+function wordsOf({ offsets, records, topics }: Planted): string {
+  const counts = Object.entries({ topic: topics, record: records, offset: offsets }).filter(
+    ([, count]) => count > 0,
+  );
+  const words = counts.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`);
+  return words.length === 0 ? 'all are there' : `new are ${words.join(', ')}`;
+}

@@ -1,0 +1,38 @@
+/** Maps errors of storage and refusals of Raft to Kafka's error codes. */
+import { ErrorCode } from '../../protocol';
+import type { ProposalRefusal } from '../../raft';
+import {
+  CorruptEntryError,
+  DiskError,
+  DiskFullError,
+  OffsetOutOfRangeError,
+  StorageFailedError,
+} from '../../storage';
+
+/** Every disk error, damage included, is KAFKA_STORAGE_ERROR: clients refresh their metadata and retry. */
+export function storageErrorCode(error: Error): ErrorCode {
+  return error instanceof OffsetOutOfRangeError
+    ? ErrorCode.OFFSET_OUT_OF_RANGE
+    : ErrorCode.KAFKA_STORAGE_ERROR;
+}
+
+/** Both codes are retriable and mean that nothing was appended. */
+export function proposalErrorCode(refusal: ProposalRefusal): ErrorCode {
+  switch (refusal) {
+    case 'not-leader':
+    case 'leadership-transfer':
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    case 'uncommitted-limit':
+      return ErrorCode.NOT_ENOUGH_REPLICAS;
+  }
+}
+
+/** Whether stored data is lost here, rather than temporarily unavailable. */
+export function isDamage(error: Error): boolean {
+  return error instanceof CorruptEntryError || (error instanceof DiskError && error.code === 'EIO');
+}
+
+/** Whether the disk takes no appends (for now or for good), rather than a bug. */
+export function isStorageRefusal(error: unknown): error is DiskFullError | StorageFailedError | DiskError {
+  return error instanceof DiskFullError || error instanceof StorageFailedError || error instanceof DiskError;
+}

@@ -1,0 +1,31 @@
+/** What the client metrics subscriptions of a cluster ask of one client. */
+import { listElements } from '../../config/keys';
+import type { Wanted } from './client-metrics';
+
+const INTERVAL_MS_DEFAULT = 300_000;
+const ALL = '*';
+
+/** Settings of a subscription by name. */
+export type Subscription = ReadonlyMap<string, string>;
+
+/**
+ * @param matches  Whether a whole text matches a regular expression of an operator.
+ */
+export function wantedOf(
+  subscriptions: Iterable<Subscription>,
+  properties: ReadonlyMap<string, string>,
+  matches: (expression: string, text: string) => boolean,
+): Wanted {
+  const metrics = new Set<string>();
+  let intervalMs = INTERVAL_MS_DEFAULT;
+  for (const settings of subscriptions) {
+    const isMeant = listElements(settings.get('match') ?? '').every((element) => {
+      const [name, expression] = element.split('=');
+      return matches(expression!.trim(), properties.get(name!.trim()) ?? '');
+    });
+    if (!isMeant) continue;
+    for (const name of listElements(settings.get('metrics') ?? '')) metrics.add(name);
+    intervalMs = Math.min(intervalMs, Number(settings.get('interval.ms') ?? INTERVAL_MS_DEFAULT));
+  }
+  return { metrics: metrics.has(ALL) ? [ALL] : [...metrics].sort(), intervalMs };
+}

@@ -1,0 +1,97 @@
+// Long sequences of commands, in this process: one of its own for each would take many seconds.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Argv } from 'yargs';
+import yargs from 'yargs/yargs';
+import { groupCommand } from '../../../../src/cli/commands/group';
+import { testCommand } from '../../../../src/cli/commands/test';
+import { topicCommand } from '../../../../src/cli/commands/topic';
+import { Broker } from '../../../../src/embedded';
+import { runOwn } from '../../../support/tool-script';
+
+jest.setTimeout(60_000);
+
+const folder = mkdtempSync(join(tmpdir(), 'pyralog-commands-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** @returns What the command prints. */
+async function run(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
+  let text = '';
+  const output = jest.spyOn(process.stdout, 'write').mockImplementation((chunk, written?: unknown) => {
+    text += String(chunk);
+    if (typeof written === 'function') written();
+    return true;
+  });
+  try {
+    await declare(yargs().strict().fail(false)).parseAsync(words);
+  } finally {
+    output.mockRestore();
+  }
+  expect([words, process.exitCode ?? 0]).toEqual([words, 0]);
+  return text;
+}
+
+test('`group` lists, describes, moves and deletes a share group', async () => {
+  await using broker = await Broker.start({
+    seed: [
+      { topic: 'jobs', partitions: 1 },
+      { topic: 'jobs', value: 'x' },
+    ],
+  });
+  const reset = ['--reset-offsets', '--group', 'workers', '--topic', 'jobs', '--to-earliest', '--execute'];
+  await runOwn('kafka-share-groups', [...reset, '--bootstrap-server', broker.bootstrapServers], '');
+  const group = async (words: string): Promise<unknown> =>
+    JSON.parse(await run(groupCommand, ...words.split(' '), '--json', '-b', broker.bootstrapServers));
+  expect(await group('list')).toMatchObject([{ group: 'workers', type: 'share', state: 'Empty' }]);
+  expect(await group('describe workers')).toMatchObject([{ places: [{ committed: 0, lag: 1 }] }]);
+  expect(await group('seek workers --to end')).toMatchObject([{ before: 0, after: 1 }]);
+  expect(await group('seek readers --to-group workers')).toMatchObject([{ before: null, after: 1 }]);
+  expect(await group('delete workers')).toEqual([{ group: 'workers', result: 'deleted' }]);
+});
+
+test('`test` says each of its words to the admin port', async () => {
+  await using broker = await Broker.start({
+    adminPort: 0,
+    testControls: true,
+    seed: [
+      { topic: 'prices', partitions: 1, configs: { 'cleanup.policy': 'compact' } },
+      { topic: 'prices', key: 'shirt', value: '1' },
+      { topic: 'prices', key: 'shirt', value: '2' },
+      { topic: 'brief', partitions: 1, configs: { 'retention.ms': '1000' } },
+      { topic: 'brief', value: 'x' },
+    ],
+  });
+  const say = (...words: readonly string[]): Promise<string> =>
+    run(testCommand, ...words, '--admin', `127.0.0.1:${broker.adminPort}`);
+  const about = async (topic: string): Promise<string> => (await broker.test.explain({ topic })).join('\n');
+
+  await say('snapshot', 'base');
+  expect(await say('snapshots')).toContain('base');
+  await say('compact', 'prices');
+  expect(await say('explain', '--topic', 'prices')).toContain('compacted up to offset 2');
+  await say('freeze');
+  const frozenMs = broker.test.now();
+  await say('advance', '5s');
+  expect(await say('time')).toBe(`time ${new Date(frozenMs + 5_000).toISOString()}\nfrozen true\n`);
+  expect(await say('resume')).toContain('frozen false');
+  await say('apply-retention', 'brief');
+  expect(await about('brief')).toContain('offsets 1 to 1');
+
+  expect(await say('fault', '--api', 'Fetch', '--lose-answer', '--times', '2')).toBe('id 1\n');
+  const rule = { api: ['Fetch'], loseAnswer: true, times: 2 };
+  expect(JSON.parse(await say('faults', '--json'))).toMatchObject({ faults: [{ rule }] });
+  await say('remove-fault', '1');
+  expect(broker.test.faults()).toEqual([]);
+
+  await say('record');
+  await run(topicCommand, 'create', 'later', '-b', broker.bootstrapServers);
+  const recording = join(folder, 'recording.jsonl');
+  writeFileSync(recording, await say('recorded'));
+  await say('restore', 'base');
+  expect(await about('later')).toContain('there is no topic later');
+  await say('replay', recording);
+  expect(await about('later')).toContain('later-0');
+  await say('reset');
+  expect(await about('later')).toContain('there is no topic later');
+});

@@ -1,0 +1,65 @@
+// Which processes are brokers, and where links to the program go. No process is stopped here.
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { installTools } from '../../../../src/cli/kafka-tools/install';
+import { brokersIn } from '../../../../src/cli/kafka-tools/server-stop';
+
+test.each([
+  [true, 'node /usr/lib/pyralog/dist/pyralog.js start --port 9092'],
+  [true, '/usr/bin/node /opt/kafka/bin/kafka-server-start.sh config/server.properties'],
+  [true, 'node --max-old-space-size=512 /usr/bin/pyralog start'],
+  [true, '/usr/local/bin/pyralog start --env'],
+  [false, 'node /usr/bin/pyralog consume start'],
+  [false, 'node /usr/bin/pyralog health'],
+  [false, 'vim /usr/bin/pyralog start'],
+  [false, 'tail -f pyralog start'],
+  [false, 'java -cp lib kafka.Kafka server.properties'],
+  [false, ''],
+])('%s: %s', (isBroker, line) => {
+  const words = line.split(' ');
+  expect(brokersIn([{ id: 7, userId: 1000, words }], 1000)).toEqual(isBroker ? [7] : []);
+  expect(brokersIn([{ id: 7, userId: 0, words }], 1000)).toEqual([]);
+});
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pyralog-tools-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+test('tools become links to the program, again and again', () => {
+  const program = join(folder, 'pyralog.js');
+  writeFileSync(program, '');
+  const bin = join(folder, 'opt/kafka/bin');
+  for (const _ of [1, 2]) installTools(bin, ['cub', 'kafka-topics'], ['/usr/bin/node', program], 'linux');
+  expect(readdirSync(bin).sort()).toEqual(['cub', 'kafka-topics', 'kafka-topics.sh']);
+  expect(readlinkSync(join(bin, 'kafka-topics.sh'))).toBe(program);
+  expect(lstatSync(program).mode & 0o111).toBe(0o111);
+});
+
+test('a tool of Kafka is not replaced', () => {
+  const own = join(folder, 'kafka-topics.sh');
+  writeFileSync(own, 'exec java');
+  const program = join(folder, 'pyralog.js');
+  writeFileSync(program, '');
+  expect(() => installTools(folder, ['kafka-topics'], [program], 'linux')).toThrow(
+    `${own} exists and is no link to Pyralog: remove it first`,
+  );
+  expect(readFileSync(own, 'utf8')).toBe('exec java');
+});
+
+test('Windows has files that call the program', () => {
+  installTools(folder, ['kafka-topics'], ['C:\\node.exe', 'C:\\pyralog.js'], 'win32');
+  expect(readFileSync(join(folder, 'kafka-topics.bat'), 'utf8')).toBe(
+    '@"C:\\node.exe" "C:\\pyralog.js" kafka-topics %*\r\n',
+  );
+});

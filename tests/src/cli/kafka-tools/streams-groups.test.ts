@@ -1,0 +1,148 @@
+// kafka-streams-groups on a group with a member, which has its tasks from the broker.
+import { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '../../../../protocol';
+import { Cluster } from '../../../../src/client/cluster';
+import { commitOffsets } from '../../../../src/client/groups';
+import { Broker } from '../../../../src/embedded';
+import { joiningStreams } from '../../../support/streams-members';
+import { runOwn } from '../../../support/tool-script';
+
+let broker: Broker;
+let cluster: Cluster;
+beforeAll(async () => {
+  broker = await Broker.start({
+    config: {
+      'group.streams.initial.rebalance.delay.ms': '0',
+      'group.streams.assignment.interval.ms': '0',
+    },
+  });
+  const [host, port] = broker.bootstrapServers.split(':');
+  cluster = new Cluster({
+    bootstrap: [{ host: host!, port: Number(port) }],
+    clientId: 'counter',
+    timeoutMs: 10_000,
+  });
+}, 60_000);
+afterAll(async () => {
+  await cluster.close();
+  await broker.stop();
+});
+
+const run = async (name: string, ...words: readonly string[]): Promise<string> => {
+  const { code, stderr, stdout } = await runOwn(
+    name,
+    [...words, '--bootstrap-server', broker.bootstrapServers],
+    '',
+  );
+  const text = (stdout + stderr).replaceAll(broker.bootstrapServers, 'BROKER').replace(/ +$/gm, '');
+  return code === 0 ? text : `${text}exit ${code}\n`;
+};
+const ask = (...words: readonly string[]): Promise<string> =>
+  run('kafka-streams-groups', '--group', 'app', ...words);
+
+/** Joins with epoch 0, leaves with -1. Returns the epoch to go on with. */
+async function beat(memberEpoch: number): Promise<number> {
+  const connection = await cluster.coordinator('app');
+  const answer = await connection.send(
+    { request: StreamsGroupHeartbeatRequest, response: StreamsGroupHeartbeatResponse },
+    {
+      ...{ groupId: 'app', memberId: 'm', memberEpoch, endpointInformationEpoch: 0 },
+      ...(memberEpoch === 0 ? joiningStreams('lines', 'app') : {}),
+    },
+  );
+  expect(answer.errorCode).toBe(0);
+  return answer.memberEpoch;
+}
+
+test('tells positions, tasks and states, moves positions, and deletes the group with its topics', async () => {
+  await run('kafka-topics', '--create', '--topic', 'lines', '--partitions', '2');
+  // The first heartbeat asks for the topic of the store, the next one finds it.
+  await beat(await beat(0));
+  const running = [
+    await run('kafka-groups', '--list'),
+    await run('kafka-streams-groups', '--list', '--state'),
+    await ask('--describe'),
+    await ask('--describe', '--verbose'),
+    await ask('--describe', '--members'),
+    await ask('--describe', '--members', '--verbose'),
+    await ask('--describe', '--state', '--verbose'),
+    await ask('--delete'),
+    await ask('--reset-offsets', '--to-earliest', '--all-input-topics', '--dry-run'),
+  ];
+  expect(running.join('---\n')).toMatchInlineSnapshot(`
+"GROUP                TYPE                 PROTOCOL
+app                  Streams              streams
+---
+GROUP           STATE
+app             Stable
+---
+GROUP           TOPIC           PARTITION  OFFSET-LAG
+app             lines           0          0
+app             lines           1          0
+---
+GROUP           TOPIC           PARTITION  CURRENT-OFFSET  LEADER-EPOCH    LOG-END-OFFSET  OFFSET-LAG
+app             lines           0          -               -               0               0
+app             lines           1          -               -               0               0
+---
+GROUP           MEMBER          PROCESS         CLIENT-ID       ASSIGNMENTS
+app             m               p               counter         ACTIVE: 0:[0,1];
+---
+GROUP           TARGET-ASSIGNMENT-EPOCH   TOPOLOGY-EPOCH MEMBER          MEMBER-PROTOCOL MEMBER-EPOCH    PROCESS         CLIENT-ID       ASSIGNMENTS
+app             3                         0              m               streams         3               p               counter         ACTIVE: 0:[0,1]; TARGET-ACTIVE: 0:[0,1];
+---
+GROUP           COORDINATOR (ID)          ASSIGNOR        STATE                     GROUP-EPOCH     TARGET-ASSIGNMENT-EPOCH   #MEMBERS
+app             BROKER (1)       sticky          Stable                    3               3                         1
+---
+
+Error: Deletion of some streams groups failed:
+* Group 'app' could not be deleted due to: org.apache.kafka.common.errors.GroupNotEmptyException: Streams group 'app' is not EMPTY.
+---
+
+Error: Assignments can only be reset if the group 'app' is inactive, but the current state is Stable.
+
+GROUP                          TOPIC                          PARTITION  NEW-OFFSET
+"
+`);
+  await beat(-1);
+  await commitOffsets(cluster, 'app', [{ topic: 'lines', partition: 1, offset: 5 }]);
+  const ended = [
+    await ask('--describe'),
+    await ask('--describe', '--state'),
+    await ask('--reset-offsets', '--to-current', '--all-input-topics', '--dry-run', '--export'),
+    await ask('--reset-offsets', '--to-earliest', '--input-topic', 'lines', '--execute'),
+    await ask('--reset-offsets', '--to-earliest', '--input-topic', 'lines:1', '--execute'),
+    await ask('--delete-offsets', '--all-input-topics'),
+    await ask('--delete', '--delete-all-internal-topics'),
+    await run('kafka-topics', '--list'),
+  ];
+  expect(ended.join('---\n')).toMatchInlineSnapshot(`
+"---
+
+Error: Streams group 'app' has no active members.
+GROUP           COORDINATOR (ID)          ASSIGNOR        STATE                     #MEMBERS
+app             BROKER (1)       sticky          Empty                     0
+---
+lines,1,5
+
+---
+
+Error: One or more topics are not part of the group 'app'.
+
+GROUP                          TOPIC                          PARTITION  NEW-OFFSET
+---
+
+GROUP                          TOPIC                          PARTITION  NEW-OFFSET
+app                            lines                          1          0
+---
+Request succeeded for deleting offsets from group app.
+
+TOPIC           PARTITION  STATUS
+lines           1          Successful
+---
+Deletion of requested streams groups ('app') was successful.
+Deletion of associated internal topics of the streams groups ('app') was successful.
+---
+__consumer_offsets
+lines
+"
+`);
+});

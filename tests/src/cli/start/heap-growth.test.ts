@@ -1,0 +1,35 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { afterEachCollection, HeapGrowth } from '../../../../src/cli/start/heap-growth';
+
+test('the limit settles at about ten seconds between collections, within bounds', () => {
+  const growth = new HeapGrowth();
+  let atMs = 0;
+  const after = (intervalMs: number): number => {
+    atMs += intervalMs;
+    growth.collected(atMs);
+    return growth.percent;
+  };
+  expect([500, 15_000, 15_000, 10_000, 60_000, 600_000, 5_000, 1_000].map(after)).toEqual([
+    300, 200, 133, 133, 30, 30, 60, 300,
+  ]);
+  expect([100_000, 5, 95, 300, 300].map(after)).toEqual([30, 30, 300, 300, 300]);
+});
+
+test('full collections are reported, those of the young generation are not', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as (options?: { readonly type: 'minor' }) => void;
+  const heardMs: number[] = [];
+  afterEachCollection((atMs) => heardMs.push(atMs));
+  const spanOf = (run: () => void): readonly [number, number] => {
+    const fromMs = performance.now();
+    run();
+    return [fromMs, performance.now()];
+  };
+  const countIn = ([fromMs, toMs]: readonly [number, number]): number =>
+    heardMs.filter((atMs) => atMs >= fromMs && atMs <= toMs).length;
+  const young = spanOf(() => collect({ type: 'minor' }));
+  const full = spanOf(() => collect());
+  while (countIn(full) === 0) await new Promise((over) => setImmediate(over));
+  expect(countIn(young)).toBe(0);
+});

@@ -1,0 +1,48 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { backUp } from '../../../src/data-dir/backup';
+import { Broker } from '../../../src/embedded';
+import { numbersBelow, readNumbers, writeNumbers } from '../../support/numbered-records';
+
+const config = { 'journal.file.bytes': 1 << 20, 'offsets.topic.num.partitions': 1 };
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'pyralog-rescue-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+test.each([10, 150_000])(
+  'a copy made while records of %i bytes are written has all that was acknowledged before',
+  async (sizeBytes) => {
+    const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+    const broker = await Broker.start({ config, storage: { directory: data } });
+    let backup: Promise<unknown> | undefined;
+    let isOver = false;
+    const onWritten = (count: number): boolean => {
+      if (count === 20)
+        backup = backUp(data, copy).finally(() => {
+          isOver = true;
+        });
+      return !isOver && count < 200;
+    };
+    await writeNumbers(broker.bootstrapServers, 't', onWritten, sizeBytes);
+    await backup;
+    await broker.stop();
+    await expect(backUp(data, copy)).rejects.toThrow('exists already');
+    const restored = await Broker.start({ config, storage: { directory: copy } });
+    const numbers = await readNumbers(restored.bootstrapServers, 't');
+    await restored.stop();
+    expect(numbers).toEqual(numbersBelow(Math.max(20, numbers.length)));
+  },
+);
+
+test('a damaged directory gives no copy', async () => {
+  const data = join(folder, 'data');
+  await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('is no data directory');
+  await (await Broker.start({ config, storage: { directory: data } })).stop();
+  for (const log of readdirSync(join(data, 'logs'))) rmSync(join(data, 'logs', log), { recursive: true });
+  await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('__cluster_metadata-0 is damaged');
+  expect(readdirSync(folder)).toEqual(['data']);
+});

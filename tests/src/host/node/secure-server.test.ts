@@ -1,0 +1,200 @@
+import { connect as connectPlainly } from 'node:net';
+import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
+import type { Listener, Stream, TlsSettings } from '../../../../src/host/host';
+import { nodeHost } from '../../../../src/host/node/host';
+import type { Disk } from '../../../../storage';
+import { certificateText } from '../../../support/certificates';
+
+const { network } = nodeHost(undefined as unknown as Disk);
+const authority = certificateText('ca');
+const own = (name: string) => {
+  const text = certificateText(name);
+  return { key: text, certificates: text };
+};
+const settings: TlsSettings = {
+  own: own('broker'),
+  trusted: authority,
+  versions: ['TLSv1.2', 'TLSv1.3'],
+  ciphers: null,
+  clientCertificates: 'none',
+  checksHostName: true,
+};
+
+const show = (name: string): ConnectionOptions => ({ key: own(name).key, cert: own(name).certificates });
+
+const opened: (() => void)[] = [];
+afterEach(() => {
+  for (const close of opened.splice(0)) close();
+});
+
+/** Answers every read with the same bytes. `ends` has the errors of closed streams. */
+async function echo(
+  tls: TlsSettings,
+  isTlsOptional = false,
+): Promise<{ listener: Listener; streams: Stream[]; ends: string[] }> {
+  const streams: Stream[] = [];
+  const ends: string[] = [];
+  const listener = await new Promise<Listener>((bound, failed) =>
+    network.listen(
+      { host: '127.0.0.1', port: 0, tls, isTlsOptional },
+      (stream) => {
+        streams.push(stream);
+        const memory = Buffer.alloc(1000);
+        return {
+          readBuffer: () => memory,
+          onData: (sizeBytes) => stream.write([Buffer.from(memory.subarray(0, sizeBytes))], () => {}),
+          onClose: (error) => ends.push(error?.message ?? 'gone'),
+        };
+      },
+      (error, bind) => (bind === null ? failed(error) : bound(bind)),
+    ),
+  );
+  opened.push(() => listener.close(() => {}));
+  return { listener, streams, ends };
+}
+
+/** Sends `text`, and returns what comes back, or the code of the error. */
+function exchange(port: number, text: string, options: ConnectionOptions = {}): Promise<string> {
+  return new Promise((fulfil) => {
+    const socket: TLSSocket = connect({ host: '127.0.0.1', port, ca: authority, ...options });
+    opened.push(() => socket.destroy());
+    let received = '';
+    socket.on('data', (chunk) => {
+      received += chunk.toString();
+      if (received.length === text.length) fulfil(received);
+    });
+    socket.on('error', (error: NodeJS.ErrnoException) => fulfil(error.code ?? error.message));
+    socket.on('close', () => fulfil('closed'));
+    socket.write(text);
+  });
+}
+
+async function until(isDone: () => boolean): Promise<void> {
+  for (const deadlineMs = performance.now() + 5_000; !isDone(); ) {
+    if (performance.now() > deadlineMs) throw new Error('not done within 5 s');
+    await new Promise((turn) => setImmediate(turn));
+  }
+}
+
+test('data of any size goes both ways, over both versions', async () => {
+  const { listener, streams } = await echo(settings);
+  const text = 'x'.repeat(200_000);
+  expect(await exchange(listener.port, text)).toBe(text);
+  expect(await exchange(listener.port, 'short', { maxVersion: 'TLSv1.2' })).toBe('short');
+  expect(streams.map(({ peerCertificate }) => peerCertificate)).toEqual([null, null]);
+  expect(streams[0]!.remoteAddress).toBe('127.0.0.1');
+});
+
+test('a required certificate must come from a trusted authority', async () => {
+  const { listener, streams, ends } = await echo({ ...settings, clientCertificates: 'required' });
+  expect(await exchange(listener.port, 'hello', show('alice'))).toBe('hello');
+  expect(streams[0]!.peerCertificate).toBeInstanceOf(Buffer);
+  expect(await exchange(listener.port, 'hello')).not.toBe('hello');
+  expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
+  await until(() => ends.length === 2);
+  expect(ends.sort()).toEqual([
+    'its certificate is not accepted: UNABLE_TO_VERIFY_LEAF_SIGNATURE',
+    'the TLS handshake failed: peer did not return a certificate',
+  ]);
+});
+
+// Node lets such clients pass, and says that they are not authorized.
+test('a requested certificate may be missing, but not be of a stranger', async () => {
+  const { listener, streams, ends } = await echo({ ...settings, clientCertificates: 'requested' });
+  expect(await exchange(listener.port, 'hello')).toBe('hello');
+  expect(streams[0]!.peerCertificate).toBeNull();
+  expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
+  await until(() => ends.length > 0);
+  expect(ends[0]).toBe('its certificate is not accepted: UNABLE_TO_VERIFY_LEAF_SIGNATURE');
+});
+
+test('new certificates count for new connections, and old connections stay', async () => {
+  const { listener } = await echo(settings);
+  const before = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
+  opened.push(() => before.destroy());
+  await new Promise((secured) => before.once('secureConnect', secured));
+  const next = own('other/broker');
+  expect(() => listener.replaceTls({ ...settings, own: { ...next, key: own('broker').key } })).toThrow();
+  listener.replaceTls({ ...settings, own: next });
+  expect(await exchange(listener.port, 'hello', { ca: certificateText('other/ca') })).toBe('hello');
+  expect(await exchange(listener.port, 'hello')).toBe('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
+  const answer = new Promise<string>((fulfil) => before.once('data', (chunk) => fulfil(chunk.toString())));
+  before.write('still there');
+  expect(await answer).toBe('still there');
+});
+
+test('says what a client without TLS has sent; one that only connects is no error', async () => {
+  const { listener, ends } = await echo(settings);
+  for (const text of ['GET / HTTP/1.1\r\n\r\n', '\0\0\0\x10\0\x12\0\0\0\0\0\x01\0\0\0\0\0\0\0\0', '']) {
+    const count = ends.length;
+    const socket = connectPlainly(listener.port, '127.0.0.1', () => {
+      if (text === '') socket.destroy();
+      else socket.write(text, 'latin1');
+    });
+    socket.on('error', () => {});
+    opened.push(() => socket.destroy());
+    await until(() => ends.length > count);
+  }
+  expect(ends).toEqual([
+    'an HTTP request on a TLS listener',
+    'it does not speak TLS, which this listener needs',
+    'gone',
+  ]);
+});
+
+test('where TLS is optional, the first byte of a client tells whether it has it', async () => {
+  const { listener, streams, ends } = await echo({ ...settings, clientCertificates: 'required' }, true);
+  const text = '\0\0\0 without TLS';
+  const socket = connectPlainly(listener.port, '127.0.0.1', () => socket.write(text));
+  opened.push(() => socket.destroy());
+  expect(String(await new Promise((received) => socket.once('data', received)))).toBe(text);
+  expect(await exchange(listener.port, 'hello', show('alice'))).toBe('hello');
+  expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
+  expect(streams.map(({ hasTls }) => hasTls)).toEqual([false, true, false]);
+  const silent = connectPlainly(listener.port, '127.0.0.1', () => silent.destroy());
+  await until(() => ends.length === 2);
+  listener.replaceTls({ ...settings, own: own('other/broker') });
+  expect(await exchange(listener.port, 'hello', { ...show('alice'), ca: certificateText('other/ca') })).toBe(
+    'hello',
+  );
+});
+
+test('a client checks authority and name of the server, and shows its own certificate', async () => {
+  const { listener, streams } = await echo({ ...settings, clientCertificates: 'required' });
+  const dial = (host: string, tls: TlsSettings): Promise<string> =>
+    new Promise((fulfil) => {
+      const memory = Buffer.alloc(100);
+      const handler = {
+        readBuffer: () => memory,
+        onData: (sizeBytes: number) => fulfil(memory.toString('latin1', 0, sizeBytes)),
+        onClose() {},
+      };
+      network.connect({ host, port: listener.port, timeoutMs: 5_000, tls }, handler, (error, stream) => {
+        if (stream === null) return fulfil((error as NodeJS.ErrnoException).code!);
+        opened.push(() => stream.destroy());
+        stream.write([Buffer.from('hello')], () => {});
+      });
+    });
+  const client = { ...settings, own: own('alice') };
+  expect(await dial('localhost', client)).toBe('hello');
+  expect(streams.at(-1)!.peerCertificate).toBeInstanceOf(Buffer);
+  expect(await dial('127.0.0.1', { ...client, trusted: certificateText('other/ca') })).toBe(
+    'SELF_SIGNED_CERT_IN_CHAIN',
+  );
+  // The other broker has a certificate for 127.0.0.1 alone.
+  listener.replaceTls({ ...settings, own: own('other/broker') });
+  const known = { ...client, trusted: certificateText('other/ca') };
+  expect(await dial('127.0.0.1', known)).toBe('hello');
+  expect(await dial('localhost', known)).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
+  expect(await dial('localhost', { ...known, checksHostName: false })).toBe('hello');
+});
+
+test('cipher suites have the names that Kafka has', async () => {
+  const one = { ...settings, ciphers: ['TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384', 'TLS_RSA_WITH_NULL_MD5'] };
+  const { listener } = await echo(one);
+  const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
+  opened.push(() => socket.destroy());
+  await new Promise((secured) => socket.once('secureConnect', secured));
+  expect(socket.getCipher()).toMatchObject({ standardName: one.ciphers[0], version: 'TLSv1.2' });
+  await expect(echo({ ...settings, ciphers: ['TLS_X_WITH_Y'] })).rejects.toThrow('TLS_X_WITH_Y');
+});

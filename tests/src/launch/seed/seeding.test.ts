@@ -1,0 +1,236 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { startBroker } from '../../../../src/broker/broker';
+import { Cluster } from '../../../../src/client/cluster';
+import { commitOffsets, committedOffsets } from '../../../../src/client/groups';
+import { latestTimestamp, listOffsets } from '../../../../src/client/offsets';
+import { Reader } from '../../../../src/client/reader';
+import { deleteTopics, describeTopicConfig } from '../../../../src/client/topics';
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { Broker } from '../../../../src/embedded';
+import { nodeHost } from '../../../../src/host/node/host';
+import { type DirectoryBroker, startInDirectory } from '../../../../src/launch/directory-broker';
+import { Seeding } from '../../../../src/launch/seed/seeding';
+import { MemoryDisk } from '../../../../storage';
+import { lineLogger } from '../../../support/fixtures';
+
+let work: string;
+beforeEach(() => {
+  work = mkdtempSync(join(tmpdir(), 'pyralog-seed-'));
+});
+afterEach(() => rmSync(work, { recursive: true, force: true }));
+
+/** Starts a broker with a seed of these lines, and passes a client of it to `look`. Returns what was logged. */
+async function withSeeds<T>(
+  lines: readonly string[],
+  look: (cluster: Cluster) => Promise<T>,
+): Promise<[seen: T, log: string]> {
+  const file = join(work, 'seeds.jsonl');
+  writeFileSync(file, lines.join('\n'));
+  const log: string[] = [];
+  const words = { variable: 'KAFKA_CREATE_TOPICS', text: 'from-variable:2:3:compact', separators: ',' };
+  const seeding = Seeding.read([file], words, lineLogger(log));
+  const broker: DirectoryBroker = await startInDirectory({
+    directory: join(work, 'data'),
+    config: defaultBrokerConfig({
+      listeners: 'PLAINTEXT://127.0.0.1:0',
+      'journal.file.bytes': '1048576',
+      'auto.create.topics.enable': 'false',
+    }),
+    logger: lineLogger(),
+    beforeClients: seeding.beforeClients,
+  });
+  const bootstrap = [{ host: '127.0.0.1', port: broker.listeners[0]!.port }];
+  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
+  try {
+    return [await look(cluster), log.join('\n')];
+  } finally {
+    await cluster.close();
+    await broker.stop();
+  }
+}
+
+const lines = [
+  '{"topic":"orders","partitions":3,"configs":{"retention.ms":-1}}',
+  ...Array.from({ length: 50 }, (_, at) => `{"topic":"orders","key":"${at}","value":"order ${at}"}`),
+  '{"topic":"undeclared","value":"one"}',
+  '{"topic":"of-consume","partition":3,"offset":7,"timestamp":1,"value":"one"}',
+  '{"group":"shipping","topic":"orders","partition":1,"offset":4}',
+];
+
+const endsOf = async (cluster: Cluster, name: string): Promise<readonly number[]> => [
+  ...(await listOffsets(cluster, await cluster.topic(name), latestTimestamp)).values(),
+];
+const offsetsOf = async (cluster: Cluster): Promise<readonly number[]> =>
+  (await committedOffsets(cluster, 'shipping')).map(({ offset }) => offset);
+
+test('seeds are there when the first client comes, and a second start changes nothing', async () => {
+  const [first, log] = await withSeeds(lines, async (cluster) => {
+    const { topics } = await cluster.describe(null);
+    const shown = topics.filter(({ isInternal }) => !isInternal);
+    const settings = await describeTopicConfig(cluster, 'orders');
+    const ends = await endsOf(cluster, 'orders');
+    const offsets = await offsetsOf(cluster);
+    // What users do meanwhile stays.
+    await commitOffsets(cluster, 'shipping', [{ topic: 'orders', partition: 1, offset: 6 }]);
+    await deleteTopics(cluster, ['from-variable']);
+    return {
+      topics: shown.map(({ name, partitions }) => `${name} ${partitions.length}`).sort(),
+      retention: settings.find(({ key }) => key === 'retention.ms')!.value,
+      ends,
+      offsets,
+    };
+  });
+  expect(first).toEqual({
+    topics: ['from-variable 2', 'of-consume 4', 'orders 3', 'undeclared 1'],
+    retention: '-1',
+    ends: expect.anything(),
+    offsets: [4],
+  });
+  expect(first.ends.reduce((sum, end) => sum + end, 0)).toBe(50);
+  expect(Math.min(...first.ends)).toBeGreaterThan(0);
+  expect(log).toBe('info Seeds: new are 4 topics, 52 records, 1 offset');
+  const [second, secondLog] = await withSeeds(lines, async (cluster) => ({
+    ends: await endsOf(cluster, 'orders'),
+    offsets: await offsetsOf(cluster),
+  }));
+  expect(second).toEqual({ ends: first.ends, offsets: [6] });
+  expect(secondLog).toBe('info Seeds: new are 1 topic');
+});
+
+/** The first character of each value, by partition. */
+async function valuesOf(port: number, topic: string): Promise<readonly string[]> {
+  const cluster = new Cluster({
+    bootstrap: [{ host: '127.0.0.1', port }],
+    clientId: 'test',
+    timeoutMs: 10_000,
+  });
+  const ends = await listOffsets(cluster, await cluster.topic(topic), latestTimestamp);
+  const positions = [...ends].map(([partition, endOffset]) => ({ topic, partition, offset: 0, endOffset }));
+  const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 100 });
+  const values: string[] = positions.map(() => '');
+  while (!reader.isAtEnd)
+    for (const { partition, value } of await reader.poll()) values[partition] += String(value).charAt(0);
+  await cluster.close();
+  return values;
+}
+
+test('a start that is interrupted among its records is continued by the next one', async () => {
+  // Two batches for one partition, one for the other.
+  const values = [0, 1, 2, 3].map(
+    (at) => `{"topic":"a","partition":${at % 3 && 1},"value":"${at}${'x'.repeat(140_000)}"}`,
+  );
+  writeFileSync(join(work, 'seeds.jsonl'), ['{"topic":"a","partitions":2}', ...values].join('\n'));
+  const read = (): Seeding => Seeding.read([join(work, 'seeds.jsonl')], null, lineLogger());
+  const common = {
+    config: defaultBrokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0', 'journal.file.bytes': '2097152' }),
+    logger: lineLogger(),
+  };
+  const found: string[] = [];
+  // The first answers are about the topic.
+  for (let answers = 8, wasCut = true; wasCut; answers++) {
+    const host = nodeHost(new MemoryDisk((run) => void setImmediate(run)));
+    let left = answers;
+    const first = startBroker({
+      ...{ ...common, host },
+      beforeClients: (connect) =>
+        read().beforeClients((stream) => {
+          if (left <= 0) throw new Error('cut');
+          const write: typeof stream.write = (buffers, written) =>
+            left-- > 0 ? stream.write(buffers, written) : stream.destroy();
+          return connect({ ...stream, write });
+        }),
+    });
+    wasCut = await first.then(
+      (broker) => broker.stop().then(() => false),
+      () => true,
+    );
+    const next = await startBroker({ ...common, host, beforeClients: read().beforeClients });
+    found.push((await valuesOf(next.listeners[0]!.port, 'a')).join());
+    await next.stop();
+  }
+  expect(found.length).toBeGreaterThan(3);
+  expect(new Set(found)).toEqual(new Set(['03,12']));
+});
+
+const plain = {
+  interBrokerListenerName: 'PLAINTEXT',
+  listeners: [{ name: 'PLAINTEXT', securityProtocol: 'PLAINTEXT' }],
+};
+
+test('the brokers of a cluster have the same seeds, and they come once', async () => {
+  const file = join(work, 'seeds.jsonl');
+  const records = Array.from(
+    { length: 300 },
+    (_, at) => `{"topic":"a","value":"${at % 10}${'x'.repeat(2_000)}"}`,
+  );
+  writeFileSync(file, ['{"topic":"a","partitions":2,"replicas":3}', ...records].join('\n'));
+  const cluster = await Broker.start({ nodes: 3 });
+  const log: string[] = [];
+  await Promise.all(
+    cluster.nodes.map((node) =>
+      Seeding.read([file], null, lineLogger(log)).afterStart(plain, [{ ...node, name: 'PLAINTEXT' }]),
+    ),
+  );
+  const values = await valuesOf(cluster.port, 'a');
+  await cluster.stop();
+  expect(values).toEqual(['02468'.repeat(30), '13579'.repeat(30)]);
+  expect(log.filter((line) => !line.startsWith('info Seeds: '))).toEqual([]);
+});
+
+test('seeds of a cluster that takes no client without certificate are left out', async () => {
+  const protectedOnes = { ...plain, listeners: [{ name: 'PLAINTEXT', securityProtocol: 'SSL' }] };
+  const address = { name: 'PLAINTEXT', host: '127.0.0.1', port: 1 };
+  await expect(Seeding.of([], lineLogger()).afterStart(protectedOnes, [address])).rejects.toThrow(
+    'Seeds are left out: in a cluster they need a listener with the protocol PLAINTEXT',
+  );
+});
+
+test.each([1, 3])('a program gives seeds to its %d brokers', async (nodes) => {
+  const broker = await Broker.start({
+    nodes,
+    seed: [
+      { topic: 'a', partitions: 2 },
+      { topic: 'a', partition: 1, value: Buffer.from('1') },
+      { topic: 'a', partition: 0, key: 7, value: { of: 'JSON' } },
+    ],
+  });
+  expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
+  await broker.test.reset();
+  expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
+  await broker.stop();
+  const wrong = [{ topic: 'a', partition: 3, value: '1' }, { topic: 'a' }];
+  await expect(
+    Broker.start({ nodes, seed: [wrong[1]!, { topic: 'b', offset: 1 } as never] }),
+  ).rejects.toThrow(/^seed\[1\]: offset: there is no such field/);
+  await expect(Broker.start({ nodes, seed: [...wrong, { topic: 'a', partitions: 1 }] })).rejects.toThrow(
+    /^seed\[2\]: topic: a stands at seed\[1\] too$/,
+  );
+  await expect(
+    Broker.start({ nodes, seed: [{ topic: 'a', partitions: 1 }, wrong[0]!] }),
+  ).rejects.toMatchObject({
+    code: 'SEED',
+    message: 'seed[1]: partition: a has no partition 3, only 0 to 0',
+  });
+});
+
+test('a seed that the broker refuses ends the start and names its line', async () => {
+  const fails = (...some: readonly string[]) => expect(withSeeds(some, async () => null)).rejects;
+  await fails('{"topic":"a"}', '{"topic":"b","configs":{"retention":1}}').toThrow(
+    /seeds\.jsonl:2: Topic b: /,
+  );
+  await fails('{"topic":"a"}', '{"topic":"a","partition":3,"value":"1"}').toThrow(
+    /seeds\.jsonl:2: partition: a has no partition 3, only 0 to 0/,
+  );
+  await fails('{"group":"g","topic":"missing","offset":1}').toThrow(/seeds\.jsonl:1: Group g, topic missing/);
+  // A record that is too large comes after others. The corrected file begins anew.
+  const small = ['{"topic":"c","configs":{"max.message.bytes":200}}', '{"topic":"c","value":"first"}'];
+  await fails(...small, `{"topic":"c","value":"${'x'.repeat(500)}"}`).toThrow(
+    /seeds\.jsonl:3: Topic c: the record makes a batch of \d+ bytes, and max\.message\.bytes is 200/,
+  );
+  const [ends] = await withSeeds([...small, '{"topic":"c","value":"second"}'], (cluster) =>
+    endsOf(cluster, 'c'),
+  );
+  expect(ends).toEqual([2]);
+});

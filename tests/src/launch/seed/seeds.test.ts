@@ -1,0 +1,107 @@
+import { noSeeds, readSeeds, readTopicWords, type Seeds } from '../../../../src/launch/seed/seeds';
+
+function read(...lines: readonly string[]): Seeds {
+  const seeds = noSeeds();
+  readSeeds(seeds, 'a.jsonl', Buffer.from(lines.join('\n')), 5);
+  return seeds;
+}
+
+test('a file has topics, records and offsets, between comments', () => {
+  const { offsets, records, topics } = read(
+    '\ufeff# orders',
+    '{"topic":"orders","partitions":3,"replicas":1,"configs":{"cleanup.policy":"compact","retention.ms":-1}}\r',
+    '',
+    '{"topic":"orders","key":"7","value":{"id":7},"headers":[{"name":"source","value":"shop"}]}',
+    '{"topic":"orders","partition":2,"offset":9,"timestamp":1,"valueBase64":"/w=="}',
+    '{"topic":"orders","key":"7","value":null}',
+    '{"group":"shipping","topic":"orders","offset":2}',
+  );
+  const configs = [
+    ['cleanup.policy', 'compact'],
+    ['retention.ms', '-1'],
+  ];
+  expect([...topics.values()]).toEqual([
+    { name: 'orders', partitions: 3, replicationFactor: 1, configs, where: 'a.jsonl:2' },
+  ]);
+  const common = { key: Buffer.from('7'), partition: null, timestamp: 5, headers: [] };
+  expect(records.get('orders')!.records).toEqual([
+    {
+      ...common,
+      value: Buffer.from('{"id":7}'),
+      headers: [{ key: 'source', value: Buffer.from('shop') }],
+      where: 'a.jsonl:4',
+    },
+    { ...common, key: null, partition: 2, timestamp: 1, value: Buffer.from([0xff]), where: 'a.jsonl:5' },
+    { ...common, value: null, where: 'a.jsonl:6' },
+  ]);
+  expect(offsets).toEqual([
+    { group: 'shipping', topic: 'orders', partition: 0, offset: 2, where: 'a.jsonl:7' },
+  ]);
+});
+
+test('broken lines are named with file, line and field', () => {
+  const lines = [
+    '{"topic":"a"}',
+    'orders',
+    '[]',
+    '{"topic":""}',
+    '{"partitions":1}',
+    '{"topic":"b","partitions":0}',
+    '{"topic":"b","partition_count":1}',
+    '{"topic":"b","configs":{"cleanup.policy":["compact"]}}',
+    '{"topic":"a","value":"1","partition":-1}',
+    '{"group":"g","topic":"a"}',
+    '{"topic":"a"}',
+  ];
+  const message = ((): string => {
+    try {
+      read(...lines);
+      return '';
+    } catch (error) {
+      return (error as Error).message;
+    }
+  })();
+  expect(message.replace(/(a\.jsonl:2: ).*/, '$1…').split('\n')).toEqual([
+    'a.jsonl:2: …',
+    'a.jsonl:3: expected an object',
+    'a.jsonl:4: topic: expected a name, not ""',
+    'a.jsonl:5: topic: expected a name',
+    'a.jsonl:6: partitions: expected a whole number from 1 on, not 0',
+    'a.jsonl:7: partition_count: there is no such field, only topic, partitions, replicas, configs',
+    'a.jsonl:8: configs: cleanup.policy: expected text, a number or a boolean',
+    'a.jsonl:9: partition is no whole number',
+    'a.jsonl:10: offset: expected a whole number from 0 on',
+    'a.jsonl:11: topic: a stands at a.jsonl:1 too',
+  ]);
+});
+
+test('topics of a variable', () => {
+  const topicsIn = (text: string, separators = ','): readonly unknown[] => {
+    const seeds = noSeeds();
+    readTopicWords(seeds, 'KAFKA_CREATE_TOPICS', text, separators);
+    return [...seeds.topics.values()].map(({ configs, name, partitions, replicationFactor }) => [
+      name,
+      partitions,
+      replicationFactor,
+      ...configs.flat(),
+    ]);
+  };
+  expect(topicsIn('a:1:3,b:2:1:compact')).toEqual([
+    ['a', 1, 3],
+    ['b', 2, 1, 'cleanup.policy', 'compact'],
+  ]);
+  expect(topicsIn('hello, second:4 ,\n')).toEqual([
+    ['hello', -1, -1],
+    ['second', 4, -1],
+  ]);
+  // As a compose file writes a line end for a shell.
+  for (const separator of ["$'\n'", "$'\\n'"]) {
+    expect(topicsIn('one:1:1\nten:1:1\n', separator)).toEqual([
+      ['one', 1, 1],
+      ['ten', 1, 1],
+    ]);
+  }
+  expect(() => topicsIn('a:one:1')).toThrow(
+    'KAFKA_CREATE_TOPICS: a:one:1: partitions: expected a whole number from 1 on, not one',
+  );
+});

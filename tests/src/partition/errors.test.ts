@@ -1,0 +1,50 @@
+import { errorName } from '../../../protocol';
+import { isStorageRefusal, proposalErrorCode, storageErrorCode } from '../../../src/partition/errors';
+import {
+  CorruptEntryError,
+  DiskError,
+  DiskFullError,
+  OffsetOutOfRangeError,
+  StorageFailedError,
+} from '../../../storage';
+
+const full = new DiskError('ENOSPC', 'write', 'journal-0');
+
+// After a disk error a client must retry elsewhere, and must not reset its offset.
+test('only an offset outside the log gives OFFSET_OUT_OF_RANGE', () => {
+  const errors = [
+    new OffsetOutOfRangeError(7, 0, 5),
+    new CorruptEntryError('1.data', 61, 'checksum'),
+    full,
+    new DiskFullError(full),
+    new StorageFailedError('gone'),
+  ];
+  expect(errors.map((error) => errorName(storageErrorCode(error)))).toEqual([
+    'OFFSET_OUT_OF_RANGE',
+    'KAFKA_STORAGE_ERROR',
+    'KAFKA_STORAGE_ERROR',
+    'KAFKA_STORAGE_ERROR',
+    'KAFKA_STORAGE_ERROR',
+  ]);
+});
+
+test('refused proposals are retriable', () => {
+  const refusals = ['not-leader', 'leadership-transfer', 'uncommitted-limit'] as const;
+  expect(refusals.map((refusal) => errorName(proposalErrorCode(refusal)))).toEqual([
+    'NOT_LEADER_OR_FOLLOWER',
+    'NOT_LEADER_OR_FOLLOWER',
+    'NOT_ENOUGH_REPLICAS',
+  ]);
+});
+
+// A failed invariant must end the process; as a disk error it would become a retriable answer.
+test('errors of the disk are distinguished from bugs', () => {
+  const errors = [
+    full,
+    new DiskFullError(full),
+    new StorageFailedError('gone'),
+    new Error('assertion'),
+    'text',
+  ];
+  expect(errors.map(isStorageRefusal)).toEqual([true, true, true, false, false]);
+});

@@ -1,0 +1,20 @@
+import { nearest } from '../../../src/text/suggest';
+
+const words = ['topic', 'group', 'produce', 'consume', 'health', 'log', 'partitions', 'if-not-exists'];
+
+test.each([
+  ['topci', 'topic'],
+  ['topics', 'topic'],
+  ['porduce', 'produce'],
+  ['consumer', 'consume'],
+  ['patitions', 'partitions'],
+  ['if-not-exist', 'if-not-exists'],
+  ['lgo', 'log'],
+  ['partitions-per-topic', 'partitions'],
+  ['if', 'if-not-exists'],
+  ['x', null],
+  ['nonsense', null],
+  ['', null],
+])('%s is nearest to %s', (word, meant) => {
+  expect(nearest(word, words)).toBe(meant);
+});
