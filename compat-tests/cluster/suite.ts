@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Fleet } from '../../tests/chaos/fleet';
+import { Fleet } from '../../tests/support/fleet';
 import { numbersBelow, readNumbers, writeNumbers } from '../../tests/support/numbered-records';
 import { HANG_MS, Tools } from '../java/tools';
 import { fetchJars } from '../jvm';

@@ -1,5 +1,5 @@
 /**
- * Measures the image: `npm run bench:image [-- ROUNDS]`. Prints its size, the time from `docker run` to the first
+ * Measures the image: `npm run bench -- image [ROUNDS]`. Prints its size, the time from `docker run` to the first
  * answered Metadata, the same for a program that answers at once, and the memory of a broker at rest. The difference of
  * the two times is what the broker takes; the rest is the engine's.
  */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Fleet } from '../../tests/chaos/fleet';
+import { Fleet } from '../../tests/support/fleet';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { type Event, Running } from './running';

@@ -1,6 +1,6 @@
 /**
  * Measures how long a tool takes from its start to its end, for this project's and Kafka's own in turns, on one broker:
- * `npm run bench:tools [-- ROUNDS]`. Prints medians.
+ * `npm run bench -- tools [ROUNDS]`. Prints medians.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
-import { Fleet } from '../../tests/chaos/fleet';
+import { Fleet } from '../../tests/support/fleet';
 import { runOk } from '../process';
 import { prepareEnvironment, pythonOf } from '../python';
 import { freshTopic, type Suite, sourceFolder } from '../suite';

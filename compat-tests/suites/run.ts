@@ -1,5 +1,5 @@
 /**
- * Runs test suites of other projects against one broker: `npm run compat:suites [-- NAME...]`, with
+ * Runs test suites of other projects against one broker: `npm run compat -- suites [NAME...]`, with
  * BOOTSTRAP_SERVERS as for `npm run compat`. The tests are downloaded when they run; the lists beside this
  * file name those that must pass.
  */

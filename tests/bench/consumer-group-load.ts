@@ -4,7 +4,7 @@ import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '.
 import type { Cluster } from '../../src/client/cluster';
 import type { ClientConnection } from '../../src/client/connection';
 import { check } from '../../src/client/errors';
-import { cpuS } from './cluster-rest';
+import { cpuS } from './cluster/rest';
 import { clusterAt, setOfGroup, withTopic } from './group-load';
 import { type Figures, median } from './turns';
 

@@ -1,6 +1,6 @@
 /**
  * Measures embedded brokers: the time of a start, the memory left after many starts, the cost of a scrape
- * with 10,000 partitions. `npm run bench:embed` builds the package first and uses it as installed.
+ * with 10,000 partitions. `npm run bench -- embed` builds the package first and uses it as installed.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

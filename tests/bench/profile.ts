@@ -1,7 +1,7 @@
 /**
  * Shows where the processor time goes in scenarios of `npm run bench`, by Linux's `perf`:
  *
- *   npm run bench:profile -- [--only NAME,NAME] [--write]
+ *   npm run bench -- profile [--only NAME,NAME] [--write]
  *
  * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/performance.md.
  */
@@ -11,7 +11,7 @@ import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { freePort, untilConnectable } from '../../compat-tests/broker';
 import { isInstalled, runOk } from '../../compat-tests/process';
-import { pause } from './cluster-failover';
+import { pause } from './cluster/failover';
 import { buildGenerator, generatorMissing, turn } from './generator';
 import { commandWords, end, folder, restDisk, runProgram, startCommand, watch, writeBetween } from './rivals';
 import { CACHING_SETTINGS, type Scenario, scenarios } from './scenarios';

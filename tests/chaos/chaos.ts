@@ -16,9 +16,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createTopics } from '../../src/client/topics';
 import { SeededRandom } from '../sim/random';
+import { Fleet } from '../support/fleet';
 import { clusterAt, type LoadOptions, persist, readBack, runMember, write } from './clients';
 import { changes, faults, type Scene } from './faults';
-import { Fleet } from './fleet';
 import { Health } from './health';
 import { Ledger, type Verdict } from './ledger';
 

@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runOk } from '../../compat-tests/process';
 import { reassign } from '../../src/client/membership';
 import type { SeededRandom } from '../sim/random';
+import type { Fleet } from '../support/fleet';
 import { clusterAt, persist } from './clients';
-import type { Fleet } from './fleet';
 
 export interface Scene {
   readonly fleet: Fleet;

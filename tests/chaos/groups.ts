@@ -1,5 +1,5 @@
 /**
- * One group of clients of others, while brokers are killed: `npm run chaos:groups -- [--kind consumer] [--nodes 3]
+ * One group of clients of others, while brokers are killed: `npm run chaos -- groups [--kind consumer] [--nodes 3]
  * [--seconds 60] [--every 15] [--clients java,franz-go] [--port 22000]`.
  *
  *   consumer    consumers of several makes, to which the broker assigns the partitions (KIP-848)

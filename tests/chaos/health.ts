@@ -1,8 +1,8 @@
 /** Checks the state of all partitions by asking every broker. */
 import { DescribeQuorumRequest, DescribeQuorumResponse } from '../../protocol';
 import type { Cluster, ClusterView } from '../../src/client/cluster';
+import type { Fleet } from '../support/fleet';
 import { clusterAt, persist } from './clients';
-import type { Fleet } from './fleet';
 
 const METADATA = '__cluster_metadata';
 const LOOK_AGAIN_MS = 50;

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Fleet } from '../support/fleet';
 import { Door } from './door';
-import { Fleet } from './fleet';
 
 /** How long a killed broker stays down. */
 const AWAY_MS = 2_000;

@@ -10,7 +10,7 @@ import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/clien
 import { Producer } from '../../src/client/producer';
 import { Reader } from '../../src/client/reader';
 import { createTopics, deleteRecords } from '../../src/client/topics';
-import { Ledger } from '../bench/soak-ledger';
+import { Ledger } from '../soak/ledger';
 
 const TOPIC = 'ledger';
 const RETRY_PAUSE_MS = 50;

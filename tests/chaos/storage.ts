@@ -1,5 +1,5 @@
 /**
- * `npm run chaos:storage -- [--rounds N] [--only WORD]`: real brokers on a disk that loses unsynced data,
+ * `npm run chaos -- storage [--rounds N] [--only WORD]`: real brokers on a disk that loses unsynced data,
  * fails syncs, interrupts writes and fills up, with producers that record every acknowledgement. Exits
  * with 1 when an acknowledged record is lost, duplicated or out of order, and also when the control run,
  * which must lose some, loses none.

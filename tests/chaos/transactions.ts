@@ -1,5 +1,5 @@
 /**
- * Transactions while brokers are killed: `npm run chaos:transactions -- [--nodes 3] [--seconds
+ * Transactions while brokers are killed: `npm run chaos -- transactions [--nodes 3] [--seconds
  * 180] [--every 20] [--port 21000]`.
  *
  * The load generator (`../shared`, Go; not part of this repository) writes transactions, aborts a fifth of

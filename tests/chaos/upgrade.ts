@@ -1,5 +1,5 @@
 /**
- * `npm run chaos:upgrade`: three brokers of the last release are exchanged for this build one by one, back again, and
+ * `npm run chaos -- upgrade`: three brokers of the last release are exchanged for this build one by one, back again, and
  * forward once more, while producers write and a group reads. Then the new features are turned on. The release is
  * built from the history of this repository.
  */
@@ -11,8 +11,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { describeLayout, reassign, upgradeFeatures } from '../../src/client/membership';
 import { createTopics } from '../../src/client/topics';
 import { buildOf, LAST_RELEASE } from '../support/earlier-build';
+import { Fleet } from '../support/fleet';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
-import { Fleet } from './fleet';
 import { Health } from './health';
 import { Ledger } from './ledger';
 

@@ -4,7 +4,7 @@
 // have returned by then.
 import { readFileSync } from 'node:fs';
 import { type Profiler, Session } from 'node:inspector';
-import { SimulatedFile } from '../sim/disk-file';
+import { SimulatedFile } from '../sim/disk/file';
 import { Endpoint } from '../sim/network';
 import { Scheduler } from '../sim/scheduler';
 import { elapseUntil } from '../support/memory-client';

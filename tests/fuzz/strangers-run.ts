@@ -1,4 +1,4 @@
-/** `npm run fuzz:strangers -- --frames 1000000 --seed 7`; exits with 1 when something is wrong. See strangers.ts. */
+/** `npm run fuzz -- unauthenticated --frames 1000000 --seed 7`; exits with 1 when something is wrong. See strangers.ts. */
 import { runStrangers, STRANGER_SIZE_BYTES_MAX } from './strangers';
 
 const after = (flag: string, otherwise: number): number => {

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant';
 
-const simulation = 'tests/sim/partition-sim.ts';
+const simulation = 'tests/sim/partition/partition-sim.ts';
 
 /** Rules between Raft and the store, for a partition with several replicas. */
 export const PARTITION_MUTANTS: readonly Mutant[] = [

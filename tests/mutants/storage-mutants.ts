@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant';
 
-const simulation = 'tests/sim/storage-sim.ts';
+const simulation = 'tests/sim/storage/storage-sim.ts';
 
 /** One for each rule of the log store. */
 export const STORAGE_MUTANTS: readonly Mutant[] = [

@@ -1,5 +1,5 @@
 /**
- * Operations per second of the codec: `npm run bench:codec`. Prints one line per case, for
+ * Operations per second of the codec: `npm run bench -- codec`. Prints one line per case, for
  * docs/performance.md.
  */
 import {

@@ -6,8 +6,8 @@
 
 import { codecsInTurns } from '../../protocol/batch';
 import type { Host, Stream, StreamHandler } from '../../src/host/host';
-import { SimulatedDisk } from './disk';
-import { type DiskFaults, noDiskFaults } from './disk-faults';
+import { SimulatedDisk } from './disk/disk';
+import { type DiskFaults, noDiskFaults } from './disk/faults';
 import { SimulatedNetwork } from './network';
 import { SeededRandom } from './random';
 import { Lifetime, Scheduler, SimulatedBrokerTime, simulatedMonotonicClock } from './scheduler';

@@ -2,10 +2,10 @@ import { MemoryDisk } from '../../storage/disk/disk-memory';
 import { EntryKind, type StoredLog } from '../../storage/types';
 import { verifyDirectory } from '../storage/inspection';
 import { entriesOf, openStore, Queue } from '../storage/store-fixture';
-import { damageOneFile } from './storage-damage';
-import { drawOperation } from './storage-load';
-import { LOG_OPERATIONS } from './storage-operations';
-import { isEverythingStored, StorageWorld } from './storage-world';
+import { damageOneFile } from './storage/damage';
+import { drawOperation } from './storage/load';
+import { LOG_OPERATIONS } from './storage/operations';
+import { isEverythingStored, StorageWorld } from './storage/world';
 
 const OPERATIONS = 90;
 const ALIGNMENT_BYTES = 4096;

@@ -1,7 +1,7 @@
 /** Generates docs/protocol-support.md from the registry of APIs and the header comments of the handlers. */
 import { type Api, apis } from '../../protocol';
-import { handlerHeader } from './tidy-families';
-import { listFiles, readSource } from './tidy-source';
+import { handlerHeader } from '../tidy/families';
+import { listFiles, readSource } from '../tidy/source';
 
 /** @throws when the comment of a handler names other versions than the registry serves. */
 export function renderProtocolSupport(): string {

@@ -17,7 +17,7 @@
  *    group, runs an operation there, and answers when its records are committed. `consumer/requests.ts` is an
  * example.
  * 5. A line in `all/coordinator.ts` for the kind and one for the class, its folder in
- * `tests/support/tidy-layers.ts`, a
+ * `tests/tidy/layers.ts`, a
  *    handler for each API key, and last the level of its feature in `src/metadata/features.ts`.
  *
  * Kinds whose partitions the broker assigns share `assignors/` (who gets which partitions) and `modern/` (sessions,

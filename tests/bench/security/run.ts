@@ -1,5 +1,5 @@
 /**
- * `npm run bench:security -- [--rounds 5] [--port 30500] [--only WORD] [--alone]`: what TLS, logins and ACLs cost, in
+ * `npm run bench -- security [--rounds 5] [--port 30500] [--only WORD] [--alone]`: what TLS, logins and ACLs cost, in
  * turns with Apache Kafka unless `--alone`. Both brokers have the same settings, certificate and rules. Needs Go and Linux.
  */
 

@@ -1,5 +1,5 @@
 /** All faults of a run; each kind occurs at its own drawn pace. */
-import { noDiskFaults } from '../disk-faults';
+import { noDiskFaults } from '../disk/faults';
 import type { SimulatedNode } from './node';
 import { FAULTS, type FaultKind } from './plan';
 import type { Scene } from './scene';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { brokerKeyRows } from '../../../src/config/broker-keys';
 import { servedKeys, withoutEffectHere } from '../../../src/config/served-keys';
 import { topicKeys } from '../../../src/config/topic-keys';
-import { listFiles } from '../../support/tidy-source';
+import { listFiles } from '../../tidy/source';
 
 /** Files that name keys without acting on them. */
 const tables =

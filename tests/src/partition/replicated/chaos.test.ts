@@ -1,6 +1,6 @@
-import { PartitionChaos } from '../../../sim/partition-chaos';
+import { PartitionChaos } from '../../../sim/partition/chaos';
 
-// For more seeds: npm run sim:partition -- --seeds 1000
+// For more seeds: npm run sim -- partition --seeds 1000
 test('after random faults every replica has each acknowledged record once', () => {
   let acknowledged = 0;
   let elections = 0;

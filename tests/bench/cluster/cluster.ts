@@ -1,0 +1,91 @@
+/**
+ * Measures a cluster when brokers fail, return, or are idle:
+ *
+ *   npm run bench -- cluster [--only failover,coordinators,rest,recovery,growth,drain,pairs]
+ *     [--rounds 3] [--seconds 5] [--gigabytes 1] [--kafka] [--write]
+ *
+ * Exits with 1 when a bound is broken. `--kafka` measures the last three parts with Apache Kafka too. With
+ * `--write` each table of docs/performance.md whose parts all ran is replaced.
+ */
+import { runOk } from '../../../compat-tests/process';
+import { figure } from '../figure';
+import { buildGenerator, generatorMissing } from '../generator';
+import { commandWords, nameOfKafka, runProgram, writeBetween } from '../rivals';
+import { drain, growth, pairs } from './changes';
+import { ofKafka, ofOurs, type StartCluster } from './changing-clusters';
+import { type Bound, coordinators, failover } from './failover';
+import { recovery, rest } from './rest';
+
+interface Table {
+  /** Its marks in docs/performance.md. */
+  readonly mark: string;
+  readonly hasRival: boolean;
+  readonly parts: Readonly<Record<string, (start: StartCluster) => Promise<readonly Bound[]>>>;
+}
+
+function isMet({ value, max, min }: Bound): boolean {
+  return (max === null || value <= max) && (min === undefined || value >= min);
+}
+
+/** @param rival  The same figure of Kafka, in tables that have it. */
+function row(bound: Bound, rival?: Bound): string {
+  const { what, value, unit, max, min } = bound;
+  const limit =
+    min === undefined ? (max === null ? '' : `≤ ${figure(max)} ${unit}`) : `≥ ${figure(min)} ${unit}`;
+  const verdict = limit === '' ? '' : isMet(bound) ? 'met' : 'missed';
+  const ofRival = rival === undefined ? [] : [`${figure(rival.value)} ${unit}`];
+  return `| ${[what, `${figure(value)} ${unit}`, ...ofRival, limit, verdict].join(' | ')} |`;
+}
+
+async function main(): Promise<number> {
+  const { after, has } = commandWords();
+  const rounds = Number(after('--rounds', '3'));
+  const seconds = Number(after('--seconds', '5'));
+  const gigabytes = Number(after('--gigabytes', '1'));
+  const tables: readonly Table[] = [
+    {
+      mark: 'cluster',
+      hasRival: false,
+      parts: {
+        failover: () => failover(rounds),
+        coordinators,
+        rest: () => rest(seconds),
+        recovery: () => recovery(seconds, gigabytes),
+      },
+    },
+    {
+      mark: 'cluster-changes',
+      hasRival: has('--kafka'),
+      parts: {
+        pairs: (start) => pairs(start, rounds),
+        drain: (start) => drain(start, rounds),
+        growth: (start) => growth(start, seconds, gigabytes),
+      },
+    },
+  ];
+  const missing = generatorMissing();
+  if (missing !== null) throw new Error(missing);
+  await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
+  await buildGenerator();
+  const only = after('--only', '').split(',');
+  const bounds: Bound[] = [];
+  for (const { mark, hasRival, parts } of tables) {
+    const chosen = Object.entries(parts).filter(([name]) => only.some((word) => name.includes(word)));
+    const rows: string[] = [];
+    for (const [name, measure] of chosen) {
+      const found = await measure(ofOurs);
+      console.log(`${name}\n${found.map((bound) => row(bound)).join('\n')}`);
+      const ofRival = hasRival ? await measure(ofKafka) : [];
+      for (const { what, value, unit } of ofRival) console.log(`Kafka: ${what}: ${figure(value)} ${unit}`);
+      bounds.push(...found);
+      rows.push(...found.map((bound, at) => row(bound, ofRival[at])));
+    }
+    if (!has('--write') || chosen.length < Object.keys(parts).length) continue;
+    const columns = ['what', 'measured', ...(hasRival ? [await nameOfKafka()] : []), 'target'];
+    const head = [`| ${columns.join(' | ')} | |`, `|${' --- |'.repeat(columns.length + 1)}`];
+    writeBetween('docs/performance.md', mark, [...head, ...rows].join('\n'));
+  }
+  return bounds.every(isMet) ? 0 : 1;
+}
+
+runProgram(main);

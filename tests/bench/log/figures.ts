@@ -1,0 +1,52 @@
+/**
+ * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N] [--write]`.
+ *
+ * Each part is a table with bounds; exits with 1 when one is broken. With `--write` a table replaces the text
+ * between the marks `log-PART` in docs/performance.md.
+ */
+import { runOk } from '../../../compat-tests/process';
+import { logTail } from '../../soak/broker';
+import { commandWords, restDisk, runProgram, writeBetween } from '../rivals';
+import { renderVerdicts } from '../verdicts';
+import { largeBatches } from './batch';
+import { compaction } from './compaction';
+import type { Part } from './load';
+import { manyPartitions } from './partitions';
+import { restarts } from './restart';
+import { writes } from './writes';
+
+const parts: Readonly<Record<string, Part>> = {
+  partitions: manyPartitions,
+  restart: restarts,
+  compaction,
+  batch: largeBatches,
+  writes,
+};
+
+async function main(): Promise<number> {
+  const { after, has } = commandWords();
+  const only = after('--only', Object.keys(parts).join()).split(',');
+  const unknown = only.find((name) => parts[name] === undefined);
+  if (unknown !== undefined)
+    throw new Error(`no part is called ${unknown}, only ${Object.keys(parts).join(', ')}`);
+  const options = {
+    seconds: Number(after('--seconds', String(60 * Number(after('--minutes', '1'))))),
+    gigabytes: Number(after('--gigabytes', '2')),
+  };
+  await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
+  let isAllMet = true;
+  for (const name of only) {
+    await restDisk();
+    const rows = await parts[name]!(options).catch((error: unknown) => {
+      console.error(logTail(`log-${name}`));
+      throw error;
+    });
+    const { text, isMet } = renderVerdicts(rows);
+    console.log(`${name}\n${text}\n`);
+    if (has('--write')) writeBetween('docs/performance.md', `log-${name}`, text);
+    isAllMet &&= isMet;
+  }
+  return isAllMet ? 0 : 1;
+}
+
+runProgram(main);

@@ -1,0 +1,132 @@
+// The programs behind `npm run bench`, `sim`, `chaos`, `fuzz`, `soak` and `compat`. The first argument names one, as in
+// `npm run sim -- storage --seeds 100`; without a name the first of the list runs. `--list` prints the names.
+const { spawnSync } = require('node:child_process');
+
+/** `build`: needs the bundles in dist/. `args` go before the user's arguments. `flags` go to Node. */
+const COMMANDS = {
+  bench: {
+    broker: { file: 'tests/bench/bench.ts', about: 'throughput, latency, CPU time and memory of one broker' },
+    cluster: {
+      file: 'tests/bench/cluster/cluster.ts',
+      about: 'failover, idle cost, catching up, growth, drains',
+    },
+    log: { file: 'tests/bench/log/figures.ts', about: 'the storage engine inside a broker' },
+    append: { file: 'tests/bench/log/storage-append.ts', about: 'the storage engine alone, on a directory' },
+    profile: { file: 'tests/bench/profile.ts', build: true, about: 'where the CPU time goes; needs perf' },
+    embed: {
+      file: 'tests/bench/embedded-start.ts',
+      build: true,
+      flags: ['--expose-gc'],
+      about: 'an embedded broker',
+    },
+    security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
+    image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
+    tools: {
+      file: 'compat-tests/kafka-tools/start-times.ts',
+      about: "start time of the Kafka tools, against Kafka's",
+    },
+    codec: { file: 'tests/protocol/codec.bench.ts', about: 'encoding and decoding of messages' },
+    validate: { file: 'tests/bench/validate.ts', about: 'validation of record batches' },
+  },
+  sim: {
+    brokers: { file: 'tests/sim/brokers-sim.ts', about: 'whole brokers with clients and faults' },
+    moves: {
+      file: 'tests/sim/brokers-sim.ts',
+      args: ['--first', '1000000000'],
+      about: 'the same while replicas move',
+    },
+    shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
+    storage: {
+      file: 'tests/sim/storage/storage-sim.ts',
+      about: 'the log store on a disk that loses unsynced data',
+    },
+    raft: { file: 'tests/raft/raft-sim.ts', about: 'the Raft core' },
+    partition: { file: 'tests/sim/partition/partition-sim.ts', about: 'replicated partitions' },
+    links: { file: 'tests/src/cluster/links-sim.ts', about: 'the connections between brokers' },
+    transactions: {
+      file: 'tests/src/coordinator/transaction/chaos-sim.ts',
+      about: 'the transaction coordinator',
+    },
+  },
+  chaos: {
+    cluster: {
+      file: 'tests/chaos/chaos.ts',
+      build: true,
+      about: 'kills, pauses, disconnects and wipes brokers',
+    },
+    storage: {
+      file: 'tests/chaos/storage.ts',
+      build: true,
+      about: 'a disk that loses data, fails and fills up',
+    },
+    transactions: {
+      file: 'tests/chaos/transactions.ts',
+      build: true,
+      about: 'kills brokers during transactions',
+    },
+    groups: {
+      file: 'tests/chaos/groups.ts',
+      build: true,
+      about: 'kills brokers under a group of real clients',
+    },
+    upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
+    fsync: {
+      file: 'tests/sync-proof/run.ts',
+      build: true,
+      about: 'shows with strace that fsync precedes the ack',
+    },
+  },
+  fuzz: {
+    frames: { file: 'tests/fuzz/fuzz.ts', about: 'malformed frames' },
+    unauthenticated: {
+      file: 'tests/fuzz/strangers-run.ts',
+      about: 'frames from clients that never authenticate',
+    },
+  },
+  soak: {
+    mixed: { file: 'tests/soak/soak.ts', about: 'an hour of mixed load; then counts every record' },
+    overload: { file: 'tests/soak/overload.ts', about: 'more clients than a broker can serve' },
+  },
+  compat: {
+    clients: {
+      file: 'compat-tests/run.ts',
+      takesNames: true,
+      about: 'real clients; name suites to run only those',
+    },
+    containers: {
+      file: 'compat-tests/containers/run.ts',
+      about: 'the image, testcontainers and compose files',
+    },
+    suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },
+  },
+};
+
+function list(command) {
+  const lines = Object.entries(COMMANDS[command]).map(([name, { about }]) => `  ${name.padEnd(16)} ${about}`);
+  return [`npm run ${command} -- [NAME] [OPTION...]`, ...lines].join('\n');
+}
+
+function runNode(args) {
+  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+function main([command, ...args]) {
+  const programs = COMMANDS[command];
+  if (args[0] === '--list') return console.log(list(command));
+  const isNamed = Object.hasOwn(programs, args[0]);
+  const program = isNamed ? programs[args.shift()] : Object.values(programs)[0];
+  if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? '')) {
+    console.error(`Unknown name "${args[0]}".\n${list(command)}`);
+    process.exit(2);
+  }
+  if (program.build) runNode(['docker/build.mjs', 'code']);
+  const runner = require.resolve('./support/run.cjs');
+  const all = [runner, program.file, ...(program.args ?? []), ...args];
+  if (program.flags) return runNode([...program.flags, ...all]);
+  // In this process, so that signals reach the program and it can stop its brokers.
+  process.argv = [process.argv[0], ...all];
+  require(runner);
+}
+
+main(process.argv.slice(2));

@@ -1,0 +1,51 @@
+/**
+ * Replicated partitions with faults, drawn by the seed: `--seeds N --seed FIRST --steps N`. At the first
+ * violation it prints the events before it and exits with 1; a seed always replays the same events. With
+ * `--until-failure` the outcome is one line of JSON for tests/mutants/run.ts.
+ */
+import { type ChaosStatistics, PartitionChaos } from './chaos';
+
+function option(name: string, otherwise: number): number {
+  const at = process.argv.indexOf(`--${name}`);
+  return at === -1 ? otherwise : Number(process.argv[at + 1]);
+}
+
+const first = option('seed', 1);
+const seeds = option('seeds', 200);
+const steps = option('steps', 400);
+const total: Record<string, number> = {};
+
+function count(statistics: ChaosStatistics, events: number): void {
+  for (const [name, value] of Object.entries({ ...statistics, events }))
+    total[name] = (total[name] ?? 0) + value;
+}
+
+/** The first seed that fails, and its error. */
+function hunt(): { readonly seed: number; readonly error: Error; readonly trace: readonly string[] } | null {
+  for (let seed = first; seed < first + seeds; seed++) {
+    const chaos = new PartitionChaos(seed);
+    try {
+      count(chaos.run(steps), chaos.cluster.scheduler.eventCount);
+    } catch (error) {
+      return { seed, error: error as Error, trace: chaos.trace };
+    }
+  }
+  return null;
+}
+
+const startedAt = process.hrtime.bigint();
+const failure = hunt();
+if (process.argv.includes('--until-failure')) {
+  const seedsNeeded = failure === null ? null : failure.seed - first + 1;
+  process.stdout.write(`${JSON.stringify({ seedsNeeded, message: failure?.error.message ?? '' })}\n`);
+} else if (failure === null) {
+  const seconds = Number(process.hrtime.bigint() - startedAt) / 1e9;
+  process.stdout.write(
+    `${seeds} seeds of ${steps} steps, ${seconds.toFixed(1)} s: ${JSON.stringify(total)}\n`,
+  );
+} else {
+  process.stdout.write(
+    `${failure.trace.slice(-40).join('\n')}\nseed ${failure.seed}: ${failure.error.stack}\n`,
+  );
+}
+process.exitCode = failure === null ? 0 : 1;

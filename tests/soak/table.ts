@@ -1,0 +1,119 @@
+/** The results of a soak test as a table with verdicts. */
+import { figure } from '../bench/figure';
+import { plain, renderVerdicts, type Verdict } from '../bench/verdicts';
+import { fitLine } from './fit';
+import type { ProbeReading } from './probe';
+
+export interface Sample extends ProbeReading {
+  /** Acknowledged records so far. */
+  readonly records: number;
+}
+
+export interface SoakResult {
+  readonly minutes: number;
+  readonly records: number;
+  /** Taken under load; the first one at the end of the warm-up. */
+  readonly samples: readonly Sample[];
+  readonly violations: readonly string[];
+  /** Records read again after the kill at the end. */
+  readonly recheckedRecords: number;
+  readonly topics: number;
+  readonly groups: number;
+  readonly commits: number;
+  readonly configs: number;
+  readonly trims: number;
+  readonly members: { readonly rebalances: number; readonly commits: number; readonly departures: number };
+}
+
+const RECORDS_PER_SLOPE = 10_000_000;
+const SLOPE_MB_MAX = 1;
+const LOOP_DELAY_MS_MAX = 30;
+/** Fewer samples do not determine p99.9. */
+const LOOP_DELAY_COUNT_MIN = 10_000;
+
+export function renderSoak(result: SoakResult): { readonly text: string; readonly isMet: boolean } {
+  return renderVerdicts([...loadRows(result), ...costRows(result.samples), promiseRow(result)]);
+}
+
+function loadRows(result: SoakResult): readonly Verdict[] {
+  const { minutes, records, members, topics, groups, commits, configs, trims } = result;
+  return [
+    plain(
+      `records written and read in ${figure(minutes)} minutes, a second`,
+      `${figure(records)}, ${figure(records / minutes / 60)}`,
+    ),
+    plain(
+      'members that left, assignments, commits of the group',
+      `${figure(members.departures)}, ${figure(members.rebalances)}, ${figure(members.commits)}`,
+    ),
+    plain(
+      'topics and groups made and deleted, other commits',
+      `${figure(topics)}, ${figure(groups)}, ${figure(commits)}`,
+    ),
+    plain('config changes, trims', `${figure(configs)}, ${figure(trims)}`),
+  ];
+}
+
+function costRows(samples: readonly Sample[]): readonly Verdict[] {
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (first === undefined || last === undefined || samples.length < 3) return [];
+  const slope = (value: (sample: Sample) => number): string => {
+    const { slope: mb, standardError } = slopeMb(samples, value);
+    return `${mb.toFixed(2)} ± ${standardError.toFixed(2)} MB`;
+  };
+  const tenth = Math.ceil(samples.length / 10);
+  const isLong = last.records - first.records >= RECORDS_PER_SLOPE;
+  const { p50, p99, p999, max } = last.loopDelayMs;
+  const share = (partMs: number): string => `${figure((100 * partMs) / last.elapsedMs)} %`;
+  return [
+    plain(
+      'RSS, mean of the first tenth and of the last',
+      `${figure(meanRssMb(samples.slice(0, tenth)))} MB, ${figure(meanRssMb(samples.slice(-tenth)))} MB`,
+    ),
+    plain(
+      'RSS, slope per 10 M records',
+      slope(({ rssBytes }) => rssBytes),
+    ),
+    {
+      what: 'the same without pages of program files',
+      value: slope(ownBytes),
+      bound: `≤ ${SLOPE_MB_MAX} MB`,
+      isMet: isLong ? slopeMb(samples, ownBytes).slope <= SLOPE_MB_MAX : null,
+    },
+    plain(
+      'of that heap, buffers',
+      `${slope(({ heapUsedBytes }) => heapUsedBytes)}, ${slope(({ externalBytes }) => externalBytes)}`,
+    ),
+    {
+      what: 'delay of the event loop, p99.9',
+      value: `${figure(p999)} ms`,
+      bound: `≤ ${LOOP_DELAY_MS_MAX} ms`,
+      isMet: last.loopDelayCount >= LOOP_DELAY_COUNT_MIN ? p999 <= LOOP_DELAY_MS_MAX : null,
+    },
+    plain("of that the broker's own CPU time at most, p99.9", `${figure(last.ownDelayP999Ms)} ms`),
+    plain(
+      'delay of the event loop, p50, p99, longest',
+      `${figure(p50)} ms, ${figure(p99)} ms, ${figure(max)} ms`,
+    ),
+    plain('share of garbage collection, of a core', `${share(last.gcMs)}, ${share(last.cpuMs)}`),
+  ];
+}
+
+const meanRssMb = (samples: readonly Sample[]): number =>
+  samples.reduce((sum, { rssBytes }) => sum + rssBytes, 0) / samples.length / 1e6;
+
+/** Without file pages, which the system reclaims under memory pressure: that would hide a leak. */
+const ownBytes = ({ rssBytes, rssFileBytes }: Sample): number => rssBytes - rssFileBytes;
+
+function slopeMb(samples: readonly Sample[], value: (sample: Sample) => number) {
+  return fitLine(samples.map((sample) => [sample.records / RECORDS_PER_SLOPE, value(sample) / 1e6]));
+}
+
+function promiseRow({ violations, recheckedRecords }: SoakResult): Verdict {
+  return {
+    what: `promises broken; records read again after \`kill -9\``,
+    value: `${violations.length}; ${figure(recheckedRecords)}`,
+    bound: '0',
+    isMet: violations.length === 0,
+  };
+}

@@ -1,0 +1,57 @@
+/**
+ * The tests on the versions of Node that this one is not: `npm run test:nodes [-- 22 24]`. Its own modules
+ * differ: what node:zlib makes of a damaged batch, for one. The binaries come from the package registry.
+ * `--of-node` leaves out the folders whose tests only compute, on simulated machines.
+ */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { delimiter, join, resolve } from 'node:path';
+import { run, runOk } from '../../compat-tests/process';
+
+const VERSIONS = ['22', '24'];
+const WITHIN_MS = 1_200_000;
+const COMPUTING = [
+  'tests/(differential|raft|sim)/',
+  'tests/src/(balance|cluster|coordinator|metadata|partition|replicated|share)/',
+];
+
+interface JestResult {
+  readonly numPassedTests: number;
+  readonly numFailedTests: number;
+  readonly numRuntimeErrorTestSuites: number;
+}
+
+/** Folder with the program. */
+async function install(version: string): Promise<string> {
+  const folder = resolve('node_modules/.cache/pyralog', `node-${version}`);
+  const name = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
+  const bin = join(folder, 'node_modules', name, 'bin');
+  if (existsSync(bin)) return bin;
+  mkdirSync(folder, { recursive: true });
+  const words = ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', `${name}@${version}`];
+  await runOk('npm', words, { timeoutMs: WITHIN_MS });
+  return bin;
+}
+
+async function test(version: string, skipped: readonly string[]): Promise<boolean> {
+  const bin = await install(version);
+  const report = join(bin, 'jest.json');
+  const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
+  const words = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];
+  for (const pattern of skipped) words.push(`--testPathIgnorePatterns=${pattern}`);
+  const { stderr } = await run(join(bin, 'node'), words, { env, timeoutMs: WITHIN_MS });
+  const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
+  const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
+  if (failed > 0) console.log(stderr);
+  console.log(`node-${version}: ${result.numPassedTests} passed, ${failed} failed`);
+  return failed === 0 && result.numPassedTests > 0;
+}
+
+async function main(): Promise<void> {
+  const words = process.argv.slice(2);
+  const named = words.filter((word) => word !== '--of-node');
+  const skipped = named.length < words.length ? COMPUTING : [];
+  for (const version of named.length > 0 ? named : VERSIONS)
+    if (!(await test(version, skipped))) process.exitCode = 1;
+}
+
+void main();

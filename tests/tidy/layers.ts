@@ -1,0 +1,320 @@
+/**
+ * Who may import whom, as data. A line here is an architectural decision: docs/architecture.md gives the reasons, and
+ * a new room or a new arrow deserves a sentence there.
+ */
+import type { Problem, Source } from './source';
+
+/** What every room from `security` upwards may import. */
+const ground: readonly string[] = [
+  'protocol',
+  'protocol/batch',
+  'storage',
+  'raft',
+  'host',
+  'config',
+  'telemetry',
+  'version',
+];
+
+/** Each room, lowest first, with the rooms that it may import from. Inside a room, `floors` applies. */
+export const rooms: Readonly<Record<string, readonly string[]>> = {
+  // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
+  'protocol/batch': [],
+  // Bytes and values; knows no broker.
+  protocol: [],
+  // Entries on disk; knows no Raft rule and no clock.
+  storage: ['protocol/batch'],
+  // Decides; knows no disk, no network, no Kafka.
+  raft: [],
+  version: [],
+  // Spelling suggestions, and escaping of users' text for terminals.
+  text: [],
+  // Clocks, random numbers, network and disk as interfaces.
+  host: ['protocol/batch', 'storage'],
+  // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.
+  'host/node': ['protocol/batch', 'host', 'storage'],
+  config: ['protocol', 'protocol/batch', 'storage', 'host'],
+  // Logs, counters, and the metrics that clients push.
+  telemetry: ['protocol', 'protocol/batch', 'host', 'config', 'text'],
+  // Client quotas and usage; the caller passes the time.
+  quotas: [],
+  // TLS, SASL and ACLs, for brokers and clients.
+  security: ground,
+  cluster: ground,
+  partition: [...ground, 'cluster'],
+  replicated: [...ground, 'partition'],
+  metadata: [...ground, 'quotas', 'security', 'cluster', 'partition', 'replicated'],
+  coordinator: [...ground, 'replicated', 'metadata'],
+  // Share partitions, on the partition's leader; the coordinator stores their state.
+  share: [...ground, 'partition', 'metadata', 'coordinator'],
+  handlers: [
+    ...ground,
+    'quotas',
+    'security',
+    'cluster',
+    'partition',
+    'replicated',
+    'metadata',
+    'coordinator',
+    'share',
+  ],
+  server: [...ground, 'quotas', 'security', 'cluster', 'handlers'],
+  // Constructs everything over the host that it is given: the simulator builds it too.
+  broker: [
+    ...ground,
+    'quotas',
+    'security',
+    'cluster',
+    'partition',
+    'replicated',
+    'metadata',
+    'coordinator',
+    'share',
+    'handlers',
+    'server',
+  ],
+  // A client for any Kafka broker; knows the protocol and nothing of how it is served.
+  client: ['protocol', 'protocol/batch', 'version', 'host', 'host/node', 'security'],
+  // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
+  'test-controls': [...ground, 'text', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
+  // The HTTP server: health, metrics and the routes of the test controls.
+  http: [...ground, 'quotas', 'partition', 'metadata', 'coordinator', 'handlers', 'broker'],
+  // Starts brokers on Node's host and a real directory, and applies seed data through the client.
+  launch: [
+    'protocol',
+    'protocol/batch',
+    'storage',
+    'config',
+    'telemetry',
+    'host',
+    'host/node',
+    'client',
+    'broker',
+  ],
+  // Inspection, backup and recovery of the data directory of a stopped broker.
+  'data-dir': [
+    'protocol',
+    'protocol/batch',
+    'storage',
+    'raft',
+    'config',
+    'host/node',
+    'metadata',
+    'partition',
+    'replicated',
+  ],
+  embedded: [
+    'protocol',
+    'storage',
+    'text',
+    'host',
+    'host/node',
+    'config',
+    'telemetry',
+    'launch',
+    'test-controls',
+    'http',
+    'broker',
+  ],
+  // Parses a command line and explains usage errors; runs nothing.
+  'cli/parse': ['text'],
+  // A broker in a process of its own.
+  'cli/start': ['protocol', 'version', 'config', 'telemetry', 'launch', 'test-controls', 'http', 'broker'],
+  'cli/commands': [
+    'protocol',
+    'protocol/batch',
+    'text',
+    'config',
+    'security',
+    'metadata',
+    'client',
+    'data-dir',
+    'test-controls',
+  ],
+  // The command lines of Kafka's own tools, over the same client.
+  'cli/kafka-tools': ['protocol', 'protocol/batch', 'config', 'client', 'cli/commands'],
+  main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
+};
+
+/**
+ * The folders of a room, lowest first: a folder may import from those before it and from itself. `.` stands
+ * for the files that lie in the room without a folder. The door of a library is above them all.
+ */
+export const floors: Readonly<Record<string, readonly string[]>> = {
+  'protocol/batch': ['compression', '.'],
+  protocol: ['.', 'messages', 'records'],
+  storage: [
+    ...['disk', '.', 'format', 'log', 'segments', 'compact', 'journal', 'read', 'store', 'open', 'inspect'],
+  ],
+  raft: ['.'],
+  'src/security': ['.', 'tls', 'sasl', 'authorizer', 'listeners'],
+  'src/partition': ['.', 'producers', 'log', 'raft', 'copies', 'replica', 'upkeep', 'hosted'],
+  'src/metadata': ['.', 'controller', 'log'],
+  // A kind of group is a folder above what all groups have in common; `group/all` puts the kinds together.
+  'src/coordinator': [
+    ...['.', 'share-state', 'group/assignors', 'group', 'group/modern', 'group/classic', 'group/consumer'],
+    ...['group/share', 'group/streams', 'group/all'],
+    'transaction',
+  ],
+  'src/broker': ['moves', '.'],
+  'src/http': ['metrics', '.'],
+  'src/share': ['partition', '.'],
+  'src/handlers': ['fetch', '.', 'access'],
+  'src/cli/kafka-tools': [
+    'java',
+    'shell',
+    'topics',
+    'consoles',
+    'groups',
+    'shares',
+    'streams',
+    'configs',
+    '.',
+  ],
+};
+
+/** The libraries, each with one door: other folders import its index and nothing behind it. */
+export const doors: readonly string[] = ['protocol/batch', 'protocol', 'storage', 'raft'];
+
+/** The files that touch the world outside the process. */
+export const worldFiles = {
+  disk: [
+    'storage/disk/disk-node.ts',
+    'storage/disk/volume.ts',
+    'protocol/batch/codecs-node.ts',
+    'protocol/batch/embedded-files.ts',
+  ],
+  network: ['src/host/node/', 'src/client/connection.ts'],
+  lock: ['src/host/node/directory-lock.ts'],
+  main: [
+    'src/main.ts',
+    'src/cli/commands/',
+    'src/cli/kafka-tools/',
+    'src/cli/start/',
+    'src/embedded.ts',
+    'src/embedded/',
+    'src/launch/',
+    'src/data-dir/backup.ts',
+    'src/data-dir/recover.ts',
+    'src/client/',
+  ],
+  http: ['src/http/'],
+} as const;
+
+const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
+
+/** Modules from outside the project to the places (files, or folders ending in `/`) that may import them. */
+export const modules: Readonly<Record<string, readonly string[]>> = {
+  'node:assert/strict': everywhere,
+  'node:buffer': everywhere,
+  // zstd-library.ts reads the code of a library, linux-metrics.ts what the kernel says of the process: no data.
+  'node:fs': [
+    ...worldFiles.disk,
+    ...worldFiles.lock,
+    ...worldFiles.main,
+    'src/telemetry/output.ts',
+    'protocol/batch/compression/zstd-library.ts',
+    'src/host/node/',
+    'src/test-controls/places.ts',
+    'src/http/metrics/linux-metrics.ts',
+  ],
+  'node:fs/promises': [...worldFiles.main, 'src/test-controls/places.ts'],
+  // Variables of wurstmeister and bitnami hold commands that print a value. Older Node does not know every volume.
+  'node:child_process': [
+    ...['src/cli/start/container-env.ts', 'storage/disk/volume.ts', 'src/cli/kafka-tools/server-start.ts'],
+    'src/cli/start/processes.ts',
+  ],
+  'node:readline': ['src/cli/start/processes.ts'],
+  'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/places.ts'],
+  'node:os': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
+  'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
+  // Flags are of the process: only a broker that has one of its own sets them.
+  'node:v8': ['src/cli/start/start.ts'],
+  'node:dns': ['src/host/node/host.ts', ...worldFiles.http],
+  'node:net': [...worldFiles.network, ...worldFiles.lock],
+  'node:tls': [...worldFiles.network],
+  // Protections use what it computes; random numbers come from the host, except those of tools.
+  'node:crypto': [
+    ...['src/host/node/host.ts', 'src/security/', 'src/cli/kafka-tools/'],
+    ...['src/cli/start/code-cache.ts', 'src/http/auth.ts'],
+    ...worldFiles.lock,
+  ],
+  // Expressions that clients send are stopped when they take too long; a library is loaded a second time.
+  'node:vm': [
+    'src/cli/start/code-cache.ts',
+    'src/handlers/pattern.ts',
+    'protocol/batch/compression/zstd-library.ts',
+  ],
+  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
+  'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
+  'node:sea': ['protocol/batch/embedded-files.ts'],
+  'node:http': [...worldFiles.http, 'src/host/node/'],
+  'node:https': ['src/host/node/'],
+  'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
+  'node:perf_hooks': [...worldFiles.http, 'src/cli/start/heap-growth.ts', 'src/host/node/globals.ts'],
+  'node:timers': ['src/host/node/globals.ts'],
+  'crc-32': ['protocol/batch/'],
+  'crc-32/crc32c': ['protocol/batch/'],
+  '@node-rs/crc32': ['protocol/batch/'],
+  snappy: ['protocol/batch/'],
+  'lz4-napi': ['protocol/batch/'],
+  '@bokuweb/zstd-wasm': ['protocol/batch/'],
+  // Key stores of Java, and names in certificates.
+  'jks-js': ['src/security/tls/'],
+  'node-forge': ['src/security/tls/'],
+  pino: ['src/telemetry/logger.ts'],
+  'pino-pretty': ['src/telemetry/logger.ts'],
+  re2js: ['src/coordinator/pattern.ts'],
+  // Lists that people write.
+  yaml: ['src/test-controls/'],
+  yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],
+};
+
+/** The room of a file, or null when the file is none of the product's. */
+export function roomOf(path: string): string | null {
+  const [first, second, third] = path.split('/');
+  if (first === 'src' && second !== undefined) {
+    const nested = `${second}/${third}`;
+    return nested in rooms ? nested : second.replace(/\.ts$/, '');
+  }
+  return doors.find((door) => path.startsWith(`${door}/`)) ?? null;
+}
+
+export const isWithin = (path: string, places: readonly string[]): boolean =>
+  places.some((place) => (place.endsWith('/') ? path.startsWith(place) : path === place));
+
+export function checkLayers(source: Source): readonly Problem[] {
+  const problems: Problem[] = [];
+  const room = roomOf(source.path);
+  if (room === null) return problems;
+  const report = (line: number, words: string) => problems.push({ path: source.path, line, words });
+
+  const allowed = rooms[room];
+  if (allowed === undefined) {
+    report(1, `the room ${room} has no line in tests/tidy/layers.ts`);
+    return problems;
+  }
+  for (const { specifier, target, line } of source.imports) {
+    if (target === null) {
+      const places = modules[specifier];
+      if (places === undefined) report(line, `the module ${specifier} is not in the table of modules`);
+      else if (!isWithin(source.path, places))
+        report(line, `${specifier} may only be imported in ${places.join(', ')}`);
+      continue;
+    }
+    if (target === 'package.json' && room === 'version') continue;
+    const other = doors.includes(target) ? target : roomOf(`${target}.ts`);
+    if (other === null) report(line, `${specifier} leads out of the product`);
+    else if (other === room) {
+      if (doors.includes(room) && target === room)
+        report(line, `inside ${room}, import the file and not the door`);
+    } else if (!allowed.includes(other)) report(line, `${room} may not import from ${other}`);
+    else if (doors.includes(other) && target !== other && target !== `${other}/index`) {
+      report(
+        line,
+        `${other} is entered by its door: import '${specifier.slice(0, specifier.indexOf(other) + other.length)}'`,
+      );
+    }
+  }
+  return problems;
+}
