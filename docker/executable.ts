@@ -78,7 +78,11 @@ async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-executable-'));
   const files = new Map<string, string>();
   const common: BuildOptions = {
-    ...{ bundle: true, platform: 'node', target: 'node20', format: 'cjs', logLevel: 'error' },
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    logLevel: 'error',
     // Node keeps compiled code only of programs without `import()`.
     supported: { 'dynamic-import': false },
     inject: ['src/host/node/globals.ts'],
@@ -94,8 +98,11 @@ async function main(): Promise<void> {
     const prepared = join(folder, 'prepared');
     const config = join(folder, 'config.json');
     const settings = {
-      ...{ main: program, output: hasOwnBuilder ? output : prepared, assets: Object.fromEntries(files) },
-      ...{ useCodeCache: true, disableExperimentalSEAWarning: true },
+      main: program,
+      output: hasOwnBuilder ? output : prepared,
+      assets: Object.fromEntries(files),
+      useCodeCache: true,
+      disableExperimentalSEAWarning: true,
     };
     writeFileSync(config, JSON.stringify(settings));
     rmSync(output, { force: true });

@@ -58,7 +58,9 @@ const declareTools = (command: Argv) =>
   command
     .positional('what', { choices: ['install', 'list'] as const, demandOption: true, describe: 'What to do' })
     .positional('directories', {
-      ...{ type: 'string', array: true, default: [] as readonly string[] },
+      type: 'string',
+      array: true,
+      default: [] as readonly string[],
       describe: 'Where, for instance /opt/kafka/bin',
     });
 

@@ -58,8 +58,10 @@ async function run({ bootstrap, report }: SuiteContext): Promise<void> {
         UPDATE people SET name = 'Ada Lovelace' WHERE id = 1;
         DELETE FROM people WHERE id = 2;`);
       assert.deepEqual((await changes(6)).slice(2), [
-        ...['3 c Barbara', '1 u Ada -> Ada Lovelace'],
-        ...['2 d Grace ->', '2 gone'],
+        '3 c Barbara',
+        '1 u Ada -> Ada Lovelace',
+        '2 d Grace ->',
+        '2 gone',
       ]);
     });
 
@@ -90,8 +92,10 @@ function connector(name: string, database: Postgres): Readonly<Record<string, st
     'topic.prefix': name,
     'table.include.list': 'public.people',
     'exactly.once.support': 'required',
-    ...{ 'key.converter': json, 'key.converter.schemas.enable': 'false' },
-    ...{ 'value.converter': json, 'value.converter.schemas.enable': 'false' },
+    'key.converter': json,
+    'key.converter.schemas.enable': 'false',
+    'value.converter': json,
+    'value.converter.schemas.enable': 'false',
   };
 }
 

@@ -82,7 +82,9 @@ async function movesFiles(worker: Worker, kafka: Kafka, folder: string, report: 
     const isolation = { 'consumer.override.isolation.level': 'read_committed' };
     await worker.connect('to-file', {
       'connector.class': 'FileStreamSink',
-      ...{ file: sink, topics: topic, ...isolation },
+      file: sink,
+      topics: topic,
+      ...isolation,
     });
     await arrives();
     assert.deepEqual(moved(), written);
@@ -115,8 +117,10 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
   const topic = freshTopic('connect-mirrored');
   const copy = `primary.${topic}`;
   const common = {
-    ...{ 'source.cluster.alias': 'primary', 'source.cluster.bootstrap.servers': worker.bootstrap },
-    ...{ 'target.cluster.alias': 'backup', 'target.cluster.bootstrap.servers': worker.bootstrap },
+    'source.cluster.alias': 'primary',
+    'source.cluster.bootstrap.servers': worker.bootstrap,
+    'target.cluster.alias': 'backup',
+    'target.cluster.bootstrap.servers': worker.bootstrap,
     'key.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
     'value.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
     'offset-syncs.topic.replication.factor': '1',
@@ -133,7 +137,9 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
     await worker.connect('mirror', {
       ...common,
       'connector.class': 'org.apache.kafka.connect.mirror.MirrorSourceConnector',
-      ...{ topics: topic, 'replication.factor': '1', 'offset.lag.max': '0' },
+      topics: topic,
+      'replication.factor': '1',
+      'offset.lag.max': '0',
     });
     const reader = await Member.start(kafka, copy, { topics: [copy] });
     await until('300 copies', () => reader.seen.length >= 300, MOVED_WITHIN_MS);
@@ -157,7 +163,9 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
     await worker.connect('checkpoints', {
       ...common,
       'connector.class': 'org.apache.kafka.connect.mirror.MirrorCheckpointConnector',
-      ...{ groups: group, 'sync.group.offsets.enabled': 'true', 'checkpoints.topic.replication.factor': '1' },
+      groups: group,
+      'sync.group.offsets.enabled': 'true',
+      'checkpoints.topic.replication.factor': '1',
       ...Object.fromEntries(every.map((name) => [`${name}.interval.seconds`, '1'])),
     });
     const positions = async () => {

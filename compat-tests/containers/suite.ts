@@ -101,7 +101,11 @@ async function triesImage(report: Report): Promise<void> {
       const folder = mkdtempSync(join(tmpdir(), 'pyralog-volume-'));
       chmodSync(folder, 0o755);
       const { code, stdout, stderr } = await tryContainer(
-        ...['run', '--rm', '-v', `${folder}:/var/lib/kafka/data:ro`, IMAGE],
+        'run',
+        '--rm',
+        '-v',
+        `${folder}:/var/lib/kafka/data:ro`,
+        IMAGE,
       );
       rmSync(folder, { recursive: true });
       assert.equal(code, 1);

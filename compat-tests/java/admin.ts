@@ -77,7 +77,12 @@ async function altersTopics(tools: Tools, report: Report, folder: string): Promi
 
   await report.case('kafka-leader-election: the preferred leader leads already', async () => {
     const output = await tools.any('kafka-leader-election', [
-      ...['--election-type', 'preferred', '--topic', topic, '--partition', '0'],
+      '--election-type',
+      'preferred',
+      '--topic',
+      topic,
+      '--partition',
+      '0',
     ]);
     assert.match(output, /[Vv]alid replica already elected/);
   });
@@ -162,7 +167,13 @@ async function altersConfigs(tools: Tools, report: Report): Promise<void> {
   await report.case('kafka-client-metrics: alter, list, describe, delete', async () => {
     const name = freshTopic('java-metrics');
     await tools.ok('kafka-client-metrics', [
-      ...['--alter', '--name', name, '--interval', '30000', '--metrics', 'org.apache.kafka.consumer.'],
+      '--alter',
+      '--name',
+      name,
+      '--interval',
+      '30000',
+      '--metrics',
+      'org.apache.kafka.consumer.',
     ]);
     assert.ok(lines(await tools.ok('kafka-client-metrics', ['--list'])).includes(name));
     const described = await tools.ok('kafka-client-metrics', ['--describe', '--name', name]);

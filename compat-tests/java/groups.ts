@@ -46,10 +46,23 @@ async function consumes(tools: Tools, report: Report): Promise<void> {
     const topic = freshTopic('java-consumer-perf');
     await tools.create(topic, 3);
     await tools.ok('kafka-producer-perf-test', [
-      ...['--topic', topic, '--num-records', '50000', '--record-size', '100', '--throughput', '-1'],
+      '--topic',
+      topic,
+      '--num-records',
+      '50000',
+      '--record-size',
+      '100',
+      '--throughput',
+      '-1',
     ]);
     const output = await tools.ok('kafka-consumer-perf-test', [
-      ...['--topic', topic, '--num-records', '50000', '--group', topic, '--hide-header'],
+      '--topic',
+      topic,
+      '--num-records',
+      '50000',
+      '--group',
+      topic,
+      '--hide-header',
     ]);
     const numbers = lines(output).at(-1)?.split(', ') ?? [];
     assert.ok(Number(numbers[4]) >= 50_000, output);
@@ -61,8 +74,15 @@ async function share(tools: Tools, protocol: string): Promise<void> {
   await tools.create(topic, 4);
   const member = (): Running =>
     new Running(tools, 'kafka-verifiable-consumer', [
-      ...['--topic', topic, '--group-id', topic, '--group-protocol', protocol],
-      ...['--reset-policy', 'earliest', '--verbose'],
+      '--topic',
+      topic,
+      '--group-id',
+      topic,
+      '--group-protocol',
+      protocol,
+      '--reset-policy',
+      'earliest',
+      '--verbose',
     ]);
   const [first, second] = [member(), member()];
   try {
@@ -102,7 +122,12 @@ async function administers(tools: Tools, report: Report): Promise<void> {
     'kafka-consumer-groups of a group with a member: list, offsets, members, state',
     async () => {
       const member = new Running(tools, 'kafka-verifiable-consumer', [
-        ...['--topic', topic, '--group-id', group, '--reset-policy', 'earliest'],
+        '--topic',
+        topic,
+        '--group-id',
+        group,
+        '--reset-policy',
+        'earliest',
       ]);
       try {
         await untilStable(tools.bootstrap, group, 1);
@@ -205,8 +230,14 @@ async function administers(tools: Tools, report: Report): Promise<void> {
       Array.from({ length: 20 }, (_, at) => `key-${at}|${at}`),
     );
     const member = new Running(tools, 'kafka-verifiable-consumer', [
-      ...['--topic', other, '--group-id', other, '--reset-policy', 'earliest'],
-      ...['--group-protocol', 'consumer'],
+      '--topic',
+      other,
+      '--group-id',
+      other,
+      '--reset-policy',
+      'earliest',
+      '--group-protocol',
+      'consumer',
     ]);
     try {
       await member.until('two partitions', (events) => ownedCount(events) === 2);
@@ -240,8 +271,16 @@ async function consumeInGroup(
 ): Promise<readonly string[]> {
   return lines(
     await tools.ok('kafka-console-consumer', [
-      ...['--topic', topic, '--group', topic, '--from-beginning'],
-      ...['--max-messages', String(count), '--timeout-ms', '30000', ...extra],
+      '--topic',
+      topic,
+      '--group',
+      topic,
+      '--from-beginning',
+      '--max-messages',
+      String(count),
+      '--timeout-ms',
+      '30000',
+      ...extra,
     ]),
   );
 }

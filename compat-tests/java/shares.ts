@@ -33,7 +33,13 @@ async function begin(tools: Tools, configs: readonly string[] = []): Promise<str
   await tools.create(topic, 1);
   const settings = ['share.auto.offset.reset=earliest', ...configs];
   await tools.ok('kafka-configs', [
-    ...['--alter', '--entity-type', 'groups', '--entity-name', topic, '--add-config', settings.join()],
+    '--alter',
+    '--entity-type',
+    'groups',
+    '--entity-name',
+    topic,
+    '--add-config',
+    settings.join(),
   ]);
   return topic;
 }
@@ -89,7 +95,12 @@ async function shareOut(tools: Tools): Promise<void> {
 async function readsAgain(tools: Tools, topic: string, count: number): Promise<void> {
   const group = ['--group', topic];
   await tools.ok('kafka-share-groups', [
-    ...['--reset-offsets', ...group, '--topic', topic, '--to-earliest', '--execute'],
+    '--reset-offsets',
+    ...group,
+    '--topic',
+    topic,
+    '--to-earliest',
+    '--execute',
   ]);
   const one = member(tools, topic, 'implicit');
   try {

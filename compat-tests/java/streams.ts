@@ -60,9 +60,19 @@ async function count(shared: Application, from: number, to: number): Promise<voi
 export async function checkCounts({ sink, tools }: Application, to: number): Promise<void> {
   const counted = lines(
     await tools.ok('kafka-console-consumer', [
-      ...['--topic', sink, '--from-beginning', '--isolation-level', 'read_committed'],
-      ...['--max-messages', String(WORDS.length * to), '--timeout-ms', '60000'],
-      ...['--formatter-property', 'print.key=true', '--formatter-property', 'key.separator= '],
+      '--topic',
+      sink,
+      '--from-beginning',
+      '--isolation-level',
+      'read_committed',
+      '--max-messages',
+      String(WORDS.length * to),
+      '--timeout-ms',
+      '60000',
+      '--formatter-property',
+      'print.key=true',
+      '--formatter-property',
+      'key.separator= ',
     ]),
   );
   for (const word of new Set(WORDS)) {
@@ -128,7 +138,10 @@ export async function tellsTheSame(tools: Tools, name: ToolName, words: readonly
 
 async function deletes({ sink, tools }: Application): Promise<void> {
   const deleted = await tools.ok('kafka-streams-groups', [
-    ...['--delete', '--group', sink, '--delete-all-internal-topics'],
+    '--delete',
+    '--group',
+    sink,
+    '--delete-all-internal-topics',
   ]);
   assert.match(deleted, /Deletion of requested streams groups .* was successful/);
   const topics = lines(await tools.ok('kafka-topics', ['--list']));

@@ -199,9 +199,22 @@ async function producesAndConsumes(tools: Tools, report: Report): Promise<void> 
       'a:1,b:2\tk\tv\nc:3\tk\tNULL\n',
     );
     const output = await tools.ok('kafka-console-consumer', [
-      ...['--topic', shapes, '--partition', '0', '--offset', 'earliest', '--max-messages', '2'],
-      ...['--timeout-ms', '20000', '--formatter-property', 'print.headers=true'],
-      ...['--formatter-property', 'print.key=true', '--formatter-property', 'null.literal=NULL'],
+      '--topic',
+      shapes,
+      '--partition',
+      '0',
+      '--offset',
+      'earliest',
+      '--max-messages',
+      '2',
+      '--timeout-ms',
+      '20000',
+      '--formatter-property',
+      'print.headers=true',
+      '--formatter-property',
+      'print.key=true',
+      '--formatter-property',
+      'null.literal=NULL',
     ]);
     assert.deepEqual(lines(output), ['a:1,b:2\tk\tv', 'c:3\tk\tNULL']);
   });
@@ -213,7 +226,14 @@ async function producesFast(tools: Tools, report: Report): Promise<void> {
     await tools.create(topic, 3);
     const settings = ['acks=all', 'enable.idempotence=true', 'linger.ms=2'];
     const output = await tools.ok('kafka-producer-perf-test', [
-      ...['--topic', topic, '--num-records', '50000', '--record-size', '200', '--throughput', '-1'],
+      '--topic',
+      topic,
+      '--num-records',
+      '50000',
+      '--record-size',
+      '200',
+      '--throughput',
+      '-1',
       ...settings.flatMap((setting) => ['--command-property', setting]),
     ]);
     assert.match(output, /50000 records sent/);

@@ -116,8 +116,16 @@ export class Tools {
   async consume(topic: string, partition: number, offset: string, count: number): Promise<readonly string[]> {
     const properties = ['print.offset=true', 'print.key=true', 'key.separator=|', 'null.literal=NULL'];
     const output = await this.ok('kafka-console-consumer', [
-      ...['--topic', topic, '--partition', String(partition), '--offset', offset],
-      ...['--max-messages', String(count), '--timeout-ms', '20000'],
+      '--topic',
+      topic,
+      '--partition',
+      String(partition),
+      '--offset',
+      offset,
+      '--max-messages',
+      String(count),
+      '--timeout-ms',
+      '20000',
       ...properties.flatMap((property) => ['--formatter-property', property]),
     ]);
     return lines(output);

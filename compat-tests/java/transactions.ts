@@ -28,9 +28,20 @@ async function copies(tools: Tools): Promise<void> {
     values.map((value) => `key|${value}`),
   );
   await tools.copy([
-    ...['--input-topic', source, '--input-partition', '0', '--output-topic', sink],
-    ...['--consumer-group', sink, '--transactional-id', sink, '--transaction-size', '50'],
-    ...['--enable-random-aborts', '--use-group-metadata'],
+    '--input-topic',
+    source,
+    '--input-partition',
+    '0',
+    '--output-topic',
+    sink,
+    '--consumer-group',
+    sink,
+    '--transactional-id',
+    sink,
+    '--transaction-size',
+    '50',
+    '--enable-random-aborts',
+    '--use-group-metadata',
   ]);
   assert.deepEqual(await committed(tools, sink, values.length), values);
 }
@@ -61,8 +72,15 @@ async function countsWords(tools: Tools): Promise<void> {
 async function committed(tools: Tools, topic: string, count: number): Promise<readonly string[]> {
   return lines(
     await tools.ok('kafka-console-consumer', [
-      ...['--topic', topic, '--from-beginning', '--isolation-level', 'read_committed'],
-      ...['--max-messages', String(count), '--timeout-ms', '30000'],
+      '--topic',
+      topic,
+      '--from-beginning',
+      '--isolation-level',
+      'read_committed',
+      '--max-messages',
+      String(count),
+      '--timeout-ms',
+      '30000',
     ]),
   );
 }
@@ -72,9 +90,20 @@ async function administers(tools: Tools): Promise<void> {
   await tools.create(topic, 1);
   const ask = (...args: readonly string[]) => tools.command('kafka-transactions', args);
   const writer = new Running(tools, 'kafka-producer-perf-test', [
-    ...['--topic', topic, '--num-records', '100000', '--record-size', '100', '--throughput', '50'],
-    ...['--transactional-id', topic, '--transaction-duration-ms', '600000'],
-    ...['--command-property', 'transaction.timeout.ms=600000'],
+    '--topic',
+    topic,
+    '--num-records',
+    '100000',
+    '--record-size',
+    '100',
+    '--throughput',
+    '50',
+    '--transactional-id',
+    topic,
+    '--transaction-duration-ms',
+    '600000',
+    '--command-property',
+    'transaction.timeout.ms=600000',
   ]);
   try {
     const producers = async () =>

@@ -11,12 +11,13 @@ import { runOk } from '../process';
 
 /** Those that Kafka's script gives to Java for a tool. */
 const virtualMachine = [
-  ...['-Xmx256M', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],
-  ...[
-    '-XX:InitiatingHeapOccupancyPercent=35',
-    '-XX:+ExplicitGCInvokesConcurrent',
-    '-Djava.awt.headless=true',
-  ],
+  '-Xmx256M',
+  '-server',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+  '-Djava.awt.headless=true',
 ];
 
 const tools: readonly (readonly [name: string, className: string, ...words: string[]])[] = [

@@ -61,14 +61,16 @@ async function compare(server: ToolServer, name: string, { bootstrap, report }: 
   const script = readFileSync(file, 'utf8');
   const runs = freshTopic('tools');
   const theirs = await replay(script, {
-    ...{ bootstrap, prefix: `${runs}-theirs-` },
+    bootstrap,
+    prefix: `${runs}-theirs-`,
     run: (...words) => server.run(...words),
   });
   if (isRecording) writeFileSync(file, withoutApis(theirs));
   // Scripts leave out what tools log. It tells why a record is missing in a later command.
   const logged: string[] = [];
   const ours = await replay(script, {
-    ...{ bootstrap, prefix: `${runs}-really-` },
+    bootstrap,
+    prefix: `${runs}-really-`,
     run: async (tool, words, input) => {
       const outcome = await runOwn(tool, words, input);
       if (/ (?:ERROR|WARN) /.test(outcome.stderr))

@@ -105,12 +105,15 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
   };
   const { abandoned, host, config, logger, replicasPerTurn } = options;
   const security = new ListenerSecurity({
-    ...{ config, host, logger: levels.named('security') },
+    config,
+    host,
+    logger: levels.named('security'),
     credentialOf: (mechanism, user) => parts.credentialOf(mechanism, user),
     tokenOf: (mechanism, id) => parts.services.tokens.loginOf(mechanism, id),
   });
   const authorizer = authorizerOf({
-    ...{ config, logger: levels.named('authorizer') },
+    config,
+    logger: levels.named('authorizer'),
     rules: () => parts.acls,
   });
   const driver = new PartitionDriver(host, replicasPerTurn);

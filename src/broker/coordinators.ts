@@ -57,11 +57,18 @@ export class Coordinators {
     this.shareStates = new LocalShareStates({ host, config, logger, image });
     this.#routedStates = new RoutedShareStates({ host, local: this.shareStates, services, peers });
     this.groups = new LocalGroupCoordinator({
-      ...{ host, config, logger, image, shareStates: this.#routedStates },
+      host,
+      config,
+      logger,
+      image,
+      shareStates: this.#routedStates,
       deadlines: new DeadlineHeap(host.brokerTime),
     });
     this.shares = new SharePartitions({
-      ...{ host, config, image, states: this.#routedStates },
+      host,
+      config,
+      image,
+      states: this.#routedStates,
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => services().partitions,
     });

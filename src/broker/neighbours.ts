@@ -96,13 +96,23 @@ export class Neighbours {
         : null,
     });
     this.settlements = new Settlements({
-      ...{ nodeId: config.nodeId, host, registry, metadata, transfers: this.#transfers },
+      nodeId: config.nodeId,
+      host,
+      registry,
+      metadata,
+      transfers: this.#transfers,
       remove: (replica) => options.topics.remove(replica),
       reportsMax: options.replicasPerTurn,
     });
     this.throttle = new Throttle({ config, clock: host.monotonic, registry, metadata });
     this.balancer = new Balancer({
-      ...{ config, clock: host.monotonic, logger: options.logger, peers, registry, metadata, isController },
+      config,
+      clock: host.monotonic,
+      logger: options.logger,
+      peers,
+      registry,
+      metadata,
+      isController,
       awayMs: (nodeId) => this.#sessions.awayMs(nodeId),
     });
     this.link = new MetadataLink({

@@ -117,7 +117,11 @@ export class BrokerParts {
       cluster === null
         ? null
         : new BrokerCluster({
-            ...{ host, config, cluster, store, logger: levels.named('cluster') },
+            host,
+            config,
+            cluster,
+            store,
+            logger: levels.named('cluster'),
             linkTls: () => security.tls.linkSettings(),
             linkLogin: security.linkLogin,
           });
@@ -475,7 +479,8 @@ export class BrokerParts {
       quotas: clientQuotas(config, host),
       tokens: new DelegationTokens({
         secret: config.value('delegation.token.secret.key') || null,
-        ...{ random: host.random, time: host.brokerTime },
+        random: host.random,
+        time: host.brokerTime,
         tokens: () => this.#machine?.committedImage.tokens ?? NO_TOKENS,
       }),
       authorizer,

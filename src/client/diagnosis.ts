@@ -65,8 +65,12 @@ async function mechanismsOf(
 
 /** Any certificate will do, since nothing is sent. */
 const anyTls: TlsSettings = {
-  ...{ own: null, trusted: null, versions: ['TLSv1.2', 'TLSv1.3'], ciphers: null },
-  ...{ clientCertificates: 'none', checksHostName: false },
+  own: null,
+  trusted: null,
+  versions: ['TLSv1.2', 'TLSv1.3'],
+  ciphers: null,
+  clientCertificates: 'none',
+  checksHostName: false,
 };
 
 function speaksTls(address: Address): Promise<boolean> {

@@ -147,10 +147,16 @@ async function describeShares(connection: ClientConnection, group: string): Prom
     epoch: found.groupEpoch,
     targetEpoch: found.assignmentEpoch,
     members: found.members.map(({ assignment, clientHost, clientId, memberEpoch, memberId }) => ({
-      ...{ memberId, instanceId: null, clientId, host: clientHost, epoch: memberEpoch },
-      ...{ target: null, isUpgraded: null },
+      memberId,
+      instanceId: null,
+      clientId,
+      host: clientHost,
+      epoch: memberEpoch,
+      target: null,
+      isUpgraded: null,
       assigned: assignment.topicPartitions.map(({ partitions, topicName }) => ({
-        ...{ topic: topicName, partitions },
+        topic: topicName,
+        partitions,
       })),
     })),
   };

@@ -14,7 +14,9 @@ export class InsideSocket extends Duplex {
   constructor(connect: (stream: Stream) => StreamHandler) {
     super();
     this.#broker = connect({
-      ...{ id: 0, peerCertificate: null, ...address },
+      id: 0,
+      peerCertificate: null,
+      ...address,
       write: (buffers, written) => {
         // The buffers are lent until they are written.
         this.push(Buffer.concat(buffers));

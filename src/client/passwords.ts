@@ -24,12 +24,10 @@ export async function setPassword(
   for (const mechanism of mechanisms) {
     const salt = randomOctets(SALT_BYTES);
     const credential = {
-      ...{
-        name: user,
-        mechanism: passwordMechanisms.indexOf(mechanism) + 1,
-        iterations: ITERATIONS_MIN,
-        salt,
-      },
+      name: user,
+      mechanism: passwordMechanisms.indexOf(mechanism) + 1,
+      iterations: ITERATIONS_MIN,
+      salt,
       saltedPassword: saltedPassword(mechanism, password, salt, ITERATIONS_MIN),
     };
     await alterCredentials(cluster, { deletions: [], upsertions: [credential] });

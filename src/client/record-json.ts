@@ -2,7 +2,15 @@
 import type { ProducedRecord } from './producer';
 
 const fields: ReadonlySet<string> = new Set([
-  ...['topic', 'partition', 'offset', 'timestamp', 'key', 'keyBase64', 'value', 'valueBase64', 'headers'],
+  'topic',
+  'partition',
+  'offset',
+  'timestamp',
+  'key',
+  'keyBase64',
+  'value',
+  'valueBase64',
+  'headers',
 ]);
 
 /** Whether a line is an object with a value and no field that records do not have. Other JSON is text. */

@@ -62,7 +62,12 @@ export class PeerLinks implements Peers {
     this.#options = options;
     this.self = self;
     this.#context = {
-      ...{ host, logger, self, limits, listener, traffic: this.traffic },
+      host,
+      logger,
+      self,
+      limits,
+      listener,
+      traffic: this.traffic,
       hello: (link) => this.#hello(link),
       whyRefused: (hello) => this.#whyRefused(hello),
       onTold: (from, topic, body) => this.#told.get(topic)?.(from, body),

@@ -45,7 +45,9 @@ export function parseFirstUser(text: string): FirstUser {
   if (iterations !== null && !(iterations >= ITERATIONS_MIN && iterations <= ITERATIONS_MAX))
     throw new Error(`The 'iterations' value must be from ${ITERATIONS_MIN} to ${ITERATIONS_MAX}`);
   return {
-    ...{ mechanism: mechanism as FirstUser['mechanism'], name, iterations },
+    mechanism: mechanism as FirstUser['mechanism'],
+    name,
+    iterations,
     salt: salt === undefined ? null : Buffer.from(salt, 'base64'),
     password: password ?? Buffer.from(salted!, 'base64'),
   };

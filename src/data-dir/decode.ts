@@ -48,7 +48,9 @@ const decoders: ReadonlyMap<string, Decode> = new Map<string, Decode>([
 /** A reader of these keys can take the place of the broker, or guess the password. */
 const withoutSecrets = (value: object): object => ({
   ...value,
-  ...{ salt: 'hidden', storedKey: 'hidden', serverKey: 'hidden' },
+  salt: 'hidden',
+  storedKey: 'hidden',
+  serverKey: 'hidden',
 });
 
 /** null for records of clients, and for types that this version does not know. */

@@ -130,8 +130,15 @@ function entryLine(named: Named, { entry, file, position }: WalkedEntry, isJson:
   if (isJson) {
     return JSON.stringify({
       ...identified(named),
-      ...{ index, term, kind: kindName(kind), baseOffset, nextOffset, maxTimestamp },
-      ...{ sizeBytes: bytes.length, file, position },
+      index,
+      term,
+      kind: kindName(kind),
+      baseOffset,
+      nextOffset,
+      maxTimestamp,
+      sizeBytes: bytes.length,
+      file,
+      position,
       ...(isBatch ? {} : { payload: payloadText(entry) }),
     });
   }
@@ -166,8 +173,18 @@ function batchLine(named: Named, { entry, file, position }: WalkedEntry, isJson:
   if (isJson) {
     return JSON.stringify({
       ...identified(named),
-      ...{ baseOffset, nextOffset, leaderEpoch: term, records, codec, baseTimestamp, maxTimestamp },
-      ...{ ...producer, flags, sizeBytes: bytes.length, file, position },
+      baseOffset,
+      nextOffset,
+      leaderEpoch: term,
+      records,
+      codec,
+      baseTimestamp,
+      maxTimestamp,
+      ...producer,
+      flags,
+      sizeBytes: bytes.length,
+      file,
+      position,
     });
   }
   const { producerId, producerEpoch, baseSequence } = producer;

@@ -85,13 +85,11 @@ export async function carryOut(directory: string, steps: readonly RecoveryStep[]
       identityIfNew: { clusterId: '', nodeId: -1, incarnation: '' },
       timers: monotonic,
       journal: defaultBrokerConfig().journal,
-      ...{
-        onStored: ignore,
-        onHardStateStored: ignore,
-        onStorageHealed: ignore,
-        onDamaged: ignore,
-        onNotice: ignore,
-      },
+      onStored: ignore,
+      onHardStateStored: ignore,
+      onStorageHealed: ignore,
+      onDamaged: ignore,
+      onNotice: ignore,
       onStorageFailed: (_log, error) => reject(error),
       snapshotState: () => null,
     };

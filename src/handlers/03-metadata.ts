@@ -142,9 +142,7 @@ function answerAsked(
 function missingCode(name: string, failure: CreatedTopic | undefined): number {
   if (topicNameProblem(name) !== null) return ErrorCode.INVALID_TOPIC_EXCEPTION;
   // The topic may still be created: UNKNOWN_TOPIC_OR_PARTITION makes the client retry.
-  const mayFollow: readonly ErrorCode[] = [
-    ...[ErrorCode.REQUEST_TIMED_OUT, ErrorCode.THROTTLING_QUOTA_EXCEEDED],
-  ];
+  const mayFollow: readonly ErrorCode[] = [ErrorCode.REQUEST_TIMED_OUT, ErrorCode.THROTTLING_QUOTA_EXCEEDED];
   return failure === undefined || mayFollow.includes(failure.errorCode)
     ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     : failure.errorCode;

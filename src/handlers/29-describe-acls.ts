@@ -48,6 +48,7 @@ export function filterOf(asked: DescribeAclsRequest) {
     patternType: patternTypeFilter,
     principal: principalFilter,
     host: hostFilter,
-    ...{ operation, permissionType },
+    operation,
+    permissionType,
   };
 }

@@ -24,7 +24,8 @@ export const deleteAcls: Handler<DeleteAclsRequest, Response> = {
         broker.metadata.deleteAcls({ filters: filters.map(filterOf) }, (removed) =>
           fulfil({
             filterResults: removed.map(({ acls, errorCode, errorMessage }) => ({
-              ...{ errorCode, errorMessage },
+              errorCode,
+              errorMessage,
               matchingAcls: acls.map((acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null })),
             })),
           }),

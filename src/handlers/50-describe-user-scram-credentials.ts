@@ -38,7 +38,10 @@ export const describeUserScramCredentials: Handler<DescribeUserScramCredentialsR
 
 function describe(user: string, count: number, { broker }: RequestContext): Result {
   const failed = (errorCode: ErrorCode, errorMessage: string): Result => ({
-    ...{ user, errorCode, errorMessage, credentialInfos: [] },
+    user,
+    errorCode,
+    errorMessage,
+    credentialInfos: [],
   });
   if (count > 1) {
     const words = 'Cannot describe SCRAM credentials for the same user twice in a single request';

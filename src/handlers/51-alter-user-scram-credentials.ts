@@ -19,7 +19,9 @@ export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest
     const request = {
       deletions: deletions.map(({ mechanism, name: user }) => ({ user, mechanism })),
       settings: upsertions.map(({ iterations, mechanism, name: user, salt, saltedPassword }) => ({
-        ...{ user, mechanism, iterations },
+        user,
+        mechanism,
+        iterations,
         salt: salt.toString('base64'),
         saltedPassword: saltedPassword.toString('base64'),
       })),
@@ -32,7 +34,9 @@ export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest
   },
   refuse: ({ deletions, upsertions }, errorCode) => ({
     results: [...new Set([...deletions, ...upsertions].map(({ name }) => name))].map((user) => ({
-      ...{ user, errorCode, errorMessage: null },
+      user,
+      errorCode,
+      errorMessage: null,
     })),
   }),
 };

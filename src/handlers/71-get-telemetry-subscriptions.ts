@@ -15,7 +15,10 @@ type Response = InputOf<typeof GetTelemetrySubscriptionsResponse>;
 
 /** The first one is preferred. */
 const acceptedCompressionTypes: readonly number[] = [
-  ...[CompressionCode.zstd, CompressionCode.lz4, CompressionCode.gzip, CompressionCode.snappy],
+  CompressionCode.zstd,
+  CompressionCode.lz4,
+  CompressionCode.gzip,
+  CompressionCode.snappy,
 ];
 
 /**

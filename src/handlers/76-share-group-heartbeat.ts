@@ -26,7 +26,8 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
       response: new Promise((fulfil) => {
         context.broker.groups.share.heartbeat({ ...request, ...groupClient(context) }, (answer) => {
           const topicPartitions = [...(answer.assignment ?? [])].map(([topicId, partitions]) => ({
-            ...{ topicId, partitions: [...partitions] },
+            topicId,
+            partitions: [...partitions],
           }));
           fulfil({ ...answer, assignment: answer.assignment === null ? null : { topicPartitions } });
         });
@@ -37,5 +38,8 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
 };
 
 const refused = (errorCode: number, errorMessage: string | null = null): Response => ({
-  ...{ errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 },
+  errorCode,
+  errorMessage,
+  memberEpoch: 0,
+  heartbeatIntervalMs: 0,
 });

@@ -35,7 +35,12 @@ export const shareGroupDescribe: Handler<ShareGroupDescribeRequest, Response> = 
   },
   refuse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map((groupId) => ({
-      ...{ errorCode, groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '' },
+      errorCode,
+      groupId,
+      groupState: '',
+      groupEpoch: 0,
+      assignmentEpoch: 0,
+      assignorName: '',
       members: [],
     })),
   }),

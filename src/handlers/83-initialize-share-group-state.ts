@@ -12,7 +12,9 @@ export const initializeShareGroupState = stateHandler(
   83,
   'initialize',
   ({ startOffset, stateEpoch }: Asked) => ({
-    ...{ stateEpoch, startOffset: asOffset(startOffset), keepsBegun: false },
+    stateEpoch,
+    startOffset: asOffset(startOffset),
+    keepsBegun: false,
   }),
   (result) => result,
 );

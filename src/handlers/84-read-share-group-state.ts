@@ -14,7 +14,9 @@ export const readShareGroupState = stateHandler(
   'read',
   ({ leaderEpoch }: Asked) => ({ leaderEpoch }),
   (result, found) => ({
-    ...{ ...result, stateEpoch: found?.stateEpoch ?? 0, startOffset: found?.startOffset ?? 0 },
+    ...result,
+    stateEpoch: found?.stateEpoch ?? 0,
+    startOffset: found?.startOffset ?? 0,
     stateBatches: [...(found?.batches ?? [])],
   }),
 );

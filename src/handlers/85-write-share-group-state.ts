@@ -13,9 +13,14 @@ export const writeShareGroupState = stateHandler(
   85,
   'write',
   ({ deliveryCompleteCount, leaderEpoch, startOffset, stateBatches, stateEpoch }: Asked) => ({
-    ...{ stateEpoch, leaderEpoch, startOffset: asOffset(startOffset), deliveryCompleteCount },
+    stateEpoch,
+    leaderEpoch,
+    startOffset: asOffset(startOffset),
+    deliveryCompleteCount,
     batches: stateBatches.map((batch) => ({
-      ...{ ...batch, firstOffset: asOffset(batch.firstOffset), lastOffset: asOffset(batch.lastOffset) },
+      ...batch,
+      firstOffset: asOffset(batch.firstOffset),
+      lastOffset: asOffset(batch.lastOffset),
     })),
   }),
   (result) => result,

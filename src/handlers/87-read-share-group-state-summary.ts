@@ -11,7 +11,9 @@ export const readShareGroupStateSummary = stateHandler(
   'summarize',
   () => null,
   (result, found) => ({
-    ...{ ...result, stateEpoch: found?.stateEpoch ?? 0, leaderEpoch: found?.leaderEpoch ?? 0 },
+    ...result,
+    stateEpoch: found?.stateEpoch ?? 0,
+    leaderEpoch: found?.leaderEpoch ?? 0,
     startOffset: found?.startOffset ?? 0,
     deliveryCompleteCount: found?.deliveryCompleteCount ?? -1,
   }),

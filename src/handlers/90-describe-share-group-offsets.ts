@@ -34,7 +34,10 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
             broker.groups.share.describeOffsets(asked, (group) =>
               withLag(group, broker, (topics) =>
                 described({
-                  ...{ groupId, topics, errorCode: group.errorCode, errorMessage: group.errorMessage },
+                  groupId,
+                  topics,
+                  errorCode: group.errorCode,
+                  errorMessage: group.errorMessage,
                 }),
               ),
             );
@@ -46,7 +49,10 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
   },
   refuse: ({ groups }, errorCode) => ({
     groups: groups.map(({ groupId }) => ({
-      ...{ groupId, topics: [], errorCode, errorMessage: errorOf(errorCode)?.description ?? null },
+      groupId,
+      topics: [],
+      errorCode,
+      errorMessage: errorOf(errorCode)?.description ?? null,
     })),
   }),
 };

@@ -25,7 +25,8 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
     const topics = request.topics.map(({ partitions, topicName }) => ({
       topicName,
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({
-        ...{ partitionIndex, startOffset: asOffset(startOffset) },
+        partitionIndex,
+        startOffset: asOffset(startOffset),
       })),
     }));
     return {
@@ -34,7 +35,8 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
           { groupId: request.groupId, topics },
           ({ errorCode, errorMessage, topics: altered }) =>
             fulfil({
-              ...{ errorCode, errorMessage },
+              errorCode,
+              errorMessage,
               responses: altered.map((topic) => ({ ...topic, partitions: [...topic.partitions] })),
             }),
         );
@@ -42,6 +44,8 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
     };
   },
   refuse: (_request, errorCode) => ({
-    ...{ errorCode, errorMessage: errorOf(errorCode)?.description ?? null, responses: [] },
+    errorCode,
+    errorMessage: errorOf(errorCode)?.description ?? null,
+    responses: [],
   }),
 };

@@ -32,6 +32,8 @@ export const deleteShareGroupOffsets: Handler<DeleteShareGroupOffsetsRequest, Re
     };
   },
   refuse: (_request, errorCode) => ({
-    ...{ errorCode, errorMessage: errorOf(errorCode)?.description ?? null, responses: [] },
+    errorCode,
+    errorMessage: errorOf(errorCode)?.description ?? null,
+    responses: [],
   }),
 };

@@ -194,7 +194,10 @@ export class ImageEdit {
       this.#nodes === null ? base.brokers : new Map([...nodes].filter(([, node]) => !node.isControllerOnly));
     const features = this.#features ?? base.features;
     const others = {
-      ...{ brokers, nodes, features, endOffset },
+      brokers,
+      nodes,
+      features,
+      endOffset,
       voterIds: this.#voterIds ?? base.voterIds,
       resources: this.#doneResources(),
       users: this.#doneUsers(),

@@ -63,8 +63,15 @@ const counts = ['partition', 'connection', 'node', 'skip', 'times', 'seed'] as c
 const deeds = ['error', 'close', 'silence', 'loseAnswer'] as const;
 const often: readonly string[] = ['skip', 'times', 'probability', 'seed'];
 const names: readonly string[] = [
-  ...['api', ...texts, ...counts, 'probability'],
-  ...['disk', 'link', ...deeds, 'delay', 'throttle'],
+  'api',
+  ...texts,
+  ...counts,
+  'probability',
+  'disk',
+  'link',
+  ...deeds,
+  'delay',
+  'throttle',
 ];
 /** What goes with a fault that is not of requests. */
 const namesOf = {

@@ -137,8 +137,11 @@ function refuseReads(
       refused
         .filter((one) => isSameTopic(one, topic))
         .map(({ partition }) => ({
-          ...{ partitionIndex: partition, errorCode },
-          ...{ highWatermark: -1, abortedTransactions: [], records: [] },
+          partitionIndex: partition,
+          errorCode,
+          highWatermark: -1,
+          abortedTransactions: [],
+          records: [],
         }));
     const others = refused.filter(
       (one, at) =>
@@ -148,7 +151,8 @@ function refuseReads(
     const responses = [
       ...served.map((topic) => ({ ...topic, partitions: [...topic.partitions, ...errorsOf(topic)] })),
       ...others.map(({ topic, topicId }) => ({
-        ...{ topic, topicId },
+        topic,
+        topicId,
         partitions: errorsOf({ topic, topicId }),
       })),
     ];

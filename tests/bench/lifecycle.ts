@@ -24,7 +24,8 @@ const FILL = [
 async function readyMs(program: string, port: number, data: string): Promise<number> {
   const command = `exec ${startCommand(port, data, ['--admin-port', '0'], program).join(' ')}`;
   const figures = await generate(['ready', '--runs', '1', `--cmd=${command}`], {
-    ...{ addresses: `127.0.0.1:${port}`, pids: [] },
+    addresses: `127.0.0.1:${port}`,
+    pids: [],
   });
   return figures.ready_median_ms!;
 }

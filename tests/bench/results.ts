@@ -80,7 +80,8 @@ export function renderHeadlines(results: Results): string {
   const rows = comparisonsOf(results)
     .filter(({ row }) => row.isHeadline)
     .map((one) => [
-      ...[one.row.what, medianCell(one, OURS)],
+      one.row.what,
+      medianCell(one, OURS),
       ...(rival === null ? [] : [medianCell(one, rival), times(one.ratio)]),
     ]);
   const head = ['what', OURS, ...(rival === null ? [] : [rival, 'ratio'])];

@@ -38,7 +38,13 @@ export const startCommand = (
   more: readonly string[] = [],
   program = PROGRAM,
 ): readonly string[] => [
-  ...[process.execPath, program, 'start', '--port', String(port), '--data-dir', join(folder, data)],
+  process.execPath,
+  program,
+  'start',
+  '--port',
+  String(port),
+  '--data-dir',
+  join(folder, data),
   ...more,
 ];
 

@@ -70,7 +70,13 @@ export const CACHING_SETTINGS = [
 type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline'>>;
 
 const more = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
-  ...{ what, figure, unit, target: 1, isLessBetter: false, isInChart: false, isHeadline: false },
+  what,
+  figure,
+  unit,
+  target: 1,
+  isLessBetter: false,
+  isInChart: false,
+  isHeadline: false,
   ...options,
 });
 const less = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
@@ -88,7 +94,10 @@ const produce = (
   row: Row,
   { setup = 'one', disk }: { readonly setup?: Setup; readonly disk?: DiskLoop } = {},
 ): Scenario => ({
-  ...{ name, setup, rows: [row], ...(disk === undefined ? {} : { disk }) },
+  name,
+  setup,
+  rows: [row],
+  ...(disk === undefined ? {} : { disk }),
   load: ['raw-produce', ...flags.split(' ')],
 });
 
@@ -98,18 +107,23 @@ const records = (compression: string): Scenario =>
     `--partitions 1 --record-size 100 --batch-bytes 100K --compression ${compression}`,
     more(
       `produce, 1 partition, 100-byte records in 100 KB batches, ${compression === 'none' ? 'uncompressed' : compression}`,
-      ...(['records_s', 'records/s'] as const),
+      'records_s',
+      'records/s',
     ),
   );
 
 const small = (connections: number, row: Row, setup: Setup = 'one'): Scenario => ({
-  ...{ name: setup === 'one' ? `small-${connections}` : `small-${connections}-${setup}`, setup, rows: [row] },
+  name: setup === 'one' ? `small-${connections}` : `small-${connections}-${setup}`,
+  setup,
+  rows: [row],
   disk: { files: 1, sizeBytes: 200, inFlight: connections },
   load: ['small', '--conns', String(connections)],
 });
 
 const latency = (recordsPerS: number, name: string, what: string, setup: Setup, more = ''): Scenario => ({
-  ...{ name, setup, disk: recordsPerS },
+  name,
+  setup,
+  disk: recordsPerS,
   load: ['latency', '--rate', String(recordsPerS), ...(more === '' ? [] : more.split(' '))],
   rows: [
     less(what, 'p99_ms', 'ms', {
@@ -120,12 +134,14 @@ const latency = (recordsPerS: number, name: string, what: string, setup: Setup, 
 });
 
 const commits = (connections: number): Scenario => ({
-  ...{ name: `commits-${connections}`, setup: 'one' },
+  name: `commits-${connections}`,
+  setup: 'one',
   load: (address, seconds) => commitsLoad(address, connections, seconds * 1000),
   rows: [
     more(
       `OffsetCommit, ${connections === 1 ? '1 connection' : `${connections} connections`}`,
-      ...(['commits_s', 'commits/s'] as const),
+      'commits_s',
+      'commits/s',
       { target: connections === 1 ? 0.8 : 1.2 },
     ),
   ],
@@ -136,7 +152,8 @@ const ofProduce: readonly Scenario[] = [
     'produce-4x256k',
     '--partitions 4 --batch-bytes 256K',
     more('produce, 4 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
-      ...{ isInChart: true, isHeadline: true },
+      isInChart: true,
+      isHeadline: true,
     }),
     { disk: { files: 4, sizeBytes: 262_144, inFlight: 5 } },
   ),
@@ -146,7 +163,8 @@ const ofProduce: readonly Scenario[] = [
       '--partitions 4 --batch-bytes 256K',
       more('the same for 40 s, which is more than the page cache takes', 'mb_s', 'MB/s', { target: 1.2 }),
     ),
-    ...{ isOnce: true, seconds: 40 },
+    isOnce: true,
+    seconds: 40,
   },
   produce(
     'produce-4x16k',
@@ -165,7 +183,8 @@ const ofProduce: readonly Scenario[] = [
     'produce-100x4k',
     '--partitions 100 --batch-bytes 4K',
     more('produce, 100 partitions, 4 KiB batches', 'requests_s', 'requests/s', {
-      ...{ target: 1.3, isInChart: true },
+      target: 1.3,
+      isInChart: true,
     }),
     { disk: { files: 1, sizeBytes: 4096, inFlight: 5 } },
   ),
@@ -173,7 +192,8 @@ const ofProduce: readonly Scenario[] = [
     'produce-100x4k-deep',
     '--partitions 100 --batch-bytes 4K --conns 4 --inflight 50',
     more('the same, 4 connections with 50 requests in flight each', 'requests_s', 'requests/s', {
-      ...{ target: 3, isInChart: true },
+      target: 3,
+      isInChart: true,
     }),
     { disk: { files: 1, sizeBytes: 4096, inFlight: 200 } },
   ),
@@ -194,7 +214,8 @@ const transactions = (producers: number, records: number, setup: 'one' | 'three'
   const who = producers === 1 ? '1 producer' : `${producers} producers`;
   const shape = ['--partitions', '4', '--producers', String(producers), '--per-txn', String(records)];
   return {
-    ...{ name: `transactions-${producers}${setup === 'one' ? '' : '-replicated'}`, setup },
+    name: `transactions-${producers}${setup === 'one' ? '' : '-replicated'}`,
+    setup,
     load: ['txn', ...shape, ...(setup === 'one' ? [] : ['--replication', '3'])],
     rows: [
       more(`${where}transactions of ${records} records, ${who}`, 'txns_s', 'transactions/s', { target: 5 }),
@@ -204,7 +225,9 @@ const transactions = (producers: number, records: number, setup: 'one' | 'three'
 
 const ofClients: readonly Scenario[] = [
   {
-    ...{ name: 'client-produce', setup: 'one', load: ['produce', '--partitions', '4'] },
+    name: 'client-produce',
+    setup: 'one',
+    load: ['produce', '--partitions', '4'],
     rows: [
       more('producer of franz-go, idempotent, 1 kB records', 'mb_s', 'MB/s', {
         target: 1.2,
@@ -213,7 +236,8 @@ const ofClients: readonly Scenario[] = [
     ],
   },
   {
-    ...{ name: 'client-consume', setup: 'one' },
+    name: 'client-consume',
+    setup: 'one',
     load: ['consume', '--group', 'bench', '--topic', 'bench-consume', '--fill', '256M', '--partitions', '4'],
     rows: [
       more('consumer group of franz-go, 256 MB of 1 kB records', 'mb_s', 'MB/s'),
@@ -221,7 +245,9 @@ const ofClients: readonly Scenario[] = [
     ],
   },
   {
-    ...{ name: 'kafkajs', setup: 'one', isOfClient: true },
+    name: 'kafkajs',
+    setup: 'one',
+    isOfClient: true,
     load: (address, seconds) => kafkajsLoad(address, 100_000 * seconds),
     rows: [
       more('kafkajs producer, 100-byte records', 'produce_records_s', 'records/s'),
@@ -231,14 +257,18 @@ const ofClients: readonly Scenario[] = [
     ],
   },
   {
-    ...{ name: 'group', setup: 'one', load: (address) => groupLoad(address, 100) },
+    name: 'group',
+    setup: 'one',
+    load: (address) => groupLoad(address, 100),
     rows: [
       less('group of 100 members on 100 partitions: start to all assigned', 'start_ms', 'ms'),
       less('the same, one leaves: to all reassigned', 'leave_ms', 'ms'),
     ],
   },
   {
-    ...{ name: 'topics', setup: 'one', load: (address) => topicsLoad(address, 1_000, 50) },
+    name: 'topics',
+    setup: 'one',
+    load: (address) => topicsLoad(address, 1_000, 50),
     rows: [
       less('create 1,000 topics, one request', 'create_together_ms', 'ms', { target: 0.2 }),
       less('delete 1,000 topics, one request', 'delete_together_ms', 'ms'),
@@ -287,7 +317,8 @@ const ofGroups: readonly Scenario[] = [
 
 /** The topic is filled once and read again in every turn. */
 const fetch = (name: string, sizes: string, passes: number, what: string): Scenario => ({
-  ...{ name, setup: 'one' },
+  name,
+  setup: 'one',
   load: ['raw-fetch', '--topic', `bench-${name}`, ...sizes.split(' '), '--passes', String(passes)],
   rows: [more(what, 'mb_s', 'MB/s', { target: 1.5, isInChart: true, isHeadline: name === 'fetch-256k' })],
 });
@@ -302,7 +333,7 @@ const ofOne: readonly Scenario[] = [
   small(
     16,
     more('one record a request, 16 connections', 'requests_s', 'requests/s', {
-      ...{ isInChart: true },
+      isInChart: true,
     }),
   ),
   small(64, more('one record a request, 64 connections', 'requests_s', 'requests/s', { target: 1.2 })),
@@ -313,22 +344,33 @@ const ofOne: readonly Scenario[] = [
 
 const ofLifecycle: readonly Scenario[] = [
   {
-    ...{ name: 'start', setup: 'own', load: 'start' },
+    name: 'start',
+    setup: 'own',
+    load: 'start',
     rows: [less('ready on an empty directory', 'ready_ms', 'ms', { isInChart: true, isHeadline: true })],
   },
   {
-    ...{ name: 'start-after-kill', setup: 'own', load: 'start-after-kill', isOnce: true },
+    name: 'start-after-kill',
+    setup: 'own',
+    load: 'start-after-kill',
+    isOnce: true,
     rows: [less('ready after `kill -9` with 256 MB of data', 'ready_ms', 'ms', { isInChart: true })],
   },
   {
-    ...{ name: 'idle', setup: 'own', load: 'idle', isOnce: true },
+    name: 'idle',
+    setup: 'own',
+    load: 'idle',
+    isOnce: true,
     rows: [
       less('at rest: memory', 'rss_mb', 'MB', { isInChart: true, isHeadline: true }),
       less('at rest: share of a core', 'cpu_percent', '%', { isInChart: true }),
     ],
   },
   {
-    ...{ name: 'install', setup: 'own', load: 'install', isOnce: true },
+    name: 'install',
+    setup: 'own',
+    load: 'install',
+    isOnce: true,
     rows: [
       less('`npm install`: with all dependencies', 'installed_mb', 'MB'),
       less('the same: the package itself', 'own_mb', 'MB'),
@@ -342,7 +384,8 @@ export const scenarios: readonly Scenario[] = [
   small(
     16,
     more('one record a request, 16 connections, against Kafka that syncs too', 'requests_s', 'requests/s', {
-      ...{ target: 5, isInChart: true },
+      target: 5,
+      isInChart: true,
     }),
     'synced',
   ),
@@ -350,7 +393,8 @@ export const scenarios: readonly Scenario[] = [
     'replicated-12x256k',
     '--replication 3 --partitions 12 --batch-bytes 256K --conns 3',
     more('three brokers, 3 replicas: produce, 12 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
-      ...{ target: 5, isInChart: true },
+      target: 5,
+      isInChart: true,
     }),
     { setup: 'three' },
   ),
@@ -363,9 +407,11 @@ export const scenarios: readonly Scenario[] = [
     { setup: 'three' },
   ),
   latency(
-    ...([1_000, 'replicated-latency'] as const),
+    1_000,
+    'replicated-latency',
     'three brokers, 3 replicas: acknowledgement p99 at 1,000 records/s',
-    ...(['three', '--replication 3 --partitions 3'] as const),
+    'three',
+    '--replication 3 --partitions 3',
   ),
   transactions(4, 100, 'three'),
   transactions(1, 10, 'three'),

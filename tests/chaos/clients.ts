@@ -49,7 +49,11 @@ export async function write(
 ): Promise<void> {
   const cluster = clusterAt(bootstrap);
   const producer = new Producer(cluster, {
-    ...{ topic, partition, acks, compression: 0, allowAutoTopicCreation: false },
+    topic,
+    partition,
+    acks,
+    compression: 0,
+    allowAutoTopicCreation: false,
   });
   await persist(() => producer.start());
   const intervalMs = (batchRecords / recordsPerS) * 1000;
@@ -106,7 +110,10 @@ async function read(
     ledger.checkCommitted(partition, next.get(partition)!, least[partition]!);
   }
   const positions = partitions.map((partition) => ({
-    ...{ topic, partition, offset: next.get(partition)!, endOffset: null },
+    topic,
+    partition,
+    offset: next.get(partition)!,
+    endOffset: null,
   }));
   const reader = new Reader(cluster, positions, { isolation: 'read_uncommitted', waitMs: POLL_WAIT_MS });
   let tendAtMs = 0;
@@ -133,7 +140,10 @@ export async function readBack({ bootstrap, ledger, topic }: LoadOptions): Promi
   const ends = await persist(async () => listOffsets(cluster, await cluster.topic(topic), latestTimestamp));
   const found: number[][] = ledger.acknowledged.map(() => []);
   const positions = found.map((_, partition) => ({
-    ...{ topic, partition, offset: 0, endOffset: ends.get(partition)! },
+    topic,
+    partition,
+    offset: 0,
+    endOffset: ends.get(partition)!,
   }));
   const reader = new Reader(cluster, positions, { isolation: 'read_uncommitted', waitMs: POLL_WAIT_MS });
   while (!reader.isAtEnd)

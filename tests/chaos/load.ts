@@ -87,7 +87,10 @@ export class LedgerLoad {
       if (end < due) ledger.violate(`partition ${partition}: ${due} acknowledged, the log ends at ${end}`);
     }
     const positions = partitions.map((partition) => ({
-      ...{ topic: TOPIC, partition, offset: starts.get(partition) ?? 0, endOffset: endOf(partition) },
+      topic: TOPIC,
+      partition,
+      offset: starts.get(partition) ?? 0,
+      endOffset: endOf(partition),
     }));
     const reader = new Reader(cluster, positions, { isolation: 'read_uncommitted', waitMs: 500 });
     const next = partitions.map((partition) => starts.get(partition) ?? 0);

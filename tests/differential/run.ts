@@ -43,7 +43,8 @@ const WALK_STEPS = 10_000;
  * until the walks are over.
  */
 const WALK_CONFIG = [
-  ...['group.initial.rebalance.delay.ms=0', 'log.roll.ms=9223372036854775807'],
+  'group.initial.rebalance.delay.ms=0',
+  'log.roll.ms=9223372036854775807',
   'log.initial.task.delay.ms=86400000',
 ];
 const DAY_MS = 86_400_000;

@@ -103,9 +103,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     name: 'sessions follow the wall clock',
     rule: 'members that are heard stay',
     file: 'src/broker/coordinators.ts',
-    find: 'shareStates: this.#routedStates },\n      deadlines: new DeadlineHeap(host.brokerTime)',
+    find: 'shareStates: this.#routedStates,\n      deadlines: new DeadlineHeap(host.brokerTime)',
     replace:
-      'shareStates: this.#routedStates },\n      deadlines: new DeadlineHeap({ nowMs: () => 0, elapsedMs: () => host.brokerTime.nowMs(), after: (delayMs, run) => host.brokerTime.after(delayMs, run) })',
+      'shareStates: this.#routedStates,\n      deadlines: new DeadlineHeap({ nowMs: () => 0, elapsedMs: () => host.brokerTime.nowMs(), after: (delayMs, run) => host.brokerTime.after(delayMs, run) })',
     simulation: brokers,
   },
   {

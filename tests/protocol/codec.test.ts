@@ -246,14 +246,12 @@ describe('buffers', () => {
   test('a list that many structures contain is written in each of them', () => {
     const listOf = (length: number) =>
       Array.from({ length }, (_, partitionIndex) => ({
-        ...{
-          errorCode: 0,
-          partitionIndex,
-          leaderId: 1,
-          replicaNodes: [1, 2],
-          isrNodes: [],
-          offlineReplicas: [],
-        },
+        errorCode: 0,
+        partitionIndex,
+        leaderId: 1,
+        replicaNodes: [1, 2],
+        isrNodes: [],
+        offlineReplicas: [],
       }));
     const [long, other, short, empty] = [listOf(20), listOf(9), listOf(2), listOf(0)];
     const lists = [long, long, other, long, empty, long, long, short, short, other, other];

@@ -128,8 +128,15 @@ function runWorkers({ file, flags = [] }: SeedProgram, options: Arguments): Prom
   return new Promise((done) => {
     for (let at = 0; at < options.workers; at++) {
       const words = [
-        ...['--worker', '--first', options.first + at, '--step', options.workers],
-        ...['--seeds', options.seeds - at, '--failures', options.failuresMax],
+        '--worker',
+        '--first',
+        options.first + at,
+        '--step',
+        options.workers,
+        '--seeds',
+        options.seeds - at,
+        '--failures',
+        options.failuresMax,
         ...(Number.isFinite(options.seconds) ? ['--seconds', options.seconds] : []),
         ...flags.filter((flag) => process.argv.includes(flag)),
       ];

@@ -25,11 +25,17 @@ export class SoakBroker {
     const port = await freePort();
     const probe = join(folder, 'soak-probe.cjs');
     buildSync({
-      ...{ entryPoints: ['tests/soak/probe.ts'], outfile: probe, bundle: true },
-      ...{ platform: 'node', target: 'node20', format: 'cjs', logLevel: 'warning' },
+      entryPoints: ['tests/soak/probe.ts'],
+      outfile: probe,
+      bundle: true,
+      platform: 'node',
+      target: 'node20',
+      format: 'cjs',
+      logLevel: 'warning',
     });
     const [command = '', ...words] = startCommand(port, data, [
-      ...['--admin-port', String(adminPort)],
+      '--admin-port',
+      String(adminPort),
       ...overrides.flatMap((pair) => ['--override', pair]),
     ]);
     const log = openSync(logFile(data), 'a');

@@ -70,7 +70,11 @@ export async function write(options: LoadOptions, partition: number, recordsPerS
     if (producer === null || turn % BATCHES_PER_PRODUCER === 0) {
       const none: CompressionCode = 0;
       producer = new Producer(cluster, {
-        ...{ topic, partition, acks: -1, compression: none, allowAutoTopicCreation: false },
+        topic,
+        partition,
+        acks: -1,
+        compression: none,
+        allowAutoTopicCreation: false,
       });
       await producer.start();
     }
@@ -90,7 +94,10 @@ export async function churnTopics(options: LoadOptions): Promise<void> {
     const configs = [['segment.bytes', '1048576'] as const];
     checkAll(await createTopics(cluster, [{ name, partitions: 3, replicationFactor: 1, configs }]));
     const producer = new Producer(cluster, {
-      ...{ topic: name, partition: null, acks: -1, allowAutoTopicCreation: false },
+      topic: name,
+      partition: null,
+      acks: -1,
+      allowAutoTopicCreation: false,
       compression: codecs[turn % codecs.length]!,
     });
     await producer.start();
@@ -111,7 +118,10 @@ export async function churnTopics(options: LoadOptions): Promise<void> {
 
 async function readAll(cluster: Cluster, topic: string, partitions: number, each: number): Promise<string[]> {
   const positions = Array.from({ length: partitions }, (_, partition) => ({
-    ...{ topic, partition, offset: 0, endOffset: each },
+    topic,
+    partition,
+    offset: 0,
+    endOffset: each,
   }));
   const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 1_000 });
   const texts: string[] = [];

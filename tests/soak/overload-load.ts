@@ -24,7 +24,10 @@ export async function openConnections(port: number, count: number): Promise<read
 /** One record that gives a batch of about this size. */
 export const batchOf = (sizeBytes: number): Buffer =>
   buildBatch({
-    ...{ compression: 0, producerId: -1, producerEpoch: -1, baseSequence: -1 },
+    compression: 0,
+    producerId: -1,
+    producerEpoch: -1,
+    baseSequence: -1,
     records: [{ timestamp: Date.now(), key: null, value: Buffer.alloc(Math.max(1, sizeBytes - 80), 'x') }],
   });
 
@@ -49,7 +52,8 @@ export async function write(
       const partition = partitionOf(request++);
       const sentAtMs = performance.now();
       const answer = await connection.send(produceExchange, {
-        ...{ acks: -1, timeoutMs: TIMEOUT_MS },
+        acks: -1,
+        timeoutMs: TIMEOUT_MS,
         topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
       });
       const { errorCode } = answer.responses[0]!.partitionResponses[0]!;
@@ -69,7 +73,8 @@ export async function poll(
   while (!isOver()) {
     const sentAtMs = performance.now();
     const answer = await connection.send(fetchExchange, {
-      ...{ maxWaitMs: waitMs, minBytes: 1 },
+      maxWaitMs: waitMs,
+      minBytes: 1,
       topics: [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }],
     });
     const errorCode = answer.errorCode || (answer.responses[0]?.partitions[0]?.errorCode ?? 0);
@@ -97,7 +102,8 @@ export async function readThrough(
   let sizeBytes = 0;
   while (!isOver()) {
     const answer = await connection.send(fetchExchange, {
-      ...{ maxWaitMs: 0, minBytes: 1 },
+      maxWaitMs: 0,
+      minBytes: 1,
       topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: sizeBytesMax }] }],
     });
     const { errorCode, records, highWatermark } = answer.responses[0]!.partitions[0]!;

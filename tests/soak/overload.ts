@@ -62,7 +62,10 @@ interface Check {
 }
 
 const atMost = (what: string, value: number, max: number, unit: string): Check => ({
-  ...{ what, value: `${figure(value)} ${unit}`, bound: `≤ ${figure(max)} ${unit}`, isMet: value <= max },
+  what,
+  value: `${figure(value)} ${unit}`,
+  bound: `≤ ${figure(max)} ${unit}`,
+  isMet: value <= max,
 });
 
 const pause = (durationMs: number): Promise<void> => new Promise((over) => setTimeout(over, durationMs));
@@ -151,7 +154,8 @@ async function overload(seconds: number): Promise<readonly Check[]> {
     {
       what: `${WRITERS} writers with ${WRITER_REQUESTS} batches of 256 KiB in flight each, ${figure(CONSUMERS)} waiting consumers, ${figure(CONNECTIONS)} connections`,
       value: `${figure(sentMb / seconds)} MB/s, p50 ${figure(waitsMs[total >> 1] ?? 0)} ms, p99 ${figure(waitsMs[Math.floor(total * 0.99)] ?? 0)} ms; ${figure(polls)} polls`,
-      ...{ bound: 'some', isMet: total > 0 && polls >= CONSUMERS },
+      bound: 'some',
+      isMet: total > 0 && polls >= CONSUMERS,
     },
     atMost('peak of memory', peakBytes / 1e6, sumOf(memoryParts) / 1e6, 'MB'),
     atMost('requests that failed, connections that were closed', failures.length + closed, 0, ''),
@@ -161,7 +165,8 @@ async function overload(seconds: number): Promise<readonly Check[]> {
     {
       what: 'the same with what else the machine does; slowest answer of /livez or /readyz',
       value: `${figure(loopDelayMs.p999)} ms, longest ${figure(loopDelayMs.max)} ms; ${figure(slowestMs)} ms`,
-      ...{ bound: 'none', isMet: true },
+      bound: 'none',
+      isMet: true,
     },
     atMost('a waiting consumer is answered late by', latestPollMs, 10_000, 'ms'),
   ];
@@ -210,7 +215,8 @@ function throughputChecks(what: string, perS: ReadonlyMap<number, number>): read
     return {
       what: `throughput with ${figure(count)} ${what}, against ${figure(least)}`,
       value: `${figure(requestsPerS)} requests/s, ${ratio.toFixed(2)} ×`,
-      ...{ bound: '≥ 0.7 ×', isMet: ratio >= 0.7 },
+      bound: '≥ 0.7 ×',
+      isMet: ratio >= 0.7,
     };
   });
 }
@@ -239,7 +245,8 @@ function restCheck(what: string, count: number, before: Rest, after: Rest, kibMa
   return {
     what: `memory for each of ${figure(count)} ${what} at rest`,
     value: `${figure(eachKib('usedBytes'))} KiB in use, ${figure(eachKib('residentBytes'))} KiB resident`,
-    ...{ bound: `≤ ${kibMax} KiB in use`, isMet: eachKib('usedBytes') <= kibMax },
+    bound: `≤ ${kibMax} KiB in use`,
+    isMet: eachKib('usedBytes') <= kibMax,
   };
 }
 
@@ -346,7 +353,8 @@ async function stored(seconds: number): Promise<readonly Check[]> {
     {
       what: 'acknowledgement of one record at a time, p50 and p99, beside a reader of the oldest records in the same client process; alone',
       value: `${beside}, reader at ${figure(readSizeBytes / 1e6 / seconds)} MB/s; ${alone}`,
-      ...{ bound: 'some', isMet: readSizeBytes > 0 },
+      bound: 'some',
+      isMet: readSizeBytes > 0,
     },
     atMost(
       'event loop held up by the broker itself meanwhile, p99.9',
@@ -374,8 +382,10 @@ async function readers(seconds: number): Promise<readonly Check[]> {
   const isOver = (): boolean => performance.now() >= endsAtMs;
   const watched = watch(broker, adminPort, isOver);
   const options = {
-    ...{ topic: load.topic, batchSizeBytes: batchOf(load.sizeBytes).length },
-    ...{ sizeBytesMax: READER_SIZE_BYTES_MAX, isOver },
+    topic: load.topic,
+    batchSizeBytes: batchOf(load.sizeBytes).length,
+    sizeBytesMax: READER_SIZE_BYTES_MAX,
+    isOver,
   };
   const sizes = await Promise.all(
     connections.map((connection, at) =>
@@ -390,7 +400,8 @@ async function readers(seconds: number): Promise<readonly Check[]> {
     {
       what: `${READERS} consumers of old records that ask for ${figure(READER_SIZE_BYTES_MAX / 1e6)} MB each: all, and who got least`,
       value: `${figure(sizes.reduce((sum, size) => sum + size, 0) / 1e6 / seconds)} MB/s, ${figure(least / 1e6 / seconds)} MB/s`,
-      ...{ bound: 'some', isMet: least > 0 },
+      bound: 'some',
+      isMet: least > 0,
     },
     atMost('peak of memory', peakBytes / 1e6, sumOf(readerMemoryParts) / 1e6, 'MB'),
     atMost('answers of /livez and /readyz other than 200', bad.length, 0, ''),

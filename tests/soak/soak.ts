@@ -75,7 +75,9 @@ class Soak {
   begin(recordsPerS: number): void {
     const { address } = this.#broker;
     const options: LoadOptions = {
-      ...{ ledger: this.ledger, counts: this.loadCounts, topic: TOPIC },
+      ledger: this.ledger,
+      counts: this.loadCounts,
+      topic: TOPIC,
       connect: () => clusterAt(address, 'soak'),
       isOver: () => this.#isLoadOver,
     };
@@ -86,7 +88,11 @@ class Soak {
     const next = stays();
     for (let member = 0; member < MEMBERS; member++) {
       const joined = runMember({
-        ...{ address, group: GROUP, topic: TOPIC, ledger: this.ledger, counts: this.memberCounts },
+        address,
+        group: GROUP,
+        topic: TOPIC,
+        ledger: this.ledger,
+        counts: this.memberCounts,
         nextStay: () => next.next().value,
         isDraining: () => this.#isLoadOver,
         isOver: () => this.#isOver,
@@ -151,7 +157,10 @@ async function readRetained(
 ): Promise<number> {
   const next = new Map(first);
   const positions = [...first].map(([partition, offset]) => ({
-    ...{ topic: TOPIC, partition, offset, endOffset: ledger.acknowledged[partition]! },
+    topic: TOPIC,
+    partition,
+    offset,
+    endOffset: ledger.acknowledged[partition]!,
   }));
   const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 1_000 });
   let checked = 0;

@@ -57,5 +57,9 @@ export function ruleOf(text: string) {
 }
 
 export const newTopic = (name: string) => ({
-  ...{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
+  name,
+  numPartitions: 1,
+  replicationFactor: 1,
+  assignments: [],
+  configs: [],
 });

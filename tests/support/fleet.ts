@@ -93,7 +93,10 @@ export class Fleet {
     const child = spawn(
       process.execPath,
       [
-        ...[programOf?.(nodeId) ?? 'dist/pyralog.js', 'start', '--admin-port', '0'],
+        programOf?.(nodeId) ?? 'dist/pyralog.js',
+        'start',
+        '--admin-port',
+        '0',
         ...Object.entries(configuration).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
       ],
       { stdio: ['ignore', log, log] },

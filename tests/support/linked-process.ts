@@ -29,18 +29,27 @@ export async function startLinked(
   const host = nodeHost(undefined as unknown as Disk);
   const logger = lineLogger(lines);
   const links = new PeerLinks({
-    ...{ host, logger, listener, self: { nodeId, incarnation: `disk ${nodeId}`, bootId: `${nodeId}` } },
+    host,
+    logger,
+    listener,
+    self: { nodeId, incarnation: `disk ${nodeId}`, bootId: `${nodeId}` },
     // Generous limits: a busy test machine may block the process for a while.
     limits: {
-      ...{ heartbeatIntervalMs: 50, silenceMsMax: 5_000 },
-      ...{ unsentSizeBytesMax: 2 ** 28, frameSizeBytesMax: 2 ** 27 },
+      heartbeatIntervalMs: 50,
+      silenceMsMax: 5_000,
+      unsentSizeBytesMax: 2 ** 28,
+      frameSizeBytesMax: 2 ** 27,
     },
     clusterId: () => null,
     address: () => ({ host: '127.0.0.1', port }),
   });
   const config = defaultBrokerConfig({ listeners: 'PLAINTEXT://127.0.0.1:0' });
   const services = {
-    ...{ host, logger, config, counters: new BrokerCounters(), quotas: clientQuotas(config, host) },
+    host,
+    logger,
+    config,
+    counters: new BrokerCounters(),
+    quotas: clientQuotas(config, host),
     security: new ListenerSecurity({ config, host, logger, credentialOf: () => undefined }),
     acceptPeer: (stream, hello) => links.accept(stream, hello),
     shares: noShares(),

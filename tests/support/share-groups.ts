@@ -86,8 +86,14 @@ export class ShareMember {
     const partitions = [{ partitionIndex: 0, acknowledgementBatches: [...acknowledged] }];
     const expected = this.client.frames.length;
     this.client.send(ShareFetchRequest, version, {
-      ...{ groupId: this.groupId, memberId: this.memberId, shareSessionEpoch: this.sessionEpoch },
-      ...{ maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, maxRecords: 500, batchSize: 500 },
+      groupId: this.groupId,
+      memberId: this.memberId,
+      shareSessionEpoch: this.sessionEpoch,
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1 << 20,
+      maxRecords: 500,
+      batchSize: 500,
       topics: [{ topicId, partitions }],
       forgottenTopicsData: [],
       ...rest,
@@ -115,7 +121,9 @@ export class ShareMember {
     const partitions = [{ partitionIndex: 0, acknowledgementBatches: [...acknowledged] }];
     const expected = this.client.frames.length;
     this.client.send(ShareAcknowledgeRequest, version, {
-      ...{ groupId: this.groupId, memberId: this.memberId, shareSessionEpoch: this.sessionEpoch },
+      groupId: this.groupId,
+      memberId: this.memberId,
+      shareSessionEpoch: this.sessionEpoch,
       topics: [{ topicId, partitions }],
       ...body,
     });
@@ -127,9 +135,14 @@ export class ShareMember {
 }
 
 const nothing: FetchedPartition = {
-  ...{ partitionIndex: 0, errorCode: 0, errorMessage: null, acknowledgeErrorCode: 0 },
-  ...{ acknowledgeErrorMessage: null, currentLeader: { leaderId: 0, leaderEpoch: 0 } },
-  ...{ records: Buffer.alloc(0), acquiredRecords: [] },
+  partitionIndex: 0,
+  errorCode: 0,
+  errorMessage: null,
+  acknowledgeErrorCode: 0,
+  acknowledgeErrorMessage: null,
+  currentLeader: { leaderId: 0, leaderEpoch: 0 },
+  records: Buffer.alloc(0),
+  acquiredRecords: [],
 };
 
 /** `0:a`, but only records that the member holds, each with `*` for every earlier delivery. */
@@ -144,5 +157,7 @@ export function heldTexts({ acquiredRecords, records }: FetchedPartition): strin
 }
 
 export const settled = (firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]) => ({
-  ...{ firstOffset, lastOffset, acknowledgeTypes },
+  firstOffset,
+  lastOffset,
+  acknowledgeTypes,
 });

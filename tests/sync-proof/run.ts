@@ -13,8 +13,20 @@ import { isInstalled } from '../../compat-tests/process';
 import { proveSync } from './sync-proof';
 
 const systemCalls = [
-  ...['openat', 'read', 'readv', 'recvfrom', 'recvmsg', 'write', 'writev', 'pwrite64', 'pwritev', 'pwritev2'],
-  ...['sendto', 'sendmsg', 'fdatasync', 'fsync'],
+  'openat',
+  'read',
+  'readv',
+  'recvfrom',
+  'recvmsg',
+  'write',
+  'writev',
+  'pwrite64',
+  'pwritev',
+  'pwritev2',
+  'sendto',
+  'sendmsg',
+  'fdatasync',
+  'fsync',
 ];
 
 async function main(): Promise<number> {
@@ -29,8 +41,22 @@ async function main(): Promise<number> {
   const broker = spawn(
     'strace',
     [
-      ...['-f', '-tt', '-yy', '-s', '16384', '-o', traceFile, '-e', `trace=${systemCalls.join(',')}`],
-      ...[process.execPath, 'dist/pyralog.js', 'start', '--port', String(port), '--data-dir', dataDirectory],
+      '-f',
+      '-tt',
+      '-yy',
+      '-s',
+      '16384',
+      '-o',
+      traceFile,
+      '-e',
+      `trace=${systemCalls.join(',')}`,
+      process.execPath,
+      'dist/pyralog.js',
+      'start',
+      '--port',
+      String(port),
+      '--data-dir',
+      dataDirectory,
     ],
     // File operations through io_uring would be invisible to strace.
     { stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, UV_USE_IO_URING: '0' } },

@@ -124,6 +124,15 @@ export const bans: readonly Ban[] = [
     good: ['export const byDefault = 1;'],
   },
   {
+    name: 'literal spread',
+    instead: 'write the members directly: the compiler does not check property names inside a spread',
+    pattern: /\.\.\.\{(?![^{}]*\} *:)|\.\.\.\[[^[\]]*\](?= *[,\])])/g,
+    where: [...all, 'docker/'],
+    except: [],
+    bad: ['const a = { ...{ b, c }, d };', 'const a = [...[b, c], d];', 'run(...[b, c]);'],
+    good: ['const a = { ...(b ? { c } : {}) };', 'const a = [...[b, c].map(d)];', 'function a(...[b]: C) {}'],
+  },
+  {
     name: 'barrel',
     instead: 'import from the file that declares it; the doors alone export for others',
     pattern: /^export (?:type )?(?:\*|\{[^}]*\}) *(?:as \w+ )?from\b/gm,

@@ -144,7 +144,17 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   'protocol/batch': ['compression', '.'],
   protocol: ['.', 'messages', 'records'],
   storage: [
-    ...['disk', '.', 'format', 'log', 'segments', 'compact', 'journal', 'read', 'store', 'open', 'inspect'],
+    'disk',
+    '.',
+    'format',
+    'log',
+    'segments',
+    'compact',
+    'journal',
+    'read',
+    'store',
+    'open',
+    'inspect',
   ],
   raft: ['.'],
   'src/security': ['.', 'tls', 'sasl', 'authorizer', 'listeners'],
@@ -152,8 +162,16 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   'src/metadata': ['.', 'controller', 'log'],
   // A kind of group is a folder above what all groups have in common; `group/all` puts the kinds together.
   'src/coordinator': [
-    ...['.', 'share-state', 'group/assignors', 'group', 'group/modern', 'group/classic', 'group/consumer'],
-    ...['group/share', 'group/streams', 'group/all'],
+    '.',
+    'share-state',
+    'group/assignors',
+    'group',
+    'group/modern',
+    'group/classic',
+    'group/consumer',
+    'group/share',
+    'group/streams',
+    'group/all',
     'transaction',
   ],
   'src/broker': ['moves', '.'],
@@ -221,7 +239,9 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': [...worldFiles.main, 'src/test-controls/places.ts'],
   // Variables of wurstmeister and bitnami hold commands that print a value. Older Node does not know every volume.
   'node:child_process': [
-    ...['src/cli/start/container-env.ts', 'storage/disk/volume.ts', 'src/cli/kafka-tools/server-start.ts'],
+    'src/cli/start/container-env.ts',
+    'storage/disk/volume.ts',
+    'src/cli/kafka-tools/server-start.ts',
     'src/cli/start/processes.ts',
   ],
   'node:readline': ['src/cli/start/processes.ts'],
@@ -235,8 +255,11 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:tls': [...worldFiles.network],
   // Protections use what it computes; random numbers come from the host, except those of tools.
   'node:crypto': [
-    ...['src/host/node/host.ts', 'src/security/', 'src/cli/kafka-tools/'],
-    ...['src/cli/start/code-cache.ts', 'src/http/auth.ts'],
+    'src/host/node/host.ts',
+    'src/security/',
+    'src/cli/kafka-tools/',
+    'src/cli/start/code-cache.ts',
+    'src/http/auth.ts',
     ...worldFiles.lock,
   ],
   // Expressions that clients send are stopped when they take too long; a library is loaded a second time.

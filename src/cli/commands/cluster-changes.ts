@@ -126,9 +126,12 @@ function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMo
   if (down !== undefined)
     throw new ArgumentError(`Broker ${down.id} is down: start it, or pyralog cluster remove ${down.id}`);
   const placed = partitions.map((partition) => ({
-    ...{ name: partition.name, index: partition.index, replicas: targetOf(partition) },
+    name: partition.name,
+    index: partition.index,
+    replicas: targetOf(partition),
     // No request tells the traffic: only the controller weighs it.
-    ...{ sizeBytes: sizeOf(partition), bytesPerSecond: 0 },
+    sizeBytes: sizeOf(partition),
+    bytesPerSecond: 0,
     isMovable: partition.leaderId >= 0 && !isMoving(partition),
   }));
   return planMoves(brokers, placed, { evens: true, movesMax: Number.POSITIVE_INFINITY, slackCount: 1 });
@@ -158,7 +161,10 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
 
 async function showMoves({ line, show, table }: Session, planned: readonly PlannedMove[]): Promise<void> {
   const moves = planned.map(({ partition: { index, name, replicas: from, sizeBytes }, replicas: to }) => ({
-    ...{ topic: name, partition: index, from, to },
+    topic: name,
+    partition: index,
+    from,
+    to,
     sizeBytes: sizeBytes * to.filter((id) => !from.includes(id)).length,
   }));
   const rows = moves.map(({ from, partition, sizeBytes, to, topic }) => [

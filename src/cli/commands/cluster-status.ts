@@ -50,7 +50,9 @@ export async function status(session: Session): Promise<void> {
     const own = partitions.filter(({ replicas }) => replicas.includes(id));
     const whileUp = drained.includes(id) ? (own.length > 0 ? 'draining' : 'drained') : 'up';
     return {
-      ...{ id, address, rack },
+      id,
+      address,
+      rack,
       state: isAlive ? whileUp : 'down',
       quorum: id === controllerId ? 'leader' : isVoter ? 'voter' : 'observer',
       replicas: own.length,

@@ -21,7 +21,10 @@ const options = {
 type AllGiven = Given<keyof typeof options>;
 
 const types: Readonly<Record<string, string>> = {
-  ...{ classic: 'Classic', consumer: 'Consumer', share: 'Share', streams: 'Streams' },
+  classic: 'Classic',
+  consumer: 'Consumer',
+  share: 'Share',
+  streams: 'Streams',
 };
 const PATIENCE_MS = 30_000;
 

@@ -22,7 +22,9 @@ export const brokerApiVersionsTool: Tool = {
     try {
       const settings = await readSettings(given.text('command-config'));
       cluster = await clusterOf({
-        ...{ servers: given.text('bootstrap-server')!, settings, clientId: 'admin-1' },
+        servers: given.text('bootstrap-server')!,
+        settings,
+        clientId: 'admin-1',
         timeoutMs: durationOf(settings, 'request.timeout.ms', 5_000),
       });
       await printApiVersions(cluster, terminal);

@@ -119,21 +119,19 @@ export function readPlainStart(words: readonly string[]): StartArguments | null 
   const numberOf = (name: string): number | undefined =>
     given.has(name) ? Number(given.get(name)) : undefined;
   return {
-    ...{
-      config: given.get('config'),
-      override: lists.override!,
-      host: given.get('host'),
-      port: numberOf('port'),
-      dataDir: given.get('data-dir'),
-    },
-    ...{ adminPort: numberOf('admin-port'), nodes: numberOf('nodes'), env: given.get('env') },
+    config: given.get('config'),
+    override: lists.override!,
+    host: given.get('host'),
+    port: numberOf('port'),
+    dataDir: given.get('data-dir'),
+    adminPort: numberOf('admin-port'),
+    nodes: numberOf('nodes'),
+    env: given.get('env'),
     processes: numberOf('processes'),
     seed: lists.seed,
-    ...{
-      testControls: given.get('test-controls'),
-      faults: given.get('faults'),
-      asVersion: given.get('as-version'),
-    },
+    testControls: given.get('test-controls'),
+    faults: given.get('faults'),
+    asVersion: given.get('as-version'),
   };
 }
 

@@ -9,15 +9,38 @@ const CONFIG_FOLDER = '/bitnami/kafka/config';
 
 /** Settings that older versions of the image took without `CFG`. */
 const oldNames: ReadonlySet<string> = new Set([
-  ...['ADVERTISED_LISTENERS', 'AUTO_CREATE_TOPICS_ENABLE', 'BROKER_ID', 'CONTROLLER_QUORUM_VOTERS'],
-  ...['DEFAULT_REPLICATION_FACTOR', 'DELETE_TOPIC_ENABLE', 'INTER_BROKER_LISTENER_NAME', 'LISTENERS'],
-  ...['LISTENER_SECURITY_PROTOCOL_MAP', 'LOG_DIRS', 'LOG_FLUSH_INTERVAL_MESSAGES', 'LOG_FLUSH_INTERVAL_MS'],
-  ...['LOG_MESSAGE_FORMAT_VERSION', 'LOG_RETENTION_BYTES', 'LOG_RETENTION_HOURS', 'LOG_SEGMENT_BYTES'],
-  ...['MESSAGE_MAX_BYTES', 'NODE_ID', 'NUM_IO_THREADS', 'NUM_NETWORK_THREADS', 'NUM_PARTITIONS'],
-  ...['NUM_RECOVERY_THREADS_PER_DATA_DIR', 'OFFSETS_TOPIC_REPLICATION_FACTOR', 'PROCESS_ROLES'],
-  ...['SOCKET_RECEIVE_BUFFER_BYTES', 'SOCKET_REQUEST_MAX_BYTES', 'SOCKET_SEND_BUFFER_BYTES'],
-  ...['SSL_ENDPOINT_IDENTIFICATION_ALGORITHM', 'TRANSACTION_STATE_LOG_MIN_ISR'],
-  ...['TRANSACTION_STATE_LOG_REPLICATION_FACTOR', 'ZOOKEEPER_CONNECT', 'ZOOKEEPER_CONNECTION_TIMEOUT_MS'],
+  'ADVERTISED_LISTENERS',
+  'AUTO_CREATE_TOPICS_ENABLE',
+  'BROKER_ID',
+  'CONTROLLER_QUORUM_VOTERS',
+  'DEFAULT_REPLICATION_FACTOR',
+  'DELETE_TOPIC_ENABLE',
+  'INTER_BROKER_LISTENER_NAME',
+  'LISTENERS',
+  'LISTENER_SECURITY_PROTOCOL_MAP',
+  'LOG_DIRS',
+  'LOG_FLUSH_INTERVAL_MESSAGES',
+  'LOG_FLUSH_INTERVAL_MS',
+  'LOG_MESSAGE_FORMAT_VERSION',
+  'LOG_RETENTION_BYTES',
+  'LOG_RETENTION_HOURS',
+  'LOG_SEGMENT_BYTES',
+  'MESSAGE_MAX_BYTES',
+  'NODE_ID',
+  'NUM_IO_THREADS',
+  'NUM_NETWORK_THREADS',
+  'NUM_PARTITIONS',
+  'NUM_RECOVERY_THREADS_PER_DATA_DIR',
+  'OFFSETS_TOPIC_REPLICATION_FACTOR',
+  'PROCESS_ROLES',
+  'SOCKET_RECEIVE_BUFFER_BYTES',
+  'SOCKET_REQUEST_MAX_BYTES',
+  'SOCKET_SEND_BUFFER_BYTES',
+  'SSL_ENDPOINT_IDENTIFICATION_ALGORITHM',
+  'TRANSACTION_STATE_LOG_MIN_ISR',
+  'TRANSACTION_STATE_LOG_REPLICATION_FACTOR',
+  'ZOOKEEPER_CONNECT',
+  'ZOOKEEPER_CONNECTION_TIMEOUT_MS',
 ]);
 
 /** Settings that had another name. */
@@ -65,7 +88,9 @@ export const bitnami: Dialect = {
       const names = [...variables.keys()].filter((name) => name.startsWith(PREFIX));
       const ignored = names.length === 0 ? [] : [`${folder}/server.properties replaces ${names.join(', ')}`];
       return {
-        ...{ settings: mounted.values, variableOf: new Map(), unknown: [] },
+        settings: mounted.values,
+        variableOf: new Map(),
+        unknown: [],
         warnings: [...mounted.warnings, ...ignored],
         problems: mounted.problem === null ? [] : [mounted.problem],
       };

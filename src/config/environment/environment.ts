@@ -60,7 +60,9 @@ export function readEnvironment(sources: ContainerSources, name: DialectName | n
     inVariables(message, dialects[dialect], image, others ?? new Map());
   return {
     ...image,
-    ...{ settings, dialect, named },
+    settings,
+    dialect,
+    named,
     warnings: [...image.warnings, ...cluster.warnings.map((line) => named(line))],
     problems: [...image.problems, ...cluster.problems.map((line) => named(line))],
   };

@@ -22,7 +22,11 @@ const addressVariables = {
 
 /** Variables that only these images have. */
 export const ownVariables: readonly string[] = [
-  ...['HOSTNAME_COMMAND', 'PORT_COMMAND', 'BROKER_ID_COMMAND', 'RACK_COMMAND', 'KAFKA_HOST_NAME'],
+  'HOSTNAME_COMMAND',
+  'PORT_COMMAND',
+  'BROKER_ID_COMMAND',
+  'RACK_COMMAND',
+  'KAFKA_HOST_NAME',
   ...addressVariables.advertisedHost,
   ...addressVariables.advertisedPort,
 ];
@@ -44,7 +48,8 @@ export const wurstmeister: Dialect = {
         // It changes the files of that image.
         ...(variables.get('CUSTOM_INIT_SCRIPT') ? ['CUSTOM_INIT_SCRIPT'] : []),
       ],
-      ...{ warnings, problems: [] },
+      warnings,
+      problems: [],
     };
   },
 };

@@ -183,7 +183,13 @@ const stepsWith = (updatesMax: number): Steps => ({
     if (known !== undefined && known.stateEpoch > stateEpoch) return refusal(ErrorCode.FENCED_STATE_EPOCH);
     if (keepsBegun && known?.stateEpoch === stateEpoch) return done([]);
     const state = {
-      ...{ place, stateEpoch, startOffset, leaderEpoch: 0, batches: [], createdMs: nowMs, writtenMs: nowMs },
+      place,
+      stateEpoch,
+      startOffset,
+      leaderEpoch: 0,
+      batches: [],
+      createdMs: nowMs,
+      writtenMs: nowMs,
       snapshotEpoch: known === undefined ? 0 : known.snapshotEpoch + 1,
       deliveryCompleteCount: startOffset === NO_START ? -1 : 0,
     };
@@ -214,7 +220,8 @@ const stepsWith = (updatesMax: number): Steps => ({
     return {
       records,
       response: {
-        ...{ errorCode: ErrorCode.NONE, errorMessage: null },
+        errorCode: ErrorCode.NONE,
+        errorMessage: null,
         found: { stateEpoch, startOffset, batches: [...batches] },
       },
     };

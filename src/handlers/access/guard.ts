@@ -47,7 +47,9 @@ export const onGroup = (operation: number): Guard =>
 
 export const onTransaction = (operation: number): Guard =>
   whole(({ transactionalId }: { readonly transactionalId: string }) => [
-    ...([operation, Resource.transactionalId, transactionalId] as const),
+    operation,
+    Resource.transactionalId,
+    transactionalId,
   ]);
 
 /** All have to agree; the first is asked first. */

@@ -31,7 +31,10 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
     if (denied.size === 0) return handler.handle(request, context);
     const allowed = topics.filter((topic) => !denied.has(topic));
     const refused = [...denied].map(({ name, topicId }) => ({
-      ...{ name, topicId, isInternal: false, partitions: [] },
+      name,
+      topicId,
+      isInternal: false,
+      partitions: [],
       errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     }));
     return changed(handler.handle({ ...request, topics: allowed }, context), (response) => ({

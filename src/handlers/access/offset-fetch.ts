@@ -21,7 +21,9 @@ const isOfSeveral = ({ header }: RequestContext): boolean => header.apiVersion >
 
 const ofOne = onGroup(describe);
 const ofEach = each('groups', 'groups', () => ({ groupId }: { readonly groupId: string }) => [
-  ...([describe, Resource.group, groupId] as const),
+  describe,
+  Resource.group,
+  groupId,
 ]);
 
 const ofGroups: Guard = (handler) => {
@@ -49,9 +51,13 @@ function split(topics: AskedTopics, context: RequestContext): Split {
   const refused = topics
     .filter((topic) => !allowed.includes(topic))
     .map(({ name, partitionIndexes, topicId }) => ({
-      ...{ name, topicId },
+      name,
+      topicId,
       partitions: partitionIndexes.map((partitionIndex) => ({
-        ...{ partitionIndex, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' },
+        partitionIndex,
+        committedOffset: -1,
+        committedLeaderEpoch: -1,
+        metadata: '',
         errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
       })),
     }));

@@ -76,7 +76,9 @@ const withoutHiddenOffsets: Guard<DescribeShareGroupOffsetsRequest, Offsets> = (
 export const shareOffsetsGuard = all(
   withoutHiddenOffsets,
   each('groups', 'groups', () => ({ groupId }: { readonly groupId: string }) => [
-    ...([describe, Resource.group, groupId] as const),
+    describe,
+    Resource.group,
+    groupId,
   ]),
 );
 

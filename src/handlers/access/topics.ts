@@ -36,7 +36,9 @@ const withoutConfigs = answering((response: Created, { rights }) => ({
     if (errorCode !== ErrorCode.NONE || rights.sees(describeConfigs, Resource.topic, name)) return topic;
     return {
       ...topic,
-      ...{ numPartitions: -1, replicationFactor: -1, configs: [] },
+      numPartitions: -1,
+      replicationFactor: -1,
+      configs: [],
       topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
     };
   }),

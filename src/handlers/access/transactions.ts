@@ -68,7 +68,9 @@ type Described = InputOf<typeof DescribeTransactionsResponse>;
 /** Topics that the client may not see are left out of a transaction that it may see. */
 export const describeTransactionsGuard = all(
   each('transactionalIds', 'transactionStates', () => (id: string) => [
-    ...([describe, Resource.transactionalId, id] as const),
+    describe,
+    Resource.transactionalId,
+    id,
   ]),
   answering((response: Described, { rights }) => ({
     ...response,

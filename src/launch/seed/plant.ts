@@ -133,8 +133,12 @@ async function writeOnce(
   if (isOfOthers || there >= records.length) return 0;
   const left = placed(records, name, count).map((list, index) => list.slice(own(index)));
   const producer = new Producer(cluster, {
-    ...{ topic: name, acks: -1, compression: CompressionCode.none, partition: null },
-    ...{ allowAutoTopicCreation: false, identity: { producerId, sequences } },
+    topic: name,
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: null,
+    allowAutoTopicCreation: false,
+    identity: { producerId, sequences },
   });
   await producer.start();
   while (left.some((list) => list.length > 0)) await producer.write(left.flatMap(takeBatch));

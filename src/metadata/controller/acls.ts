@@ -44,7 +44,13 @@ export function deleteAcls(
 function keyOf(acl: NewAcl | AclImage): string {
   const { host, operation, patternType, permissionType, principal, resourceName, resourceType } = acl;
   return JSON.stringify([
-    ...[resourceType, resourceName, patternType, principal, host, operation, permissionType],
+    resourceType,
+    resourceName,
+    patternType,
+    principal,
+    host,
+    operation,
+    permissionType,
   ]);
 }
 

@@ -30,23 +30,42 @@ export const CLUSTER_NAME = 'kafka-cluster';
 
 /** As Kafka writes them in its log. */
 export const resourceNames: Readonly<Record<number, string>> = {
-  ...{ 2: 'Topic', 3: 'Group', 4: 'Cluster', 5: 'TransactionalId', 6: 'DelegationToken', 7: 'User' },
+  2: 'Topic',
+  3: 'Group',
+  4: 'Cluster',
+  5: 'TransactionalId',
+  6: 'DelegationToken',
+  7: 'User',
 };
 export const operationNames: Readonly<Record<number, string>> = {
-  ...{ 2: 'ALL', 3: 'READ', 4: 'WRITE', 5: 'CREATE', 6: 'DELETE', 7: 'ALTER', 8: 'DESCRIBE' },
-  ...{ 9: 'CLUSTER_ACTION', 10: 'DESCRIBE_CONFIGS', 11: 'ALTER_CONFIGS', 12: 'IDEMPOTENT_WRITE' },
-  ...{ 13: 'CREATE_TOKENS', 14: 'DESCRIBE_TOKENS' },
+  2: 'ALL',
+  3: 'READ',
+  4: 'WRITE',
+  5: 'CREATE',
+  6: 'DELETE',
+  7: 'ALTER',
+  8: 'DESCRIBE',
+  9: 'CLUSTER_ACTION',
+  10: 'DESCRIBE_CONFIGS',
+  11: 'ALTER_CONFIGS',
+  12: 'IDEMPOTENT_WRITE',
+  13: 'CREATE_TOKENS',
+  14: 'DESCRIBE_TOKENS',
 };
 
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs } = Operation;
 
 /** The operations that a kind of resource has. */
 export const operationsOf: Readonly<Record<number, readonly number[]>> = {
-  [Resource.topic]: [
-    ...[read, write, create, Operation.delete, alter, describe, describeConfigs, alterConfigs],
-  ],
+  [Resource.topic]: [read, write, create, Operation.delete, alter, describe, describeConfigs, alterConfigs],
   [Resource.group]: [read, Operation.delete, describe, describeConfigs, alterConfigs],
   [Resource.cluster]: [
-    ...[create, alter, describe, clusterAction, describeConfigs, alterConfigs, Operation.idempotentWrite],
+    create,
+    alter,
+    describe,
+    clusterAction,
+    describeConfigs,
+    alterConfigs,
+    Operation.idempotentWrite,
   ],
 };

@@ -12,7 +12,13 @@ type Token = { readonly text: string; readonly isSign: boolean };
 const flags: readonly string[] = ['REQUIRED', 'REQUISITE', 'SUFFICIENT', 'OPTIONAL'];
 /** Escapes of quoted texts that Java knows; others stand for themselves. */
 const escapes: Readonly<Record<string, string>> = {
-  ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
 };
 
 /** The value of `sasl.jaas.config`. @throws with a reason that has none of its secrets. */

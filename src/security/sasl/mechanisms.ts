@@ -96,7 +96,9 @@ function beginnerOf(place: Place, options: MechanismOptions): () => Exchange {
     const { credentialOf, host, tokenOf } = options;
     const secret = host.random.bytes(SECRET_BYTES);
     const scram = {
-      ...{ mechanism: name, random: host.random, secret },
+      mechanism: name,
+      random: host.random,
+      secret,
       credentialOf: (user: string) => credentialOf(name, user),
       tokenOf: (id: string) => tokenOf?.(name, id),
     };
@@ -175,7 +177,10 @@ function keySource({ sources, value }: Place, { host, logger }: MechanismOptions
   }
   const numberOf = (name: string): number => integerValue(value(name)!);
   const source = new KeySource({
-    ...{ url, host, logger, refreshMs: numberOf('sasl.oauthbearer.jwks.endpoint.refresh.ms') },
+    url,
+    host,
+    logger,
+    refreshMs: numberOf('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
     retryMs: numberOf('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
     retryMsMax: numberOf('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
   });

@@ -135,8 +135,14 @@ export class ClientMetrics {
     const instance: Instance = isSame
       ? known
       : {
-          ...{ client, wanted, subscriptionId, hasEnded: false, lastError: ErrorCode.NONE, heardAtMs: nowMs },
-          ...{ askedAtMs: Number.NEGATIVE_INFINITY, reportedAtMs: Number.NEGATIVE_INFINITY },
+          client,
+          wanted,
+          subscriptionId,
+          hasEnded: false,
+          lastError: ErrorCode.NONE,
+          heardAtMs: nowMs,
+          askedAtMs: Number.NEGATIVE_INFINITY,
+          reportedAtMs: Number.NEGATIVE_INFINITY,
           series: known?.series ?? new Map(),
         };
     instance.heardAtMs = nowMs;

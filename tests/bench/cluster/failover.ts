@@ -187,11 +187,9 @@ async function firstCommit(
       const { topics } = await connection.send(
         { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
         {
-          ...{
-            groupId: group,
-            generationIdOrMemberEpoch: membership.generationId,
-            memberId: membership.memberId,
-          },
+          groupId: group,
+          generationIdOrMemberEpoch: membership.generationId,
+          memberId: membership.memberId,
           topics: [
             {
               name: 'resting',
@@ -255,7 +253,9 @@ export async function coordinators(): Promise<readonly Bound[]> {
   return [
     {
       what: `\`kill -9\` of a broker with ${GROUPS} groups: until a member's commit is taken, longest of ${tookMs.length}`,
-      ...{ value: highest(tookMs), unit: 'ms', max: 400 },
+      value: highest(tookMs),
+      unit: 'ms',
+      max: 400,
     },
     { what: 'committed offsets that are behind', value: behind, unit: '', max: 0 },
   ];

@@ -134,14 +134,20 @@ export async function recovery(seconds: number, gigabytes: number): Promise<read
   await cluster.close();
   await nodes.remove();
   const rate = (what: string, tookS: number): Bound => ({
-    ...{ what, value: (gigabytes * 1000) / tookS, unit: 'MB/s', max: null, min: 150 },
+    what,
+    value: (gigabytes * 1000) / tookS,
+    unit: 'MB/s',
+    max: null,
+    min: 150,
   });
   return [
     rate(`a broker that was away catches up with ${gigabytes} GB, its start included`, caughtUpS),
     rate('a broker whose disk was replaced has them again', rebuiltS),
     {
       what: 'acknowledgement p99 at 500 records/s meanwhile, against before',
-      ...{ value: busyMs / calmMs, unit: '×', max: 2 },
+      value: busyMs / calmMs,
+      unit: '×',
+      max: 2,
     },
   ];
 }

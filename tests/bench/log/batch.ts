@@ -47,8 +47,11 @@ async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Prom
   const pid = broker.child.pid!;
   const topic = `large-${codec}`;
   await createTopic(cluster, topic, 1, [
-    ...['cleanup.policy=compact', 'min.cleanable.dirty.ratio=0.01', `max.message.bytes=${PLAIN_SIZE_BYTES}`],
-    ...['segment.ms=1000', `segment.bytes=${2 * PLAIN_SIZE_BYTES}`],
+    'cleanup.policy=compact',
+    'min.cleanable.dirty.ratio=0.01',
+    `max.message.bytes=${PLAIN_SIZE_BYTES}`,
+    'segment.ms=1000',
+    `segment.bytes=${2 * PLAIN_SIZE_BYTES}`,
   ]);
   const batch = largeBatch(codec);
   const connection = await cluster.any();

@@ -32,7 +32,8 @@ function* batches(): Generator<Buffer> {
     const records = Array.from({ length: RECORDS_PER_BATCH }, () => ({
       // The stride has no common divisor with KEYS: each key occurs equally often, and far apart.
       key: Buffer.from(`key ${(at++ * 7919) % KEYS}`),
-      ...{ timestamp: Date.now(), value },
+      timestamp: Date.now(),
+      value,
     }));
     const batch = buildBatch({ records });
     sizeBytes += batch.length;
@@ -45,7 +46,9 @@ async function clean(address: string): Promise<Cleaned> {
   // Delays compaction until all records are written.
   const lag = 'min.compaction.lag.ms';
   await createTopic(cluster, TOPIC, 1, [
-    ...['cleanup.policy=compact', 'min.cleanable.dirty.ratio=0.01', 'segment.bytes=33554432'],
+    'cleanup.policy=compact',
+    'min.cleanable.dirty.ratio=0.01',
+    'segment.bytes=33554432',
     `${lag}=86400000`,
   ]);
   const connection = await cluster.any();

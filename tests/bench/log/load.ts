@@ -58,7 +58,8 @@ async function offer(
   portions: readonly Portion[],
 ): Promise<readonly Portion[]> {
   const answer = await connection.send(produceExchange, {
-    ...{ acks: -1, timeoutMs: TIMEOUT_MS },
+    acks: -1,
+    timeoutMs: TIMEOUT_MS,
     topicData: [
       {
         name: topic,

@@ -32,7 +32,9 @@ const settings = ['log.cleaner.backoff.ms=200', 'log.segment.delete.delay.ms=100
 function batch(): Buffer {
   const value = Buffer.alloc(BATCH_SIZE_BYTES / RECORDS_PER_BATCH - 16, 'x');
   const records = Array.from({ length: RECORDS_PER_BATCH }, (_, number) => ({
-    ...{ timestamp: Date.now(), key: Buffer.from(`key ${number}`), value },
+    timestamp: Date.now(),
+    key: Buffer.from(`key ${number}`),
+    value,
   }));
   return buildBatch({ records });
 }

@@ -28,8 +28,15 @@ const java = (...[name, words]: Parameters<typeof javaArguments>): Make => ({
 
 export const javaConsumer = (protocol: 'classic' | 'consumer'): Make =>
   java('kafka-verifiable-consumer', [
-    ...['--topic', TOPIC, '--group-id', GROUP, '--group-protocol', protocol],
-    ...['--reset-policy', 'earliest', '--verbose'],
+    '--topic',
+    TOPIC,
+    '--group-id',
+    GROUP,
+    '--group-protocol',
+    protocol,
+    '--reset-policy',
+    'earliest',
+    '--verbose',
   ]);
 
 export const javaShareConsumer = (mode: 'explicit' | 'implicit'): Make =>
@@ -56,20 +63,22 @@ export const makes: Readonly<Record<string, Make>> = {
     prepare: installClient,
     words: (bootstrap) => [
       process.execPath,
-      ...[
-        'compat-tests/kafka-javascript/follow.cjs',
-        cacheFolder('kafka-javascript'),
-        bootstrap,
-        GROUP,
-        TOPIC,
-      ],
+      'compat-tests/kafka-javascript/follow.cjs',
+      cacheFolder('kafka-javascript'),
+      bootstrap,
+      GROUP,
+      TOPIC,
     ],
   },
   platformatic: {
     prepare: installPlatformatic,
     words: (bootstrap) => [
       platformaticNode(),
-      ...['compat-tests/platformatic/follow.cjs', platformaticFolder(), bootstrap, GROUP, TOPIC],
+      'compat-tests/platformatic/follow.cjs',
+      platformaticFolder(),
+      bootstrap,
+      GROUP,
+      TOPIC,
     ],
   },
 };

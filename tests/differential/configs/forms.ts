@@ -38,8 +38,16 @@ const controllerNames = [
 ];
 const bindings = ['', '', '', '0.0.0.0', 'localhost', '127.0.0.1', '[::1]', '[::]', 'kafka1', '10.0.0.7'];
 const names = [
-  ...['localhost', 'localhost', 'kafka', 'kafka1', 'broker-0.example.com', '127.0.0.1', '192.168.1.20'],
-  ...['[::1]', '[2001:db8::7]', 'kafka-0.kafka-headless.default.svc.cluster.local'],
+  'localhost',
+  'localhost',
+  'kafka',
+  'kafka1',
+  'broker-0.example.com',
+  '127.0.0.1',
+  '192.168.1.20',
+  '[::1]',
+  '[2001:db8::7]',
+  'kafka-0.kafka-headless.default.svc.cluster.local',
 ];
 const combined = 'broker,controller';
 const roles = [combined, combined, combined, combined, combined, combined, 'broker', 'broker', 'controller'];
@@ -84,21 +92,17 @@ export function drawForm(draw: Draw): Entries {
 }
 
 const directories = [
-  ...[
-    '/tmp/kraft-combined-logs',
-    '/var/lib/kafka/data',
-    '/bitnami/kafka/data',
-    'kafka-logs',
-    './data',
-    '/d1,/d2',
-  ],
-  ...[
-    '/var/lib/kafka/data-0/kafka-log0',
-    '/data/with space',
-    'C:/kafka/logs',
-    'C:\\\\kafka\\\\logs',
-    '/d1,/d2',
-  ],
+  '/tmp/kraft-combined-logs',
+  '/var/lib/kafka/data',
+  '/bitnami/kafka/data',
+  'kafka-logs',
+  './data',
+  '/d1,/d2',
+  '/var/lib/kafka/data-0/kafka-log0',
+  '/data/with space',
+  'C:/kafka/logs',
+  'C:\\\\kafka\\\\logs',
+  '/d1,/d2',
 ];
 
 function drawListeners(draw: Draw): readonly Listener[] {

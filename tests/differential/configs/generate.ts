@@ -13,7 +13,11 @@ export function singleKeys(isKnown: (name: string) => boolean): readonly ConfigK
   return brokerKeyRows
     .filter(([name, type]) => isKnown(name) && type !== 'CLASS' && !addressing.test(name))
     .map(([name, type, defaultValue, validValues, updateMode]) => ({
-      ...{ name, type, defaultValue, validValues, updateMode },
+      name,
+      type,
+      defaultValue,
+      validValues,
+      updateMode,
     }));
 }
 

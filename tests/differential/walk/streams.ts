@@ -23,10 +23,8 @@ async function found(world: World): Promise<void> {
   const topics = [`~${topic}`, ...own].map((one) => `{ name: ${one}, numPartitions: ${taskCount} }`);
   await world.ask(`a CreateTopics v7 { topics: [${topics.join(', ')}] }`);
   const settings = [
-    ...[
-      '{ name: streams.assignment.interval.ms, value: 0 }',
-      '{ name: streams.session.timeout.ms, value: 60000 }',
-    ],
+    '{ name: streams.assignment.interval.ms, value: 0 }',
+    '{ name: streams.session.timeout.ms, value: 60000 }',
     '{ name: streams.initial.rebalance.delay.ms, value: 0 }',
     `{ name: streams.num.standby.replicas, value: ${random.below(3)} }`,
   ];
@@ -40,7 +38,10 @@ async function found(world: World): Promise<void> {
     `{ subtopologyId: "1", repartitionSourceTopics: [{ name: ~${topic}-words }]${counts} }`,
   ];
   const group: StreamsGroup = {
-    ...{ name, topic, taskCount, members: [] },
+    name,
+    topic,
+    taskCount,
+    members: [],
     topology: `topology: { subtopologies: [${parts.join(' ')}] }`,
   };
   world.streamsGroups.push(group);
@@ -66,7 +67,10 @@ async function join(world: World, group: StreamsGroup): Promise<void> {
     isAway: false,
   };
   const answer = await beat(world, group, member, [
-    ...['rebalanceTimeoutMs: 60000', `processId: ${process}`, nothing, group.topology],
+    'rebalanceTimeoutMs: 60000',
+    `processId: ${process}`,
+    nothing,
+    group.topology,
     random.pick(['rackId: r', '', '']),
     random.pick([`userEndpoint: { host: h, port: ${random.between(1, 9)} }`, '']),
   ]);

@@ -99,7 +99,13 @@ async function beginTransactional(world: World): Promise<void> {
     `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${name}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
   transactional.push({
-    ...{ name, id, epoch, sequences: new Map(), sent: [], open: new Set(), groups: new Set() },
+    name,
+    id,
+    epoch,
+    sequences: new Map(),
+    sent: [],
+    open: new Set(),
+    groups: new Set(),
     isSecond: world.random.chance(0.5),
   });
 }
@@ -213,7 +219,13 @@ async function fence(world: World): Promise<void> {
   for (const topic of world.topics) topic.openBy.delete(producer);
   for (const one of producer.open) one.endOffset++;
   transactional.splice(transactional.indexOf(producer), 1, {
-    ...{ name: producer.name, id, epoch, sequences: new Map(), sent: [], open: new Set(), groups: new Set() },
+    name: producer.name,
+    id,
+    epoch,
+    sequences: new Map(),
+    sent: [],
+    open: new Set(),
+    groups: new Set(),
     isSecond: world.random.chance(0.5),
   });
 }

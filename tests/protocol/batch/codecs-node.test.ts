@@ -12,26 +12,29 @@ const text = Buffer.from('it was the best of times, it was the worst of times; '
 
 beforeAll(() => {
   buildSync({
-    ...{ entryPoints: ['protocol/batch/codecs-thread.ts'], outfile: file, bundle: true, logLevel: 'warning' },
-    ...{ platform: 'node', target: 'node20', format: 'cjs', packages: 'external' },
+    entryPoints: ['protocol/batch/codecs-thread.ts'],
+    outfile: file,
+    bundle: true,
+    logLevel: 'warning',
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    packages: 'external',
   });
 });
 
 const NOW_MS = 1_700_000_000_000;
 const defaults: ValidateConfig = {
-  ...{
-    partitionName: 't-0',
-    messageSizeBytesMax: 10e6,
-    segmentSizeBytesMax: 1e9,
-    decompressedSizeBytesMax: 1e9,
-  },
-  ...{
-    isCompacted: false,
-    timestampType: 'CreateTime',
-    timestampBeforeMsMax: 2 ** 63,
-    timestampAfterMsMax: 1000,
-  },
-  ...{ compression: 'producer', compressionLevel: null },
+  partitionName: 't-0',
+  messageSizeBytesMax: 10e6,
+  segmentSizeBytesMax: 1e9,
+  decompressedSizeBytesMax: 1e9,
+  isCompacted: false,
+  timestampType: 'CreateTime',
+  timestampBeforeMsMax: 2 ** 63,
+  timestampAfterMsMax: 1000,
+  compression: 'producer',
+  compressionLevel: null,
 };
 const { none, gzip, lz4 } = CompressionCode;
 const validations: Readonly<
@@ -40,10 +43,14 @@ const validations: Readonly<
   'a batch that keeps its codec': { config: defaults, compression: gzip, timestamp: NOW_MS },
   'a plain batch': { config: defaults, compression: none, timestamp: NOW_MS },
   'a batch that gets its time here': {
-    ...{ config: { ...defaults, timestampType: 'LogAppendTime' }, compression: lz4, timestamp: 5 },
+    config: { ...defaults, timestampType: 'LogAppendTime' },
+    compression: lz4,
+    timestamp: 5,
   },
   'a batch for another codec': {
-    ...{ config: { ...defaults, compression: 'gzip' }, compression: none, timestamp: NOW_MS },
+    config: { ...defaults, compression: 'gzip' },
+    compression: none,
+    timestamp: NOW_MS,
   },
   'a batch from tomorrow': { config: defaults, compression: lz4, timestamp: NOW_MS + 86_400_000 },
 };

@@ -275,7 +275,10 @@ describe.each(['none', 'gzip', 'zstd'] as const)('search by time inside a batch,
 
   test('log append time counts for all records', () => {
     const stamped = buildBatch({
-      ...{ records, baseOffset: 100, compression: CompressionCode[codec], logAppendTimeMs: 1000 },
+      records,
+      baseOffset: 100,
+      compression: CompressionCode[codec],
+      logAppendTimeMs: 1000,
     });
     expect(firstRecordAtOrAfter(stamped, 0, 1000)).toEqual({ offset: 100, timestamp: 1000 });
     expect(recordOfMaxTimestamp(stamped, 0)).toEqual({ offset: 100, timestamp: 1000 });

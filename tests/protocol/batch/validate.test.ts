@@ -436,8 +436,12 @@ test('mutated batches never throw, and accepted ones can be read', () => {
   const { NONE, UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, INVALID_TIMESTAMP } = AppendErrorCode;
   const { UNSUPPORTED_COMPRESSION_TYPE, INVALID_RECORD } = AppendErrorCode;
   for (const code of [
-    ...[NONE, UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, INVALID_TIMESTAMP],
-    ...[UNSUPPORTED_COMPRESSION_TYPE, INVALID_RECORD],
+    NONE,
+    UNKNOWN_SERVER_ERROR,
+    CORRUPT_MESSAGE,
+    INVALID_TIMESTAMP,
+    UNSUPPORTED_COMPRESSION_TYPE,
+    INVALID_RECORD,
   ])
     expect([code, (seen.get(code) ?? 0) > 50]).toEqual([code, true]);
 });

@@ -23,7 +23,12 @@ export function drawChangingPlan(seed: number, random: SeededRandom): Plan {
   if (movedFactors.some((factor) => factor < 3)) faultEveryMs.wipe = 0;
   return {
     ...plan,
-    ...{ movedFactors, stormMs, faultEveryMs, restMs: 40, consumerGroups: [], applications: [] },
+    movedFactors,
+    stormMs,
+    faultEveryMs,
+    restMs: 40,
+    consumerGroups: [],
+    applications: [],
     idempotentProducers: Math.max(1, plan.idempotentProducers),
     topics: plan.topics.map((topic) => ({ ...topic, replicas: random.pick(movedFactors) })),
   };

@@ -70,7 +70,10 @@ export class StreamsMember extends SimulatedClient {
     this.#isFull = true;
     const sentMs = scene.world.scheduler.nowMs;
     const answer = await this.ask(node, exchange, {
-      ...{ groupId, memberId: this.#memberId, memberEpoch: this.#epoch, endpointInformationEpoch: -1 },
+      groupId,
+      memberId: this.#memberId,
+      memberEpoch: this.#epoch,
+      endpointInformationEpoch: -1,
       ...(isFull ? this.#everything() : {}),
     });
     const { activeTasks, errorCode, memberEpoch } = answer;

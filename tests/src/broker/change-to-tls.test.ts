@@ -70,7 +70,11 @@ test('no write fails while brokers restart with other links', async () => {
   const topic = { name: 't', partitions: 1, replicationFactor: 3, configs: [] };
   expect((await createTopics(cluster, [topic]))[0]!.error).toBeNull();
   const producer = new Producer(cluster, {
-    ...{ topic: 't', acks: -1, compression: 0, partition: 0, allowAutoTopicCreation: false },
+    topic: 't',
+    acks: -1,
+    compression: 0,
+    partition: 0,
+    allowAutoTopicCreation: false,
   });
   await producer.start();
   let count = 0;

@@ -482,7 +482,13 @@ test('a consumer is directed to the replica in its rack, which serves it', async
 test('links between brokers are accepted only on the announced port', async () => {
   const cluster = await started();
   const hello = encodeHello({
-    ...{ nodeId: 9, incarnation: 'x', bootId: 'y', formats: [1, 1], link: 1, host: '', port: 1, said: null },
+    nodeId: 9,
+    incarnation: 'x',
+    bootId: 'y',
+    formats: [1, 1],
+    link: 1,
+    host: '',
+    port: 1,
     clusterId: cluster.broker(1).clusterId,
   });
   const greet = async (port: number): Promise<number> => {

@@ -30,9 +30,9 @@ function unpack(): void {
 
 async function connected(broker: Broker, account: Account | null): Promise<Cluster> {
   const settings = new Map([
-    ...([['security.protocol', account === null ? 'PLAINTEXT' : 'SASL_SSL']] as const),
-    ...([['ssl.truststore.location', certificatePath('ca')]] as const),
-    ...([['sasl.mechanism', 'SCRAM-SHA-512']] as const),
+    ['security.protocol', account === null ? 'PLAINTEXT' : 'SASL_SSL'],
+    ['ssl.truststore.location', certificatePath('ca')],
+    ['sasl.mechanism', 'SCRAM-SHA-512'],
   ]);
   const bootstrap = parseBootstrap(broker.bootstrapServers)!;
   const security = await clientSecurity(settings, null, account);
@@ -44,7 +44,10 @@ async function contentsOf(cluster: Cluster): Promise<object> {
   const topic = await cluster.topic('orders');
   const ends = await listOffsets(cluster, topic, latestTimestamp, [0, 1]);
   const positions = [0, 1].map((partition) => ({
-    ...{ topic: 'orders', partition, offset: 0, endOffset: ends.get(partition)! },
+    topic: 'orders',
+    partition,
+    offset: 0,
+    endOffset: ends.get(partition)!,
   }));
   const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 100 });
   const values: string[] = [];

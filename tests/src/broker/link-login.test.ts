@@ -9,8 +9,14 @@ import { elapse, elapseUntil } from '../../support/memory-client';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 
 const hello = encodeHello({
-  ...{ nodeId: 2, incarnation: 'i', bootId: 'b', formats: [1, 1], clusterId: null, link: 0 },
-  ...{ host: '', port: 1 },
+  nodeId: 2,
+  incarnation: 'i',
+  bootId: 'b',
+  formats: [1, 1],
+  clusterId: null,
+  link: 0,
+  host: '',
+  port: 1,
 });
 
 const startVoter = (

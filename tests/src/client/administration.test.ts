@@ -43,18 +43,19 @@ test('a group of the newer protocol tells what each member is to have', async ()
     69: () => ({
       groups: [
         {
-          ...{
-            errorCode: 0,
-            errorMessage: null,
-            groupId: 'g',
-            groupState: 'Stable',
-            groupEpoch: 4,
-            assignmentEpoch: 3,
-          },
+          errorCode: 0,
+          errorMessage: null,
+          groupId: 'g',
+          groupState: 'Stable',
+          groupEpoch: 4,
+          assignmentEpoch: 3,
           assignorName: 'uniform',
           members: [
             {
-              ...{ ...member, memberEpoch: 4, subscribedTopicNames: ['t'], memberType: 1 },
+              ...member,
+              memberEpoch: 4,
+              subscribedTopicNames: ['t'],
+              memberType: 1,
               assignment: { topicPartitions: [] },
               targetAssignment: { topicPartitions },
             },
@@ -64,7 +65,9 @@ test('a group of the newer protocol tells what each member is to have', async ()
     }),
   });
   expect(await describeAnyGroup(cluster, 'g')).toMatchObject({
-    ...{ state: 'Stable', epoch: 4, targetEpoch: 3 },
+    state: 'Stable',
+    epoch: 4,
+    targetEpoch: 3,
     members: [{ assigned: [], target: [{ topic: 't', partitions: [0, 1] }], epoch: 4, isUpgraded: true }],
   });
 });
@@ -90,7 +93,11 @@ test('a member of a streams group has the partitions that its active tasks read'
     89: () => ({
       groups: [
         {
-          ...{ ...unknown, errorCode: 0, groupState: 'Stable', groupEpoch: 4, assignmentEpoch: 4 },
+          ...unknown,
+          errorCode: 0,
+          groupState: 'Stable',
+          groupEpoch: 4,
+          assignmentEpoch: 4,
           topology: {
             epoch: 0,
             subtopologies: [
@@ -100,8 +107,14 @@ test('a member of a streams group has the partitions that its active tasks read'
           },
           members: [
             {
-              ...{ ...member, memberEpoch: 4, topologyEpoch: 0, processId: 'p', isClassic: false },
-              ...{ clientTags: [], taskOffsets: [], taskEndOffsets: [] },
+              ...member,
+              memberEpoch: 4,
+              topologyEpoch: 0,
+              processId: 'p',
+              isClassic: false,
+              clientTags: [],
+              taskOffsets: [],
+              taskEndOffsets: [],
               assignment: tasks('0'),
               targetAssignment: tasks('1'),
             },
@@ -137,21 +150,21 @@ test('a classic group is described where the newer protocol does not know it', a
     15: () => ({
       groups: [
         {
-          ...{
-            errorCode: 0,
-            errorMessage: null,
-            groupId: 'g',
-            groupState: 'Stable',
-            protocolType: 'connect',
-            protocolData: 'x',
-          },
+          errorCode: 0,
+          errorMessage: null,
+          groupId: 'g',
+          groupState: 'Stable',
+          protocolType: 'connect',
+          protocolData: 'x',
           members: [{ ...member, memberMetadata: Buffer.alloc(0), memberAssignment: Buffer.from([1]) }],
         },
       ],
     }),
   });
   expect(await describeAnyGroup(cluster, 'g')).toMatchObject({
-    ...{ state: 'Stable', assignor: 'x', epoch: null },
+    state: 'Stable',
+    assignor: 'x',
+    epoch: null,
     members: [{ memberId: 'm', assigned: [], target: null }],
   });
 });
@@ -270,9 +283,15 @@ test('a share group has members with partitions in common, and the start of each
     77: () => ({
       groups: [
         {
-          ...{ ...unknown, errorCode: 0, groupState: 'Stable', assignorName: 'simple' },
+          ...unknown,
+          errorCode: 0,
+          groupState: 'Stable',
+          assignorName: 'simple',
           members: ['m', 'n'].map((memberId) => ({
-            ...{ ...member, memberId, memberEpoch: 1, subscribedTopicNames: ['t'] },
+            ...member,
+            memberId,
+            memberEpoch: 1,
+            subscribedTopicNames: ['t'],
             assignment: { topicPartitions },
           })),
         },
@@ -294,7 +313,8 @@ test('a share group has members with partitions in common, and the start of each
   });
   const assigned = [{ topic: 't', partitions: [0] }];
   expect(await describeAnyGroup(cluster, 'g')).toMatchObject({
-    ...{ type: 'share', state: 'Stable' },
+    type: 'share',
+    state: 'Stable',
     members: [
       { memberId: 'm', assigned },
       { memberId: 'n', assigned },

@@ -325,7 +325,10 @@ test('after the loss of a broker, the next leader takes the same batch and retur
   for (const nodeId of [1, 2]) alive.set(nodeId, await broker(scripts()));
   const cluster = clusterOf([alive.get(1)!.port]);
   const producer = new Producer(cluster, {
-    ...{ topic: 't', acks: -1, compression: CompressionCode.none, partition: 0 },
+    topic: 't',
+    acks: -1,
+    compression: CompressionCode.none,
+    partition: 0,
     allowAutoTopicCreation: false,
   });
   await producer.start();

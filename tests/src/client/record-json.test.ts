@@ -14,7 +14,10 @@ test('an object is a record if it has a value and only fields of records', () =>
 test('the topic and the offset of a record are those of its source', () => {
   const json = { topic: 'other', offset: 9, partition: 2, value: 'v', headers: [{ name: 'h', value: null }] };
   expect(recordOfJson(json, 5)).toEqual({
-    ...{ timestamp: 5, partition: 2, key: null, value: Buffer.from('v') },
+    timestamp: 5,
+    partition: 2,
+    key: null,
+    value: Buffer.from('v'),
     headers: [{ key: 'h', value: null }],
   });
 });

@@ -12,8 +12,13 @@ const to = { nodeId: 2, incarnation: '1' };
 const group = 300;
 
 const entry = (index: number, bytes: Buffer, maxTimestamp = 1_767_225_600_000): LogEntry => ({
-  ...{ index, term: 7, kind: EntryKind.batch, baseOffset: 10 * index, nextOffset: 10 * index + 3 },
-  ...{ maxTimestamp, bytes },
+  index,
+  term: 7,
+  kind: EntryKind.batch,
+  baseOffset: 10 * index,
+  nextOffset: 10 * index + 3,
+  maxTimestamp,
+  bytes,
 });
 
 /** One message of each kind, with special values. */
@@ -23,7 +28,13 @@ const samples: readonly RaftMessage[] = [
   { kind: 'vote', from, to, term: 8, lastIndex: 2 ** 53 - 1, lastTerm: 7, transfer: true },
   { kind: 'vote-response', from, to, term: 8, granted: false },
   {
-    ...{ kind: 'append', from, to, term: 7, previousIndex: 41, previousTerm: 6, commitIndex: 40 },
+    kind: 'append',
+    from,
+    to,
+    term: 7,
+    previousIndex: 41,
+    previousTerm: 6,
+    commitIndex: 40,
     entries: [entry(42, Buffer.from('batch')), entry(44, Buffer.alloc(0), -1)],
   },
   { kind: 'append', from, to, term: 7, previousIndex: 0, previousTerm: 0, commitIndex: 0, entries: [] },

@@ -32,14 +32,12 @@ test('over real sockets entries of all sizes arrive unchanged, and the end of a 
   one.links.setAddress(2, '127.0.0.1', two.port);
   await until(() => heard.every(({ events }) => events.length === 1));
   const entries = [0, 10, 5_000, 70_000, 3_000_000].map((sizeBytes, at) => ({
-    ...{
-      index: at + 1,
-      term: 1,
-      kind: EntryKind.batch,
-      baseOffset: at,
-      nextOffset: at + 1,
-      maxTimestamp: at,
-    },
+    index: at + 1,
+    term: 1,
+    kind: EntryKind.batch,
+    baseOffset: at,
+    nextOffset: at + 1,
+    maxTimestamp: at,
     bytes: Buffer.alloc(sizeBytes, 1 + at),
   }));
   const message = { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const;

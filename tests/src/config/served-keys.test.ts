@@ -10,7 +10,8 @@ const tables =
 /** Named in src/, but without effect. */
 const onlyNamed = [
   // Read by kafka-storage, and by tools for their own connection.
-  ...['metadata.log.dir', 'sasl.jaas.config'],
+  'metadata.log.dir',
+  'sasl.jaas.config',
   'unclean.leader.election.enable',
 ];
 

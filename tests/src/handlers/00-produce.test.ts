@@ -282,8 +282,10 @@ test('a small batch does not overtake a large one of its producer', async () => 
   const plain = { producerId: 9, producerEpoch: 0 };
   const packed = { ...plain, compression: CompressionCode.gzip };
   const batches = [
-    ...[batch([large], { ...plain, baseSequence: 0 }), batch(['a'], { ...plain, baseSequence: 1 })],
-    ...[batch([large], { ...packed, baseSequence: 2 }), batch(['b'], { ...plain, baseSequence: 3 })],
+    batch([large], { ...plain, baseSequence: 0 }),
+    batch(['a'], { ...plain, baseSequence: 1 }),
+    batch([large], { ...packed, baseSequence: 2 }),
+    batch(['b'], { ...plain, baseSequence: 3 }),
   ];
   for (const records of batches) {
     client.send(ProduceRequest, 9, {

@@ -31,8 +31,13 @@ test('with one, the rules that match a filter are listed by resource', async () 
     creations: [...rules, 'allow alice write topic orders', 'allow dora all topic *'].map(ruleOf),
   });
   const all = {
-    ...{ resourceTypeFilter: 2, resourceNameFilter: null, patternTypeFilter: 1 },
-    ...{ principalFilter: null, hostFilter: null, operation: 1, permissionType: 1 },
+    resourceTypeFilter: 2,
+    resourceNameFilter: null,
+    patternTypeFilter: 1,
+    principalFilter: null,
+    hostFilter: null,
+    operation: 1,
+    permissionType: 1,
   };
   const found = async (filter: object): Promise<string[]> => {
     const { resources } = (await asAlice(29, 3, { ...all, ...filter })) as DescribeAclsResponse;

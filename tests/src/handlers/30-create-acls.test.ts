@@ -30,25 +30,26 @@ test('with one, each rule succeeds or fails by itself, and counts at once', asyn
   const { asAlice, asBob, broker } = await startWithAuthorizer();
   const good = ruleOf('allow alice create topic a');
   const creations = [
-    ...[
-      good,
-      good,
-      { ...good, resourceName: '' },
-      { ...good, principal: 'alice' },
-      { ...good, operation: 99 },
-    ],
-    ...[
-      { ...good, resourceType: 1 },
-      { ...good, resourcePatternType: 2 },
-      { ...good, permissionType: 1 },
-    ],
+    good,
+    good,
+    { ...good, resourceName: '' },
+    { ...good, principal: 'alice' },
+    { ...good, operation: 99 },
+    { ...good, resourceType: 1 },
+    { ...good, resourcePatternType: 2 },
+    { ...good, permissionType: 1 },
     ruleOf('allow alice create cluster mine'),
   ];
   const { results } = (await asBob(30, 3, { creations })) as CreateAclsResponse;
   expect(results.map(({ errorCode, errorMessage }) => `${errorCode} ${errorMessage}`)).toEqual([
-    ...['0 ', '0 ', '42 Resource name should not be empty'],
-    ...['42 The principal alice has no type: write User:alice', '42 Invalid operation 99'],
-    ...['42 Invalid resourceType 1', '42 Invalid patternType 2', '42 Invalid permissionType 1'],
+    '0 ',
+    '0 ',
+    '42 Resource name should not be empty',
+    '42 The principal alice has no type: write User:alice',
+    '42 Invalid operation 99',
+    '42 Invalid resourceType 1',
+    '42 Invalid patternType 2',
+    '42 Invalid permissionType 1',
     '42 The only valid name for the CLUSTER resource is kafka-cluster',
   ]);
   expect(broker.broker.services.metadata.image.acls.size).toBe(1);

@@ -30,8 +30,13 @@ test('with one, the rules that match are gone and returned, also after a restart
   const { asBob, broker } = await startWithAuthorizer();
   await asBob(30, 3, { creations: ['a', 'b', 'b*'].map((name) => ruleOf(`allow alice read topic ${name}`)) });
   const filter = {
-    ...{ resourceTypeFilter: 2, resourceNameFilter: 'b', patternTypeFilter: 3 },
-    ...{ principalFilter: null, hostFilter: null, operation: 1, permissionType: 1 },
+    resourceTypeFilter: 2,
+    resourceNameFilter: 'b',
+    patternTypeFilter: 3,
+    principalFilter: null,
+    hostFilter: null,
+    operation: 1,
+    permissionType: 1,
   };
   expect(await asBob(31, 3, { filters: [filter, { ...filter, operation: 0 }] })).toMatchObject({
     filterResults: [

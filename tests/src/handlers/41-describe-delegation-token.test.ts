@@ -23,7 +23,9 @@ test('a client sees its own tokens and those that it may renew', async () => {
   expect(await idsOf(bob, null)).toEqual([shared.tokenId]);
   const [described] = (await describeTokens(broker, bob, null)).tokens;
   expect(described).toMatchObject({
-    ...{ principalName: 'alice', tokenRequesterPrincipalName: 'alice', hmac: shared.hmac },
+    principalName: 'alice',
+    tokenRequesterPrincipalName: 'alice',
+    hmac: shared.hmac,
     renewers: [{ principalType: 'User', principalName: 'bob' }],
   });
 });

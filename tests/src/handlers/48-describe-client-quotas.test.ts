@@ -7,7 +7,10 @@ test('lists the entities that have all types and names of the filter', async () 
   const broker = await startSimulatedBroker();
   const values = { consumer_byte_rate: 5 };
   const entities = [
-    ...[{ user: 'ann' }, { user: null }, { user: 'ann', 'client-id': 'app' }, { 'client-id': 'app' }],
+    { user: 'ann' },
+    { user: null },
+    { user: 'ann', 'client-id': 'app' },
+    { 'client-id': 'app' },
     { 'client-id': null },
   ];
   await setQuotas(

@@ -15,7 +15,8 @@ test('says which passwords users have, and none of them', async () => {
     { ...upsertion, name: 'bob', mechanism: 2, iterations: 8192 },
   ];
   await ask(AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, 0, {
-    ...{ deletions: [], upsertions },
+    deletions: [],
+    upsertions,
   });
   const describe = async (users: readonly string[] | null) => {
     const names = users?.map((name) => ({ name })) ?? null;

@@ -14,7 +14,10 @@ const describeApi = [DescribeUserScramCredentialsRequest, DescribeUserScramCrede
 
 const salt = Buffer.from('salt');
 const set = (name: string, mechanism: number, password: string, iterations = 4096) => ({
-  ...{ name, mechanism, iterations, salt },
+  name,
+  mechanism,
+  iterations,
+  salt,
   saltedPassword: saltedPassword(scramMechanisms[mechanism - 1]!, password, salt, iterations),
 });
 

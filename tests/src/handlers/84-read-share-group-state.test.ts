@@ -8,7 +8,9 @@ test('returns the state, and from then on refuses earlier leaders', async () => 
   const held = { firstOffset: 6, lastOffset: 7, deliveryState: 0, deliveryCount: 2 };
   await client.write(1, 1, 5, [held]);
   expect(await client.read(4)).toMatchObject({
-    ...{ errorCode: 0, stateEpoch: 1, startOffset: 5 },
+    errorCode: 0,
+    stateEpoch: 1,
+    startOffset: 5,
     stateBatches: [held],
   });
   expect(await client.read(3)).toMatchObject({ errorCode: ErrorCode.FENCED_LEADER_EPOCH });

@@ -3,7 +3,10 @@ import { StateClient } from '../../support/share-states';
 import { servedVersions } from '../../support/simulated-broker';
 
 const accepted = (firstOffset: number, lastOffset: number) => ({
-  ...{ firstOffset, lastOffset, deliveryState: 2, deliveryCount: 1 },
+  firstOffset,
+  lastOffset,
+  deliveryState: 2,
+  deliveryCount: 1,
 });
 
 test('every version: adds to the state', async () => {

@@ -46,7 +46,9 @@ const quotas: InputOf<typeof AlterClientQuotasRequest> = {
     {
       entity: [{ entityType: 'client-id', entityName: null }],
       ops: ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage'].map((key) => ({
-        ...{ key, value: 1_000_000, remove: false },
+        key,
+        value: 1_000_000,
+        remove: false,
       })),
     },
   ],

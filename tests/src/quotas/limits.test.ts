@@ -42,8 +42,14 @@ test('others have the defaults, and a client without an id the quotas of users',
 
 test('entities are the same only if all their names are', () => {
   const entities: readonly QuotaEntity[] = [
-    ...[{}, { user: '' }, { user: 'default' }, { ip: null }],
-    ...[{ user: 'a;user 1 b' }, { user: 'a' }, { user: 'a', 'client-id': 'user 1 b' }, ...byPrecedence],
+    {},
+    { user: '' },
+    { user: 'default' },
+    { ip: null },
+    { user: 'a;user 1 b' },
+    { user: 'a' },
+    { user: 'a', 'client-id': 'user 1 b' },
+    ...byPrecedence,
   ];
   expect(new Set(entities.map(entityKey)).size).toBe(entities.length);
   expect(entityOf([{ entityType: 'planet', entityName: 'x' }])).toBe('planet');

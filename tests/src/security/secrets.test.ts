@@ -50,9 +50,9 @@ function foundIn(text: string): readonly string[] {
 
 async function as(broker: Broker, user: string, password: string, mechanism: string): Promise<Cluster> {
   const options = new Map([
-    ...([['security.protocol', 'SASL_SSL']] as const),
-    ...([['ssl.truststore.location', certificatePath('ca')]] as const),
-    ...([['sasl.mechanism', mechanism]] as const),
+    ['security.protocol', 'SASL_SSL'],
+    ['ssl.truststore.location', certificatePath('ca')],
+    ['sasl.mechanism', mechanism],
   ]);
   const security = await clientSecurity(options, null, { user, password });
   const bootstrap = parseBootstrap(broker.bootstrapServers)!;
@@ -67,7 +67,8 @@ test('no secret is in the log, in answers, in metrics or in explanations', async
   broker = await Broker.start({
     config: settings,
     log: (entry) => note(entry),
-    ...{ adminPort: 0, testControls: true },
+    adminPort: 0,
+    testControls: true,
   });
   const alice = await as(broker, 'alice', secrets.plain, 'PLAIN');
   await setPassword(alice, 'bob', secrets.ofUser, passwordMechanisms);

@@ -43,7 +43,8 @@ async function answered({ world }: SimulatedBroker, client: MemoryClient): Promi
 
 const produce = (client: MemoryClient, records: Buffer, acks = 1): void =>
   client.send(ProduceRequest, 9, {
-    ...{ acks, timeoutMs: 1_000 },
+    acks,
+    timeoutMs: 1_000,
     topicData: [{ name: 't', partitionData: [{ index: 0, records }] }],
   });
 
@@ -77,7 +78,11 @@ test('a consumer above its quota gets nothing, and all of it later', async () =>
   const client = await broker.connect();
   const fetch = async (fetchOffset: number, sessionId: number, sessionEpoch: number) => {
     client.send(FetchRequest, 12, {
-      ...{ maxWaitMs: 0, minBytes: 1, maxBytes: 1_000_000, sessionId, sessionEpoch },
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1_000_000,
+      sessionId,
+      sessionEpoch,
       topics: [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 8_000 }] }],
     });
     const waitedMs = await answered(broker, client);
@@ -108,7 +113,11 @@ test('above the quota for partitions, new versions are refused, and old ones ser
   const create = (version: number, ...names: string[]) =>
     broker.ask(CreateTopicsRequest, CreateTopicsResponse, version, {
       topics: names.map((name) => ({
-        ...{ name, numPartitions: 12, replicationFactor: 1, assignments: [], configs: [] },
+        name,
+        numPartitions: 12,
+        replicationFactor: 1,
+        assignments: [],
+        configs: [],
       })),
       timeoutMs: 1_000,
     });

@@ -58,7 +58,10 @@ export class ShareWorld {
     this.states = new LocalShareStates({ host, config, logger: lineLogger(), image });
     this.states.attach(0, 1, this.stateLog, () => 1 << 20);
     this.shares = new SharePartitions({
-      ...{ host, config, image, states: this.states },
+      host,
+      config,
+      image,
+      states: this.states,
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => this.partitions.partitions,
     });

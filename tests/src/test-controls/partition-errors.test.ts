@@ -66,7 +66,9 @@ describe.each([12, 18])('Fetch version %i', (versionMax) => {
     offset?: number,
   ) => {
     const partitions = PARTITIONS.map((partition) => ({
-      ...{ partition, fetchOffset: offset ?? 0, partitionMaxBytes: 1_000 },
+      partition,
+      fetchOffset: offset ?? 0,
+      partitionMaxBytes: 1_000,
     }));
     const topics = offset === undefined ? [] : [{ topic: 'orders', topicId, partitions }];
     const size = { maxWaitMs: 10_000, minBytes: 1 };
@@ -90,7 +92,8 @@ describe.each([12, 18])('Fetch version %i', (versionMax) => {
     expect((await fetch({ sessionId, sessionEpoch: 2 })).found).toContain('1 0');
     broker.test.fault({ ...rule, error: 'FETCH_SESSION_ID_NOT_FOUND' });
     expect(await fetch({ sessionId, sessionEpoch: 3 })).toMatchObject({
-      ...{ found: [], errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND },
+      found: [],
+      errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
     });
   });
 });

@@ -109,7 +109,9 @@ test('a closed pool opens no files', () => {
   pool.use('a', false, (error) => errors.push(error?.message));
   queue.settle();
   expect([isClosed, counts.now, counts.opened, errors]).toEqual([
-    ...[true, 0, 1],
+    true,
+    0,
+    1,
     ['open a: EOTHER (the store is closed)'],
   ]);
 });

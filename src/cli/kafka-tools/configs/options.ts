@@ -40,17 +40,15 @@ export type ConfigsOption = keyof typeof configOptions;
 export type ConfigsGiven = Given<ConfigsOption>;
 
 export const types = [
-  ...([
-    'broker-loggers',
-    'topics',
-    'clients',
-    'users',
-    'brokers',
-    'ips',
-    'client-metrics',
-    'groups',
-  ] as const),
-];
+  'broker-loggers',
+  'topics',
+  'clients',
+  'users',
+  'brokers',
+  'ips',
+  'client-metrics',
+  'groups',
+] as const;
 export type ConfigType = (typeof types)[number];
 
 /** Options for one entity, without `--entity-type`. */

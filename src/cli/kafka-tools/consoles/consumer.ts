@@ -190,7 +190,10 @@ function readingOf(given: ConsumerGiven, settings: Settings): Reading {
       `Invalid value ${isolation} for configuration isolation.level: String must be one of: read_committed, read_uncommitted`,
     );
   return {
-    ...{ group, isolation, endsAtEnd: false, createsTopics: true },
+    group,
+    isolation,
+    endsAtEnd: false,
+    createsTopics: true,
     partitions: partition === null ? undefined : String(partition),
     point: pointOf(given, settings),
     commits: settings.get('enable.auto.commit')?.toLowerCase() !== 'false',

@@ -115,14 +115,19 @@ async function produce(given: ProducerGiven, servers: string, terminal: Terminal
     );
   const patienceMs = given.whole('max-block-ms', 64) ?? durationOf(settings, 'max.block.ms', 60_000);
   const cluster = await clusterOf({
-    ...{ servers, settings, clientId: 'console-producer' },
+    servers,
+    settings,
+    clientId: 'console-producer',
     timeoutMs: durationOf(settings, 'delivery.timeout.ms', Math.max(patienceMs, 1_000)),
   });
   const topic = given.text('topic')!;
   try {
     const sender = new Sender(
       new Producer(cluster, {
-        ...{ topic, acks, partition: null, allowAutoTopicCreation: true },
+        topic,
+        acks,
+        partition: null,
+        allowAutoTopicCreation: true,
         compression: CompressionCode[codec as keyof typeof CompressionCode],
       }),
       cluster,

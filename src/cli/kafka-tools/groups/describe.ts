@@ -69,14 +69,29 @@ async function printPositions(
     const lag = position === undefined || end === undefined ? null : end - position.offset;
     const epoch = position === undefined || position.leaderEpoch < 0 ? null : position.leaderEpoch;
     return [
-      ...[group, topic, partition, ...(isVerbose ? [orDash(epoch)] : [])],
-      ...[orDash(position?.offset), orDash(end), orDash(lag)],
-      ...[orDash(member?.memberId), orDash(member?.host), orDash(member?.clientId)],
+      group,
+      topic,
+      partition,
+      ...(isVerbose ? [orDash(epoch)] : []),
+      orDash(position?.offset),
+      orDash(end),
+      orDash(lag),
+      orDash(member?.memberId),
+      orDash(member?.host),
+      orDash(member?.clientId),
     ];
   });
   const head = [
-    ...['GROUP', 'TOPIC', 'PARTITION', ...(isVerbose ? ['LEADER-EPOCH'] : [])],
-    ...['CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'CONSUMER-ID', 'HOST', 'CLIENT-ID'],
+    'GROUP',
+    'TOPIC',
+    'PARTITION',
+    ...(isVerbose ? ['LEADER-EPOCH'] : []),
+    'CURRENT-OFFSET',
+    'LOG-END-OFFSET',
+    'LAG',
+    'CONSUMER-ID',
+    'HOST',
+    'CLIENT-ID',
   ];
   const present = members.filter((member) => rows.some((row) => row.member === member));
   const widths = [
@@ -85,7 +100,11 @@ async function printPositions(
       15,
       rows.map(({ topic }) => topic),
     ),
-    ...[10, 15, 15, 15, ...(isVerbose ? [15] : [])],
+    10,
+    15,
+    15,
+    15,
+    ...(isVerbose ? [15] : []),
     widest(
       15,
       present.map(({ memberId }) => memberId),
@@ -128,14 +147,22 @@ async function printMembers(
   const hasInstances = members.some(({ instanceId }) => instanceId !== null);
   const hasUpgrades = isVerbose && members.some(({ isUpgraded }) => isUpgraded !== null);
   const head = [
-    ...['GROUP', 'CONSUMER-ID', ...(hasInstances ? ['GROUP-INSTANCE-ID'] : []), 'HOST', 'CLIENT-ID'],
-    ...['#PARTITIONS'],
+    'GROUP',
+    'CONSUMER-ID',
+    ...(hasInstances ? ['GROUP-INSTANCE-ID'] : []),
+    'HOST',
+    'CLIENT-ID',
+    '#PARTITIONS',
     ...(isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : ['']),
     ...(hasUpgrades ? ['UPGRADED'] : []),
   ];
   const rows = members.map((member) => [
-    ...[group, member.memberId, ...(hasInstances ? [member.instanceId ?? ''] : [])],
-    ...[member.host, member.clientId, countOf(member)],
+    group,
+    member.memberId,
+    ...(hasInstances ? [member.instanceId ?? ''] : []),
+    member.host,
+    member.clientId,
+    countOf(member),
     ...(isVerbose ? assignmentCells(description, member) : ['']),
     ...(hasUpgrades ? [orDash(member.isUpgraded === null ? null : String(member.isUpgraded))] : []),
   ]);
@@ -147,9 +174,12 @@ async function printMembers(
     );
   };
   const widths = [
-    ...[column('GROUP', 15), column('CONSUMER-ID', 15)],
+    column('GROUP', 15),
+    column('CONSUMER-ID', 15),
     ...(hasInstances ? [column('GROUP-INSTANCE-ID', 17)] : []),
-    ...[column('HOST', 15), column('CLIENT-ID', 15), 15],
+    column('HOST', 15),
+    column('CLIENT-ID', 15),
+    15,
     ...(isVerbose ? [15, column('CURRENT-ASSIGNMENT', 20), 15, column('TARGET-ASSIGNMENT', 20)] : []),
   ];
   await terminal.print(`\n${[head, ...rows].map((row) => `${padded(row, widths)}\n`).join('')}`);
@@ -164,8 +194,10 @@ function assignmentCells({ targetEpoch }: GroupDescription, member: MemberDescri
           .map(({ partitions, topic }) => `${topic}:${[...partitions].sort((a, b) => a - b).join(',')}`)
           .join(';');
   return [
-    ...[String(orDash(member.epoch)), text(member.assigned)],
-    ...[String(orDash(member.target === null ? null : targetEpoch)), text(member.target)],
+    String(orDash(member.epoch)),
+    text(member.assigned),
+    String(orDash(member.target === null ? null : targetEpoch)),
+    text(member.target),
   ];
 }
 
@@ -182,12 +214,18 @@ async function printState(
   const id = brokers.find((broker) => broker.host === host && broker.port === port)?.id ?? -1;
   const coordinator = `${host}:${port}  (${id})`;
   const head = [
-    ...['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE'],
+    'GROUP',
+    'COORDINATOR (ID)',
+    'ASSIGNMENT-STRATEGY',
+    'STATE',
     ...(isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
     '#MEMBERS',
   ];
   const row = [
-    ...[group, coordinator, assignor || '-', state],
+    group,
+    coordinator,
+    assignor || '-',
+    state,
     ...(isVerbose ? [orDash(epoch), orDash(targetEpoch)] : []),
     members.length,
   ];

@@ -20,9 +20,7 @@ import {
 import { deletePositions } from './positions';
 import { resetOffsets } from './reset';
 
-const actions = [
-  ...(['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const),
-];
+const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const;
 
 export const consumerGroupsTool: Tool = {
   about: 'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
@@ -130,7 +128,13 @@ async function act(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Pr
 }
 
 const states: readonly string[] = [
-  ...['Empty', 'Assigning', 'Reconciling', 'Dead', 'Stable', 'PreparingRebalance', 'CompletingRebalance'],
+  'Empty',
+  'Assigning',
+  'Reconciling',
+  'Dead',
+  'Stable',
+  'PreparingRebalance',
+  'CompletingRebalance',
 ];
 const types: readonly string[] = ['Consumer', 'Classic'];
 
@@ -140,7 +144,9 @@ async function list(cluster: Cluster, given: GroupsGiven, terminal: Terminal): P
   const inStates = filterOf('state', given.text('state'), states);
   const ofTypes = filterOf('types', given.text('type'), types);
   const groups = (await consumerGroups(cluster)).map(({ group, state, type }) => ({
-    ...{ GROUP: group, TYPE: TYPES[type] ?? 'Unknown', STATE: state },
+    GROUP: group,
+    TYPE: TYPES[type] ?? 'Unknown',
+    STATE: state,
   }));
   if (!given.has('state') && !given.has('type')) {
     await terminal.print(groups.map(({ GROUP }) => `${GROUP}\n`).join(''));

@@ -47,9 +47,15 @@ export type ScenarioGiven = Given<keyof typeof scenarios | 'group'>;
 
 /** In which order Kafka's tools look for a second one. */
 const scenarioOrder = [
-  ...(['to-offset', 'to-datetime', 'by-duration', 'to-earliest', 'to-latest'] as const),
-  ...(['to-current', 'shift-by', 'from-file'] as const),
-];
+  'to-offset',
+  'to-datetime',
+  'by-duration',
+  'to-earliest',
+  'to-latest',
+  'to-current',
+  'shift-by',
+  'from-file',
+] as const;
 
 /** @throws UsageError  when several are given */
 export function excludeScenarios(given: ScenarioGiven): void {

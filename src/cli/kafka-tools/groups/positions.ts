@@ -46,7 +46,8 @@ export async function deletePositions(
   const table = rows
     .sort((left, right) => (left.topic + left.partition < right.topic + right.partition ? -1 : 1))
     .map(({ error, partition, topic }) => [
-      ...[topic, partition < 0 ? '-' : partition],
+      topic,
+      partition < 0 ? '-' : partition,
       error === null ? 'Successful' : `Error: ${exceptionText(error)}`,
     ]);
   const widths = [Math.max(15, ...rows.map(({ topic }) => topic.length)), 10, 15];

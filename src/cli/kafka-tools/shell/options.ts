@@ -22,19 +22,27 @@ export type OptionTable = Readonly<Record<string, Option>>;
 type More = Pick<Option, 'means' | 'refused' | 'beside'>;
 
 export const flag = (describe: string, more: More = {}): Option => ({
-  ...{ takes: 'nothing', value: '', describe },
+  takes: 'nothing',
+  value: '',
+  describe,
   ...more,
 });
 export const text = (value: string, describe: string, more: More = {}): Option => ({
-  ...{ takes: 'text', value, describe },
+  takes: 'text',
+  value,
+  describe,
   ...more,
 });
 export const whole = (value: string, describe: string, more: More = {}): Option => ({
-  ...{ takes: 'whole', value, describe },
+  takes: 'whole',
+  value,
+  describe,
   ...more,
 });
 export const optional = (value: string, describe: string, more: More = {}): Option => ({
-  ...{ takes: 'optional', value, describe },
+  takes: 'optional',
+  value,
+  describe,
   ...more,
 });
 

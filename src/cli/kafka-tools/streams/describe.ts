@@ -59,7 +59,10 @@ async function printMembers(
   if (members.length === 0) return;
   if (!isVerbose) {
     const rows = members.map(({ assignment, clientId, memberId, processId }) => [
-      ...[groupId, memberId, processId, clientId],
+      groupId,
+      memberId,
+      processId,
+      clientId,
       tasksText(assignment),
     ]);
     await print(
@@ -74,13 +77,24 @@ async function printMembers(
     `${String(topologyEpoch).padEnd(15)}${memberId.padEnd(width)}`;
   const width = Math.max(15, ...members.map(({ memberId }) => memberId.length));
   const rows = members.map((member) => [
-    ...[groupId, assignmentEpoch, cells(topology?.epoch ?? 0, member.memberId, width)],
-    ...[member.isClassic ? 'classic' : 'streams', member.memberEpoch, member.processId, member.clientId],
+    groupId,
+    assignmentEpoch,
+    cells(topology?.epoch ?? 0, member.memberId, width),
+    member.isClassic ? 'classic' : 'streams',
+    member.memberEpoch,
+    member.processId,
+    member.clientId,
     tasksText(member.assignment) + tasksText(member.targetAssignment, 'TARGET-'),
   ]);
   const head = [
-    ...['GROUP', 'TARGET-ASSIGNMENT-EPOCH', cells('TOPOLOGY-EPOCH', 'MEMBER', width)],
-    ...['MEMBER-PROTOCOL', 'MEMBER-EPOCH', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'],
+    'GROUP',
+    'TARGET-ASSIGNMENT-EPOCH',
+    cells('TOPOLOGY-EPOCH', 'MEMBER', width),
+    'MEMBER-PROTOCOL',
+    'MEMBER-EPOCH',
+    'PROCESS',
+    'CLIENT-ID',
+    'ASSIGNMENTS',
   ];
   await print(terminal, [head, ...rows], [15, -25, 0, -15, -15, 15, 15]);
 }
@@ -97,12 +111,18 @@ async function printState(
   const { brokers } = await cluster.describe([]);
   const id = brokers.find((broker) => broker.host === host && broker.port === port)?.id ?? -1;
   const head = [
-    ...['GROUP', 'COORDINATOR (ID)', 'ASSIGNOR', 'STATE'],
+    'GROUP',
+    'COORDINATOR (ID)',
+    'ASSIGNOR',
+    'STATE',
     ...(isVerbose ? ['GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'] : []),
     '#MEMBERS',
   ];
   const row = [
-    ...[groupId, `${host}:${port} (${id})`, assignorName ?? '', groupState],
+    groupId,
+    `${host}:${port} (${id})`,
+    assignorName ?? '',
+    groupState,
     ...(isVerbose ? [groupEpoch, assignmentEpoch] : []),
     members.length,
   ];
@@ -129,13 +149,17 @@ async function printPositions(
     const lag = end - (position?.offset ?? starts.get(keyOf(one))!);
     const epoch = position === undefined || position.leaderEpoch < 0 ? '-' : position.leaderEpoch;
     return [
-      ...[groupId, one.topic, one.partition],
+      groupId,
+      one.topic,
+      one.partition,
       // Kafka pads the last column of this table alone.
       ...(isVerbose ? [position?.offset ?? '-', epoch, end, String(lag).padEnd(15)] : [lag]),
     ];
   });
   const head = [
-    ...['GROUP', 'TOPIC', 'PARTITION'],
+    'GROUP',
+    'TOPIC',
+    'PARTITION',
     ...(isVerbose ? ['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET', 'OFFSET-LAG     '] : ['OFFSET-LAG']),
   ];
   await print(terminal, [head, ...rows], [15, 15, -10, ...(isVerbose ? [-15, -15, -15] : [])]);

@@ -78,8 +78,10 @@ function check(given: TopicsGiven, terminal: Terminal): void {
   only('replica-assignment', 'alter', 'create');
   if (given.has('create')) exclude(given, 'replica-assignment', 'partitions', 'replication-factor');
   const reports: readonly Name[] = [
-    ...(['under-replicated-partitions', 'under-min-isr-partitions'] as const),
-    ...(['at-min-isr-partitions', 'unavailable-partitions'] as const),
+    'under-replicated-partitions',
+    'under-min-isr-partitions',
+    'at-min-isr-partitions',
+    'unavailable-partitions',
   ];
   for (const report of reports) {
     only(report, 'describe');

@@ -6,7 +6,12 @@ import type { DescribedShareGroup } from './types';
 export function describeGroup(group: ShareGroup): DescribedShareGroup {
   const { assignmentEpoch, epoch: groupEpoch, groupId, members, state: groupState } = group;
   return {
-    ...{ errorCode: ErrorCode.NONE, errorMessage: null, groupId, groupState, groupEpoch, assignmentEpoch },
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    groupId,
+    groupState,
+    groupEpoch,
+    assignmentEpoch,
     assignorName: ASSIGNOR,
     members: [...members.values()].map((member) => ({ ...member, assignment: member.assigned })),
   };
@@ -17,7 +22,12 @@ export const undescribed = (
   errorCode: ErrorCode,
   errorMessage: string | null = null,
 ): DescribedShareGroup => ({
-  ...{ errorCode, errorMessage, groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0 },
+  errorCode,
+  errorMessage,
+  groupId,
+  groupState: '',
+  groupEpoch: 0,
+  assignmentEpoch: 0,
   assignorName: '',
   members: [],
 });

@@ -39,7 +39,12 @@ export interface Beaten {
 }
 
 export const refused = (errorCode: ErrorCode, errorMessage: string | null): ShareHeartbeatAnswer => ({
-  ...{ errorCode, errorMessage, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null },
+  errorCode,
+  errorMessage,
+  memberId: null,
+  memberEpoch: 0,
+  heartbeatIntervalMs: 0,
+  assignment: null,
 });
 
 export function heartbeat(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change<Beaten> {
@@ -123,7 +128,10 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
     request.subscribedTopicNames !== null ||
     !sameAssignment(before.assigned, member.assigned);
   const answer = {
-    ...{ errorCode: ErrorCode.NONE, errorMessage: null, memberId, memberEpoch: member.memberEpoch },
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    memberId,
+    memberEpoch: member.memberEpoch,
     heartbeatIntervalMs: groupSetting(context, groupId, 'share.heartbeat.interval.ms'),
     assignment: isTold ? member.assigned : null,
   };
@@ -164,7 +172,10 @@ function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): 
 function changed(member: ShareMember, request: ShareHeartbeat): ShareMember {
   const { clientHost, clientId, rackId, subscribedTopicNames } = request;
   return {
-    ...{ ...member, clientId, clientHost, rackId: rackId ?? member.rackId },
+    ...member,
+    clientId,
+    clientHost,
+    rackId: rackId ?? member.rackId,
     subscribedTopicNames:
       subscribedTopicNames === null ? member.subscribedTopicNames : [...new Set(subscribedTopicNames)].sort(),
   };

@@ -14,7 +14,9 @@ import { type GroupTopics, joined, type TopicState, without } from './topics';
 import type { AlteredShareOffsets, AlterShareOffsets } from './types';
 
 const unchanged = <Answer>(response: Answer): Change<Answer> => ({
-  ...{ records: [], response, replayed: () => {} },
+  records: [],
+  response,
+  replayed: () => {},
 });
 
 export const textOf = (errorCode: ErrorCode): string | null => errorOf(errorCode)?.description ?? null;

@@ -35,7 +35,9 @@ import type {
 const NO_SUCH_TOPIC = 'This server does not host this topic-partition.';
 
 const failed = (errorCode: ErrorCode, errorMessage: string | null = textOf(errorCode)) => ({
-  ...{ errorCode, errorMessage, topics: [] },
+  errorCode,
+  errorMessage,
+  topics: [],
 });
 
 export class LocalShareGroups implements ShareGroups {
@@ -62,7 +64,10 @@ export class LocalShareGroups implements ShareGroups {
 
   #begin({ groupId, places, stateEpoch }: StatesToBegin): void {
     const asked = places.map(({ partition, startOffset, topicId }) => ({
-      ...{ groupId, topicId, partition, asked: { stateEpoch, startOffset, keepsBegun: true } },
+      groupId,
+      topicId,
+      partition,
+      asked: { stateEpoch, startOffset, keepsBegun: true },
     }));
     askAll(this.#states, 'initialize', asked, (answers) => {
       const found = succeeded(asked, answers);
@@ -112,7 +117,9 @@ export class LocalShareGroups implements ShareGroups {
         const initialized = group instanceof ShareGroup ? [...group.topics.initialized] : [];
         const asked =
           topics?.map(({ partitions, topicName }) => ({
-            ...{ topicName, partitions, topicId: topicsByName.get(topicName)?.id ?? zeroUuid },
+            topicName,
+            partitions,
+            topicId: topicsByName.get(topicName)?.id ?? zeroUuid,
           })) ??
           initialized.flatMap(([topicId, { partitions }]) => {
             const topicName = topicsById.get(topicId)?.name;
@@ -142,11 +149,14 @@ export class LocalShareGroups implements ShareGroups {
     askAll(this.#states, 'summarize', places, (answers) => {
       let next = 0;
       const described = topics.map(({ partitions, topicId, topicName }) => ({
-        ...{ topicName, topicId },
+        topicName,
+        topicId,
         partitions: partitions.map((partitionIndex) => {
           const found = topicId === zeroUuid ? null : answers[next++]!.found;
           return {
-            ...{ partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null },
+            partitionIndex,
+            errorCode: ErrorCode.NONE,
+            errorMessage: null,
             startOffset: found?.startOffset ?? -1,
             leaderEpoch: found?.leaderEpoch ?? 0,
             deliveryCompleteCount: found?.deliveryCompleteCount ?? -1,

@@ -45,7 +45,9 @@ export function topicsOf({ deletingTopics, initializedTopics, initializingTopics
 export function writtenTopics({ deleting, initialized, initializing }: GroupTopics) {
   const written = (topics: TopicStates) =>
     [...topics].map(([topicId, { name, partitions }]) => ({
-      ...{ topicId, topicName: name, partitions: [...partitions] },
+      topicId,
+      topicName: name,
+      partitions: [...partitions],
     }));
   return {
     initializingTopics: written(initializing),

@@ -101,7 +101,9 @@ export function advance(
       group,
       members,
       {
-        ...{ epoch, configs, topology: configured.topology },
+        epoch,
+        configs,
+        topology: configured.topology,
         reported: offsets && { memberId: changed.memberId, state: offsets.state },
       },
       nowMs,

@@ -130,7 +130,9 @@ test('commands reach a broker that wants TLS and a login', async () => {
   await secured.stop();
   const told = results.map(({ code, stderr }) => (code === 0 ? 'done' : stderr));
   expect(told).toEqual([
-    ...['done', 'done', 'done'],
+    'done',
+    'done',
+    'done',
     'pyralog: --sasl alice needs a password: in --sasl-password-file or $PYRALOG_PASSWORD\n',
     expect.stringMatching(/^pyralog: \S+: the broker wants TLS here: .*--tls\)\n$/),
     expect.stringMatching(/^pyralog: \S+: the broker wants a login with PLAIN, SCRAM-SHA-512: .*\n$/),

@@ -45,7 +45,10 @@ async function beat(memberEpoch: number): Promise<number> {
   const answer = await connection.send(
     { request: StreamsGroupHeartbeatRequest, response: StreamsGroupHeartbeatResponse },
     {
-      ...{ groupId: 'app', memberId: 'm', memberEpoch, endpointInformationEpoch: 0 },
+      groupId: 'app',
+      memberId: 'm',
+      memberEpoch,
+      endpointInformationEpoch: 0,
       ...(memberEpoch === 0 ? joiningStreams('lines', 'app') : {}),
     },
   );

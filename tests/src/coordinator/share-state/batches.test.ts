@@ -3,7 +3,10 @@ import type { StateBatch } from '../../../../src/coordinator/share-state/types';
 import { SeededRandom } from '../../../sim/random';
 
 const batch = (firstOffset: number, lastOffset: number, deliveryState: number, deliveryCount = 1) => ({
-  ...{ firstOffset, lastOffset, deliveryState, deliveryCount },
+  firstOffset,
+  lastOffset,
+  deliveryState,
+  deliveryCount,
 });
 
 /** `0-4:2x1`: state 2 after one delivery. */

@@ -29,14 +29,10 @@ test('of a list the client gets what it has a right to, and errors for the rest'
     await asAlice(3, 9, { ...named(['b', 'a1', 'a9', 'd']), allowAutoTopicCreation: true }),
   ).toMatchObject({
     topics: [
-      ...[
-        { name: 'a1', errorCode: 0 },
-        { name: 'a9', errorCode: 0 },
-      ],
-      ...[
-        { name: 'b', errorCode: 29 },
-        { name: 'd', errorCode: 29 },
-      ],
+      { name: 'a1', errorCode: 0 },
+      { name: 'a9', errorCode: 0 },
+      { name: 'b', errorCode: 29 },
+      { name: 'd', errorCode: 29 },
     ],
   });
   // Who may create a topic may not see its settings for that.
@@ -124,7 +120,9 @@ test('offsets are deleted for the topics that the client may read', async () => 
     ],
   });
   expect(await asAlice(47, 0, { groupId: 'other', topics })).toEqual({
-    ...{ errorCode: 30, throttleTimeMs: 0, topics: [] },
+    errorCode: 30,
+    throttleTimeMs: 0,
+    topics: [],
   });
 });
 

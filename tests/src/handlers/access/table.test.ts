@@ -12,7 +12,8 @@ import { requestOf } from './requests';
 
 const settings = {
   ...authorizerSettings,
-  ...{ 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+  'offsets.topic.num.partitions': '1',
+  'transaction.state.log.num.partitions': '1',
   'share.coordinator.state.topic.num.partitions': '1',
 };
 

@@ -133,7 +133,8 @@ test('a start that is interrupted among its records is continued by the next one
     const host = nodeHost(new MemoryDisk((run) => void setImmediate(run)));
     let left = answers;
     const first = startBroker({
-      ...{ ...common, host },
+      ...common,
+      host,
       beforeClients: (connect) =>
         read().beforeClients((stream) => {
           if (left <= 0) throw new Error('cut');

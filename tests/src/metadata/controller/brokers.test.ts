@@ -78,7 +78,8 @@ test('the first broker of a cluster brings the users of its configuration, and l
     credentialOf('SCRAM-SHA-256', salted, Buffer.alloc(24, 7), 4096),
   );
   expect(cluster.image.users.get('bob')!.credentials.get('SCRAM-SHA-512')).toMatchObject({
-    ...{ iterations: 8192, salt: Buffer.from('no') },
+    iterations: 8192,
+    salt: Buffer.from('no'),
   });
   const deletions = [{ user: 'ann', mechanism: 1 }];
   applyRecords(cluster, alterCredentials(cluster, { deletions, settings: [] }).records);

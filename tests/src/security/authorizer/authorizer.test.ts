@@ -26,7 +26,9 @@ test('super users and the broker itself may do everything, others what a rule al
   let rules = new Map<string, AclRule>();
   const authorizer = made({ 'super.users': 'User:CN=admin,O=x; User:bob' }, lines, () => rules);
   expect([user('CN=admin,O=x'), user('bob'), thisBroker].map((one) => mayRead(authorizer, one))).toEqual([
-    ...[true, true, true],
+    true,
+    true,
+    true,
   ]);
   // A name is not enough to be the broker.
   expect([user('alice'), { ...thisBroker }].map((one) => mayRead(authorizer, one))).toEqual([false, false]);

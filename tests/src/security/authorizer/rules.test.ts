@@ -32,7 +32,8 @@ test('what is denied stays denied, and a rule for others denies', () => {
 test('who may read may describe; who may not read may still describe', () => {
   expect(judge(['allow alice read topic a'], 'describe a')).toEqual([true]);
   expect(judge(['allow alice describe topic a', 'deny alice read topic a'], 'describe a', 'read a')).toEqual([
-    ...[true, false],
+    true,
+    false,
   ]);
 });
 
@@ -52,6 +53,8 @@ test('a rule for one address', () => {
     new RuleBook([{ ...rule, host }]).decide(client, 3, 2, 'a')!.isAllowed;
   expect([decided('192.0.2.1'), decided('192.0.2.2')]).toEqual([true, false]);
   expect([hostOf('192.0.2.1'), hostOf('::1'), hostOf('fe80::0a:1%eth0')]).toEqual([
-    ...['192.0.2.1', '0:0:0:0:0:0:0:1', 'fe80:0:0:0:0:0:a:1'],
+    '192.0.2.1',
+    '0:0:0:0:0:0:0:1',
+    'fe80:0:0:0:0:0:a:1',
   ]);
 });

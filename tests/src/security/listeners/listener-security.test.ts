@@ -19,7 +19,9 @@ function sessionOf(shown: string | null, settings: Record<string, string>): Clie
   const files = { read: (path: string) => readFileSync(path), watch: () => () => {} };
   const { host } = new SimulatedMachine(createWorld(1));
   const security = new ListenerSecurity({
-    ...{ config, host: { ...host, files }, logger: lineLogger() },
+    config,
+    host: { ...host, files },
+    logger: lineLogger(),
     credentialOf: () => undefined,
   });
   const peerCertificate = shown === null ? null : new X509Certificate(certificateText(shown)).raw;
@@ -37,7 +39,9 @@ test('where TLS is optional among brokers, clients need it', () => {
   const files = { read: (path: string) => readFileSync(path), watch: () => () => {} };
   const { host } = new SimulatedMachine(createWorld(1));
   const security = new ListenerSecurity({
-    ...{ config, host: { ...host, files }, logger: lineLogger(lines) },
+    config,
+    host: { ...host, files },
+    logger: lineLogger(lines),
     credentialOf: () => undefined,
   });
   const [listener] = config.listeners;
@@ -47,7 +51,10 @@ test('where TLS is optional among brokers, clients need it', () => {
       .judge(apiKey)?.reason;
   const refusal = 'a client without TLS, which only brokers may leave out';
   expect([judge(true, 3), judge(false, 3), judge(false, 18), judge(false, 10_000)]).toEqual([
-    ...[undefined, refusal, refusal, undefined],
+    undefined,
+    refusal,
+    refusal,
+    undefined,
   ]);
   expect(lines.join()).toContain('cluster.tls.optional');
 });

@@ -8,8 +8,10 @@ const { host } = new SimulatedMachine(createWorld(1));
 /** The user with whom a broker logs in to the others, or why it does not start. */
 function userOf(settings: Record<string, string>): string | null {
   const config = defaultBrokerConfig({
-    ...{ listeners: 'SASL_SSL://:9092', 'controller.quorum.voters': '1@one:9092,2@two:9092' },
-    ...{ 'security.inter.broker.protocol': 'SASL_SSL', 'sasl.enabled.mechanisms': 'PLAIN' },
+    listeners: 'SASL_SSL://:9092',
+    'controller.quorum.voters': '1@one:9092,2@two:9092',
+    'security.inter.broker.protocol': 'SASL_SSL',
+    'sasl.enabled.mechanisms': 'PLAIN',
     'sasl.mechanism.inter.broker.protocol': 'PLAIN',
     'listener.name.sasl_ssl.plain.sasl.jaas.config': `${PLAIN} username="one" password="secret";`,
     ...settings,

@@ -105,7 +105,9 @@ test('unsecured tokens have to be asked for by name', () => {
 test('an audience that is set is demanded also where others are allowed', () => {
   const config = defaultBrokerConfig({
     listeners: 'SASL_SSL://:9092',
-    ...{ ...bearer, ...known, 'sasl.oauthbearer.jwks.endpoint.url': 'file:///signer' },
+    ...bearer,
+    ...known,
+    'sasl.oauthbearer.jwks.endpoint.url': 'file:///signer',
     'sasl.oauthbearer.allow.unverified.audience': 'true',
   });
   const options = { config, host, logger: lineLogger(), credentialOf: () => undefined };

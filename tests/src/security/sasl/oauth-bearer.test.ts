@@ -20,8 +20,11 @@ const keys = parseKeySet(
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 const claims = {
-  ...{ sub: 'alice', iss: 'https://issuer', aud: ['kafka', 'x'] },
-  ...{ iat: NOW_MS / 1000 - 10, exp: NOW_MS / 1000 + 60 },
+  sub: 'alice',
+  iss: 'https://issuer',
+  aud: ['kafka', 'x'],
+  iat: NOW_MS / 1000 - 10,
+  exp: NOW_MS / 1000 + 60,
 };
 
 function signed(changes: object = {}, header: object = {}): string {
@@ -30,7 +33,10 @@ function signed(changes: object = {}, header: object = {}): string {
 }
 
 const rules: TokenRules = {
-  ...{ subjectClaim: 'sub', audiences: ['kafka'], issuer: 'https://issuer', clockSkewMs: 30_000 },
+  subjectClaim: 'sub',
+  audiences: ['kafka'],
+  issuer: 'https://issuer',
+  clockSkewMs: 30_000,
 };
 const judged = (token: string, changes: Partial<TokenRules> = {}): unknown => {
   const verdict = judgeToken(token, keys, { ...rules, ...changes }, NOW_MS);

@@ -9,7 +9,10 @@ const client = (instanceId: string): ReportingClient => ({
 });
 const wanted = { metrics: ['*'], intervalMs: 1_000 };
 const metric = (name: string): ClientMetric => ({
-  ...{ name, kind: 'gauge', isDelta: false, value: 1 },
+  name,
+  kind: 'gauge',
+  isDelta: false,
+  value: 1,
   attributes: new Map(),
 });
 

@@ -99,7 +99,8 @@ class Thread {
     const isJoining = this.epoch === 0;
     this.world.beat(
       {
-        ...{ memberId: this.name, memberEpoch: this.epoch },
+        memberId: this.name,
+        memberEpoch: this.epoch,
         ...(isJoining ? { processId: this.processId, topology: topologies.table! } : {}),
         ...(this.isFull ? { rebalanceTimeoutMs: 4 * SESSION_MS, ...tasks } : {}),
       },
