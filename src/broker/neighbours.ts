@@ -1,7 +1,6 @@
 /** The part of a broker that deals with the other brokers of its cluster, once it has metadata. */
 import type { ReplicaId } from '../../raft';
 import type { BrokerConfig } from '../config/broker-config';
-import { booleanValue, integerValue } from '../config/keys';
 import type { Host, Timer } from '../host/host';
 import type { BrokerRegistration } from '../metadata/controller/brokers';
 import type { ClusterImage } from '../metadata/image';
@@ -78,22 +77,20 @@ export class Neighbours {
     this.#sessions = new BrokerSessions({
       peers,
       clock: host.monotonic,
-      sessionTimeoutMs: integerValue(config.value('broker.session.timeout.ms')!),
+      sessionTimeoutMs: config.int('broker.session.timeout.ms'),
       isController,
       brokers: () => metadata().image.brokers,
       fence: (brokerId, incarnation) =>
         metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, () => {}),
     });
-    const isBalanced = booleanValue(config.value('auto.leader.rebalance.enable')!);
+    const isBalanced = config.bool('auto.leader.rebalance.enable');
     this.#transfers = new Transfers(host.monotonic);
     this.#leaderships = new Leaderships({
       nodeId: config.nodeId,
       registry,
       transfers: this.#transfers,
       clock: host.monotonic,
-      balanceIntervalMs: isBalanced
-        ? 1000 * integerValue(config.value('leader.imbalance.check.interval.seconds')!)
-        : null,
+      balanceIntervalMs: isBalanced ? 1000 * config.int('leader.imbalance.check.interval.seconds') : null,
     });
     this.settlements = new Settlements({
       nodeId: config.nodeId,

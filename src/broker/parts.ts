@@ -3,7 +3,6 @@ import { hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore } from '../../storage';
 import type { BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
-import { integerValue } from '../config/keys';
 import { resolveTopicConfig } from '../config/topic-config';
 import { joinTransaction } from '../coordinator/transaction/joining';
 import { FetchSessions } from '../handlers/fetch/fetch-sessions';
@@ -131,7 +130,7 @@ export class BrokerParts {
       driver,
       logger: levels.named('partition'),
       ...(this.#cluster === null ? {} : { peers: this.#cluster.links }),
-      replicaLagMsMax: integerValue(config.value('replica.lag.time.max.ms')!),
+      replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
         this.#neighbours?.onLeadershipChanged(partition);
@@ -145,9 +144,9 @@ export class BrokerParts {
     this.#housekeeping = new Housekeeping({
       host,
       replicas: () => this.#registry.all(),
-      intervalMs: integerValue(config.value('log.retention.check.interval.ms')!),
-      initialDelayMs: integerValue(config.value('log.initial.task.delay.ms')!),
-      totalSizeBytesMax: () => integerValue(config.value('log.total.retention.bytes')!),
+      intervalMs: config.int('log.retention.check.interval.ms'),
+      initialDelayMs: config.int('log.initial.task.delay.ms'),
+      totalSizeBytesMax: () => config.int('log.total.retention.bytes'),
       isDiskFull: () => trouble.isFull,
       schedule: () => driver.schedule(),
       replicasPerTurn,
@@ -157,7 +156,7 @@ export class BrokerParts {
       host.brokerTime,
       () => this.#metadata!,
       config.nodeId,
-      integerValue(config.value('delegation.token.expiry.check.interval.ms')!),
+      config.int('delegation.token.expiry.check.interval.ms'),
     );
     this.#cleaner = new Cleaner({
       host,
@@ -297,7 +296,7 @@ export class BrokerParts {
       this.#snapshots = new Snapshots({
         runtime,
         log: partition,
-        sizeBytesMax: integerValue(config.value('metadata.log.max.record.bytes.between.snapshots')!),
+        sizeBytesMax: config.int('metadata.log.max.record.bytes.between.snapshots'),
       });
       if (this.#cluster !== null) {
         this.#neighbours = new Neighbours({
@@ -388,7 +387,7 @@ export class BrokerParts {
     // A start that has failed may still get here.
     if (this.#isClosed) return;
     const { host, config } = this.#options;
-    const intervalMs = integerValue(config.value('producer.id.expiration.check.interval.ms')!);
+    const intervalMs = config.int('producer.id.expiration.check.interval.ms');
     this.#sweep = host.brokerTime.after(intervalMs, () => {
       const cutoffMs = host.brokerTime.nowMs() - config.producerIdExpirationMs;
       for (const replica of this.#registry.all()) expireProducers(replica, cutoffMs);
@@ -494,8 +493,8 @@ export class BrokerParts {
       shares,
       joinTransaction: (request, done) => joinTransaction(brokers, request, done),
       fetchSessions: new FetchSessions({
-        slotsMax: integerValue(config.value('max.incremental.fetch.session.cache.slots')!),
-        partitionsMax: integerValue(config.value('max.incremental.fetch.session.partitions')!),
+        slotsMax: config.int('max.incremental.fetch.session.cache.slots'),
+        partitionsMax: config.int('max.incremental.fetch.session.partitions'),
         below: (bound) => host.random.below(bound),
       }),
       endOffsets: (partitions, done) => {

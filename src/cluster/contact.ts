@@ -8,7 +8,6 @@
 import { addressText } from '../../protocol';
 import type { LogKey } from '../../storage';
 import type { BrokerConfig } from '../config/broker-config';
-import { integerValue } from '../config/keys';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
@@ -32,11 +31,10 @@ export interface ContactLimits {
 const APPEND_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 
 export function contactLimits(config: BrokerConfig): ContactLimits {
-  const value = (key: string): number => integerValue(config.value(key)!);
   return {
-    heartbeatIntervalMs: value('cluster.heartbeat.interval.ms'),
-    silenceMsMax: value('cluster.silence.limit.ms'),
-    unsentSizeBytesMax: value('cluster.unsent.bytes'),
+    heartbeatIntervalMs: config.int('cluster.heartbeat.interval.ms'),
+    silenceMsMax: config.int('cluster.silence.limit.ms'),
+    unsentSizeBytesMax: config.int('cluster.unsent.bytes'),
     frameSizeBytesMax: config.requestSizeBytesMax + APPEND_SIZE_BYTES_MAX,
   };
 }

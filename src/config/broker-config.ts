@@ -2,7 +2,14 @@
 import type { JournalConfig } from '../../storage';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
-import { booleanValue, type ConfigKey, checkValue, integerValue, listElements } from './keys';
+import {
+  booleanValue,
+  type ConfigKey,
+  type ConfigType,
+  checkValue,
+  integerValue,
+  listElements,
+} from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
 import { type ListenerConfig, parseListeners } from './listeners';
 import { ownKeys } from './own-keys';
@@ -19,6 +26,13 @@ export interface DynamicSettings {
 }
 
 const NOTHING_DYNAMIC: DynamicSettings = { broker: new Map(), cluster: new Map() };
+
+type KeyRow = (typeof brokerKeyRows)[number] | (typeof ownKeys)[number];
+/** Names of the keys of a type that have a default, and therefore always a value. */
+type KeyOf<Type extends ConfigType> = Extract<KeyRow, readonly [string, Type, string, ...unknown[]]>[0];
+
+export type IntegerKey = KeyOf<'SHORT' | 'INT' | 'LONG'>;
+export type BooleanKey = KeyOf<'BOOLEAN'>;
 
 export interface BrokerConfig {
   readonly nodeId: number;
@@ -61,6 +75,9 @@ export interface BrokerConfig {
   readonly dynamic: DynamicSettings;
   /** Effective value of a key; null if it has none or the key is unknown. */
   value(key: string): string | null;
+  /** Effective value of an integer key, limited to the safe integers. */
+  int(key: IntegerKey): number;
+  bool(key: BooleanKey): boolean;
   /** True when the file or an override sets the key. */
   isSet(key: string): boolean;
   defaultValue(key: string): string | null;
@@ -222,8 +239,8 @@ function buildConfig(set: ReadonlyMap<string, string>, dynamic: DynamicSettings)
   const value = (key: string): string | null =>
     dynamic.broker.get(key) ?? dynamic.cluster.get(key) ?? set.get(key) ?? defaultValue(key);
   const errors = checkBrokerTogether(value);
-  const integer = (key: string): number => integerValue(value(key)!);
-  const boolean = (key: string): boolean => booleanValue(value(key)!);
+  const integer = (key: IntegerKey): number => integerValue(value(key)!);
+  const boolean = (key: BooleanKey): boolean => booleanValue(value(key)!);
 
   const directories = listElements(set.get('log.dirs') ?? value('log.dir') ?? '');
   if (directories.length !== 1) {
@@ -231,7 +248,8 @@ function buildConfig(set: ReadonlyMap<string, string>, dynamic: DynamicSettings)
       `log.dirs=${directories.join(',')}: exactly one data directory is served, ${directories.length} are named.`,
     );
   }
-  const nodeId = set.has('node.id') ? integer('node.id') : set.has('broker.id') ? integer('broker.id') : 1;
+  const idKey = ['node.id', 'broker.id'].find((key) => set.has(key));
+  const nodeId = idKey === undefined ? 1 : integerValue(value(idKey)!);
   const parsed = parseListeners(value);
   const { listeners, advertised, interBrokerName, problems } = parsed;
   const { cluster, problems: clusterProblems } = parseCluster(value, nodeId, parsed);
@@ -274,6 +292,8 @@ function buildConfig(set: ReadonlyMap<string, string>, dynamic: DynamicSettings)
     settings: set,
     dynamic,
     value,
+    int: integer,
+    bool: boolean,
     isSet: (key) => set.has(key),
     defaultValue,
   };

@@ -4,7 +4,7 @@
  */
 import type { BrokerKeyRow } from './keys';
 
-export const brokerKeyRows: readonly BrokerKeyRow[] = [
+export const brokerKeyRows = [
   ['add.partitions.to.txn.retry.backoff.max.ms', 'INT', '100', '[0,...]', 'read-only'],
   ['add.partitions.to.txn.retry.backoff.ms', 'INT', '20', '[1,...]', 'read-only'],
   ['advertised.listeners', 'LIST', null, '', 'read-only'],
@@ -456,4 +456,4 @@ export const brokerKeyRows: readonly BrokerKeyRow[] = [
   ['unclean.leader.election.interval.ms', 'LONG', '300000', '[1,...]', 'read-only'],
   ['unstable.api.versions.enable', 'BOOLEAN', 'false', '', 'read-only'],
   ['unstable.feature.versions.enable', 'BOOLEAN', 'false', '', 'read-only'],
-];
+] as const satisfies readonly BrokerKeyRow[];

@@ -6,7 +6,7 @@ export const DRAINED_BROKERS = 'cluster.drained.brokers';
 export const drainedBrokers = (value: string | null): readonly number[] =>
   listElements(value ?? '').map(Number);
 
-export const ownKeys: readonly BrokerKeyRow[] = [
+export const ownKeys = [
   // Id of a new data directory. Kafka sets it with its format tool.
   ['cluster.id', 'STRING', null, 'non-empty string', 'read-only'],
   // Release of Kafka whose API versions and features clients are to meet. null: the newest.
@@ -57,4 +57,4 @@ export const ownKeys: readonly BrokerKeyRow[] = [
   ['write.caching', 'BOOLEAN', 'false', '', 'cluster-wide'],
   ['write.caching.max.bytes', 'INT', '262144', '[1,...]', 'cluster-wide'],
   ['write.caching.max.ms', 'INT', '100', '[1,...,60000]', 'cluster-wide'],
-];
+] as const satisfies readonly BrokerKeyRow[];

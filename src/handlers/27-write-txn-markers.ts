@@ -6,7 +6,6 @@ import {
   type WriteTxnMarkersResponse,
 } from '../../protocol';
 import { buildEndMarker } from '../../protocol/batch';
-import { integerValue } from '../config/keys';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { ownedMemory } from '../partition/types';
 import type { AnswersWhen, TransactionEnd } from '../replicated/machine';
@@ -93,7 +92,7 @@ function write(
       records: buildEndMarker({ ...end, timestampMs: host.brokerTime.nowMs() }),
       lease: ownedMemory,
       acks: -1,
-      timeoutMs: integerValue(config.value('request.timeout.ms')!),
+      timeoutMs: config.int('request.timeout.ms'),
       apiVersion: 0,
       origin: 'coordinator',
       transactionVersion,

@@ -8,7 +8,6 @@ import { describeAllBrokers, describeBroker } from '../config/broker-description
 import { describeClientMetrics } from '../config/client-metrics-config';
 import { type ConfigEntry, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
-import { integerValue } from '../config/keys';
 import { topicDescriber } from '../config/topic-config';
 import { configsOf } from '../metadata/image';
 import { clipped } from '../metadata/refused';
@@ -56,7 +55,7 @@ function answerAll(request: DescribeConfigsRequest, { broker }: RequestContext):
     withDocumentation: includeDocumentation,
     ofBroker: isAsked(ResourceType.broker) ? describeBroker(broker.config, includeDocumentation) : [],
     describeTopic: isAsked(ResourceType.topic) ? topicDescriber(broker.config, 'understood') : () => [],
-    entriesLeft: integerValue(broker.config.value('max.describe.configs.entries')!),
+    entriesLeft: broker.config.int('max.describe.configs.entries'),
   };
   return { throttleTimeMs: 0, results: resources.map((resource) => describe(resource, request, source)) };
 }

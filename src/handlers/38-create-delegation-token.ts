@@ -4,7 +4,6 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import { integerValue } from '../config/keys';
 import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
 import { Operation, Resource } from '../security/authorizer/actions';
 import type { DelegationToken } from '../security/sasl/delegation-token';
@@ -67,8 +66,8 @@ function problemOf(request: CreateDelegationTokenRequest, context: RequestContex
 
 function newToken(request: CreateDelegationTokenRequest, context: RequestContext): DelegationToken {
   const { config, host } = context.broker;
-  const longestMs = integerValue(config.value('delegation.token.max.lifetime.ms')!);
-  const renewedMs = integerValue(config.value('delegation.token.expiry.time.ms')!);
+  const longestMs = config.int('delegation.token.max.lifetime.ms');
+  const renewedMs = config.int('delegation.token.expiry.time.ms');
   const askedMs = Number(request.maxLifetimeMs);
   const issuedMs = host.brokerTime.nowMs();
   const latestMs = issuedMs + (askedMs > 0 ? Math.min(longestMs, askedMs) : longestMs);

@@ -4,7 +4,6 @@ import {
   type RenewDelegationTokenRequest,
   type RenewDelegationTokenResponse,
 } from '../../protocol';
-import { integerValue } from '../config/keys';
 import { isOver } from '../security/sasl/delegation-token';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
@@ -33,7 +32,7 @@ export const renewDelegationToken: Handler<RenewDelegationTokenRequest, Response
     if (token === undefined) return refused(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
     if (isOver(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
     if (!mayRenew(token, requesterOf(context))) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
-    const longestMs = integerValue(config.value('delegation.token.expiry.time.ms')!);
+    const longestMs = config.int('delegation.token.expiry.time.ms');
     const askedMs = Number(renewPeriodMs);
     const periodMs = askedMs > 0 ? Math.min(longestMs, askedMs) : longestMs;
     return {

@@ -6,7 +6,6 @@ import {
   zeroUuid,
 } from '../../protocol';
 import { CompressionCode } from '../../protocol/batch';
-import { integerValue } from '../config/keys';
 import { randomUuid } from '../metadata/topic-id';
 import { reportingClient, wantedFrom } from './client-metrics';
 import type { Handler } from './handler';
@@ -44,7 +43,7 @@ export const getTelemetrySubscriptions: Handler<GetTelemetrySubscriptionsRequest
         subscriptionId: subscribed.subscriptionId,
         acceptedCompressionTypes,
         pushIntervalMs: wanted.intervalMs,
-        telemetryMaxBytes: integerValue(config.value('telemetry.max.bytes')!),
+        telemetryMaxBytes: config.int('telemetry.max.bytes'),
         deltaTemporality: false,
         requestedMetrics: wanted.metrics,
       },

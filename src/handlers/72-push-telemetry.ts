@@ -7,7 +7,6 @@ import {
   zeroUuid,
 } from '../../protocol';
 import type { CompressionCode } from '../../protocol/batch';
-import { integerValue } from '../config/keys';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { reportingClient, wantedFrom } from './client-metrics';
 import type { Handler } from './handler';
@@ -29,7 +28,7 @@ export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
     if (clientInstanceId === zeroUuid || clientInstanceId === METADATA_TOPIC_ID)
       return { response: { errorCode: ErrorCode.INVALID_REQUEST } };
     const client = reportingClient(clientInstanceId, context);
-    const sizeBytesMax = integerValue(config.value('telemetry.max.bytes')!);
+    const sizeBytesMax = config.int('telemetry.max.bytes');
     const report = {
       subscriptionId: request.subscriptionId,
       isLast: request.terminating,

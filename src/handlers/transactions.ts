@@ -29,7 +29,7 @@ export function joinPartitions(
   joining: readonly JoiningPartition[],
   done: (joined: readonly JoinedPartition[]) => void,
 ): void {
-  if (client !== 'adds' && broker.config.value('transaction.partition.verification.enable') === 'false') {
+  if (client !== 'adds' && !broker.config.bool('transaction.partition.verification.enable')) {
     done(joining.map(() => ({ errorCode: ErrorCode.NONE, verification: undefined })));
     return;
   }

@@ -1,6 +1,5 @@
 /** Topics that the broker creates for itself, as Kafka does, with their own partition counts and settings. */
 import type { BrokerConfig } from '../config/broker-config';
-import { integerValue } from '../config/keys';
 import type { CreatableTopic } from './types';
 
 /** Committed offsets and groups. */
@@ -20,14 +19,13 @@ const neverCached = { name: 'write.caching', value: 'false' };
  * settings, any other topic the broker's defaults.
  */
 export function automaticTopic(name: string, config: BrokerConfig): CreatableTopic {
-  const integer = (key: string): number => integerValue(config.value(key)!);
   const text = (key: string): string | null => config.value(key);
   switch (name) {
     case CONSUMER_OFFSETS_TOPIC_NAME:
       return {
         name,
-        numPartitions: integer('offsets.topic.num.partitions'),
-        replicationFactor: integer('offsets.topic.replication.factor'),
+        numPartitions: config.int('offsets.topic.num.partitions'),
+        replicationFactor: config.int('offsets.topic.replication.factor'),
         assignments: null,
         configs: [
           { name: 'cleanup.policy', value: 'compact' },
@@ -40,8 +38,8 @@ export function automaticTopic(name: string, config: BrokerConfig): CreatableTop
     case TRANSACTION_STATE_TOPIC_NAME:
       return {
         name,
-        numPartitions: integer('transaction.state.log.num.partitions'),
-        replicationFactor: integer('transaction.state.log.replication.factor'),
+        numPartitions: config.int('transaction.state.log.num.partitions'),
+        replicationFactor: config.int('transaction.state.log.replication.factor'),
         assignments: null,
         configs: [
           { name: 'cleanup.policy', value: 'compact' },
@@ -55,8 +53,8 @@ export function automaticTopic(name: string, config: BrokerConfig): CreatableTop
     case SHARE_STATE_TOPIC_NAME:
       return {
         name,
-        numPartitions: integer('share.coordinator.state.topic.num.partitions'),
-        replicationFactor: integer('share.coordinator.state.topic.replication.factor'),
+        numPartitions: config.int('share.coordinator.state.topic.num.partitions'),
+        replicationFactor: config.int('share.coordinator.state.topic.replication.factor'),
         assignments: null,
         configs: [
           // The coordinator deletes what its snapshots have made useless.

@@ -1,7 +1,6 @@
 /** The listeners with their connections, connection limits and shutdown. */
 import { addressText, FramePool } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
-import { integerValue } from '../config/keys';
 import type { ListenerConfig } from '../config/listeners';
 import { PEER_LISTENER } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
@@ -96,7 +95,7 @@ class RunningServer implements Server {
       framePool: new FramePool({ pooledSizeBytesMax }),
       inFlight: framesInFlight(config.queuedRequestSizeBytesMax),
       requestSizeBytesMax: config.requestSizeBytesMax,
-      requestsPerConnectionMax: integerValue(config.value('queued.max.requests')!),
+      requestsPerConnectionMax: config.int('queued.max.requests'),
       isOpen: false,
       connectionClosed: (connection) => this.#forget(connection),
       acceptPeer: services.acceptPeer,

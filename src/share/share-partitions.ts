@@ -1,6 +1,5 @@
 /** The partitions that share groups read from this broker, and the members that do so. */
 import { ErrorCode, errorOf } from '../../protocol';
-import { integerValue } from '../config/keys';
 import type { SharePlace } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
 import { type AcknowledgedBatch, ShareRefusal } from './partition/types';
@@ -25,7 +24,7 @@ export class SharePartitions {
   constructor(options: SharePartitionsOptions) {
     this.#options = options;
     this.sessions = new ShareSessions({
-      sessionsMax: integerValue(options.config.value('group.share.max.share.sessions')!),
+      sessionsMax: options.config.int('group.share.max.share.sessions'),
       release: ({ groupId, memberId }) => this.#release(groupId, memberId),
     });
   }

@@ -5,7 +5,6 @@
 import { ErrorCode } from '../../../protocol';
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue, integerValue } from '../../config/keys';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { MonotonicClock, Timer } from '../../host/host';
 import { type BalancedBroker, type BalancedPartition, planMoves } from '../../metadata/controller/balance';
@@ -64,13 +63,13 @@ export class Balancer {
   #wait(isBusy: boolean): void {
     if (this.#isClosed) return;
     const { clock, config } = this.#options;
-    const intervalMs = integerValue(config.value('cluster.balance.interval.ms')!);
+    const intervalMs = config.int('cluster.balance.interval.ms');
     this.#timer?.cancel();
     this.#timer = clock.after(isBusy || this.#isHurried ? BUSY_MS : intervalMs, () => this.#round());
   }
 
   get #isOn(): boolean {
-    return booleanValue(this.#options.config.value('cluster.balance')!);
+    return this.#options.config.bool('cluster.balance');
   }
 
   #round(): void {
@@ -89,7 +88,7 @@ export class Balancer {
   #brokers(): BalancedBroker[] {
     const { awayMs, config, metadata } = this.#options;
     const drained = drainedBrokers(config.value(DRAINED_BROKERS));
-    const awayMsMax = this.#isOn ? integerValue(config.value('cluster.replace.after.ms')!) : -1;
+    const awayMsMax = this.#isOn ? config.int('cluster.replace.after.ms') : -1;
     return Array.from(metadata().image.brokers.values(), ({ id, isFenced, rack }) => ({
       id,
       rack,
@@ -118,7 +117,7 @@ export class Balancer {
         partitions.push({ name, index, replicas, sizeBytes: 0, bytesPerSecond: 0, ...usage, isMovable });
       }
     }
-    const movesMax = integerValue(config.value('cluster.balance.moves')!) - movingCount;
+    const movesMax = config.int('cluster.balance.moves') - movingCount;
     const moves = planMoves(brokers, partitions, {
       evens: this.#isOn && isComplete,
       movesMax,

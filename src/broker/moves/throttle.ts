@@ -164,7 +164,7 @@ export class Throttle {
       isWritten ||= membership.isLeader && membership.member?.isWritten === true;
     }
     this.#written = { atMs: clock.nowMs(), sizeBytes };
-    const rate = integerValue(config.value('cluster.move.rate')!);
+    const rate = config.int('cluster.move.rate');
     if (rate < 0 || !isWritten) return Number.POSITIVE_INFINITY;
     return rate + (1000 * Math.max(0, sizeBytes - before.sizeBytes)) / (this.#written.atMs - before.atMs);
   }

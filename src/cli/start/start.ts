@@ -6,7 +6,6 @@ import { setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
-import { integerValue } from '../../config/keys';
 import { adminHostOf, adminTokenOf } from '../../http/auth';
 import { type AdminServer, startAdmin } from '../../http/server';
 import type { TestDoor } from '../../http/test-controls';
@@ -212,7 +211,7 @@ function adminOf(
   brokers: () => readonly RunningBroker[],
   door: TestDoor | null,
 ): { open(): Promise<void> } {
-  const firstPort = integerValue(config.value('admin.port')!);
+  const firstPort = config.int('admin.port');
   // Each process has its own metrics.
   const port = firstPort > 0 ? firstPort + ownIndex() : firstPort;
   const host = adminHostOf(config);

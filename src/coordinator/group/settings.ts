@@ -1,5 +1,4 @@
 import type { BrokerConfig } from '../../config/broker-config';
-import { integerValue } from '../../config/keys';
 
 /** The broker's settings for groups, read once. */
 export interface GroupSettings {
@@ -16,15 +15,14 @@ export interface GroupSettings {
 }
 
 export function groupSettings(config: BrokerConfig): GroupSettings {
-  const integer = (key: string): number => integerValue(config.value(key)!);
   return {
-    sessionTimeoutMsMin: integer('group.min.session.timeout.ms'),
-    sessionTimeoutMsMax: integer('group.max.session.timeout.ms'),
-    membersMax: integer('group.max.size'),
-    initialRebalanceDelayMs: integer('group.initial.rebalance.delay.ms'),
-    offsetMetadataLengthMax: integer('offset.metadata.max.bytes'),
-    offsetsRetentionMs: integer('offsets.retention.minutes') * 60_000,
-    retentionCheckIntervalMs: integer('offsets.retention.check.interval.ms'),
-    commitTimeoutMs: integer('offsets.commit.timeout.ms'),
+    sessionTimeoutMsMin: config.int('group.min.session.timeout.ms'),
+    sessionTimeoutMsMax: config.int('group.max.session.timeout.ms'),
+    membersMax: config.int('group.max.size'),
+    initialRebalanceDelayMs: config.int('group.initial.rebalance.delay.ms'),
+    offsetMetadataLengthMax: config.int('offset.metadata.max.bytes'),
+    offsetsRetentionMs: config.int('offsets.retention.minutes') * 60_000,
+    retentionCheckIntervalMs: config.int('offsets.retention.check.interval.ms'),
+    commitTimeoutMs: config.int('offsets.commit.timeout.ms'),
   };
 }

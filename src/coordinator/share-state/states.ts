@@ -1,7 +1,6 @@
 /** The states whose partitions of `__share_group_state` this node leads. */
 import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import { integerValue } from '../../config/keys';
 import type { Host, Timer } from '../../host/host';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
@@ -62,16 +61,14 @@ export class LocalShareStates implements ShareStates {
     const { config, host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
-      timeoutMs: this.#integer('share.coordinator.write.timeout.ms'),
+      timeoutMs: this.#options.config.int('share.coordinator.write.timeout.ms'),
       refusals: { notLeader: notCoordinator, loading },
       newMachine: () => new ShareStateShard(),
       onReady: () => {},
       onFailed: (partitionIndex, error) =>
         logger.error(`The share states of partition ${partitionIndex} are not served: ${error.message}`),
     });
-    this.#steps = stepsWith(
-      integerValue(config.value('share.coordinator.snapshot.update.records.per.snapshot')!),
-    );
+    this.#steps = stepsWith(config.int('share.coordinator.snapshot.update.records.per.snapshot'));
   }
 
   attach(
@@ -82,11 +79,11 @@ export class LocalShareStates implements ShareStates {
   ): void {
     this.#shards.attach(partitionIndex, partitionCount, log, batchSizeBytesMax);
     if (this.#timers.length > 0) return;
-    const restingMs = this.#integer('share.coordinator.cold.partition.snapshot.interval.ms');
+    const restingMs = this.#options.config.int('share.coordinator.cold.partition.snapshot.interval.ms');
     this.#repeat(0, restingMs, () => {
       for (const { runtime } of this.#shards) if (runtime.isReady) snapshotResting(runtime, restingMs);
     });
-    this.#repeat(1, this.#integer('share.coordinator.state.topic.prune.interval.ms'), () => {
+    this.#repeat(1, this.#options.config.int('share.coordinator.state.topic.prune.interval.ms'), () => {
       for (const { log: kept, runtime } of this.#shards) if (runtime.isReady) prune(runtime.machine, kept);
     });
   }
@@ -144,10 +141,6 @@ export class LocalShareStates implements ShareStates {
         },
       );
     }
-  }
-
-  #integer(key: string): number {
-    return integerValue(this.#options.config.value(key)!);
   }
 
   #repeat(at: number, intervalMs: number, run: () => void): void {

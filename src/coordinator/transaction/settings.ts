@@ -1,5 +1,4 @@
 import type { BrokerConfig } from '../../config/broker-config';
-import { integerValue } from '../../config/keys';
 
 /** The broker's settings for transactions, read once. */
 export interface TransactionSettings {
@@ -16,14 +15,13 @@ export interface TransactionSettings {
 }
 
 export function transactionSettings(config: BrokerConfig): TransactionSettings {
-  const integer = (key: string): number => integerValue(config.value(key)!);
   return {
-    timeoutMsMax: integer('transaction.max.timeout.ms'),
-    abortIntervalMs: integer('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
-    idExpirationMs: integer('transactional.id.expiration.ms'),
-    idExpirationIntervalMs: integer('transaction.remove.expired.transaction.cleanup.interval.ms'),
-    patienceMs: integer('add.partitions.to.txn.retry.backoff.max.ms'),
-    retryMs: integer('add.partitions.to.txn.retry.backoff.ms'),
-    logTimeoutMs: integer('request.timeout.ms'),
+    timeoutMsMax: config.int('transaction.max.timeout.ms'),
+    abortIntervalMs: config.int('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
+    idExpirationMs: config.int('transactional.id.expiration.ms'),
+    idExpirationIntervalMs: config.int('transaction.remove.expired.transaction.cleanup.interval.ms'),
+    patienceMs: config.int('add.partitions.to.txn.retry.backoff.max.ms'),
+    retryMs: config.int('add.partitions.to.txn.retry.backoff.ms'),
+    logTimeoutMs: config.int('request.timeout.ms'),
   };
 }

@@ -59,7 +59,7 @@ export class Survey {
   /** Yields once for each partition, so that the event loop can run in between. */
   *look(): Generator<null> {
     const { config, metadata } = this.#services;
-    const inherited = integerValue(config.value('min.insync.replicas') ?? '1');
+    const inherited = config.int('min.insync.replicas');
     for (const topic of [...metadata.image.topicsByName.values()]) {
       const own = topic.configs.get('min.insync.replicas');
       const minInSync = own === undefined ? inherited : integerValue(own);

@@ -1,7 +1,6 @@
 /** Decides what compaction does: which part of a log is new since the last time, and how dirty the log is. */
 import type { CompactionLimits, SegmentFacts } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue, integerValue } from '../../config/keys';
 
 export interface CleaningFacts {
   /** Oldest first. The last one still grows and is never cleaned. */
@@ -70,16 +69,15 @@ export interface CleanerSettings {
 const READ_SIZE_BYTES_MIN = 4096;
 
 export function cleanerSettingsOf(config: BrokerConfig): CleanerSettings {
-  const text = (name: string): string => config.value(`log.cleaner.${name}`)!;
-  const perSecond = Number(text('io.max.bytes.per.second'));
+  const perSecond = Number(config.value('log.cleaner.io.max.bytes.per.second'));
   return {
-    isEnabled: booleanValue(text('enable')),
-    backoffMs: integerValue(text('backoff.ms')),
+    isEnabled: config.bool('log.cleaner.enable'),
+    backoffMs: config.int('log.cleaner.backoff.ms'),
     limits: {
-      mapSizeBytesMax: integerValue(text('dedupe.buffer.size')),
-      mapLoadMax: Number(text('io.buffer.load.factor')),
+      mapSizeBytesMax: config.int('log.cleaner.dedupe.buffer.size'),
+      mapLoadMax: Number(config.value('log.cleaner.io.buffer.load.factor')),
       // Half of the buffer is for reads, half for writes.
-      readSizeBytes: Math.max(READ_SIZE_BYTES_MIN, Math.floor(integerValue(text('io.buffer.size')) / 2)),
+      readSizeBytes: Math.max(READ_SIZE_BYTES_MIN, Math.floor(config.int('log.cleaner.io.buffer.size') / 2)),
       bytesPerSecondMax: perSecond > 0 ? perSecond : Number.POSITIVE_INFINITY,
     },
   };

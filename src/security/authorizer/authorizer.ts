@@ -1,6 +1,5 @@
 /** Decides who may do what, as Kafka's StandardAuthorizer (KIP-801). */
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue } from '../../config/keys';
 import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
 import { RefusedSettingError } from '../refused-setting';
@@ -48,7 +47,7 @@ export class Authorizer {
     this.#options = options;
     const { config } = options;
     this.#superUsers = superUsersIn(config.value('super.users') ?? '');
-    this.#isOpenWithoutRule = booleanValue(config.value('allow.everyone.if.no.acl.found')!);
+    this.#isOpenWithoutRule = config.bool('allow.everyone.if.no.acl.found');
   }
 
   /** They follow changes of the rules, and may be kept. */

@@ -3,7 +3,6 @@
  */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue } from '../../config/keys';
 import type { ListenerConfig } from '../../config/listeners';
 import type { Host, Listener, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
@@ -31,7 +30,7 @@ export class TlsListeners {
   constructor(options: TlsListenersOptions) {
     const { cluster, listeners } = options.config;
     const all = [...listeners, ...(cluster?.peerListener ? [cluster.peerListener] : [])];
-    const isOptional = cluster !== null && booleanValue(options.config.value('cluster.tls.optional')!);
+    const isOptional = cluster !== null && options.config.bool('cluster.tls.optional');
     // Where the brokers meet at a port of their own, clients elsewhere are not concerned.
     const mixed = !isOptional ? [] : cluster.peerListener ? [cluster.peerListener] : listeners;
     this.#optional = new Set(mixed.map(keyOf));

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { brokerKeyTexts } from '../../../src/config/broker-key-texts';
 import { brokerKeyRows } from '../../../src/config/broker-keys';
 import { servedKeys, withoutEffectHere } from '../../../src/config/served-keys';
 import { topicKeys } from '../../../src/config/topic-keys';
@@ -17,7 +18,7 @@ const onlyNamed = [
 
 // The start of a broker reports the settings that have no effect, so the list must match the code.
 test('the list of served keys has those that the source reads', () => {
-  const known = new Set(brokerKeyRows.map(([name]) => name));
+  const known = new Set<string>(brokerKeyRows.map(([name]) => name));
   const read = new Set<string>();
   const add = (name: string): void => {
     if (known.has(name) && !onlyNamed.includes(name)) read.add(name);
@@ -25,8 +26,7 @@ test('the list of served keys has those that the source reads', () => {
   for (const path of listFiles(['src'], ['.ts'])) {
     if (tables.test(path)) continue;
     const text = readFileSync(path, 'utf8');
-    const prefix = path.endsWith('upkeep/cleaning.ts') ? 'log.cleaner.' : '';
-    for (const [, name] of text.matchAll(/'([a-z][a-z0-9.]+)'/g)) add(`${prefix}${name}`);
+    for (const [, name] of text.matchAll(/'([a-z][a-z0-9.]+)'/g)) add(name!);
     // The broker has the default and the bounds of what a group may set for itself.
     for (const [, kind, name] of text.matchAll(/'(consumer|share|streams)(\.[a-z0-9.]+)'/g)) {
       add(`group.${kind}${name}`);
@@ -43,4 +43,16 @@ test('the list of served keys has those that the source reads', () => {
 
 test('finds keys of Kafka without effect, and leaves out the others', () => {
   expect(withoutEffectHere(['num.io.threads', 'num.partitions', 'made.up'])).toEqual(['num.io.threads']);
+});
+
+test.each([
+  { key: 'replica.lag.time.max.ms', hasEffect: true },
+  { key: 'request.timeout.ms', hasEffect: true },
+  { key: 'cluster.balance', hasEffect: true },
+  { key: 'leader.replication.throttled.rate', hasEffect: true },
+  { key: 'num.io.threads', hasEffect: false },
+  { key: 'controller.quorum.fetch.timeout.ms', hasEffect: false },
+  { key: 'replica.alter.log.dirs.io.max.bytes.per.second', hasEffect: false },
+])('the documentation of $key says whether it has an effect ($hasEffect)', ({ key, hasEffect }) => {
+  expect(brokerKeyTexts().get(key)!.includes('without effect')).toBe(!hasEffect);
 });

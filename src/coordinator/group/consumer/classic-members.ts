@@ -5,7 +5,6 @@ import {
   decodeConsumerProtocolSubscription,
   ErrorCode,
 } from '../../../../protocol';
-import { integerValue } from '../../../config/keys';
 import { randomUuid, uuidToBase64 } from '../../../metadata/topic-id';
 import type { MetadataImage } from '../../../metadata/types';
 import { coordinatorErrorOf } from '../../errors';
@@ -57,7 +56,7 @@ function join(table: GroupTable, request: JoinGroup, answer: (joined: JoinedGrou
   };
   const isNew = request.memberId === '';
   const memberId = isNew ? uuidToBase64(randomUuid(context.random)) : request.memberId;
-  const membersMax = integerValue(context.config.value('group.consumer.max.size')!);
+  const membersMax = context.config.int('group.consumer.max.size');
   if (isFull(group, membersMax, memberId, groupInstanceId)) return refuse(ErrorCode.GROUP_MAX_SIZE_REACHED);
   if (!supports(group, request)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (isNew && groupInstanceId === null && request.requiresKnownMemberId) {

@@ -67,7 +67,7 @@ function stay(
   if (found instanceof Refusal) return found;
   const { group } = found;
   const memberId = request.memberId || uuidToBase64(randomUuid(context.random));
-  const membersMax = Number(context.config.value('group.consumer.max.size')!);
+  const membersMax = context.config.int('group.consumer.max.size');
   if (isFull(group, membersMax, memberId, request.instanceId)) {
     return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
   }

@@ -12,7 +12,6 @@ import {
   ErrorCode,
   encodeConsumerProtocolAssignment,
 } from '../../../../protocol';
-import { integerValue } from '../../../config/keys';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Assignment } from '../assignors/assignment';
@@ -47,7 +46,7 @@ export function upgraded(
     new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} stays a classic group: ${reason}.`);
   if (!isAllowed(context, 'upgrade')) return refuse('group.consumer.migration.policy allows no upgrade');
   if (!classic.isConsumer) return refuse(`its members are no consumers but speak ${classic.protocolType}`);
-  const membersMax = integerValue(context.config.value('group.consumer.max.size')!);
+  const membersMax = context.config.int('group.consumer.max.size');
   if (classic.members.size > membersMax) return refuse(`a consumer group may have ${membersMax} members`);
   const group = new ConsumerGroup(groupId);
   group.epoch = classic.generationId;

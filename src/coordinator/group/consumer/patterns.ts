@@ -44,7 +44,7 @@ export function matchPatterns(
   if (texts.size === 0 || (nowMs >= lastMs && nowMs <= lastMs + PAUSE_MS)) return;
   const { context } = table;
   const image = context.image();
-  const refreshMs = Number(context.config.value('group.consumer.regex.refresh.interval.ms'));
+  const refreshMs = context.config.int('group.consumer.regex.refresh.interval.ms');
   const isDue =
     texts.size !== known.length ||
     group.matchedTopics !== image.topicsByName ||

@@ -1,6 +1,5 @@
 /** ShareGroupHeartbeat: a member joins, stays, changes, or leaves, and learns what it may read. */
 import { ErrorCode } from '../../../../protocol';
-import { integerValue } from '../../../config/keys';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import { NO_START } from '../../share-state/types';
@@ -91,7 +90,7 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
   const { groupId, memberEpoch, memberId } = request;
   const group = groupFor(table, request);
   if (group instanceof Refusal) return group;
-  const membersMax = integerValue(context.config.value('group.share.max.size')!);
+  const membersMax = context.config.int('group.share.max.size');
   if (isFull(group, membersMax, memberId, null))
     return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
   const before =
@@ -240,7 +239,7 @@ function beginStates(
   nowMs: number,
 ): { readonly records: readonly MachineRecord[]; readonly states: StatesToBegin } | null {
   const { groupId, topics } = group;
-  const retryMs = integerValue(config.value('group.share.initialize.retry.interval.ms')!);
+  const retryMs = config.int('group.share.initialize.retry.interval.ms');
   const known = joined(topics.initialized, topics.initializing);
   const begun = group.isWaitingForStates(nowMs, retryMs) ? known : topics.initialized;
   const missing = notBegun(names, begun, image());

@@ -1,6 +1,5 @@
 /** What the member of a heartbeat is told. */
 import { ErrorCode } from '../../../../protocol';
-import { integerValue } from '../../../config/keys';
 import type { GroupContext } from '../context';
 import { partitionsOf } from '../modern/owned';
 import { groupSetting } from '../modern/settings';
@@ -49,8 +48,8 @@ export function answerTo(
       memberId: member.memberId,
       memberEpoch: member.memberEpoch,
       heartbeatIntervalMs: groupSetting(context, groupId, 'streams.heartbeat.interval.ms'),
-      taskOffsetIntervalMs: integerValue(config.value('group.streams.task.offset.interval.ms')!),
-      acceptableRecoveryLag: integerValue(config.value('group.streams.acceptable.recovery.lag')!),
+      taskOffsetIntervalMs: config.int('group.streams.task.offset.interval.ms'),
+      acceptableRecoveryLag: config.int('group.streams.acceptable.recovery.lag'),
       status: [...advanced.status, ...statusOf(group, request, advanced)],
       tasks:
         request.memberEpoch === 0 || haveTasksChanged

@@ -1,6 +1,5 @@
 /** StreamsGroupHeartbeat: a member joins, stays, changes, or leaves, and learns which tasks it has. */
 import { ErrorCode } from '../../../../protocol';
-import { integerValue } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
@@ -80,7 +79,7 @@ function stay(
   const found = groupFor(table, groupId, isJoining);
   if (found instanceof Refusal) return found;
   const { group } = found;
-  const membersMax = integerValue(context.config.value('group.streams.max.size')!);
+  const membersMax = context.config.int('group.streams.max.size');
   if (isJoining && isFull(group, membersMax, memberId, request.instanceId)) {
     return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
   }
