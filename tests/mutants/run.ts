@@ -1,11 +1,12 @@
 /**
- * `npm run mutants -- [--only WORD] [--seconds S --rotate K] [--seeds N] [--record]`: checks that the
+ * `npm run mutants -- [--only WORD] [--count N | --seconds S] [--rotate K] [--seeds N] [--record]`: checks that the
  * simulations and tests find bugs. Each mutant breaks one rule in one file, and some seed, or some test of one
  * file, must fail. Exits with 1 when a mutant survives, when its text is not in its file exactly once, or when a
  * simulation or test without a mutant fails within the same number of seeds.
  *
- * `--only` takes a part of a name, a rule, a file or a simulation. `--seconds` tries a sample, spread over
- * all lists, until the time is up: those that according to kills.txt are found soon, starting at number K.
+ * `--only` takes a part of a name, a rule, a file or a simulation. `--count` and `--seconds` try a sample
+ * of those that are killed quickly according to kills.txt, spread over all lists and starting at number K: N of
+ * them, or as many as the time allows.
  * `--record` writes the results to kills.txt; with `--seconds` it tries those that are missing there.
  */
 import { spawn } from 'node:child_process';
@@ -28,7 +29,7 @@ const OUTPUT = join(ROOT, 'node_modules', '.cache', 'pyralog', `mutants-${proces
 /** A mutant that only makes the program slow is not found. */
 const SECONDS_MAX = 600;
 /** The same for a sample. */
-const SAMPLED_SECONDS_LIMIT = 60;
+const SAMPLED_SECONDS_LIMIT = 180;
 /**
  * Slower ones are in no sample: machines differ, and each change of the program
  * moves the seeds that find them.
@@ -171,6 +172,8 @@ function line(verdict: Verdict): string {
   return `${columns.join('  ')}\n${' '.repeat(34)}${message.split('\n')[0]!.slice(0, 140)}`;
 }
 
+const isSample = (args: readonly string[]): boolean => args.includes('--seconds') || args.includes('--count');
+
 function chosen(words: readonly string[]): readonly Candidate[] {
   const after = (flag: string): string | undefined => {
     const at = words.indexOf(flag);
@@ -181,7 +184,7 @@ function chosen(words: readonly string[]): readonly Candidate[] {
     [mutant.name, mutant.file, mutant.simulation, mutant.rule].some((text) => text.includes(only)),
   );
   const rotate = Number(after('--rotate') ?? 0);
-  if (after('--seconds') === undefined) return matching;
+  if (!isSample(words)) return matching;
   const kills = readKills();
   if (words.includes('--record')) return matching.filter(({ mutant }) => !kills.has(mutant.name));
   const quick = matching.filter(
@@ -192,7 +195,8 @@ function chosen(words: readonly string[]): readonly Candidate[] {
   return quick
     .map((candidate, at) => ({ candidate, place: place(at) }))
     .sort((left, right) => left.place - right.place)
-    .map(({ candidate }) => candidate);
+    .map(({ candidate }) => candidate)
+    .slice(0, Number(after('--count') ?? quick.length));
 }
 
 /** A simulation that fails without a mutant would find every mutant, which proves nothing. */
@@ -234,7 +238,7 @@ async function main(): Promise<void> {
     words.includes(flag) ? Number(words[words.indexOf(flag) + 1]) : otherwise;
   const seconds = numberAfter('--seconds', Number.POSITIVE_INFINITY);
   const untilMs = performance.now() + seconds * 1000;
-  const secondsMax = seconds < SECONDS_MAX ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
+  const secondsMax = seconds < SECONDS_MAX || words.includes('--count') ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
   const queue = chosen(words).map(({ mutant, seedsMax }, number) => {
     return { candidate: { mutant, seedsMax: numberAfter('--seeds', seedsMax) }, number };
   });
