@@ -13,21 +13,32 @@ import type { Stream, StreamHandler } from '../../src/host/host';
 import type { World } from '../sim/host';
 import { Lifetime } from '../sim/scheduler';
 
+const STEP_MS = 0.5;
+
+const promisesSettled = (): Promise<void> => new Promise((settled) => setImmediate(settled));
+
+/** Returns whether an event ran. Most steps have none, and then there is no promise to wait for. */
+function step({ scheduler }: World, durationMs: number): boolean {
+  const { eventCount } = scheduler;
+  scheduler.advance(durationMs);
+  return scheduler.eventCount > eventCount;
+}
+
 /** Lets simulated time pass in steps; promises settle between them. */
-export async function elapse(world: World, durationMs: number, stepMs = 0.5): Promise<void> {
+export async function elapse(world: World, durationMs: number, stepMs = STEP_MS): Promise<void> {
   const untilMs = world.scheduler.nowMs + durationMs;
-  do {
-    world.scheduler.advance(Math.min(stepMs, Math.max(0, untilMs - world.scheduler.nowMs)));
-    await new Promise((settled) => setImmediate(settled));
-  } while (world.scheduler.nowMs < untilMs);
+  for (let isFirst = true; isFirst || world.scheduler.nowMs < untilMs; isFirst = false) {
+    const leftMs = Math.max(0, untilMs - world.scheduler.nowMs);
+    if (step(world, Math.min(stepMs, leftMs)) || isFirst) await promisesSettled();
+  }
 }
 
 /** Lets time pass until `isDone`; throws when that takes more than `withinMs`. */
 export async function elapseUntil(world: World, isDone: () => boolean, withinMs = 5_000): Promise<void> {
   const deadlineMs = world.scheduler.nowMs + withinMs;
-  while (!isDone()) {
+  for (let isFirst = true; !isDone(); isFirst = false) {
     if (world.scheduler.nowMs >= deadlineMs) throw new Error(`not done within ${withinMs} simulated ms`);
-    await elapse(world, 0.5);
+    if (step(world, STEP_MS) || isFirst) await promisesSettled();
   }
 }
 

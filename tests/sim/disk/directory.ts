@@ -166,6 +166,15 @@ export function renameNode(from: Directory, fromName: string, to: Directory, toN
   return true;
 }
 
+/** The bytes that the files below `directory` take. Each write to a disk of bounded size asks for it. */
+export function allocatedUnder(directory: Directory): number {
+  let sizeBytes = 0;
+  for (const node of directory.names.values()) {
+    sizeBytes += node instanceof FileImage ? node.allocatedSizeBytes : allocatedUnder(node);
+  }
+  return sizeBytes;
+}
+
 /** Every file reachable from `directory`, with its path. */
 export function* filesUnder(directory: Directory, prefix = ''): Generator<[string, FileImage]> {
   for (const [name, node] of directory.names) {

@@ -8,7 +8,7 @@ import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from
 import type { SeededRandom } from '../random';
 import { Lifetime, type Scheduler } from '../scheduler';
 import { DiskDamage } from './damage';
-import { Directory, filesUnder, nodeAt, placeOf, renameNode } from './directory';
+import { allocatedUnder, Directory, filesUnder, nodeAt, placeOf, renameNode } from './directory';
 import { type DiskFaults, type DiskStatistics, noDiskFaults, noDiskStatistics } from './faults';
 import { type FileHost, SimulatedFile } from './file';
 import { FileImage, PAGE_SIZE_BYTES } from './image';
@@ -122,9 +122,7 @@ export class SimulatedDisk implements Disk, FileHost {
   }
 
   usedSizeBytes(): number {
-    let used = 0;
-    for (const [, file] of filesUnder(this.#root)) used += file.allocatedSizeBytes;
-    return used;
+    return allocatedUnder(this.#root);
   }
 
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void {
