@@ -7,12 +7,25 @@ const { transformSync } = require('esbuild');
 
 const ownText = readFileSync(__filename);
 
-// In the sandbox of Jest each use of a global is a call into C++, which V8 cannot optimise. So a file looks them up once.
-const GLOBALS = [
-  'Array', 'ArrayBuffer', 'BigInt', 'Buffer', 'DataView', 'Error', 'Float64Array', 'Int32Array', 'JSON', 'Map', 'Math', 'Number',
-  'Object', 'Promise', 'Set', 'String', 'Symbol', 'Uint8Array', 'Uint32Array',
-];
-const banner = `'use strict'; var { ${GLOBALS.join(', ')} } = globalThis;`;
+// Globals are slow in Jest's sandbox. jest/runtime.cjs binds the others; these two can only be hidden in a function.
+const banner = `'use strict'; var Infinity = 1 / 0, NaN = 0 / 0;`;
+
+// esbuild exports each name through two getters, which V8 cannot inline. Once a module has run, its importers get plain
+// properties instead. Only a name that an import cycle has not yet defined keeps its getter. An `export let` would be
+// copied too, so a module that has one is left as it is.
+const footer = `if (module.exports.__esModule) module.exports = (${(live) => {
+  const plain = Object.defineProperty({}, '__esModule', { value: true });
+  for (const name of Object.keys(live)) {
+    let value;
+    try {
+      value = live[name];
+    } catch {}
+    const property = value === undefined ? { get: () => live[name] } : { value };
+    Object.defineProperty(plain, name, { enumerable: true, ...property });
+  }
+  return plain;
+}})(module.exports);`;
+const hasMutableExport = (source) => /^export (let|var) /m.test(source);
 
 function mutated(source, path, { config }) {
   const { mutant } = config.globals;
@@ -28,6 +41,7 @@ module.exports = {
   process(source, path, options) {
     const { code, map } = transformSync(mutated(source, path, options), {
       loader: 'ts', format: 'cjs', target: 'node20', sourcefile: path, sourcemap: 'external', sourcesContent: true, banner,
+      footer: hasMutableExport(source) ? '' : footer,
       // As in the build. Jest has no import() of its own.
       supported: { 'dynamic-import': false },
     });

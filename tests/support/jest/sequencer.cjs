@@ -1,0 +1,32 @@
+// Starts the slowest files first, so that no worker is left alone with one at the end. Jest does so itself only when
+// its cache has the durations of an earlier run.
+const { join } = require('node:path');
+const { default: JestSequencer } = require('@jest/test-sequencer');
+
+const SLOWEST = [
+  'differential/walk/walk',
+  'src/cli/commands/commands',
+  'src/main',
+  'docs/embedding',
+  'src/test-controls/controls',
+  'sim/brokers',
+  'src/embedded',
+  'src/broker/moves/throttle',
+  'src/partition/replicated/chaos',
+  'src/broker/full-disk',
+  'src/broker/full-disk-cluster',
+  'src/broker/bootstrap-servers',
+  'src/coordinator/transaction/chaos',
+  'fuzz/fuzz',
+  'fuzz/strangers',
+  'sim/storage/storage',
+  'sim/inspect',
+].map((name) => join(__dirname, '../..', `${name}.test.ts`));
+
+const rankOf = ({ path }) => (SLOWEST.includes(path) ? SLOWEST.indexOf(path) : SLOWEST.length);
+
+module.exports = class Sequencer extends JestSequencer {
+  async sort(tests) {
+    return (await super.sort(tests)).sort((one, other) => rankOf(one) - rankOf(other));
+  }
+};
