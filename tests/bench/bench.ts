@@ -4,7 +4,6 @@
  *   --against kafka      Apache Kafka, started for it; or host:port[,host:port] of running brokers
  *   --against COMMIT     another commit of this repository, built and started like the present source
  *   --against processes  the present source with `--processes 2`, in scenarios of one broker
- *   --kafka-port N       the first port that is tried for that Kafka
  *   --caching            a third side: this broker with write.caching
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
@@ -14,8 +13,8 @@
  *                        and the chart of docs/performance.md and the headlines of README.md from there
  *   --render             measures nothing and only updates tables and chart
  *
- * Without --write the results go to node_modules/.cache/pyralog/bench.json. The load generator (`../shared`,
- * Go) is not part of this repository; without it only loads by this broker's own clients run.
+ * Without --write the results go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
+ * Kafka needs Java and Maven.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,8 +25,9 @@ import { buildOf } from '../support/earlier-build';
 import { renderChart } from './chart';
 import { loopDisk } from './disk-loop';
 import { paceDisk } from './disk-pace';
-import { buildGenerator, generate, generatorMissing, turn } from './generator';
+import { buildGenerator, generate, turn } from './generator';
 import { clusterAt } from './group-load';
+import { nameOfKafka, startKafka } from './kafka';
 import { ofBuild, ofKafka, ofOurs } from './lifecycle';
 import {
   CACHING,
@@ -47,13 +47,11 @@ import {
   cache,
   commandWords,
   folder,
-  hasKafka,
-  nameOfKafka,
   restDisk,
   runProgram,
-  startKafka,
   startOurs,
   startProcesses,
+  UsageError,
   warmPageCache,
   writeBetween,
 } from './rivals';
@@ -69,8 +67,6 @@ const TRIAL_S = 10;
 /** A rival that runs through all scenarios has compiled most of its code before. */
 const RIVAL_TRIAL_S = 5;
 const COORDINATOR_MS = 3_000;
-/** Limit for the message of a failed program. */
-const ERROR_LENGTH_MAX = 1_000;
 
 const setups: readonly Setup[] = ['own', 'one', 'synced', 'three'];
 
@@ -233,8 +229,7 @@ async function measureAll(chosen: readonly Scenario[], options: Options, book: B
   let failures = 0;
   const failed = (name: string, error: unknown): void => {
     failures++;
-    const words = error instanceof Error ? error.message : String(error);
-    console.log(`${name} failed: ${words.slice(0, ERROR_LENGTH_MAX)}`);
+    console.log(`${name} failed: ${error instanceof Error ? error.message : error}`);
   };
   for (const setup of setups) {
     const ofSetup = chosen.filter((scenario) => scenario.setup === setup);
@@ -265,6 +260,8 @@ async function measureAll(chosen: readonly Scenario[], options: Options, book: B
 
 function chosenOf(only: string): readonly Scenario[] {
   const words = only.split(',');
+  const unknown = words.find((word) => !scenarios.some(({ name }) => name.includes(word)));
+  if (unknown !== undefined) throw new UsageError(`--only ${unknown} matches no scenario; --list names them`);
   return scenarios.filter(({ name }) => words.some((word) => name.includes(word)));
 }
 
@@ -278,7 +275,6 @@ function onTwoConnections(scenario: Scenario): Scenario {
 async function main(): Promise<number> {
   const { after, has } = commandWords();
   const against = after('--against', '') || null;
-  if (against === 'kafka' && !hasKafka()) throw new Error('there is no Kafka in ../shared/peers');
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
@@ -292,21 +288,17 @@ async function main(): Promise<number> {
   let chosen = has('--render') ? [] : chosenOf(after('--only', ''));
   if (against === 'processes') chosen = chosen.map(onTwoConnections);
   if (has('--list')) {
-    for (const { name, rows } of scenarios) console.log(`${name.padEnd(22)}${rows[0]!.what}`);
+    for (const { name, rows } of scenarios) console.log(`${name.padEnd(27)}${rows[0]!.what}`);
     return 0;
   }
   if (has('--write') && chosen.length > 0 && options.against === null)
-    throw new Error('--write publishes a comparison: name the other side with --against');
+    throw new UsageError('--write publishes a comparison: name the other side with --against');
   const book = new Book(options.rival, has('--write') || has('--render'));
   let failures = 0;
   if (chosen.length > 0) {
+    // Kafka is warmed up by the generator, whatever the scenario.
+    if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
     await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
-    const missing = generatorMissing();
-    if (missing === null) await buildGenerator();
-    else {
-      console.log(`Only what our own clients can load is measured: ${missing}`);
-      chosen = chosen.filter(({ load }) => typeof load === 'function');
-    }
     await warmPageCache(Math.min(4096, 1024 * options.seconds));
     failures = await measureAll(chosen, options, book);
   }

@@ -4,9 +4,10 @@ import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '.
 import type { Cluster } from '../../src/client/cluster';
 import type { ClientConnection } from '../../src/client/connection';
 import { check } from '../../src/client/errors';
+import { median } from '../support/statistics';
 import { cpuS } from './cluster/rest';
 import { clusterAt, setOfGroup, withTopic } from './group-load';
-import { type Figures, median } from './turns';
+import type { Figures } from './turns';
 
 /** With the 5 s that brokers advise, the pauses of the members would be all that is measured. */
 const HEARTBEAT_INTERVAL_MS = 20;

@@ -2,7 +2,8 @@
  * Measures the disk alone under records at a steady rate: the upper bound for every broker that syncs them.
  */
 import { closeSync, constants, openSync, rmSync, writeSync } from 'node:fs';
-import { type Figures, median } from './turns';
+import { median } from '../support/statistics';
+import type { Figures } from './turns';
 
 const BLOCK_SIZE_BYTES = 4096;
 const RECORD_SIZE_BYTES = 100;

@@ -1,24 +1,21 @@
-/** Runs the load generator (`../shared/bench`, in Go), which is not part of this repository. */
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+/** Builds and runs the load generator, a Go program in tests/bench/load. */
+import { join } from 'node:path';
 import { isInstalled, runOk } from '../../compat-tests/process';
-import { type Brokers, cache } from './rivals';
+import { type Brokers, cache, UsageError } from './rivals';
 import type { Scenario } from './scenarios';
 import type { Figures } from './turns';
 
-const source = resolve('../shared/bench');
-const program = join(cache, 'bench');
+const program = join(cache, 'load');
 const TIMEOUT_MS = 120_000;
 
-/** The reason why it cannot run, or null. */
-export function generatorMissing(): string | null {
-  if (!existsSync(source)) return 'there is no load generator in ../shared/bench';
-  return isInstalled('go') ? null : 'the load generator needs Go';
+/** Compiles the Go module in `source`. The first time, Go downloads its dependencies. */
+export async function buildGo(source: string, output: string): Promise<void> {
+  if (!isInstalled('go'))
+    throw new UsageError(`The load generator in ${source} needs Go 1.26 or newer, but go is not on the PATH`);
+  await runOk('go', ['build', '-o', output, '.'], { cwd: source, timeoutMs: 600_000 });
 }
 
-export async function buildGenerator(): Promise<void> {
-  await runOk('go', ['build', '-o', program, '.'], { cwd: source, timeoutMs: 300_000 });
-}
+export const buildGenerator = (): Promise<void> => buildGo('tests/bench/load', program);
 
 /** Its commands have different names for the same figure. */
 const names: Readonly<Record<string, string>> = {

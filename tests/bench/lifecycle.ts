@@ -1,10 +1,11 @@
 /** Measures starting and idle brokers: each turn has new ones. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort } from '../../compat-tests/broker';
+import { freePort } from '../support/ports';
 import { installedSize } from './footprint';
 import { generate } from './generator';
-import { type Brokers, folder, PROGRAM, startCommand, startKafka, startOurs } from './rivals';
+import { KafkaCluster, startKafka } from './kafka';
+import { type Brokers, folder, PROGRAM, startCommand, startOurs } from './rivals';
 import type { Lifecycle } from './scenarios';
 import type { Figures } from './turns';
 
@@ -63,17 +64,18 @@ export const ofOurs: Measures = { ...ofBuild(PROGRAM), install: installedSize };
 
 export const ofKafka: Partial<Measures> = {
   start: async () => {
-    const brokers = await startKafka('kafka-start', 1, []);
-    await brokers.stop();
-    return { ready_ms: brokers.readyMs };
+    const kafka = await KafkaCluster.create('kafka-start', 1);
+    const ready_ms = await kafka.start();
+    await kafka.stop();
+    return { ready_ms };
   },
   'start-after-kill': async () => {
-    const brokers = await startKafka('kafka-killed', 1, []);
-    await generate(FILL, brokers);
-    await brokers.kill();
-    const again = await startKafka('kafka-killed', 1, []);
-    await again.stop();
-    return { ready_ms: again.readyMs };
+    const kafka = await startKafka('kafka-killed', 1);
+    await generate(FILL, kafka);
+    await kafka.kill();
+    const ready_ms = await kafka.start();
+    await kafka.stop();
+    return { ready_ms };
   },
-  idle: async (seconds) => atRest(await startKafka('kafka-idle', 1, []), seconds),
+  idle: async (seconds) => atRest(await startKafka('kafka-idle', 1), seconds),
 };

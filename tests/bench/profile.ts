@@ -5,15 +5,15 @@
  *
  * `NAME+caching` is the scenario with `write.caching`. `--write` replaces the table in docs/performance.md.
  */
-import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
+import { setTimeout as pause } from 'node:timers/promises';
 import { isInstalled, runOk } from '../../compat-tests/process';
-import { pause } from './cluster/failover';
-import { buildGenerator, generatorMissing, turn } from './generator';
-import { commandWords, end, folder, restDisk, runProgram, startCommand, watch, writeBetween } from './rivals';
+import { startBrokerProcess } from '../support/broker-process';
+import { freePort } from '../support/ports';
+import { buildGenerator, turn } from './generator';
+import { commandWords, folder, restDisk, runProgram, startCommand, UsageError, writeBetween } from './rivals';
 import { CACHING_SETTINGS, type Scenario, scenarios } from './scenarios';
 import { parts, sharesOf } from './shares';
 
@@ -56,9 +56,7 @@ async function profile(scenario: Scenario, settings: readonly string[]): Promise
   const overrides = settings.flatMap((pair) => ['--override', pair]);
   const [node = '', ...words] = startCommand(port, scenario.name, ['--admin-port', '0', ...overrides]);
   const flags = ['--perf-basic-prof', '--no-logfile-per-isolate', '--logfile=/dev/null'];
-  const child = spawn(node, [...flags, ...words], { stdio: 'ignore' });
-  watch(child);
-  await untilConnectable(port, child, 60_000);
+  const broker = await startBrokerProcess({ command: [node, ...flags], args: words, port });
   const brokers = { addresses: `127.0.0.1:${port}`, pids: [] };
   const warmUpS = Math.max(WARM_UP_S, scenario.seconds ?? 0);
   // The first turn fills the topic that the others read.
@@ -68,12 +66,12 @@ async function profile(scenario: Scenario, settings: readonly string[]): Promise
     // A load that reads a topic ends by itself.
     while (!isSampled) await turn(scenario, brokers, warmUpS + SAMPLED_S + 3);
   };
-  const sampled = sample(child.pid!, warmUpS).finally(() => {
+  const sampled = sample(broker.child.pid!, warmUpS).finally(() => {
     isSampled = true;
   });
   const [cells] = await Promise.all([sampled, load()]);
-  await end(child, 'SIGKILL');
-  for (const path of [join(folder, scenario.name), `/tmp/perf-${child.pid}.map`])
+  await broker.kill();
+  for (const path of [join(folder, scenario.name), `/tmp/perf-${broker.child.pid}.map`])
     rmSync(path, { recursive: true, force: true });
   await restDisk();
   return cells;
@@ -81,8 +79,7 @@ async function profile(scenario: Scenario, settings: readonly string[]): Promise
 
 async function main(): Promise<number> {
   const { after, has } = commandWords();
-  const missing = isInstalled('perf') ? generatorMissing() : 'perf is not installed';
-  if (missing !== null) throw new Error(missing);
+  if (!isInstalled('perf')) throw new UsageError('Profiling needs perf, which is not on the PATH');
   await buildGenerator();
   const head = ['scenario', 'cores: broker, others', ...parts, 'longest function'];
   const rows: string[] = [];

@@ -1,21 +1,19 @@
 /** Starts the measured brokers, each as its own process, and shares helpers of the measuring programs. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import type { ChildProcess } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { createInterface } from 'node:readline';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
 import { runOk } from '../../compat-tests/process';
+import { NoPeerError } from '../differential/peer';
+import { BrokerProcess, killBrokers, startBrokerProcess } from '../support/broker-process';
+import { freePorts } from '../support/ports';
 
 export const cache = resolve('node_modules/.cache/pyralog');
-const kafka = resolve('../shared/peers/kafka/kafka');
 
 /** All files of a run; removed at its end. */
 export const folder = mkdtempSync(join(tmpdir(), 'pyralog-bench-'));
 /** Running processes: also ended when the run fails. */
 const children = new Set<ChildProcess>();
-const kafkas = new Set<string>();
 
 /** One broker, or several of one cluster. */
 export interface Brokers {
@@ -23,7 +21,7 @@ export interface Brokers {
   readonly addresses: string;
   /** Empty for brokers on another machine or started elsewhere. */
   readonly pids: readonly number[];
-  /** Stops them in order and removes their files. */
+  /** Stops them and removes their files. */
   stop(): Promise<void>;
   /** Kills them and keeps their data. */
   kill(): Promise<void>;
@@ -57,7 +55,7 @@ export class Nodes {
   readonly #ports: readonly number[];
   readonly #more: readonly string[];
   readonly #program: string;
-  readonly #children = new Map<number, ChildProcess>();
+  readonly #processes = new Map<number, BrokerProcess>();
 
   /** @param data  Name of a folder for their data. */
   static async place(
@@ -67,7 +65,7 @@ export class Nodes {
     voterCount = count,
     program = PROGRAM,
   ): Promise<Nodes> {
-    const ports = await Promise.all(Array.from({ length: 2 * count }, freePort));
+    const ports = await freePorts(2 * count);
     return new Nodes(data, ports, overrides, voterCount, program);
   }
 
@@ -104,7 +102,7 @@ export class Nodes {
   }
 
   pid(id: number): number {
-    return this.#children.get(id)!.pid!;
+    return this.#processes.get(id)!.child.pid!;
   }
 
   /** Resolves when they serve clients. */
@@ -112,27 +110,20 @@ export class Nodes {
     const started = ids.map((id) => {
       const port = this.#ports[id - 1]!;
       const number = this.ids.length === 1 ? [] : ['--override', `node.id=${id}`];
-      const words = [...number, ...this.#more];
-      const [command = '', ...rest] = startCommand(
-        port,
-        join(this.#data, String(id - 1)),
-        words,
-        this.#program,
-      );
-      const log = openSync(join(folder, `${this.#data}-${id}.log`), 'a');
-      const child = spawn(command, rest, { stdio: ['ignore', log, log] });
-      closeSync(log);
-      watch(child);
-      this.#children.set(id, child);
-      return { port, child };
+      const broker = new BrokerProcess({
+        name: `node ${id} of ${this.#data}`,
+        command: startCommand(port, join(this.#data, String(id - 1)), [], this.#program),
+        args: [...number, ...this.#more],
+      });
+      this.#processes.set(id, broker);
+      return broker.listening(port);
     });
-    await Promise.all(started.map(({ port, child }) => untilConnectable(port, child, 60_000)));
+    await Promise.all(started);
   }
 
   /** Ignores those that do not run. */
   async end(signal: NodeJS.Signals, ids: readonly number[] = this.ids): Promise<void> {
-    const children = ids.flatMap((id) => this.#children.get(id) ?? []);
-    await Promise.all(children.filter(isRunning).map((child) => end(child, signal)));
+    await Promise.all(ids.map((id) => this.#processes.get(id)?.kill(signal)));
   }
 
   /** Stops them in order and removes their files. */
@@ -141,9 +132,6 @@ export class Nodes {
     rmSync(join(folder, this.#data), { recursive: true, force: true });
   }
 }
-
-const isRunning = ({ exitCode, signalCode }: ChildProcess): boolean =>
-  exitCode === null && signalCode === null;
 
 /** @param data  Name of a folder for the data. */
 export async function startOurs(
@@ -168,29 +156,24 @@ export async function startProcesses(
   count: number,
   overrides: readonly string[],
 ): Promise<Brokers> {
-  const port = await freePorts(1);
+  const port = (await freePorts(count))[0]!;
   const more = [
     '--processes',
     String(count),
     ...['admin.port=-1', ...overrides].flatMap((one) => ['--override', one]),
   ];
-  const [command = '', ...words] = startCommand(port, data, more);
-  const child = spawn(command, words, { stdio: ['ignore', 'pipe', 'inherit'] });
-  watch(child);
-  const pids = [child.pid!];
-  await new Promise<void>((serve, fail) => {
-    child.once('exit', () => fail(new Error('the processes have not started')));
-    createInterface({ input: child.stdout }).on('line', (line) => {
-      const { nodeId, pid } = JSON.parse(line) as { nodeId?: number; pid?: number };
-      if (pid !== undefined) pids.push(pid);
-      if (nodeId === 0 && pids.length === count) serve();
-    });
+  const broker = await startBrokerProcess({ command: startCommand(port, data), args: more, port });
+  const pids = await broker.waitUntil(`${count} processes to serve clients`, () => {
+    const lines = broker.log().trimEnd().split('\n');
+    const entries = lines.map((line) => JSON.parse(line) as { nodeId?: number; pid?: number });
+    const all = [broker.child.pid!, ...entries.flatMap(({ pid }) => pid ?? [])];
+    return all.length === count && entries.some(({ nodeId }) => nodeId === 0) && all;
   });
   const stop = async (): Promise<void> => {
-    await end(child, 'SIGTERM');
+    await broker.kill('SIGTERM');
     rmSync(join(folder, data), { recursive: true, force: true });
   };
-  return { addresses: `127.0.0.1:${port}`, pids, stop, kill: () => end(child, 'SIGKILL') };
+  return { addresses: `127.0.0.1:${port}`, pids, stop, kill: async () => void (await broker.kill()) };
 }
 
 /** Ends the process with this program at the latest. */
@@ -199,85 +182,12 @@ export function watch(child: ChildProcess): void {
   child.once('exit', () => children.delete(child));
 }
 
-export async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  const ended = new Promise<void>((done) => child.once('exit', () => done()));
-  child.kill(signal);
-  await ended;
-}
-
-export const hasKafka = (): boolean => existsSync(kafka);
-
-/** With the version that `startKafka` runs, as its own tools tell it. */
-export async function nameOfKafka(): Promise<string> {
-  const told = await runOk(kafka, ['tool', 'kafka-topics', '--version'], { timeoutMs: 400_000 });
-  return `Kafka ${/^\d[\w.-]*/m.exec(told)![0]}`;
-}
-
-/**
- * Apache Kafka with its default settings. `readyMs` is the time from the start to the first answer about all
- * of its brokers. Brokers started with the folder of killed ones continue with their data.
- */
-export async function startKafka(
-  data: string,
-  count: number,
-  conf: readonly string[],
-  firstPort?: number,
-): Promise<Brokers & { readonly readyMs: number }> {
-  const dir = join(folder, data);
-  const settings = conf.flatMap((pair) => ['--conf', pair]);
-  const isNew = !existsSync(dir);
-  const places = isNew
-    ? ['--port', String(firstPort ?? (await freePorts(count))), '--nodes', String(count)]
-    : [];
-  kafkas.add(dir);
-  const words = ['start', '--dir', dir, ...places, ...settings];
-  const told = await runOk(kafka, words, { timeoutMs: 120_000 });
-  return {
-    addresses: /^bootstrap (\S+)/m.exec(told)![1]!,
-    pids: [...told.matchAll(/^node \d+ pid (\d+)/gm)].map((match) => Number(match[1])),
-    readyMs: Math.max(...[...told.matchAll(/ready_ms=(\d+)/g)].map((match) => Number(match[1]))),
-    stop: () => stopKafka(dir),
-    kill: async () => {
-      for (let node = 1; node <= count; node++)
-        await runOk(kafka, ['kill', '--node', String(node), '--dir', dir]);
-    },
-  };
-}
-
-async function stopKafka(dir: string): Promise<void> {
-  await runOk(kafka, ['stop', '--dir', dir]);
-  kafkas.delete(dir);
-  rmSync(dir, { recursive: true, force: true });
-}
-
-/**
- * Kafka's script uses the ports `first`, `first + 10` and so on, and the one after each:
- * below the system's ephemeral ports.
- */
-async function freePorts(count: number): Promise<number> {
-  const drawn = 27_500 + Math.floor(Math.random() * 400) * 10;
-  const first = Number(commandWords().after('--kafka-port', String(drawn)));
-  for (let port = first; port < first + 1_000; port += 10 * count) {
-    const wanted = Array.from({ length: count }, (_, node) => [
-      port + 10 * node,
-      port + 10 * node + 1,
-    ]).flat();
-    if ((await Promise.all(wanted.map(isFree))).every((free) => free)) return port;
-  }
-  throw new Error('no free ports for Kafka');
-}
-
-const isFree = (port: number): Promise<boolean> =>
-  new Promise((tell) => {
-    const server = createServer();
-    server.once('error', () => tell(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => tell(true)));
-  });
-
 /** Fills the page cache in advance: memory that a virtual machine has never used is slow at first. */
 export async function warmPageCache(sizeMb: number): Promise<void> {
   const file = join(folder, 'warm');
-  await runOk('dd', ['if=/dev/zero', `of=${file}`, 'bs=1M', `count=${sizeMb}`], { timeoutMs: 300_000 });
+  await runOk('dd', ['if=/dev/zero', `of=${file}`, 'bs=1M', `count=${Math.ceil(sizeMb)}`], {
+    timeoutMs: 300_000,
+  });
   rmSync(file);
 }
 
@@ -314,6 +224,9 @@ export function commandWords(): Words {
   };
 }
 
+/** A wrong option or a missing tool. Printed without a stack trace. */
+export class UsageError extends Error {}
+
 /**
  * Runs a program, sets its exit code (2: it failed or was interrupted), and ends the processes it started.
  */
@@ -323,12 +236,12 @@ export function runProgram(main: () => Promise<number>): void {
   });
   Promise.race([main(), told])
     .catch((error: unknown) => {
-      console.error(error);
+      console.error(error instanceof UsageError || error instanceof NoPeerError ? error.message : error);
       return 2;
     })
     .then(async (code) => {
       for (const child of children) child.kill('SIGKILL');
-      for (const dir of kafkas) await stopKafka(dir).catch((error: unknown) => console.error(error));
+      await killBrokers();
       rmSync(folder, { recursive: true, force: true });
       process.exit(code);
     });

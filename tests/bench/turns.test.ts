@@ -1,8 +1,4 @@
-import { inRotation, inTurns, median, medianOf, ratioOf } from './turns';
-
-test('the median of few', () => {
-  expect([median([3]), median([4, 1]), median([9, 1, 5])]).toEqual([3, 2.5, 5]);
-});
+import { inRotation, inTurns, medianOf, ratioOf } from './turns';
 
 test('the ratio is that of the rounds, not that of the medians', () => {
   const kafka = [{ ms: 10 }, { ms: 40 }, { ms: 20 }];

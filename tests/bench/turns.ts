@@ -1,12 +1,7 @@
 /** Measures several sides in turns, so that none always runs first. */
+import { median } from '../support/statistics';
 
 export type Figures = Readonly<Record<string, number>>;
-
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((left, right) => left - right);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
-}
 
 /** The median of one figure over the rounds; undefined if it was not measured. */
 export function medianOf(rounds: readonly Figures[] | undefined, name: string): number | undefined {

@@ -2,7 +2,7 @@
  * Transactions while brokers are killed: `npm run chaos -- transactions [--nodes 3] [--seconds
  * 180] [--every 20] [--port 21000]`.
  *
- * The load generator (`../shared`, Go; not part of this repository) writes transactions, aborts a fifth of
+ * The load generator (tests/bench/load, which needs Go) writes transactions, aborts a fifth of
  * them, and reads committed records meanwhile. With `--clients java` Kafka's own programs run instead, until
  * they are done: a transactional copier, the tools for transactions and Kafka Streams (the suite
  * `java-transactions` of compat-tests). Every 20 s the next broker is killed with `kill -9` and restarted.
@@ -10,8 +10,8 @@
  * there was no progress; 2 not run.
  */
 import { runOk } from '../../compat-tests/process';
-import { buildGenerator, generate, generatorMissing } from '../bench/generator';
-import { commandWords, runProgram } from '../bench/rivals';
+import { buildGenerator, generate } from '../bench/generator';
+import { commandWords, runProgram, UsageError } from '../bench/rivals';
 import { whileKilling } from './killed-in-turn';
 
 const PARTITIONS = 4;
@@ -46,11 +46,7 @@ async function main(): Promise<number> {
   const { after } = commandWords();
   const clients = after('--clients', 'generator');
   const run = loads[clients];
-  const missing = clients === 'generator' ? generatorMissing() : null;
-  if (missing !== null || run === undefined) {
-    console.error(missing ?? `--clients takes one of: ${Object.keys(loads).join(', ')}`);
-    return 2;
-  }
+  if (run === undefined) throw new UsageError(`--clients takes one of: ${Object.keys(loads).join(', ')}`);
   if (clients === 'generator') await buildGenerator();
   const number = (flag: string, otherwise: number): number => Number(after(flag, String(otherwise)));
   const [size, port] = [number('--nodes', 3), number('--port', 21_000)];

@@ -1,14 +1,14 @@
 /**
- * Starts the two brokers with the same properties file: Apache Kafka from Maven, and this broker as built.
+ * Runs Apache Kafka from its jars on Maven Central. For the differential test, starts it and this broker with the
+ * same properties file. The benchmarks use the same parts with their own settings (tests/bench/kafka.ts).
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
-import { fetchJars } from '../../compat-tests/jvm';
+import { fetchJars, jarFolder, kafkaVersion, virtualMachine } from '../../compat-tests/jvm';
 import { isInstalled, runOk } from '../../compat-tests/process';
-import { cacheFolder } from '../../compat-tests/suite';
+import { BrokerProcess } from '../support/broker-process';
+import { freePorts } from '../support/ports';
 import type { Dialect } from './normalise';
 import type { Address } from './side';
 
@@ -40,7 +40,52 @@ const START_WITHIN_MS = 240_000;
 const STOP_WITHIN_MS = 15_000;
 const ENDED_ALONE = 'ended by itself';
 
-const jars = () => join(cacheFolder('java'), 'lib', '*');
+/** Downloads Kafka's jars unless they are cached, and returns its version. @throws NoPeerError */
+export async function fetchKafka(): Promise<string> {
+  for (const [program, name] of Object.entries({ java: 'Java 17 or newer', mvn: 'Maven' })) {
+    if (!isInstalled(program))
+      throw new NoPeerError(`Apache Kafka needs ${name}, but ${program} is not on the PATH`);
+  }
+  await fetchJars('java').catch((error: unknown) => {
+    throw new NoPeerError(`Maven cannot download Kafka: ${error instanceof Error ? error.message : error}`);
+  });
+  return kafkaVersion('java');
+}
+
+/** A cluster or directory id. A leading hyphen would be read as an option. */
+export const randomId = (): string => randomBytes(16).toString('base64url').replace(/^-/, 'A');
+
+/**
+ * Formats the storage of the nodes with these properties files.
+ *
+ * @param controllers  host:port of the initial voters, which are nodes 1, 2, ... Empty for brokers that join later.
+ */
+export async function formatKafka(
+  files: readonly string[],
+  clusterId: string,
+  controllers: readonly string[],
+): Promise<void> {
+  const voters = controllers.map((address, at) => `${at + 1}@${address}:${randomId()}`);
+  const quorum = voters.length === 0 ? [] : ['-I', voters.join()];
+  const args = [
+    ...virtualMachine('java', 128),
+    'kafka.tools.StorageTool',
+    'format',
+    '-t',
+    clusterId,
+    ...quorum,
+  ];
+  await Promise.all(
+    files.map((file) => runOk('java', [...args, '-c', file], { timeoutMs: START_WITHIN_MS })),
+  );
+}
+
+/** A Kafka node that is not started yet. It logs warnings and errors. */
+export function kafkaNode(jvmFlags: readonly string[], file: string, port: number): PeerNode {
+  const logging = `-Dlog4j2.configurationFile=${join(process.cwd(), 'compat-tests/java/log4j2.properties')}`;
+  const java = ['java', ...jvmFlags, '-Djava.awt.headless=true', logging];
+  return new PeerNode('Kafka', [...java, '-cp', join(jarFolder('java'), '*'), 'kafka.Kafka'], file, port);
+}
 
 /** A running broker, which must have the settings of `broker.properties`. */
 export async function runningKafka(bootstrap: string): Promise<Broker> {
@@ -62,29 +107,17 @@ export async function startKafka(
   config: readonly string[],
   nodeCount: number,
 ): Promise<Broker> {
-  for (const program of ['java', 'mvn']) {
-    if (!isInstalled(program)) throw new NoPeerError(`${program} is not installed`);
-  }
-  await fetchJars('java').catch((error: unknown) => {
-    throw new NoPeerError(`Maven cannot bring Kafka: ${error instanceof Error ? error.message : error}`);
-  });
+  await fetchKafka();
   const { files, addresses, controllers, dialect } = await prepare(
     join(folder, 'kafka'),
     0,
     config,
     nodeCount,
   );
-  const java = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xshare:auto', ...quiet(), '-cp', jars()];
-  const idOf = (): string => randomBytes(16).toString('base64url').replace(/^-/, 'A');
-  const voters = controllers.map((address, at) => `${at + 1}@${address}:${idOf()}`);
-  const format = ['kafka.tools.StorageTool', 'format', '-t', idOf(), '-I', voters.join(',')];
-  await Promise.all(files.map((file) => runOk('java', ['-Xmx128M', ...java, ...format, '-c', file])));
+  await formatKafka(files, randomId(), controllers);
   // A single long-running broker profits from the optimising compiler; three short-lived ones do not.
   const size = nodeCount === 1 ? ['-Xms512M', '-Xmx512M'] : ['-Xmx256M', '-XX:TieredStopAtLevel=1'];
-  const heap = [...size, '-XX:+UseSerialGC', ...quiet(), '-cp', jars()];
-  const nodes = files.map(
-    (file, at) => new Node('java', [...heap, 'kafka.Kafka', file], addresses[at]!.port),
-  );
+  const nodes = files.map((file, at) => kafkaNode([...size, '-XX:+UseSerialGC'], file, addresses[at]!.port));
   return startAll(nodes, addresses, dialect);
 }
 
@@ -96,14 +129,9 @@ export async function startOurs(
 ): Promise<Broker> {
   const { files, addresses, dialect } = await prepare(join(folder, 'ours'), 1, config, nodeCount);
   const nodes = files.map(
-    (file, at) => new Node(process.execPath, [program, 'start', file], addresses[at]!.port),
+    (file, at) => new PeerNode('Pyralog', [process.execPath, program, 'start'], file, addresses[at]!.port),
   );
   return startAll(nodes, addresses, dialect);
-}
-
-function quiet(): readonly string[] {
-  const settings = join(process.cwd(), 'compat-tests/java/log4j2.properties');
-  return [`-Dlog4j2.configurationFile=${settings}`, '-Djava.awt.headless=true'];
 }
 
 interface Prepared {
@@ -131,8 +159,7 @@ async function prepare(
   config: readonly string[],
   nodeCount: number,
 ): Promise<Prepared> {
-  const ports: number[] = [];
-  while (ports.length < 2 * nodeCount) ports.push(await freePort());
+  const ports = await freePorts(2 * nodeCount);
   const controllers = ports.filter((_, at) => at % 2 === 1).map((port) => `127.0.0.1:${port}`);
   const template = readFileSync(join(process.cwd(), 'tests/differential/broker.properties'), 'utf8');
   const files = controllers.map((_, at) => {
@@ -153,51 +180,80 @@ async function prepare(
   return { files, addresses, controllers, dialect: { ports, dataFolder: home, firstLeaderEpoch } };
 }
 
-/** One process, which may end and be started again. */
-class Node {
-  readonly #logFile: string;
-  #child: ChildProcess | null = null;
+/** One process, which may be stopped and started again. It logs to `broker.log` beside its properties file. */
+export class PeerNode {
+  #process: BrokerProcess | null = null;
+  #isStopped = true;
 
   constructor(
-    readonly command: string,
-    readonly words: readonly string[],
+    readonly name: string,
+    readonly command: readonly string[],
+    readonly file: string,
     readonly port: number,
-  ) {
-    this.#logFile = join(dirname(words[words.length - 1]!), 'broker.log');
+  ) {}
+
+  /** The latest process, which may have exited. */
+  get process(): BrokerProcess {
+    if (this.#process === null) throw new Error(`${this.name} has not been started on port ${this.port}`);
+    return this.#process;
   }
 
-  logTail(): string {
-    return readFileSync(this.#logFile, 'utf8').split('\n').slice(-30).join('\n');
+  /** Starts the process without waiting for it. */
+  spawn(): BrokerProcess {
+    this.#isStopped = false;
+    this.#process = new BrokerProcess({
+      name: `${this.name} on port ${this.port}`,
+      command: this.command,
+      args: [this.file],
+      logFile: join(dirname(this.file), 'broker.log'),
+      timeoutMs: START_WITHIN_MS,
+    });
+    return this.#process;
   }
 
+  /** Resolves when the process accepts connections. Otherwise rejects with the end of its log. */
   async start(): Promise<void> {
-    this.#child = await launch(this.command, this.words, this.#logFile, this.port);
+    await this.spawn().listening(this.port);
   }
 
   async kill(): Promise<void> {
-    const child = this.#child;
-    this.#child = null;
-    if (child === null) return;
-    const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-    child.kill('SIGKILL');
-    await ended;
+    this.#isStopped = true;
+    await this.#process?.kill();
   }
 
-  /** Returns an error message if the process did not end properly, or null. */
+  /** Returns an error message if the process did not stop cleanly, or null. */
   async stop(): Promise<string | null> {
-    const child = this.#child;
-    this.#child = null;
-    return child === null ? null : end(child);
+    if (this.#isStopped) return null;
+    this.#isStopped = true;
+    const broker = this.process;
+    const hadExited = !broker.isRunning;
+    const timer = setTimeout(() => void broker.kill(), STOP_WITHIN_MS);
+    const { code, signal } = await broker.kill('SIGTERM');
+    clearTimeout(timer);
+    const status = `exit ${code}, signal ${signal}`;
+    if (hadExited) return `${ENDED_ALONE}: ${status}`;
+    // A JVM exits with 143 after SIGTERM.
+    return code === 0 || code === 143 ? null : `after SIGTERM: ${status}`;
+  }
+}
+
+/** Runs `start`, and kills all nodes if it fails. */
+export async function killOnFailure<T>(nodes: readonly PeerNode[], start: () => Promise<T>): Promise<T> {
+  try {
+    return await start();
+  } catch (error) {
+    await Promise.all(nodes.map((node) => node.kill()));
+    throw error;
   }
 }
 
 async function startAll(
-  nodes: readonly Node[],
+  nodes: readonly PeerNode[],
   addresses: readonly Address[],
   dialect: Dialect,
 ): Promise<Broker> {
-  const logTail = () => nodes.map((node) => node.logTail()).join('\n');
-  const startEach = async (): Promise<void> => void (await Promise.all(nodes.map((node) => node.start())));
+  const logTail = () => nodes.map((node) => node.process.describe()).join('\n');
+  const startEach = () => killOnFailure(nodes, () => Promise.all(nodes.map((node) => node.start())));
   const stop = async (): Promise<string | null> => {
     const problems = await Promise.all(nodes.map((node) => node.stop()));
     // In a cluster the last nodes may wait in vain for a quorum.
@@ -217,40 +273,4 @@ async function startAll(
     control: (action, nodeId) => nodes[nodeId - 1]![action](),
     stop,
   };
-}
-
-/** Resolves when the program accepts connections; its output is appended to the file. */
-async function launch(
-  command: string,
-  words: readonly string[],
-  logFile: string,
-  port: number,
-): Promise<ChildProcess> {
-  const log = openSync(logFile, 'a');
-  const child = spawn(command, words, { stdio: ['ignore', log, log] });
-  closeSync(log);
-  // The broker must end with this program, however that ends.
-  const kill = (): void => void child.kill('SIGKILL');
-  process.once('exit', kill);
-  child.once('exit', () => process.off('exit', kill));
-  try {
-    await untilConnectable(port, child, START_WITHIN_MS);
-  } catch (error) {
-    kill();
-    const tail = readFileSync(logFile, 'utf8').split('\n').slice(-30).join('\n');
-    throw new Error(`${command}: ${error instanceof Error ? error.message : error}\n${tail}`);
-  }
-  return child;
-}
-
-async function end(child: ChildProcess): Promise<string | null> {
-  const said = () => `exit ${child.exitCode}, signal ${child.signalCode}`;
-  if (child.exitCode !== null || child.signalCode !== null) return `${ENDED_ALONE}: ${said()}`;
-  const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-  child.kill('SIGTERM');
-  const late = setTimeout(() => child.kill('SIGKILL'), STOP_WITHIN_MS);
-  await ended;
-  clearTimeout(late);
-  // A JVM exits with 143 after SIGTERM.
-  return child.exitCode === 0 || child.exitCode === 143 ? null : `after SIGTERM: ${said()}`;
 }

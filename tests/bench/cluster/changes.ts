@@ -1,12 +1,15 @@
 /** Measures a cluster that grows and is drained, and partitions with two replicas that lose one. */
+
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../../../src/client/cluster';
 import { describeLayout, electPreferredLeaders } from '../../../src/client/membership';
+import { median } from '../../support/statistics';
+import { waitUntil } from '../../support/wait';
 import { generate } from '../generator';
 import { clusterAt } from '../group-load';
 import { restDisk } from '../rivals';
-import { median } from '../turns';
 import type { StartCluster } from './changing-clusters';
-import { type Bound, busiest, Gaps, gapsAround, makeTopic, pause, untilWhole } from './failover';
+import { type Bound, busiest, Gaps, gapsAround, makeTopic, untilWhole } from './failover';
 
 /** Both engines compile their code first. */
 const WARM_UP_S = 20;
@@ -21,7 +24,8 @@ async function latencyMs(addresses: string, seconds: number): Promise<number> {
 }
 
 async function untilBrokers(cluster: Cluster, count: number): Promise<void> {
-  while ((await cluster.describe([])).brokers.length !== count) await pause(5);
+  const hasCount = async () => (await cluster.describe([])).brokers.length === count;
+  await waitUntil(`metadata with ${count} brokers`, hasCount, { intervalMs: 5 });
 }
 
 export async function growth(start: StartCluster, seconds: number, gigabytes: number): Promise<Bound[]> {

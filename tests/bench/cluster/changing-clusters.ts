@@ -1,15 +1,10 @@
 /** A cluster of this broker and one of Apache Kafka, each changed in the way of its operators. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { freePort, untilConnectable } from '../../../compat-tests/broker';
-import { fetchJars } from '../../../compat-tests/jvm';
 import { runOk } from '../../../compat-tests/process';
-import { cacheFolder } from '../../../compat-tests/suite';
 import { describeLayout, electPreferredLeaders, reassign } from '../../../src/client/membership';
+import { waitUntil } from '../../support/wait';
 import { clusterAt } from '../group-load';
-import { end, folder, Nodes, PROGRAM, startKafka, watch } from '../rivals';
-import { pause } from './failover';
+import { startKafka } from '../kafka';
+import { Nodes, PROGRAM } from '../rivals';
 
 /** Three brokers that vote, and room for a fourth. */
 export interface ChangingCluster {
@@ -61,15 +56,11 @@ export const ofOurs: StartCluster = async (data) => {
 /** Replicas move by the requests of `kafka-reassign-partitions`, without a throttle and as few as will do. */
 export const ofKafka: StartCluster = async (data) => {
   const kafka = await startKafka(data, 3, ['min.insync.replicas=1', 'log.segment.delete.delay.ms=0']);
-  const home = join(folder, data);
-  let fourth: ChildProcess | null = null;
   return {
     addresses: kafka.addresses,
-    pid: (id) => Number(readFileSync(join(home, `node-${id}`, 'pid'), 'utf8')),
+    pid: (id) => kafka.pids[id - 1]!,
     failoverS: 16,
-    async startFourth() {
-      fourth = await startKafkaBroker(home);
-    },
+    startFourth: () => kafka.addBroker(),
     // Three of four partitions give up one replica, each time another one.
     fill: (id) =>
       moveAll(kafka.addresses, (replicas, index) => replicas.map((old, at) => (at === index % 4 ? id : old))),
@@ -78,11 +69,8 @@ export const ofKafka: StartCluster = async (data) => {
         const free = [1, 2, 3, 4].find((each) => !replicas.includes(each))!;
         return replicas.map((old) => (old === id ? free : old));
       }),
-    restart: async () => void (await startKafka(data, 3, [])),
-    async remove() {
-      if (fourth !== null) await end(fourth, 'SIGKILL');
-      await kafka.stop();
-    },
+    restart: (id) => kafka.restart(id),
+    remove: () => kafka.stop(),
   };
 };
 
@@ -96,35 +84,13 @@ async function moveAll(
     .map(({ name, index, replicas }) => ({ name, index, replicas, target: targetOf(replicas, index) }))
     .filter(({ replicas, target }) => target.join() !== replicas.join());
   await Promise.all(moves.map(({ name, index, target }) => reassign(cluster, name, index, target)));
-  const endMs = performance.now() + MOVED_WITHIN_MS;
-  for (;;) {
+  const areMoved = async (): Promise<boolean> => {
     const { topics } = await cluster.describe(null);
     const replicasOf = (name: string, index: number) =>
       topics.find((topic) => topic.name === name)!.partitions.find((each) => each.index === index)!.replicas;
-    if (moves.every(({ name, index, target }) => replicasOf(name, index).join() === target.join())) break;
-    if (performance.now() > endMs) throw new Error('Kafka has not moved the replicas');
-    await pause(250);
-  }
+    return moves.every(({ name, index, target }) => replicasOf(name, index).join() === target.join());
+  };
+  await waitUntil('Kafka to move the replicas', areMoved, { timeoutMs: MOVED_WITHIN_MS, intervalMs: 250 });
   await electPreferredLeaders(cluster);
   await cluster.close();
-}
-
-/** Kafka's script starts voters only. Broker 4 has the settings of node 1 otherwise. */
-async function startKafkaBroker(home: string): Promise<ChildProcess> {
-  await fetchJars('java');
-  const port = await freePort();
-  const listener = `PLAINTEXT://127.0.0.1:${port}`;
-  const own = ['process.roles=broker', 'node.id=4', `log.dirs=${join(home, 'node-4', 'data')}`];
-  const listeners = [`listeners=${listener}`, `advertised.listeners=${listener}`];
-  const ofFirst = (name: string): string => readFileSync(join(home, 'node-1', name), 'utf8');
-  const file = join(home, 'node-4', 'server.properties');
-  mkdirSync(join(home, 'node-4'));
-  writeFileSync(file, [ofFirst('server.properties'), ...own, ...listeners, ''].join('\n'));
-  const clusterId = /^cluster\.id=(.*)$/m.exec(ofFirst('data/meta.properties'))![1]!;
-  const java = ['-Xms1g', '-Xmx1g', '-XX:+UseG1GC', '-cp', join(cacheFolder('java'), 'lib', '*')];
-  await runOk('java', [...java, 'kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', file]);
-  const child = spawn('java', [...java, 'kafka.Kafka', file], { stdio: 'ignore' });
-  watch(child);
-  await untilConnectable(port, child, 120_000);
-  return child;
 }

@@ -9,8 +9,9 @@
  */
 import { runOk } from '../../../compat-tests/process';
 import { figure } from '../figure';
-import { buildGenerator, generatorMissing } from '../generator';
-import { commandWords, nameOfKafka, runProgram, writeBetween } from '../rivals';
+import { buildGenerator } from '../generator';
+import { nameOfKafka } from '../kafka';
+import { commandWords, runProgram, UsageError, writeBetween } from '../rivals';
 import { drain, growth, pairs } from './changes';
 import { ofKafka, ofOurs, type StartCluster } from './changing-clusters';
 import { type Bound, coordinators, failover } from './failover';
@@ -63,11 +64,13 @@ async function main(): Promise<number> {
       },
     },
   ];
-  const missing = generatorMissing();
-  if (missing !== null) throw new Error(missing);
-  await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
-  await buildGenerator();
   const only = after('--only', '').split(',');
+  const names = tables.flatMap(({ parts }) => Object.keys(parts));
+  const unknown = only.find((word) => !names.some((name) => name.includes(word)));
+  if (unknown !== undefined) throw new UsageError(`--only ${unknown} matches none of ${names.join(', ')}`);
+  const kafkaName = has('--kafka') ? await nameOfKafka() : '';
+  await buildGenerator();
+  await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
   const bounds: Bound[] = [];
   for (const { mark, hasRival, parts } of tables) {
     const chosen = Object.entries(parts).filter(([name]) => only.some((word) => name.includes(word)));
@@ -81,7 +84,7 @@ async function main(): Promise<number> {
       rows.push(...found.map((bound, at) => row(bound, ofRival[at])));
     }
     if (!has('--write') || chosen.length < Object.keys(parts).length) continue;
-    const columns = ['what', 'measured', ...(hasRival ? [await nameOfKafka()] : []), 'target'];
+    const columns = ['what', 'measured', ...(hasRival ? [kafkaName] : []), 'target'];
     const head = [`| ${columns.join(' | ')} | |`, `|${' --- |'.repeat(columns.length + 1)}`];
     writeBetween('docs/performance.md', mark, [...head, ...rows].join('\n'));
   }

@@ -1,4 +1,6 @@
 /** Measures how long partitions and groups of a cluster are unavailable after a broker is lost. */
+
+import { setTimeout as pause } from 'node:timers/promises';
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
@@ -10,10 +12,11 @@ import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { GroupMember } from '../../../src/client/group-member';
 import { commitOffsets, committedOffsets, type GroupMembership } from '../../../src/client/groups';
 import { createTopics } from '../../../src/client/topics';
+import { median } from '../../support/statistics';
+import { waitUntil } from '../../support/wait';
 import { report } from '../generator';
 import { clusterAt } from '../group-load';
 import { Nodes } from '../rivals';
-import { median } from '../turns';
 
 export interface Bound {
   readonly what: string;
@@ -29,9 +32,8 @@ const PARTITIONS_WRITTEN = 20;
 const RETRY_MS = 5;
 /** Shorter than the client's own retry interval of 100 ms. */
 const ATTEMPT_MS = 90;
-
-export const pause = (durationMs: number): Promise<void> =>
-  new Promise((over) => setTimeout(over, durationMs));
+/** A cluster may take minutes to copy gigabytes to a broker that returns. */
+const IN_SYNC_WITHIN_MS = 600_000;
 
 export async function makeTopic(
   cluster: Cluster,
@@ -45,16 +47,16 @@ export async function makeTopic(
 
 /** Resolves when every partition has a leader and, with `isWhole`, all its replicas. */
 export async function untilWhole(cluster: Cluster, isWhole: boolean): Promise<void> {
-  for (;;) {
+  const isReady = async (): Promise<boolean> => {
     const { topics } = await cluster.describe(null);
     const partitions = topics.flatMap((topic) => topic.partitions);
-    const isReady = partitions.every(
+    return partitions.every(
       ({ leaderId, inSyncReplicas, replicas }) =>
         leaderId >= 0 && (!isWhole || inSyncReplicas.length === replicas.length),
     );
-    if (isReady) return;
-    await pause(10);
-  }
+  };
+  const description = `every partition to have ${isWhole ? 'all replicas in sync' : 'a leader'}`;
+  await waitUntil(description, isReady, { timeoutMs: IN_SYNC_WITHIN_MS });
 }
 
 interface Gap {

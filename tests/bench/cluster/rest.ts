@@ -1,11 +1,12 @@
 /** Measures an idle cluster, how soon it is available after a restart, and how fast replicas catch up. */
 import { readFileSync, rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../../../src/client/cluster';
 import { batchOf, openConnections, write } from '../../soak/overload-load';
 import { generate } from '../generator';
 import { clusterAt } from '../group-load';
 import { Nodes } from '../rivals';
-import { type Bound, makeTopic, pause, untilWhole } from './failover';
+import { type Bound, makeTopic, untilWhole } from './failover';
 
 const NODES = 5;
 const PARTITIONS = 1_000;

@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { buildBatch, CompressionCode } from '../../../protocol/batch';
 import type { Cluster } from '../../../src/client/cluster';
 import { SoakBroker } from '../../soak/broker';
+import { waitUntil } from '../../support/wait';
 import { figure } from '../figure';
 import { clusterAt } from '../group-load';
 import { atMost, plain, type Verdict } from '../verdicts';
@@ -35,11 +36,8 @@ function largeBatch(codec: (typeof codecs)[number]): Buffer {
 }
 
 async function untilSmaller(cluster: Cluster, topic: string, sizeBytes: number): Promise<void> {
-  const untilMs = performance.now() + COMPACTED_WITHIN_MS;
-  while ((await sizeOf(cluster, topic)) > sizeBytes) {
-    if (performance.now() > untilMs) throw new Error(`${topic} is not compacted`);
-    await pause(100);
-  }
+  const isSmaller = async () => (await sizeOf(cluster, topic)) <= sizeBytes;
+  await waitUntil(`${topic} to be compacted`, isSmaller, { timeoutMs: COMPACTED_WITHIN_MS, intervalMs: 100 });
 }
 
 async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Promise<readonly Verdict[]> {

@@ -4,7 +4,8 @@ import { alterTopic } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
 import { figure } from '../figure';
 import { clusterAt } from '../group-load';
-import { hasKafka, restDisk, startKafka } from '../rivals';
+import { startKafka } from '../kafka';
+import { restDisk } from '../rivals';
 import { atLeast, atMost, plain, type Verdict } from '../verdicts';
 import { createTopic, forgetPeak, type Part, pause, peakBytes, produce, sizeOf } from './load';
 
@@ -84,7 +85,7 @@ async function clean(address: string): Promise<Cleaned> {
 const told = ({ megabytesPerS, recordsPerS, leftShare }: Cleaned): string =>
   `${figure(megabytesPerS)} MB/s, ${figure(recordsPerS)} keys/s, ${figure(100 * leftShare)} % left`;
 
-export const compaction: Part = async () => {
+export const compaction: Part = async ({ withKafka }) => {
   const broker = await SoakBroker.start('log-compaction', 0, settings);
   const pid = broker.child.pid!;
   const restingMb = (await broker.settle()).rssBytes / 1e6;
@@ -96,7 +97,7 @@ export const compaction: Part = async () => {
     plain(`${figure(SIZE_BYTES / 1e6)} MB with ${figure(KEYS)} keys compacted`, told(ours)),
     atMost('memory above rest, the load included', peakMb, 'MB', MEMORY_MB_MAX),
   ];
-  if (!hasKafka()) return rows;
+  if (!withKafka) return rows;
   const kafka = await startKafka('log-compaction-kafka', 1, settings);
   const theirs = await clean(kafka.addresses);
   await kafka.stop();

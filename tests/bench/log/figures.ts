@@ -1,10 +1,11 @@
 /**
- * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N] [--write]`.
+ * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N] [--alone] [--write]`.
  *
  * Each part is a table with bounds; exits with 1 when one is broken. With `--write` a table replaces the text
- * between the marks `log-PART` in docs/performance.md.
+ * between the marks `log-PART` in docs/performance.md. `--alone` measures compaction without Apache Kafka.
  */
 import { runOk } from '../../../compat-tests/process';
+import { fetchKafka } from '../../differential/peer';
 import { logTail } from '../../soak/broker';
 import { commandWords, restDisk, runProgram, writeBetween } from '../rivals';
 import { renderVerdicts } from '../verdicts';
@@ -32,7 +33,9 @@ async function main(): Promise<number> {
   const options = {
     seconds: Number(after('--seconds', String(60 * Number(after('--minutes', '1'))))),
     gigabytes: Number(after('--gigabytes', '2')),
+    withKafka: only.includes('compaction') && !has('--alone'),
   };
+  if (options.withKafka) await fetchKafka();
   await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
   let isAllMet = true;
   for (const name of only) {

@@ -23,6 +23,8 @@ const retriable: ReadonlySet<number> = new Set([
 export interface PartOptions {
   readonly seconds: number;
   readonly gigabytes: number;
+  /** Whether compaction is compared with Apache Kafka's. */
+  readonly withKafka: boolean;
 }
 
 /** One part of the program; returns the rows of its table. */

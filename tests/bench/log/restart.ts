@@ -8,11 +8,12 @@ import { buildBatch } from '../../../protocol/batch';
 import type { Cluster } from '../../../src/client/cluster';
 import { deleteTopics } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
+import { waitUntil } from '../../support/wait';
 import { figure } from '../figure';
 import { clusterAt } from '../group-load';
 import { folder } from '../rivals';
 import { atMost, plain, type Verdict } from '../verdicts';
-import { createTopic, type Part, type PartOptions, pause, produce, sizeOf } from './load';
+import { createTopic, type Part, type PartOptions, produce, sizeOf } from './load';
 
 const DATA = 'log-restart';
 const PLAIN = 'plain';
@@ -82,13 +83,13 @@ async function restart(
 /** Waits until only the broker's own logs have segments. */
 async function untilGone(): Promise<void> {
   const logs = join(folder, DATA, 'logs');
-  const untilMs = performance.now() + GONE_WITHIN_MS;
   const hasData = (name: string): boolean =>
     readdirSync(join(logs, name)).some((file) => file.endsWith('.data'));
-  while (readdirSync(logs).filter(hasData).length > OWN_LOGS_MAX) {
-    if (performance.now() > untilMs) throw new Error('segments of deleted topics are still there');
-    await pause(250);
-  }
+  const areGone = () => readdirSync(logs).filter(hasData).length <= OWN_LOGS_MAX;
+  await waitUntil('the segments of deleted topics to be removed', areGone, {
+    timeoutMs: GONE_WITHIN_MS,
+    intervalMs: 250,
+  });
 }
 
 async function deleted(broker: SoakBroker): Promise<Verdict> {

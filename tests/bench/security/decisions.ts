@@ -7,7 +7,7 @@ import { authorizerOf } from '../../../src/security/authorizer/authorizer';
 import { rightsAt } from '../../../src/server/rights';
 import { authorizerSettings, ruleOf } from '../../support/acls';
 import { lineLogger } from '../../support/fixtures';
-import { median } from '../turns';
+import { median } from '../../support/statistics';
 
 export const RULE_COUNT = 10_000;
 const REQUESTS = 100_000;

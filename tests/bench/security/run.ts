@@ -1,11 +1,10 @@
 /**
- * `npm run bench -- security [--rounds 5] [--port 30500] [--only WORD] [--alone]`: what TLS, logins and ACLs cost, in
- * turns with Apache Kafka unless `--alone`. Both brokers have the same settings, certificate and rules. Needs Go and Linux.
+ * `npm run bench -- security [--rounds 5] [--only WORD] [--alone]`: what TLS, logins and ACLs cost, in
+ * turns with Apache Kafka unless `--alone`. Both brokers have the same settings, certificate and rules. Needs Go and Linux,
+ * and Java and Maven for Kafka.
  */
 
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { untilConnectable } from '../../../compat-tests/broker';
 import { runOk } from '../../../compat-tests/process';
 import {
   admitAlice,
@@ -13,19 +12,12 @@ import {
   type Ports,
   protectedSettings,
 } from '../../../compat-tests/security/protected-broker';
+import { startBrokerProcess } from '../../support/broker-process';
 import { certificatePath } from '../../support/certificates';
-import {
-  cache,
-  commandWords,
-  folder,
-  hasKafka,
-  nameOfKafka,
-  restDisk,
-  runProgram,
-  startKafka,
-  warmPageCache,
-  watch,
-} from '../rivals';
+import { freePorts } from '../../support/ports';
+import { buildGo } from '../generator';
+import { nameOfKafka, startKafka } from '../kafka';
+import { cache, commandWords, folder, restDisk, runProgram, warmPageCache } from '../rivals';
 import { type Figures, inTurns, medianOf, ratioOf } from '../turns';
 import { decisionCostNs, RULE_COUNT } from './decisions';
 
@@ -70,6 +62,8 @@ const loads: readonly Load[] = [
   },
 ];
 
+/** The first of five ports: an open listener, the controller, and three secured listeners. */
+const firstPort = async (): Promise<number> => (await freePorts(5))[0]!;
 const portsFrom = (first: number): Ports => ({
   SSL: first + 2,
   SASL_SSL: first + 3,
@@ -77,14 +71,11 @@ const portsFrom = (first: number): Ports => ({
 });
 const settingsFrom = (first: number) => protectedSettings(String(first), String(first + 1), portsFrom(first));
 
-async function ours(port: number): Promise<Rival> {
+async function ours(): Promise<Rival> {
+  const port = await firstPort();
   const settings = [...settingsFrom(port), 'controller.listener.names=CONTROLLER', 'admin.port=-1'];
-  const start = ['dist/pyralog.js', 'start', '--data-dir', join(folder, 'ours')];
-  const child = spawn(process.execPath, [...start, ...settings.flatMap((pair) => ['--override', pair])], {
-    stdio: 'ignore',
-  });
-  watch(child);
-  await untilConnectable(port, child, 60_000);
+  const args = ['--data-dir', join(folder, 'ours'), ...settings.flatMap((pair) => ['--override', pair])];
+  const { child } = await startBrokerProcess({ args, port });
   const open = `127.0.0.1:${port}`;
   await admitAlice(open, topics);
   await runOk(process.execPath, [
@@ -100,9 +91,10 @@ async function ours(port: number): Promise<Rival> {
   return { name: OURS, pid: child.pid!, ports: portsFrom(port) };
 }
 
-async function kafka(port: number): Promise<Rival> {
+async function kafka(): Promise<Rival> {
+  const port = await firstPort();
   const name = await nameOfKafka();
-  const { addresses, pids } = await startKafka('kafka', 1, settingsFrom(port), port);
+  const { addresses, pids } = await startKafka('kafka', 1, settingsFrom(port), [port, port + 1]);
   await admitAlice(addresses, topics);
   return { name, pid: pids[0]!, ports: portsFrom(port) };
 }
@@ -128,11 +120,10 @@ const shown = (value: number | undefined): string =>
 
 runProgram(async () => {
   const words = commandWords();
-  const port = Number(words.after('--port', '30500'));
-  await runOk('go', ['build', '-o', program, '.'], { cwd: 'tests/bench/security/load', timeoutMs: 300_000 });
+  await buildGo('tests/bench/security/load', program);
   const decisionNs = decisionCostNs();
-  const rivals = [await ours(port)];
-  if (hasKafka() && !words.has('--alone')) rivals.push(await kafka(port + 10));
+  const rivals = [await ours()];
+  if (!words.has('--alone')) rivals.push(await kafka());
 
   const other = rivals[1]?.name ?? '';
   const shares: string[] = [];
