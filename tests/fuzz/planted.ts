@@ -20,9 +20,12 @@ export const plantedFaults = {
   /** Loops as often as a count claims. */
   dawdles: (read) => (bytes, chance) => {
     if (isTrigger(bytes)) {
-      const endMs = performance.now() + 60;
-      // Reads the clock seldom, because each result is a new number on the heap.
-      for (let i = 0; i % 65_536 !== 0 || performance.now() < endMs; i += 1) keep(null);
+      const startMs = performance.now();
+      const startUsage = process.cpuUsage();
+      // The judge takes the smaller of wall time and CPU time, and on a busy machine that is the CPU time.
+      const spentMs = () => Math.min(performance.now() - startMs, process.cpuUsage(startUsage).user / 1000);
+      // Reads the clocks seldom, because each reading allocates.
+      for (let i = 0; i % 2_097_152 !== 0 || spentMs() < 60; i += 1) keep(null);
     }
     return read(bytes, chance);
   },
