@@ -7,7 +7,7 @@
  * 2. `api-keys.ts`: one row; `served` and `advertised` differ from the schema only with a reason.
  * 3. This file: export both names.
  * 4. `tests/protocol/testdata/`: a compact sample of the messages that Kafka's own code encodes (`UPDATE=1
- * npx jest tests/protocol/messages.test.ts`).
+ * npm run oracle`).
  * 5. The handler's header comment and test, and the generated `docs/protocol-support.md`.
  */
 

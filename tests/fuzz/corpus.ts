@@ -1,9 +1,7 @@
 /**
  * The seeds of the fuzz test: frames, records and batches written by Apache Kafka's own classes, each with
- * the code that reads it here. The complete set (`../shared/oracle`) is not part of this repository; without
- * it the committed sample is used.
+ * the code that reads it here.
  */
-import { readFileSync } from 'node:fs';
 import {
   apis,
   decode,
@@ -21,7 +19,9 @@ import {
   type Message,
   metadataRecords,
 } from '../../protocol';
-import { hasOracle, type Line, readLines, wireFile } from '../protocol/support/oracle';
+import type { VectorSet } from '../oracle/vectors';
+import { oracleLines, sampleLines } from '../protocol/batch/oracle';
+import { type Line, readLines, wireFile } from '../protocol/support/oracle';
 import { readBatch, readRequest, readResponse, readStream } from './readers';
 
 export type Kind = 'request' | 'response' | 'record' | 'stream' | 'batch';
@@ -52,12 +52,11 @@ export type Corpus = Readonly<Record<Kind, readonly Seed[]>>;
 const CORRELATION_ID = 42;
 const CLIENT_ID = 'client-1';
 const FRAMES_OF_STREAM = 3;
-const folder = hasOracle ? 'oracle' : 'sample';
 
-export function loadCorpus(): Corpus {
+export function loadCorpus(set: VectorSet): Corpus {
   const request: Seed[] = [];
   const response: Seed[] = [];
-  for (const line of wireLines()) {
+  for (const line of wireLines(set)) {
     const api = apis.find(({ key }) => key === line.key)!;
     const name = `${line.message ?? `${api.name} ${line.direction}`} v${line.version} ${line.case}`;
     const body = decode(api[line.direction], line.version, Buffer.from(line.hex, 'hex'));
@@ -70,7 +69,13 @@ export function loadCorpus(): Corpus {
       response.push({ kind: 'response', name, bytes, read: readResponse(api.response, line.version) });
     }
   }
-  return { request, response, record: recordSeeds(), stream: streamSeeds(request), batch: batchSeeds() };
+  return {
+    request,
+    response,
+    record: recordSeeds(set),
+    stream: streamSeeds(request),
+    batch: batchSeeds(set),
+  };
 }
 
 /** Several requests on one connection, each with its length prefix. */
@@ -88,8 +93,8 @@ function streamSeeds(requests: readonly Seed[]): Seed[] {
   return seeds;
 }
 
-function wireLines(): Line[] {
-  if (folder === 'sample') return readLines('sample', 'wire.jsonl');
+function wireLines(set: VectorSet): Line[] {
+  if (set === 'sample') return readLines('sample', 'wire.jsonl');
   return apis.flatMap(({ key, name }) =>
     (['request', 'response'] as const).flatMap((direction) =>
       readLines('oracle', wireFile(key, direction, name)).map((line) => ({ ...line, key, direction })),
@@ -101,8 +106,8 @@ function withoutSize(parts: readonly Buffer[]): Buffer {
   return Buffer.concat(parts).subarray(4);
 }
 
-function recordSeeds(): Seed[] {
-  return [...coordinatorSeeds(), ...memberSeeds(), ...controlSeeds(), ...metadataSeeds()];
+function recordSeeds(set: VectorSet): Seed[] {
+  return [...coordinatorSeeds(set), ...memberSeeds(set), ...controlSeeds(set), ...metadataSeeds(set)];
 }
 
 const record = (line: Line, read: Read, bytes: Buffer = Buffer.from(line.hex, 'hex')): Seed => ({
@@ -112,8 +117,8 @@ const record = (line: Line, read: Read, bytes: Buffer = Buffer.from(line.hex, 'h
   read,
 });
 
-function coordinatorSeeds(): Seed[] {
-  const lines = readLines(folder, 'group-records.jsonl') as (Line & { readonly topic: string })[];
+function coordinatorSeeds(set: VectorSet): Seed[] {
+  const lines = readLines(set, 'group-records.jsonl') as (Line & { readonly topic: string })[];
   return lines.map((line) => {
     const decodeRecord =
       line.topic === '__consumer_offsets'
@@ -128,8 +133,8 @@ function coordinatorSeeds(): Seed[] {
   });
 }
 
-function memberSeeds(): Seed[] {
-  return readLines(folder, 'consumer-protocol.jsonl').map((line) =>
+function memberSeeds(set: VectorSet): Seed[] {
+  return readLines(set, 'consumer-protocol.jsonl').map((line) =>
     record(line, (bytes) => ({
       value:
         line.message === 'ConsumerProtocolSubscription'
@@ -140,12 +145,12 @@ function memberSeeds(): Seed[] {
 }
 
 /** In a log these bodies begin with an int16 version, which the stored ones lack. */
-function controlSeeds(): Seed[] {
+function controlSeeds(set: VectorSet): Seed[] {
   const readers: Readonly<Record<string, ((bytes: Buffer) => unknown) | undefined>> = {
     ControlRecordTypeSchema: decodeControlKey,
     EndTxnMarker: decodeEndTxnMarker,
   };
-  return readLines(folder, 'other-messages.jsonl').flatMap((line) => {
+  return readLines(set, 'other-messages.jsonl').flatMap((line) => {
     const read = readers[line.message];
     if (read === undefined) return [];
     const bytes = Buffer.concat([Buffer.from([0, line.version]), Buffer.from(line.hex, 'hex')]);
@@ -153,8 +158,8 @@ function controlSeeds(): Seed[] {
   });
 }
 
-function metadataSeeds(): Seed[] {
-  return readLines(folder, 'other-messages.jsonl').flatMap((line) => {
+function metadataSeeds(set: VectorSet): Seed[] {
+  return readLines(set, 'other-messages.jsonl').flatMap((line) => {
     const schema: Message | undefined = metadataRecords[line.message as 'TopicRecord'];
     if (schema === undefined) return [];
     const value = decode(schema, line.version, Buffer.from(line.hex, 'hex'));
@@ -163,16 +168,11 @@ function metadataSeeds(): Seed[] {
   });
 }
 
-function batchSeeds(): Seed[] {
-  const file = hasOracle
-    ? '../shared/oracle/data/batches.jsonl'
-    : 'tests/protocol/batch/testdata/batches.jsonl';
-  const lines = readFileSync(file, 'utf8')
-    .trimEnd()
-    .split('\n')
-    .map(
-      (text) => JSON.parse(text) as { readonly codec: string; readonly case: string; readonly hex: string },
-    );
+function batchSeeds(set: VectorSet): Seed[] {
+  const read = set === 'oracle' ? oracleLines : sampleLines;
+  const lines = read<{ readonly codec: string; readonly case: string; readonly hex: string }>(
+    'batches.jsonl',
+  );
   return lines.map(({ codec, case: name, hex }) => ({
     kind: 'batch',
     name: `${codec} ${name}`,

@@ -1,13 +1,14 @@
 /** A short run of `npm run fuzz`, and a check that it finds planted bugs. */
 import { spawnSync } from 'node:child_process';
+import { activeVectorSet } from '../oracle/vectors';
 import { loadCorpus } from './corpus';
 import { valueSizeBytes } from './judge';
 import { plantedFaults } from './planted';
 import { allKinds, type FuzzOptions, runFuzz } from './run';
 import { judgedFrames } from './verdicts';
 
-const corpus = loadCorpus();
-const judged = judgedFrames();
+const corpus = loadCorpus(activeVectorSet());
+const judged = judgedFrames(activeVectorSet());
 const options: FuzzOptions = {
   judged,
   seed: 1,

@@ -2,6 +2,7 @@
  * `npm run fuzz -- --count 1200000 --seed 7`: reads mutations of everything that Apache Kafka's classes
  * wrote, as the broker does. `--first N --count 1` replays a case, `--kinds request,batch` selects
  * kinds, `--plant hangs` adds a bug that must be found; for `--write` and `--verdicts` see verdicts.ts.
+ * The seeds are the committed sample, or with `--oracle` the complete set of vectors (needs Java and Maven).
  * Exits with 1 when a bug is found.
  *
  * The cases run in a worker thread, so that this one can notice a read that never ends.
@@ -10,12 +11,15 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { apiByKey, peekApi } from '../../protocol';
+import { vectorSetOf } from '../oracle/generate';
+import type { VectorSet } from '../oracle/vectors';
 import { type Kind, loadCorpus } from './corpus';
 import { type PlantedFault, plantedFaults } from './planted';
 import { allKinds, caseOf, type FuzzOptions, type FuzzReport, runFuzz } from './run';
 import { judgedFrames } from './verdicts';
 
 interface Arguments extends Omit<FuzzOptions, 'onCase' | 'plant' | 'judged'> {
+  readonly vectors: VectorSet;
   readonly planted: PlantedFault | null;
   readonly verdicts: string | undefined;
   readonly write: string | null;
@@ -47,6 +51,7 @@ function parseArguments(words: readonly string[]): Arguments {
     count: number('--count', 1_200_000),
     kinds: kinds as readonly Kind[],
     problemsMax: number('--problems', 10),
+    vectors: vectorSetOf(words),
     planted: planted as PlantedFault | null,
     verdicts: value('--verdicts') ?? undefined,
     write: value('--write'),
@@ -57,9 +62,9 @@ function parseArguments(words: readonly string[]): Arguments {
 function work({ options, progress }: Task): FuzzReport {
   const cases = new Float64Array(progress);
   const plant = options.planted === null ? undefined : plantedFaults[options.planted];
-  return runFuzz(loadCorpus(), {
+  return runFuzz(loadCorpus(options.vectors), {
     ...options,
-    judged: judgedFrames(options.verdicts),
+    judged: judgedFrames(options.vectors, options.verdicts),
     onCase: (index) => {
       cases[0] = index;
       cases[1]! += 1;
@@ -122,7 +127,7 @@ function watch(options: Arguments): void {
 
 /** Writes the request frames of these cases, those with a schema, in hex. */
 function write(options: Arguments, path: string): void {
-  const corpus = loadCorpus();
+  const corpus = loadCorpus(options.vectors);
   const file = openSync(path, 'w');
   for (let index = options.first; index < options.first + options.count; index += 1) {
     const { bytes } = caseOf(corpus, ['request'], options.seed, index);

@@ -1,4 +1,5 @@
-/** `npm run fuzz -- unauthenticated --frames 1000000 --seed 7`; exits with 1 when something is wrong. See strangers.ts. */
+/** `npm run fuzz -- unauthenticated --frames 1000000 --seed 7 [--oracle]`; exits with 1 when something is wrong. See strangers.ts. */
+import { vectorSetOf } from '../oracle/generate';
 import { runStrangers, STRANGER_SIZE_BYTES_MAX } from './strangers';
 
 const after = (flag: string, otherwise: number): number => {
@@ -7,8 +8,9 @@ const after = (flag: string, otherwise: number): number => {
 };
 
 async function main(): Promise<void> {
+  const set = vectorSetOf(process.argv);
   const startedMs = performance.now();
-  const report = await runStrangers(after('--seed', 1), after('--frames', 1_000_000));
+  const report = await runStrangers(after('--seed', 1), after('--frames', 1_000_000), set);
   const seconds = Math.round((performance.now() - startedMs) / 1000);
   console.log(JSON.stringify({ ...report, seconds }));
   if (report.problems.length > 0 || report.sizeBytesPerConnectionMax > STRANGER_SIZE_BYTES_MAX)

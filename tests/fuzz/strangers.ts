@@ -13,6 +13,7 @@ import { anonymous } from '../../src/security/principal';
 import { clientExchange } from '../../src/security/sasl/client';
 import type { Connection } from '../../src/server/connection';
 import { createServer } from '../../src/server/server';
+import type { VectorSet } from '../oracle/vectors';
 import { createWorld, SimulatedMachine, type World } from '../sim/host';
 import { SeededRandom } from '../sim/random';
 import { lineLogger, replicasPerTurn } from '../support/fixtures';
@@ -173,9 +174,13 @@ async function startTarget(seed: number, lines: string[]): Promise<Target> {
   return { broker: broker!, world, served, accept };
 }
 
-export async function runStrangers(seed: number, framesMax: number): Promise<StrangersReport> {
+export async function runStrangers(
+  seed: number,
+  framesMax: number,
+  set: VectorSet,
+): Promise<StrangersReport> {
   const random = new SeededRandom(seed);
-  const others = loadCorpus().request.map(({ bytes }) => framed(bytes));
+  const others = loadCorpus(set).request.map(({ bytes }) => framed(bytes));
   const lines: string[] = [];
   const { accept, broker, served, world } = await startTarget(seed, lines);
   const { counters, metadata } = broker.services;

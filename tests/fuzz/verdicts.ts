@@ -8,7 +8,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { apiByKey, peekApi } from '../../protocol';
-import { hasOracle, readLines } from '../protocol/support/oracle';
+import type { VectorSet } from '../oracle/vectors';
+import { readLines } from '../protocol/support/oracle';
 
 export interface Judged {
   readonly name: string;
@@ -20,10 +21,10 @@ const SAMPLE = 'tests/fuzz/testdata/verdicts.txt';
 
 const hasSchema = (bytes: Buffer): boolean => apiByKey(peekApi(bytes).apiKey) !== undefined;
 
-export function judgedFrames(file: string = SAMPLE): Judged[] {
+export function judgedFrames(set: VectorSet, file: string = SAMPLE): Judged[] {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
   return [
-    ...readLines(hasOracle ? 'oracle' : 'sample', 'refusals.jsonl').map((line) => ({
+    ...readLines(set, 'refusals.jsonl').map((line) => ({
       name: `${line.api} v${line.version} ${line.case}`,
       bytes: Buffer.from(line.hex, 'hex'),
       isTaken: line.parsed,

@@ -1,7 +1,5 @@
 import { ErrorCode, errorCodes, errorName, errorOf } from '../../protocol';
-import { hasOracle, readOracle } from './support/oracle';
-
-const withOracle = hasOracle ? test : test.skip;
+import { readOracle, testOracle } from '../oracle/vectors';
 
 interface OracleError {
   readonly code: number;
@@ -10,7 +8,7 @@ interface OracleError {
   readonly retriable: boolean;
 }
 
-withOracle('every code, name and retriability is that of Apache; the sentences are ours', () => {
+testOracle('every code, name and retriability is that of Apache; the sentences are ours', () => {
   const apache = JSON.parse(readOracle('errors.json')) as OracleError[];
   const table = (rows: readonly { code: number; name: string; retriable: boolean }[]) =>
     rows.map(({ code, name, retriable }) => `${code} ${name} ${retriable}`);

@@ -2,8 +2,7 @@
  * Every message in every version against the bytes and the JSON that Apache Kafka's own classes produce: the
  * bytes decode to that JSON, and both the decoded value and a value made from the JSON encode to those bytes.
  */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import {
   apiByKey,
   apis,
@@ -19,11 +18,10 @@ import {
 } from '../../protocol';
 import { ControlRecordTypeSchema, EndTxnMarker } from '../../protocol/records/control';
 import { metadataRecords } from '../../protocol/records/metadata';
+import { cutSamples } from '../oracle/samples';
+import { describeOracle } from '../oracle/vectors';
 import { checkBody, hexOf } from './support/check-body';
-import { hasOracle, type Line, parseLine, rawLines, readLines, SAMPLE, wireFile } from './support/oracle';
-import { sampleOfOracle } from './support/sample';
-
-const withOracle = hasOracle ? describe : describe.skip;
+import { type Line, parseLine, rawLines, readLines, wireFile } from './support/oracle';
 
 function messageOf(line: Line): Message {
   const api = apiByKey(line.key);
@@ -137,12 +135,11 @@ describe('sample of Apache messages', () => {
   });
 });
 
-withOracle('oracle', () => {
+describeOracle('oracle', () => {
   test('the committed sample is up to date', () => {
-    for (const [file, lines] of sampleOfOracle()) {
-      if (process.env.UPDATE === '1') writeFileSync(join(SAMPLE, file), `${lines.join('\n')}\n`);
-      expect(rawLines('sample', file)).toEqual(lines);
-    }
+    const outdated = [...cutSamples()].filter(([path, text]) => readFileSync(path, 'utf8') !== text);
+    // To rewrite them: UPDATE=1 npm run oracle
+    expect(outdated.map(([path]) => path)).toEqual([]);
   });
 
   test.each(apis.map((api) => [api.name, api] as const))('bodies of %s, all versions', (_, api) => {

@@ -15,7 +15,7 @@ import {
 import type { FieldLayout, Layout, StructLayout } from '../../protocol/layout';
 import { layoutOf } from '../../protocol/layout';
 import { EndTxnMarker } from '../../protocol/records/control';
-import { hasOracle, readOracle } from './support/oracle';
+import { describeOracle, readOracle } from '../oracle/vectors';
 
 interface Definition {
   readonly name: string;
@@ -134,11 +134,7 @@ const messages: readonly Message[] = [
   EndTxnMarker,
 ];
 
-(hasOracle
-  ? test.each(messages.map((one) => [one.name, one] as const))
-  : test.skip.each([['no oracle', messages[0]!]]))('%s is as Apache defines it', (_, message) => {
-  const text = readOracle(`messages/${message.name}.json`).replaceAll(/^\s*\/\/.*$/gm, '');
-  const definition = JSON.parse(text) as MessageDefinition;
+function expectAsDefined(message: Message, definition: MessageDefinition): void {
   const [first, last] = message.versions;
   expect([within(definition.validVersions, first), within(definition.validVersions, last)]).toEqual([
     true,
@@ -153,4 +149,31 @@ const messages: readonly Message[] = [
     expect(ours.filter(isType)).toEqual(wanted.filter(isType));
     expect(wanted.filter((line) => !ours.includes(line))).toEqual([]);
   }
+}
+
+describe('the comparison of a schema with a definition', () => {
+  const field: Definition = { name: 'CoordinatorEpoch', type: 'int32', versions: '0+' };
+  const definition: MessageDefinition = { validVersions: '0', flexibleVersions: 'none', fields: [field] };
+
+  test('accepts a matching definition', () => expectAsDefined(EndTxnMarker, definition));
+
+  test.each<[string, Partial<MessageDefinition>]>([
+    ['another type', { fields: [{ ...field, type: 'int64' }] }],
+    ['another default', { fields: [{ ...field, default: '-1' }] }],
+    ['a missing field', { fields: [field, { ...field, name: 'Extra' }] }],
+    ['a missing version', { validVersions: '0-1' }],
+    ['other flexible versions', { flexibleVersions: '0+' }],
+  ])('detects %s', (_, change) => {
+    expect(() => expectAsDefined(EndTxnMarker, { ...definition, ...change })).toThrow(/Expected/);
+  });
+});
+
+describeOracle('oracle', () => {
+  test.each(messages.map((one) => [one.name, one] as const))(
+    '%s is as Apache defines it',
+    (name, message) => {
+      const text = readOracle(`messages/${name}.json`).replaceAll(/^\s*\/\/.*$/gm, '');
+      expectAsDefined(message, JSON.parse(text) as MessageDefinition);
+    },
+  );
 });

@@ -33,7 +33,8 @@ import {
   recordOfMaxTimestamp,
   recordsOf,
 } from '../../../protocol/batch/records';
-import { describeOracle, oracleLines, sampleLines } from './oracle';
+import { describeOracle } from '../../oracle/vectors';
+import { oracleLines, sampleLines } from './oracle';
 
 interface OracleRecord {
   offset: number;

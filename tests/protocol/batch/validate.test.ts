@@ -25,7 +25,8 @@ import { recordsOf } from '../../../protocol/batch/records';
 import { RECORD_ERRORS_MAX, validateBatch, validateSmallBatch } from '../../../protocol/batch/validate';
 import { AppendErrorCode } from '../../../protocol/batch/validate-errors';
 import type { ValidateConfig } from '../../../protocol/batch/verdict';
-import { describeOracle, oracleLines, sampleLines } from './oracle';
+import { describeOracle } from '../../oracle/vectors';
+import { bare, type OracleLine, oracleLines, sampleLines, type Verdict } from './oracle';
 
 /** The clock, the leader epoch and the end offset that the oracle used. */
 const NOW_MS = 1_700_000_100_000;
@@ -57,58 +58,6 @@ function configOf(topicConfig: Record<string, string> = {}): ValidateConfig {
     timestampBeforeMsMax: number('message.timestamp.before.max.ms', defaults.timestampBeforeMsMax),
     timestampAfterMsMax: number('message.timestamp.after.max.ms', defaults.timestampAfterMsMax),
     compression: (topicConfig['compression.type'] ?? 'producer') as ValidateConfig['compression'],
-  };
-}
-
-/** A line of the sample. `bare` turns a line of the oracle into one. */
-interface Verdict {
-  case: string;
-  apiVersion?: number;
-  topicConfig?: Record<string, string>;
-  code: number;
-  recordErrors?: number[];
-  lastOffset?: number;
-  logAppendTime?: number;
-  stored?: string;
-  hex: string;
-}
-
-interface OracleOutcome {
-  ok: boolean;
-  code?: number;
-  recordErrors?: { batchIndex: number }[];
-  lastOffset?: number;
-  logAppendTime?: number;
-  storedHex?: string;
-}
-
-interface OracleLine {
-  case: string;
-  topicConfig?: Record<string, string>;
-  hex?: string;
-  verdicts: { produceRequest: OracleOutcome; leaderAppend?: OracleOutcome };
-}
-
-function bare(line: OracleLine): Verdict {
-  const { produceRequest, leaderAppend } = line.verdicts;
-  const outcome = produceRequest.ok && leaderAppend !== undefined ? leaderAppend : produceRequest;
-  const version = /-in-produce-v(\d+)$/.exec(line.case)?.[1];
-  return {
-    case: line.case,
-    ...(version === undefined ? {} : { apiVersion: Number(version) }),
-    ...(line.topicConfig === undefined ? {} : { topicConfig: line.topicConfig }),
-    code: outcome.ok ? 0 : outcome.code!,
-    ...(outcome.recordErrors === undefined
-      ? {}
-      : { recordErrors: outcome.recordErrors.map((error) => error.batchIndex) }),
-    ...(outcome.storedHex === undefined
-      ? {}
-      : {
-          stored: outcome.storedHex,
-          lastOffset: outcome.lastOffset!,
-          logAppendTime: outcome.logAppendTime!,
-        }),
-    hex: line.hex!,
   };
 }
 

@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { apiByKey, apis, isServedVersion, type Message } from '../../../protocol';
-import { hasOracle, readOracle } from '../support/oracle';
+import { readOracle, testOracle } from '../../oracle/vectors';
 
-const PEER = join(__dirname, '../../../../shared/peers/kafka/api-versions-4.4.0.json');
+/** Recorded from the ApiVersions response of a running Apache Kafka 4.4.0 broker. */
+const RECORDING = join(__dirname, '../testdata/api-versions.json');
 
 /**
  * Kafka lists these only when a receiver of metrics is installed; the Kafka that we compare with has none.
@@ -128,20 +129,38 @@ test('lookup', () => {
   ]);
 });
 
-(existsSync(PEER) ? test : test.skip)('the running Kafka advertises the same', () => {
-  const peer = JSON.parse(readFileSync(PEER, 'utf8')) as {
-    key: number;
-    name: string;
-    min: number;
-    max: number;
-  }[];
-  const ours = apis
-    .filter(({ key }) => !TELEMETRY_KEYS.includes(key))
-    .map(({ key, name, advertised }) => ({ key, name, min: advertised[0], max: advertised[1] }));
-  expect(ours).toEqual(peer);
+interface Advertised {
+  readonly key: number;
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+}
+
+const advertisedHere: readonly Advertised[] = apis.map(({ key, name, advertised: [min, max] }) => ({
+  key,
+  name,
+  min,
+  max,
+}));
+
+test('the running Kafka advertises the same', () => {
+  const recorded = JSON.parse(readFileSync(RECORDING, 'utf8')) as Advertised[];
+  expect(advertisedHere.filter(({ key }) => !TELEMETRY_KEYS.includes(key))).toEqual(recorded);
 });
 
-(hasOracle ? test : test.skip)('schemas reach from the oldest to the latest version of Apache', () => {
+testOracle("the advertised versions are those that Kafka's classes define for a broker listener", () => {
+  const apache = JSON.parse(readOracle('api-keys.json')) as {
+    key: number;
+    message: string;
+    advertised?: { BROKER?: { min: number; max: number } };
+  }[];
+  const expected = apache.flatMap(({ key, message, advertised }) =>
+    advertised?.BROKER === undefined ? [] : [{ key, name: message, ...advertised.BROKER }],
+  );
+  expect(advertisedHere).toEqual(expected);
+});
+
+testOracle('schemas reach from the oldest to the latest version of Apache', () => {
   const apache = JSON.parse(readOracle('api-keys.json')) as Record<string, unknown>[];
   const flexibleFrom = (message: Message) =>
     message.flexibleFrom > message.versions[1] ? null : message.flexibleFrom;

@@ -7,8 +7,9 @@ import {
   encodeConsumerProtocolAssignment,
   encodeConsumerProtocolSubscription,
 } from '../../../protocol';
+import { testOracle } from '../../oracle/vectors';
 import { checkBody } from '../support/check-body';
-import { hasOracle, type Line, readLines } from '../support/oracle';
+import { type Line, readLines } from '../support/oracle';
 
 function checkLine(line: Line): void {
   const bytes = Buffer.from(line.hex, 'hex');
@@ -30,7 +31,7 @@ test('sample of Apache bytes', () => {
   for (const line of lines) checkLine(line);
 });
 
-(hasOracle ? test : test.skip)('oracle', () => {
+testOracle('oracle', () => {
   for (const line of readLines('oracle', 'consumer-protocol.jsonl')) checkLine(line);
 });
 

@@ -1,8 +1,9 @@
 import { coordinatorPartition } from '../../../protocol';
-import { hasOracle, rawLines } from '../support/oracle';
+import { testOracle, type VectorSet } from '../../oracle/vectors';
+import { rawLines } from '../support/oracle';
 
-function checkAll(folder: 'oracle' | 'sample'): void {
-  const lines = rawLines(folder, 'coordinator-partition.jsonl').map(
+function checkAll(set: VectorSet): void {
+  const lines = rawLines(set, 'coordinator-partition.jsonl').map(
     (text) => JSON.parse(text) as { id: string; of50: number; of1: number; of3: number; of16: number },
   );
   expect(lines.length).toBeGreaterThan(80);
@@ -14,7 +15,7 @@ test('sample of Apache results', () => {
   checkAll('sample');
 });
 
-(hasOracle ? test : test.skip)('oracle', () => {
+testOracle('oracle', () => {
   checkAll('oracle');
 });
 

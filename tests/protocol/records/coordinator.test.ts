@@ -17,8 +17,9 @@ import {
   shareStateRecords,
   transactionRecords,
 } from '../../../protocol';
+import { testOracle, type VectorSet } from '../../oracle/vectors';
 import { checkBody } from '../support/check-body';
-import { hasOracle, type Line, readLines } from '../support/oracle';
+import { type Line, readLines } from '../support/oracle';
 
 interface Kind {
   readonly key: Message;
@@ -84,8 +85,8 @@ function checkLine(line: Line, keyOf: (line: Line) => Line): void {
   ]);
 }
 
-function checkAll(folder: 'oracle' | 'sample'): void {
-  const lines = readLines(folder, 'group-records.jsonl');
+function checkAll(set: VectorSet): void {
+  const lines = readLines(set, 'group-records.jsonl');
   const keyOf = ({ message }: Line) =>
     lines.find((other) => other.message === message.replace(/Value$/, 'Key'))!;
   for (const line of lines) checkLine(line, keyOf);
@@ -101,7 +102,7 @@ test('sample of Apache bytes: every kind, every version', () => {
   checkAll('sample');
 });
 
-(hasOracle ? test : test.skip)('oracle: every kind, every version', () => {
+testOracle('oracle: every kind, every version', () => {
   checkAll('oracle');
 });
 

@@ -1,17 +1,11 @@
-/**
- * Messages as encoded by Apache Kafka's own classes. The complete set is used if `../shared/oracle/data`
- * exists next to the checkout; `testdata` has a compact sample of it (regenerate: `UPDATE=1 npx jest
- * tests/protocol/messages.test.ts`).
- */
-import { existsSync, readFileSync } from 'node:fs';
+/** Messages as encoded by Apache Kafka's own classes: the sample in `testdata`, or the complete set. */
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { FieldLayout, Layout, StructLayout } from '../../../protocol/layout';
+import { readOracle, type VectorSet } from '../../oracle/vectors';
 
 // Relative to the root of the checkout, where every test program starts: some run as one bundled file.
-const ORACLE = resolve('../shared/oracle/data');
-export const SAMPLE = resolve('tests/protocol/testdata');
-
-export const hasOracle = existsSync(ORACLE);
+const SAMPLE = resolve('tests/protocol/testdata');
 
 export interface Line {
   readonly api: string;
@@ -48,17 +42,13 @@ export function parseLine(text: string): Line {
   return line.version === undefined ? { ...line, version: 0 } : line;
 }
 
-export function readLines(folder: 'oracle' | 'sample', file: string): Line[] {
-  return rawLines(folder, file).map(parseLine);
+export function readLines(set: VectorSet, file: string): Line[] {
+  return rawLines(set, file).map(parseLine);
 }
 
-export function rawLines(folder: 'oracle' | 'sample', file: string): string[] {
-  const path = join(folder === 'oracle' ? ORACLE : SAMPLE, file);
-  return readFileSync(path, 'utf8').trimEnd().split('\n');
-}
-
-export function readOracle(file: string): string {
-  return readFileSync(join(ORACLE, file), 'utf8');
+export function rawLines(set: VectorSet, file: string): string[] {
+  const text = set === 'oracle' ? readOracle(file) : readFileSync(join(SAMPLE, file), 'utf8');
+  return text.trimEnd().split('\n');
 }
 
 export function wireFile(key: number, direction: string, name: string): string {

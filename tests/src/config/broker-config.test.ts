@@ -1,7 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
 import { brokerKeyRows } from '../../../src/config/broker-keys';
+import { readOracle, testOracle } from '../../oracle/vectors';
 
 const load = (file: Record<string, string>, overrides: Record<string, string> = {}) =>
   loadBrokerConfig({ file: new Map(Object.entries(file)), overrides: new Map(Object.entries(overrides)) });
@@ -138,20 +137,15 @@ test('says what has no effect', () => {
   ]);
 });
 
-// Tables that were read from a Kafka broker. They are not in the repository; without them the test is skipped.
-const oracle = join(__dirname, '../../../../shared/oracle/data/broker-configs.json');
-(existsSync(oracle) ? test : test.skip)(
-  'the table has every broker key of Kafka with its type and default',
-  () => {
-    const facts = JSON.parse(readFileSync(oracle, 'utf8')) as {
-      name: string;
-      type: string;
-      default: string | null;
-      validValues: string | null;
-      updateMode: string;
-    }[];
-    expect(brokerKeyRows.map((row) => [...row])).toEqual(
-      facts.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
-    );
-  },
-);
+testOracle('the table has every broker key of Kafka with its type and default', () => {
+  const facts = JSON.parse(readOracle('broker-configs.json')) as {
+    name: string;
+    type: string;
+    default: string | null;
+    validValues: string | null;
+    updateMode: string;
+  }[];
+  expect(brokerKeyRows.map((row) => [...row])).toEqual(
+    facts.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
+  );
+});

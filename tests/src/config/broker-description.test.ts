@@ -1,10 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
 import { describeAllBrokers, describeBroker } from '../../../src/config/broker-description';
 import { brokerKeyTexts } from '../../../src/config/broker-key-texts';
 import { configTypeCode } from '../../../src/config/keys';
 import { ownKeys } from '../../../src/config/own-keys';
+import { readOracle, testOracle } from '../../oracle/vectors';
 import { withDynamicSettings } from '../../support/configs';
 
 const layer = (values: Readonly<Record<string, string>>) => new Map(Object.entries(values));
@@ -119,30 +118,25 @@ test("node.id and broker.id have the same value, and doubles have Java's format"
   expect(entries.get('log.cleaner.min.cleanable.ratio')!.value).toBe('0.5');
 });
 
-// Tables that were read from a Kafka broker. They are not in the repository; without them the test is skipped.
-const oracle = join(__dirname, '../../../../shared/oracle/data/broker-configs.json');
-(existsSync(oracle) ? test : test.skip)(
-  'type, update mode and sensitivity of every key are those of Kafka',
-  () => {
-    const facts = JSON.parse(readFileSync(oracle, 'utf8')) as {
-      name: string;
-      type: keyof typeof configTypeCode;
-      updateMode: string;
-    }[];
-    const byKey = new Map(facts.map((fact) => [fact.name, fact]));
-    const entries = [...byName().values()];
-    const differing = entries
-      .filter(({ name, type, isReadOnly, isSensitive }) => {
-        const fact = byKey.get(name);
-        return (
-          fact === undefined ||
-          type !== configTypeCode[fact.type] ||
-          isReadOnly !== (fact.updateMode === 'read-only') ||
-          isSensitive !== (fact.type === 'PASSWORD')
-        );
-      })
-      .map(({ name }) => name);
-    const fixedHere = ['cordoned.log.dirs', 'listener.security.protocol.map', 'listeners'];
-    expect(differing).toEqual([...fixedHere, ...ownKeys.map(([name]) => name)].sort());
-  },
-);
+testOracle('type, update mode and sensitivity of every key are those of Kafka', () => {
+  const facts = JSON.parse(readOracle('broker-configs.json')) as {
+    name: string;
+    type: keyof typeof configTypeCode;
+    updateMode: string;
+  }[];
+  const byKey = new Map(facts.map((fact) => [fact.name, fact]));
+  const entries = [...byName().values()];
+  const differing = entries
+    .filter(({ name, type, isReadOnly, isSensitive }) => {
+      const fact = byKey.get(name);
+      return (
+        fact === undefined ||
+        type !== configTypeCode[fact.type] ||
+        isReadOnly !== (fact.updateMode === 'read-only') ||
+        isSensitive !== (fact.type === 'PASSWORD')
+      );
+    })
+    .map(({ name }) => name);
+  const fixedHere = ['cordoned.log.dirs', 'listener.security.protocol.map', 'listeners'];
+  expect(differing).toEqual([...fixedHere, ...ownKeys.map(([name]) => name)].sort());
+});

@@ -1,5 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import {
   checkGroupConfigs,
@@ -7,6 +5,7 @@ import {
   groupConfigValue,
   groupKeys,
 } from '../../../src/config/group-config';
+import { readOracle, testOracle } from '../../oracle/vectors';
 import { withDynamicSettings } from '../../support/configs';
 
 const values = (set: Readonly<Record<string, string>>) => new Map(Object.entries(set));
@@ -111,11 +110,9 @@ interface Fact {
   readonly serverDefaultName: string | null;
 }
 
-// Tables that were read from a Kafka broker. They are not in the repository; without them the test is skipped.
-const oracle = join(__dirname, '../../../../shared/oracle/data/group-configs.json');
-(existsSync(oracle) ? test : test.skip)('the table has the group keys of Kafka', () => {
+testOracle('the table has the group keys of Kafka', () => {
   const facts = new Map(
-    (JSON.parse(readFileSync(oracle, 'utf8')) as Fact[]).map((fact) => [fact.name, fact]),
+    (JSON.parse(readOracle('group-configs.json')) as Fact[]).map((fact) => [fact.name, fact]),
   );
   expect(groupKeys).toHaveLength(21);
   for (const { name, type, defaultValue, validValues, synonym } of groupKeys) {

@@ -1,5 +1,3 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { defaultBrokerConfig, loadBrokerConfig } from '../../../src/config/broker-config';
 import {
   checkTopicConfigs,
@@ -7,6 +5,7 @@ import {
   resolveTopicConfig,
 } from '../../../src/config/topic-config';
 import { ownTopicKeys, topicKeys } from '../../../src/config/topic-keys';
+import { readOracle, testOracle } from '../../oracle/vectors';
 
 const broker = defaultBrokerConfig();
 const check = (configs: Record<string, string | null>) =>
@@ -83,42 +82,37 @@ test("a topic setting overrides the broker's, which overrides the default; int64
   expect(described.get('segment.ms')).toMatchObject({ value: '604800000', source: 5, synonyms: [] });
 });
 
-// Tables that were read from a Kafka broker. They are not in the repository; without them the test is skipped.
-const oracle = join(__dirname, '../../../../shared/oracle/data/topic-configs.json');
-(existsSync(oracle) ? test : test.skip)(
-  'the table has every topic key of Kafka with its type, default and range',
-  () => {
-    const facts = JSON.parse(readFileSync(oracle, 'utf8')) as {
-      name: string;
-      type: string;
-      default: string | null;
-      validValues: string | null;
-      synonyms: { name: string }[];
-    }[];
-    expect(
-      topicKeys
-        .filter(({ name }) => !ownTopicKeys.has(name))
-        .map((key) => [
-          key.name,
-          key.type,
-          key.defaultValue,
-          key.validValues,
-          [...(key.synonym === null ? [] : [key.synonym]), ...key.fallbacks.map(([name]) => name)],
-        ]),
-    ).toEqual(
-      facts
-        // Kafka has it for its own tests.
-        .filter(({ name }) => name !== 'internal.segment.bytes')
-        .map((fact) => [
-          fact.name,
-          fact.type,
-          fact.default,
-          fact.validValues ?? '',
-          fact.synonyms.map(({ name }) => name),
-        ]),
-    );
-  },
-);
+testOracle('the table has every topic key of Kafka with its type, default and range', () => {
+  const facts = JSON.parse(readOracle('topic-configs.json')) as {
+    name: string;
+    type: string;
+    default: string | null;
+    validValues: string | null;
+    synonyms: { name: string }[];
+  }[];
+  expect(
+    topicKeys
+      .filter(({ name }) => !ownTopicKeys.has(name))
+      .map((key) => [
+        key.name,
+        key.type,
+        key.defaultValue,
+        key.validValues,
+        [...(key.synonym === null ? [] : [key.synonym]), ...key.fallbacks.map(([name]) => name)],
+      ]),
+  ).toEqual(
+    facts
+      // Kafka has it for its own tests.
+      .filter(({ name }) => name !== 'internal.segment.bytes')
+      .map((fact) => [
+        fact.name,
+        fact.type,
+        fact.default,
+        fact.validValues ?? '',
+        fact.synonyms.map(({ name }) => name),
+      ]),
+  );
+});
 
 test('accepts every described key with its own value (MirrorMaker copies configs)', () => {
   for (const { name, value } of describeTopicConfigs(new Map(), broker))

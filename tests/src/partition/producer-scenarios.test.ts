@@ -1,5 +1,6 @@
 import { ErrorCode } from '../../../protocol';
-import { describeOracle, oracleLines, sampleLines } from '../../protocol/batch/oracle';
+import { describeOracle } from '../../oracle/vectors';
+import { oracleLines, sampleLines } from '../../protocol/batch/oracle';
 import { PartitionWorld } from '../../support/partition-world';
 
 /** One append of a scenario, and the answer of Kafka's own log. The oracle nests the answer in `result`. */
@@ -65,7 +66,6 @@ function expectScenario({ steps, abortedTransactions }: Scenario, crashBefore = 
 const isServed = ({ steps }: Scenario) => steps.every(({ transactionVersion = 1 }) => transactionVersion < 2);
 
 const sample = sampleLines<Scenario>('producer-state.jsonl').filter(isServed);
-const all = oracleLines<Scenario>('producer-state.jsonl').filter(isServed);
 
 test.each(sample.map((line) => [line.scenario, line] as const))(
   'a producer gets the answers of Kafka, also after a power cut: %s (sample)',
@@ -76,6 +76,7 @@ test.each(sample.map((line) => [line.scenario, line] as const))(
 );
 
 describeOracle('34, 35: a producer is answered as by Kafka, wherever the power fails (all)', () => {
+  const all = oracleLines<Scenario>('producer-state.jsonl').filter(isServed);
   test.each(all.map((line) => [line.scenario, line] as const))('%s', (_name, line) => {
     for (let i = -1; i < line.steps.length; i++) expectScenario(line, i);
   });

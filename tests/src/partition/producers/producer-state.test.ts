@@ -15,7 +15,8 @@ import {
   SnapshotFormatError,
 } from '../../../../src/partition/producers/producer-snapshot';
 import { ProducerState } from '../../../../src/partition/producers/producer-state';
-import { describeOracle, oracleLines, sampleLines } from '../../../protocol/batch/oracle';
+import { describeOracle } from '../../../oracle/vectors';
+import { oracleLines, sampleLines } from '../../../protocol/batch/oracle';
 
 /** One append of a scenario, and the answer of Kafka's own log. The oracle nests the answer in `result`. */
 interface Step {

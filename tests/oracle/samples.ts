@@ -1,7 +1,9 @@
-/** Selects the messages for `testdata`: every version of every message once, unusual cases of a few. */
-import { apis, groupRecords, shareStateRecords, transactionRecords } from '../../../protocol';
-import { metadataRecords } from '../../../protocol/records/metadata';
-import { parseLine, rawLines, wireFile } from './oracle';
+/** Cuts the committed samples from the complete set of vectors. */
+import { writeFileSync } from 'node:fs';
+import { apis, groupRecords, shareStateRecords, transactionRecords } from '../../protocol';
+import { metadataRecords } from '../../protocol/records/metadata';
+import { bare, type OracleLine, oracleLines } from '../protocol/batch/oracle';
+import { parseLine, rawLines, wireFile } from '../protocol/support/oracle';
 
 const ODD_CASES = ['nulls', 'unknown-tags', 'int64-extremes', 'unicode'];
 /** Messages whose newest version comes with unusual cases: together they have every type and form. */
@@ -77,8 +79,8 @@ function ofMessages(file: string, names: readonly string[]): string[] {
   );
 }
 
-/** File name and lines of the whole sample. Needs the complete set. */
-export function sampleOfOracle(): ReadonlyMap<string, readonly string[]> {
+/** Every version of every message once, and unusual cases of a few. */
+function messageSamples(): ReadonlyMap<string, readonly string[]> {
   return new Map([
     ['wire.jsonl', wire()],
     ['headers.jsonl', headers()],
@@ -97,4 +99,83 @@ export function sampleOfOracle(): ReadonlyMap<string, readonly string[]> {
       rawLines('oracle', 'coordinator-partition.jsonl').filter((text) => text.length < 200),
     ],
   ]);
+}
+
+/** Batch cases that are sampled with every codec. */
+const CASES_OF_ALL_CODECS = ['plain', 'headers', 'sparse-offsets', 'two-batches'];
+/** Further cases, by codec. */
+const CASES_BY_CODEC: Readonly<Record<string, readonly string[]>> = {
+  none: [
+    'null-key-value',
+    'transactional',
+    'idempotent-sequence-wraps',
+    'log-append-time',
+    'timestamps-go-back',
+    'no-timestamp',
+    'delete-horizon',
+    'cleaned',
+    'cleaned-to-nothing',
+    'commit-marker',
+    'abort-marker',
+    'empty-control',
+  ],
+  gzip: ['many', 'large'],
+  snappy: ['many'],
+  lz4: ['many'],
+  zstd: ['many', 'large'],
+};
+/** The sample keeps the Produce versions around 7, which introduced zstd, and the oldest and newest. */
+const OMITTED_VERDICTS = /^zstd-in-produce-v(?:4|5|8|9|10|11|12)$/;
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function omit(fields: Fields, names: readonly string[]): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)));
+}
+
+/** Each batch keeps one form of its records: the list, or the decompressed bytes if it is compressed. */
+function validBatches(): Fields[] {
+  const compact = (batch: Fields) => {
+    const redundant = batch.codec === 'none' ? 'recordsHex' : 'records';
+    return omit(batch, ['batchLength', 'magic', 'codec', redundant]);
+  };
+  return oracleLines<{ codec: string; case: string; batches: Fields[] }>('batches.jsonl')
+    .filter((line) => [...CASES_OF_ALL_CODECS, ...CASES_BY_CODEC[line.codec]!].includes(line.case))
+    .map((line) => ({ ...line, batches: line.batches.map(compact) }));
+}
+
+/** Every scenario, with the result of each step flattened and without Kafka's error messages. */
+function producerScenarios(): Fields[] {
+  const flatten = ({ result, ...step }: Fields) => {
+    const { code = 0, firstOffset, lastOffset, logAppendTime } = result as Fields;
+    return { ...step, code, firstOffset, lastOffset, logAppendTime };
+  };
+  const scenarios = oracleLines<{ steps: Fields[] }>('producer-state.jsonl');
+  return scenarios.map((scenario) => ({ ...scenario, steps: scenario.steps.map(flatten) }));
+}
+
+function batchSamples(): ReadonlyMap<string, readonly string[]> {
+  const verdicts = oracleLines<OracleLine>('batches-bad.jsonl')
+    .filter((line) => line.hex !== undefined && !OMITTED_VERDICTS.test(line.case))
+    .map(bare);
+  const toLines = (values: readonly object[]) => values.map((value) => JSON.stringify(value));
+  return new Map([
+    ['batches.jsonl', toLines(validBatches())],
+    ['batches-bad.jsonl', toLines(verdicts)],
+    ['producer-state.jsonl', toLines(producerScenarios())],
+  ]);
+}
+
+/** The text of each sample file, by its path from the root of the checkout. */
+export function cutSamples(): ReadonlyMap<string, string> {
+  const inFolder = (folder: string, files: ReadonlyMap<string, readonly string[]>) =>
+    [...files].map(([name, lines]) => [`${folder}/${name}`, `${lines.join('\n')}\n`] as const);
+  return new Map([
+    ...inFolder('tests/protocol/testdata', messageSamples()),
+    ...inFolder('tests/protocol/batch/testdata', batchSamples()),
+  ]);
+}
+
+export function writeSamples(): void {
+  for (const [path, text] of cutSamples()) writeFileSync(path, text);
 }
