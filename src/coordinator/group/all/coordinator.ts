@@ -7,7 +7,7 @@ import { LocalClassicGroups } from '../classic/requests';
 import type { ClassicGroups } from '../classic/types';
 import { classicMembers } from '../consumer/classic-members';
 import { consumerKind } from '../consumer/kind';
-import { LocalConsumerGroups } from '../consumer/requests';
+import { localConsumerGroups } from '../consumer/requests';
 import type { ConsumerGroups } from '../consumer/types';
 import { GroupOperations, type GroupOperationsOptions } from '../coordinator';
 import type { GroupKinds } from '../shard';
@@ -15,7 +15,7 @@ import { shareKind } from '../share/kind';
 import { LocalShareGroups } from '../share/requests';
 import type { ShareGroups } from '../share/types';
 import { streamsKind } from '../streams/kind';
-import { LocalStreamsGroups } from '../streams/requests';
+import { localStreamsGroups } from '../streams/requests';
 import type { StreamsGroups } from '../streams/types';
 import type { CommonGroups } from '../types';
 
@@ -33,8 +33,8 @@ export const groupKinds: GroupKinds = {
 
 export class LocalGroupCoordinator extends GroupOperations implements GroupCoordinator {
   readonly classic = new LocalClassicGroups(this, classicMembers);
-  readonly consumer = new LocalConsumerGroups(this);
-  readonly streams = new LocalStreamsGroups(this);
+  readonly consumer = localConsumerGroups(this);
+  readonly streams = localStreamsGroups(this);
   readonly share: LocalShareGroups;
 
   constructor(options: GroupOperationsOptions & { readonly shareStates: ShareStates }) {

@@ -8,13 +8,15 @@ import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern } from '../../pattern';
 import { type Assignment, NOTHING } from '../assignors/assignment';
 import type { GroupTable } from '../group';
+import { membersWith } from '../modern/members';
 import { Refusal } from '../modern/refusal';
-import { hashOfTopics, topicIdsOf } from '../modern/topics';
+import { isTargetDue } from '../modern/target';
+import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
-import { type ConsumerMember, sameNames, samePlace, sameProfile } from './member';
-import { type Aim, reconcile } from './reconcile';
+import { type ConsumerMember, samePlace, sameProfile } from './member';
+import { type ReconcileTarget, reconcile } from './reconcile';
 import { currentRecord, epochRecord, patternRecord, profileRecord } from './records';
-import { assignorOf, isTargetDue, membersWith, newTargets } from './target';
+import { assignorOf, newTargets } from './target';
 
 export interface Advanced {
   readonly member: ConsumerMember;
@@ -33,7 +35,7 @@ export function advance(
   group: ConsumerGroup,
   before: ConsumerMember,
   changed: ConsumerMember,
-  owned: Aim['owned'],
+  owned: ReconcileTarget['owned'],
   nowMs: number,
 ): Advanced | Refusal {
   const { groupId } = group;
@@ -52,7 +54,7 @@ export function advance(
   const members = isKnown ? group.members : membersWith(group, changed);
   let epoch = group.epoch;
   let { checkedImage } = group;
-  const isChecked = checkedImage !== null && isSameFor(checkedImage, image);
+  const isChecked = isHashCurrent(checkedImage, image);
   const mustAssign =
     haveNamesChanged ||
     pattern.isKnown ||
@@ -91,11 +93,6 @@ export function advance(
     ? group.hasPatterns
     : [...members.values()].some(({ subscribedTopicRegex }) => subscribedTopicRegex !== '');
   return { member, records, hasSubscriptionChanged, hasMoved, checkedImage, mayMatch };
-}
-
-/** Topics and racks are in these parts of the metadata, which are replaced as a whole. */
-function isSameFor(one: MetadataImage, other: MetadataImage): boolean {
-  return one.topicsByName === other.topicsByName && one.brokers === other.brokers;
 }
 
 interface PatternChange {

@@ -1,7 +1,7 @@
 /** What a heartbeat must have, whatever the state of its group. */
 import { ErrorCode } from '../../../../protocol';
 import type { GroupContext } from '../context';
-import { LEAVES, LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { Refusal } from '../modern/refusal';
 import { servedAssignors } from './target';
 import type { ConsumerHeartbeat } from './types';
@@ -27,11 +27,11 @@ function whatIsWrong(request: ConsumerHeartbeat): string | null {
   const isMissingAllowed = request.canLackMemberId && memberEpoch === 0;
   if (memberId.trim() === '' && !isMissingAllowed) return 'The member id is empty.';
   if (memberEpoch === 0) return whatIsMissing(request);
-  if (memberEpoch === LEFT_FOR_A_WHILE && instanceId === null) {
-    return `Only a static member leaves with the epoch ${LEFT_FOR_A_WHILE}: the instance id is null.`;
+  if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH && instanceId === null) {
+    return `Only a static member leaves with the epoch ${LEAVE_GROUP_STATIC_EPOCH}: the instance id is null.`;
   }
-  return memberEpoch < LEFT_FOR_A_WHILE
-    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVES} and ${LEFT_FOR_A_WHILE} leave.`
+  return memberEpoch < LEAVE_GROUP_STATIC_EPOCH
+    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`
     : null;
 }
 

@@ -28,9 +28,9 @@ import { advance } from './advance';
 import { ConsumerGroup } from './group';
 import { replaceStatic } from './heartbeat';
 import { removeMembers } from './leave';
-import { expireAfter, renewSession } from './limits';
 import { type ConsumerMember, newMember } from './member';
 import { canDowngrade, downgradeRecords, startClassic, writtenAssignment } from './migrate';
+import { timeouts } from './timeouts';
 
 const PROTOCOL_TYPE = 'consumer';
 
@@ -98,9 +98,16 @@ function join(table: GroupTable, request: JoinGroup, answer: (joined: JoinedGrou
       }
       group.checkedImage = advanced.checkedImage;
       group.deadlines.cancel(context, memberId, 'join');
-      renewSession(table, group, member);
+      timeouts.renewSession(table, group, member);
       const { rebalanceTimeoutMs } = member;
-      expireAfter(table, group, memberId, 'sync', rebalanceTimeoutMs, 'it did not ask for its assignment');
+      timeouts.expireAfter(
+        table,
+        group,
+        memberId,
+        'sync',
+        rebalanceTimeoutMs,
+        'it did not ask for its assignment',
+      );
     },
   };
 }
@@ -186,7 +193,7 @@ function limitJoin(
   { memberId, rebalanceTimeoutMs }: ConsumerMember,
 ): void {
   if (group.deadlines.has(memberId, 'join')) return;
-  expireAfter(table, group, memberId, 'join', rebalanceTimeoutMs, 'it did not join again');
+  timeouts.expireAfter(table, group, memberId, 'join', rebalanceTimeoutMs, 'it did not join again');
 }
 
 function sync(table: GroupTable, request: SyncGroup, answer: (synced: SyncedGroup) => void): Step {
@@ -221,7 +228,7 @@ function sync(table: GroupTable, request: SyncGroup, answer: (synced: SyncedGrou
       ),
     replayed: () => {
       group.deadlines.cancel(context, member.memberId, 'sync');
-      renewSession(table, group, member);
+      timeouts.renewSession(table, group, member);
     },
   };
 }
@@ -231,7 +238,7 @@ function heartbeat(table: GroupTable, request: GroupHeartbeat): ErrorCode {
   const group = groupOf(table, request.groupId);
   const member = classicMember(group, request);
   if (typeof member === 'number') return member;
-  renewSession(table, group, member);
+  timeouts.renewSession(table, group, member);
   const isBehind =
     member.memberEpoch < group.epoch ||
     member.state === 'unrevoked' ||

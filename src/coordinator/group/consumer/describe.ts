@@ -24,20 +24,3 @@ export function describeGroup(context: GroupContext, group: ConsumerGroup): Desc
     })),
   };
 }
-
-export function undescribed(
-  groupId: string,
-  errorCode: ErrorCode,
-  errorMessage: string | null = null,
-): DescribedConsumerGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: '',
-    members: [],
-  };
-}

@@ -5,7 +5,7 @@ import type { MachineRecord } from '../../../replicated/machine';
 import { ClassicGroup } from '../classic/group';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
-import { LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { isFull, knownMember } from '../modern/members';
 import { partitionsOf, sameOwned } from '../modern/owned';
 import { Refusal } from '../modern/refusal';
@@ -14,33 +14,22 @@ import { advance } from './advance';
 import { checkHeartbeat } from './check';
 import { ConsumerGroup } from './group';
 import { leave } from './leave';
-import { limitAll, limitRevocation, renewSession } from './limits';
 import { type ConsumerMember, type MemberProfile, newMember, sameProfile } from './member';
 import { upgraded } from './migrate';
 import { matchPatterns } from './patterns';
 import { currentRecord, memberTombstones, profileRecord, targetRecord } from './records';
+import { timeouts } from './timeouts';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from './types';
-
-export function refused({ errorCode, errorMessage }: Refusal): ConsumerHeartbeatAnswer {
-  return {
-    errorCode,
-    errorMessage,
-    memberId: null,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-    assignment: null,
-  };
-}
 
 export function heartbeat(
   table: GroupTable,
   request: ConsumerHeartbeat,
   nowMs: number,
-): Change<ConsumerHeartbeatAnswer> {
-  const change =
+): Change<ConsumerHeartbeatAnswer> | Refusal {
+  return (
     checkHeartbeat(table.context, request) ??
-    (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs));
-  return change instanceof Refusal ? { records: [], response: refused(change), replayed: () => {} } : change;
+    (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
+  );
 }
 
 function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<ConsumerHeartbeatAnswer> | Refusal {
@@ -50,7 +39,7 @@ function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<Consumer
   const left = leave(table, group, request);
   if (left instanceof Refusal) return left;
   const { logger } = table.context;
-  const forHowLong = memberEpoch === LEFT_FOR_A_WHILE ? ' for a while' : '';
+  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' for a while' : '';
   logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   const answer = { errorCode: ErrorCode.NONE, errorMessage: null, heartbeatIntervalMs: 0, assignment: null };
   return { ...left, response: { ...answer, memberId, memberEpoch } };
@@ -98,9 +87,9 @@ function stay(
       const present = table.groups.get(groupId);
       if (!(present instanceof ConsumerGroup)) return;
       if (memberEpoch === 0) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
-      if (found.isUpgrade) limitAll(table, present);
-      renewSession(table, present, member);
-      if (advanced.hasMoved) limitRevocation(table, present, member);
+      if (found.isUpgrade) timeouts.scheduleTimeouts(table, present);
+      timeouts.renewSession(table, present, member);
+      if (advanced.hasMoved) timeouts.scheduleRevocation(table, present, member);
       present.checkedImage = advanced.checkedImage;
       if (advanced.mayMatch) matchPatterns(table, present, nowMs, request);
     },
@@ -143,7 +132,7 @@ interface Entered {
 function join(group: ConsumerGroup, { instanceId }: ConsumerHeartbeat, memberId: string): Entered | Refusal {
   const known = group.memberOf(instanceId);
   if (known === undefined) return { member: group.members.get(memberId) ?? newMember(memberId), records: [] };
-  if (known.classic === null && known.memberEpoch !== LEFT_FOR_A_WHILE) {
+  if (known.classic === null && known.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
     return new Refusal(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Member ${known.memberId} of group ${group.groupId} still has the instance id ${instanceId}.`,

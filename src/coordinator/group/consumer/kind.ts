@@ -3,8 +3,8 @@ import type { GroupRecord } from '../../../../protocol';
 import type { GroupKind, GroupTable } from '../group';
 import { OWNS_NOTHING } from '../modern/owned';
 import { ConsumerGroup } from './group';
-import { limitAll } from './limits';
 import { currentOf, profileOf } from './records';
+import { timeouts } from './timeouts';
 
 export const consumerKind: GroupKind = {
   type: 'consumer',
@@ -18,7 +18,7 @@ export const consumerKind: GroupKind = {
   ],
   replay,
   lead(table, group) {
-    if (group instanceof ConsumerGroup) limitAll(table, group);
+    if (group instanceof ConsumerGroup) timeouts.scheduleTimeouts(table, group);
   },
 };
 

@@ -2,9 +2,9 @@
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
-import { LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { knownMember } from '../modern/members';
-import { OWNS_NOTHING } from '../modern/owned';
+import { OWNS_NOTHING, withZeroEpochs } from '../modern/owned';
 import { Refusal } from '../modern/refusal';
 import { hashOfTopics } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -57,14 +57,8 @@ export function leave(
 ): Omit<Change<unknown>, 'response'> | Refusal {
   const member = knownMember(group, memberId, instanceId);
   if (member instanceof Refusal) return member;
-  if (memberEpoch !== LEFT_FOR_A_WHILE) return removeMembers(table, group, [member]);
-  // The next member of this instance may commit with any of its epochs.
-  const assigned = new Map(
-    [...member.assigned].map(([topicId, partitions]) => [
-      topicId,
-      new Map([...partitions.keys()].map((partition) => [partition, 0])),
-    ]),
-  );
-  const away = { ...member, memberEpoch: LEFT_FOR_A_WHILE, assigned, revoking: OWNS_NOTHING };
+  if (memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) return removeMembers(table, group, [member]);
+  const assigned = withZeroEpochs(member.assigned);
+  const away = { ...member, memberEpoch: LEAVE_GROUP_STATIC_EPOCH, assigned, revoking: OWNS_NOTHING };
   return { records: [currentRecord(group.groupId, away)], replayed: () => {} };
 }

@@ -1,12 +1,8 @@
 /** A member of a consumer group, and what it has. Never changed, only replaced. */
 import { OWNS_NOTHING, type Owned, sameOwned } from '../modern/owned';
+import type { MemberState } from '../modern/reconciling-group';
+import { sameNames } from '../modern/topics';
 import type { GroupClient } from '../types';
-
-/**
- * `unrevoked`: it has yet to give up partitions. `unreleased`: it waits for partitions that others have yet to give
- * up. `unknown`: written by a newer broker.
- */
-export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown';
 
 /** Of a member that speaks the classic protocol, while the group migrates. */
 export interface ClassicSide {
@@ -30,7 +26,7 @@ export interface MemberProfile extends GroupClient {
 
 export interface ConsumerMember extends MemberProfile {
   readonly memberId: string;
-  /** `LEFT_FOR_A_WHILE` for a static member that is away. */
+  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that is away. */
   readonly memberEpoch: number;
   readonly previousEpoch: number;
   readonly state: MemberState;
@@ -57,10 +53,6 @@ export function newMember(memberId: string): ConsumerMember {
     assigned: OWNS_NOTHING,
     revoking: OWNS_NOTHING,
   };
-}
-
-export function sameNames(some: readonly string[], others: readonly string[]): boolean {
-  return some.length === others.length && some.every((name, at) => name === others[at]);
 }
 
 export function sameProfile(one: MemberProfile, other: MemberProfile): boolean {

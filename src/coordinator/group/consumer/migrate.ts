@@ -23,9 +23,10 @@ import { groupRecord } from '../classic/records';
 import type { GroupContext } from '../context';
 import type { GroupTable } from '../group';
 import { type Owned, partitionsOf } from '../modern/owned';
+import { isReconciled } from '../modern/reconciling-group';
 import { Refusal } from '../modern/refusal';
 import { hashOfTopics } from '../modern/topics';
-import { ConsumerGroup, isReconciled } from './group';
+import { ConsumerGroup } from './group';
 import { type ClassicSide, type ConsumerMember, newMember } from './member';
 import { currentRecord, epochRecord, profileRecord, targetEpochRecord, targetRecord } from './records';
 

@@ -4,9 +4,8 @@ import { Deadline } from '../../deadlines';
 import { compilePattern, type Pattern } from '../../pattern';
 import { nothingToWrite, type Step } from '../context';
 import type { GroupTable } from '../group';
-import { hashOfTopics } from '../modern/topics';
+import { hashOfTopics, sameNames } from '../modern/topics';
 import type { ConsumerGroup } from './group';
-import { sameNames } from './member';
 import { epochRecord, patternRecord } from './records';
 import type { ConsumerHeartbeat } from './types';
 

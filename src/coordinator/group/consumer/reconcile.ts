@@ -3,7 +3,7 @@ import type { Assignment } from '../assignors/assignment';
 import { OWNS_NOTHING, type Owned } from '../modern/owned';
 import type { ConsumerMember } from './member';
 
-export interface Aim {
+export interface ReconcileTarget {
   readonly epoch: number;
   readonly target: Assignment;
   /** Ids of the topics that the member subscribes to now. Others are taken from it even before the next target. */
@@ -16,7 +16,7 @@ export interface Aim {
 }
 
 /** Returns the same member if it cannot move now. */
-export function reconcile(member: ConsumerMember, aim: Aim): ConsumerMember {
+export function reconcile(member: ConsumerMember, aim: ReconcileTarget): ConsumerMember {
   switch (member.state) {
     case 'stable':
       if (member.memberEpoch !== aim.epoch) return next(member, aim, member.memberEpoch);
@@ -32,7 +32,7 @@ export function reconcile(member: ConsumerMember, aim: Aim): ConsumerMember {
 }
 
 /** Without a report, the member may still have all of them. */
-function ownsAny({ owned }: Aim, revoking: Owned): boolean {
+function ownsAny({ owned }: ReconcileTarget, revoking: Owned): boolean {
   if (owned === null) return true;
   return owned.some(({ partitions, topicId }) => {
     const pending = revoking.get(topicId);
@@ -41,7 +41,7 @@ function ownsAny({ owned }: Aim, revoking: Owned): boolean {
 }
 
 /** Takes topics away to which the member no longer subscribes. */
-function withoutOtherTopics(member: ConsumerMember, aim: Aim): ConsumerMember {
+function withoutOtherTopics(member: ConsumerMember, aim: ReconcileTarget): ConsumerMember {
   const others = [...member.assigned].filter(([topicId]) => !aim.topicIds.has(topicId));
   if (others.length === 0) return member;
   const assigned = new Map([...member.assigned].filter(([topicId]) => aim.topicIds.has(topicId)));
@@ -56,7 +56,7 @@ function withoutOtherTopics(member: ConsumerMember, aim: Aim): ConsumerMember {
 }
 
 /** @param epoch  The member's while it still has partitions to give up. */
-function next(member: ConsumerMember, aim: Aim, epoch: number): ConsumerMember {
+function next(member: ConsumerMember, aim: ReconcileTarget, epoch: number): ConsumerMember {
   const kept = new Map<string, Map<number, number>>();
   const revoking = new Map<string, Map<number, number>>();
   for (const [topicId, partitions] of member.assigned) {

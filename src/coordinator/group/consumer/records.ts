@@ -4,7 +4,8 @@ import type { MachineRecord } from '../../../replicated/machine';
 import type { Assignment } from '../assignors/assignment';
 import { keptBytes } from '../classic/member';
 import type { Owned } from '../modern/owned';
-import type { ConsumerMember, MemberProfile, MemberState } from './member';
+import type { MemberState } from '../modern/reconciling-group';
+import type { ConsumerMember, MemberProfile } from './member';
 
 type ValueOf<Name extends GroupRecord['name']> = NonNullable<
   Extract<GroupRecord, { readonly name: Name }>['value']

@@ -2,14 +2,14 @@
 import type { BrokerConfig } from '../../../config/broker-config';
 import { listElements } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
-import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
+import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { assignors } from '../assignors/assignors';
 import { inHashOrder, stringHash } from '../assignors/hash-order';
 import type { GroupContext } from '../context';
-import { groupSetting } from '../modern/settings';
-import { topicIdsOf } from '../modern/topics';
+import { changedTargets, inAssignorOrder } from '../modern/target';
+import { sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
-import { type ConsumerMember, sameNames } from './member';
+import type { ConsumerMember } from './member';
 import { targetEpochRecord, targetRecord } from './records';
 
 /** Names of `group.consumer.assignors`, which may be given as Kafka's classes. Other classes cannot run here. */
@@ -39,26 +39,6 @@ export function assignorOf({ config }: GroupContext, members: ReadonlyMap<string
   return preferred ?? servedAssignors(config)[0]!;
 }
 
-/**
- * Between two assignments there is a pause, in which further members may join. A wall clock that was set back does
- * not prolong it.
- */
-export function isTargetDue(context: GroupContext, group: ConsumerGroup, nowMs: number): boolean {
-  const sinceMs = nowMs - group.assignedAtMs;
-  return sinceMs < 0 || sinceMs >= groupSetting(context, group.groupId, 'consumer.assignment.interval.ms');
-}
-
-/** The members as they will be, with `joining` in the place of itself or of its static member. */
-export function membersWith(
-  group: ConsumerGroup,
-  joining: ConsumerMember,
-): ReadonlyMap<string, ConsumerMember> {
-  const members = new Map(group.members);
-  const replaced = group.memberOf(joining.instanceId);
-  if (replaced !== undefined && replaced.memberId !== joining.memberId) members.delete(replaced.memberId);
-  return members.set(joining.memberId, joining);
-}
-
 /** Computes the targets of all members. Only those that differ are written. */
 export function newTargets(
   context: GroupContext,
@@ -68,7 +48,7 @@ export function newTargets(
   nowMs: number,
 ): { readonly targets: ReadonlyMap<string, Assignment>; readonly records: readonly MachineRecord[] } {
   const image = context.image();
-  const ordered = inHashOrder(members.keys(), stringHash).map((memberId) => members.get(memberId)!);
+  const ordered = inAssignorOrder(members);
   const topicIds = new Map<string, readonly string[]>();
   const idsOf = (member: ConsumerMember): readonly string[] => {
     const names = group.topicNamesOf(member);
@@ -88,13 +68,9 @@ export function newTargets(
     isAlike: areAlike(ordered),
     partitionCountOf: (topicId) => image.topicsById.get(topicId)!.partitions.length,
   });
-  const records: MachineRecord[] = [];
-  for (const { memberId } of ordered) {
-    const target = assigned.get(memberId) ?? NOTHING;
-    const before = group.targets.get(memberId);
-    if (before !== undefined && sameAssignment(before, target)) continue;
-    records.push(targetRecord(group.groupId, memberId, target));
-  }
+  const records = changedTargets(group, ordered, assigned, sameAssignment).map(([memberId, target]) =>
+    targetRecord(group.groupId, memberId, target),
+  );
   records.push(targetEpochRecord(group.groupId, epoch, nowMs));
   context.logger.info(
     `Group ${group.groupId}: epoch ${epoch}, assigned by ${name} to ${members.size} members.`,

@@ -2,37 +2,40 @@ import { Deadline } from '../../deadlines';
 import type { GroupContext, Step } from '../context';
 
 /**
- * Time limits of the members of one group, by member and purpose. They are not in the log: the next coordinator
- * starts them anew.
+ * `join` and `sync` apply to classic members of a consumer group. `initial-rebalance` applies to a streams group as
+ * a whole.
  */
-export class MemberDeadlines<Purpose extends string> {
-  readonly #members = new Map<string, Map<Purpose, Deadline>>();
+export type TimeoutKind = 'session' | 'revoke' | 'join' | 'sync' | 'initial-rebalance';
 
-  /** Replaces a time limit of the same purpose. */
-  set(context: GroupContext, memberId: string, purpose: Purpose, delayMs: number, onEnd: () => Step): void {
+/** Timers of one group, by member and kind. They are not persisted: a new coordinator restarts them. */
+export class MemberDeadlines {
+  readonly #members = new Map<string, Map<TimeoutKind, Deadline>>();
+
+  /** Replaces a running timer of the same kind. */
+  set(context: GroupContext, memberId: string, kind: TimeoutKind, delayMs: number, onEnd: () => Step): void {
     let own = this.#members.get(memberId);
     if (own === undefined) {
       own = new Map();
       this.#members.set(memberId, own);
     }
     const run = (): void => context.run(onEnd);
-    const known = own.get(purpose);
+    const known = own.get(kind);
     const deadline = known ?? new Deadline(run);
     deadline.run = run;
-    if (known === undefined) own.set(purpose, deadline);
+    if (known === undefined) own.set(kind, deadline);
     context.deadlines.set(deadline, delayMs);
   }
 
-  has(memberId: string, purpose: Purpose): boolean {
-    return this.#members.get(memberId)?.get(purpose)?.isWaiting === true;
+  has(memberId: string, kind: TimeoutKind): boolean {
+    return this.#members.get(memberId)?.get(kind)?.isWaiting === true;
   }
 
-  cancel({ deadlines }: GroupContext, memberId: string, purpose: Purpose): void {
-    const deadline = this.#members.get(memberId)?.get(purpose);
+  cancel({ deadlines }: GroupContext, memberId: string, kind: TimeoutKind): void {
+    const deadline = this.#members.get(memberId)?.get(kind);
     if (deadline !== undefined) deadlines.cancel(deadline);
   }
 
-  /** The member is gone. */
+  /** Cancels all timers of a member. */
   remove({ deadlines }: GroupContext, memberId: string): void {
     for (const deadline of this.#members.get(memberId)?.values() ?? []) deadlines.cancel(deadline);
     this.#members.delete(memberId);

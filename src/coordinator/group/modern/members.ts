@@ -1,16 +1,11 @@
-/** How a request finds its member, whatever kind of group it is in. */
+/** Membership checks that the heartbeats of all group types share. */
 import { ErrorCode } from '../../../../protocol';
+import type { ModernGroup, ModernMember } from './group';
 import { Refusal } from './refusal';
 
-export interface Members<Member extends { readonly memberId: string }> {
-  readonly groupId: string;
-  readonly members: ReadonlyMap<string, Member>;
-  /** The member that has this instance id now. */
-  memberOf(instanceId: string | null): Member | undefined;
-}
-
-export function knownMember<Member extends { readonly memberId: string }>(
-  group: Members<Member>,
+/** Finds the sender of a request: by instance id if it has one, else by member id. */
+export function knownMember<Member extends ModernMember>(
+  group: ModernGroup<Member>,
   memberId: string,
   instanceId: string | null,
 ): Member | Refusal {
@@ -27,9 +22,9 @@ export function knownMember<Member extends { readonly memberId: string }>(
   );
 }
 
-/** Is there no place for this member? One that takes the place of a static member needs none. */
-export function isFull<Member extends { readonly memberId: string }>(
-  group: Members<Member>,
+/** Would this member exceed the size limit? Replacing a static member does not grow the group. */
+export function isFull(
+  group: ModernGroup,
   membersMax: number,
   memberId: string,
   instanceId: string | null,
@@ -39,4 +34,15 @@ export function isFull<Member extends { readonly memberId: string }>(
     !group.members.has(memberId) &&
     group.memberOf(instanceId) === undefined
   );
+}
+
+/** The members after `joining` has been added, or has replaced itself or the previous holder of its instance id. */
+export function membersWith<Member extends ModernMember>(
+  group: ModernGroup<Member>,
+  joining: Member,
+): ReadonlyMap<string, Member> {
+  const members = new Map(group.members);
+  const replaced = group.memberOf(joining.instanceId);
+  if (replaced !== undefined && replaced.memberId !== joining.memberId) members.delete(replaced.memberId);
+  return members.set(joining.memberId, joining);
 }

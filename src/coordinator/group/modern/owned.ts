@@ -17,6 +17,15 @@ export function sameOwned(one: Owned, other: Owned): boolean {
   return true;
 }
 
+/** Resets every epoch to 0, so that the successor of a static member may commit with any of its own epochs. */
+export const withZeroEpochs = (owned: Owned): Owned =>
+  new Map(
+    [...owned].map(([topicId, partitions]) => [
+      topicId,
+      new Map([...partitions.keys()].map((partition) => [partition, 0])),
+    ]),
+  );
+
 /** Without the epochs. */
 export function partitionsOf(...all: readonly Owned[]): Assignment {
   const topics = new Map<string, number[]>();

@@ -11,6 +11,16 @@ export function topicIdsOf(names: Iterable<string>, { topicsByName }: MetadataIm
   return ids;
 }
 
+/** Compares two sorted lists of topic names. */
+export function sameNames(some: readonly string[], others: readonly string[]): boolean {
+  return some.length === others.length && some.every((name, at) => name === others[at]);
+}
+
+/** Is a hash computed from `checked` still valid? Its inputs are immutable, so comparing references is enough. */
+export function isHashCurrent(checked: MetadataImage | null, image: MetadataImage): boolean {
+  return checked !== null && checked.topicsByName === image.topicsByName && checked.brokers === image.brokers;
+}
+
 /**
  * A number that changes when partitions of these topics appear, move to other racks, or a topic is created,
  * deleted or replaced. It is kept with the epoch of the group (KIP-1101), so that the next coordinator notices a

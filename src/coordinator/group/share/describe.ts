@@ -16,18 +16,3 @@ export function describeGroup(group: ShareGroup): DescribedShareGroup {
     members: [...members.values()].map((member) => ({ ...member, assignment: member.assigned })),
   };
 }
-
-export const undescribed = (
-  groupId: string,
-  errorCode: ErrorCode,
-  errorMessage: string | null = null,
-): DescribedShareGroup => ({
-  errorCode,
-  errorMessage,
-  groupId,
-  groupState: '',
-  groupEpoch: 0,
-  assignmentEpoch: 0,
-  assignorName: '',
-  members: [],
-});

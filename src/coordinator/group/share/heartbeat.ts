@@ -6,17 +6,19 @@ import { NO_START } from '../../share-state/types';
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import type { Change, GroupContext } from '../context';
 import type { GroupTable } from '../group';
-import { LEAVES } from '../modern/epochs';
+import { LEAVE_GROUP_EPOCH } from '../modern/epochs';
 import { isFull, knownMember } from '../modern/members';
 import { Refusal } from '../modern/refusal';
+import { heartbeatError } from '../modern/requests';
 import { groupSetting } from '../modern/settings';
-import { hashOfTopics, topicIdsOf } from '../modern/topics';
+import { isTargetDue } from '../modern/target';
+import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import { ShareGroup } from './group';
 import { removeMember } from './leave';
-import { renewSession } from './limits';
-import { newMember, type ShareMember, sameNames, samePlace, sameProfile } from './member';
+import { newMember, type ShareMember, samePlace, sameProfile } from './member';
 import { currentRecord, epochRecord, profileRecord, topicsRecord } from './records';
-import { isAnyUnassigned, isTargetDue, newTargets } from './target';
+import { isAnyUnassigned, newTargets } from './target';
+import { timeouts } from './timeouts';
 import { joined, notBegun } from './topics';
 import type { ShareHeartbeat, ShareHeartbeatAnswer } from './types';
 
@@ -31,32 +33,20 @@ export interface StatesToBegin {
   }[];
 }
 
-export interface Beaten {
+export interface HeartbeatResult {
   readonly answer: ShareHeartbeatAnswer;
   /** null: none. */
   readonly toBegin: StatesToBegin | null;
 }
 
-export const refused = (errorCode: ErrorCode, errorMessage: string | null): ShareHeartbeatAnswer => ({
-  errorCode,
-  errorMessage,
-  memberId: null,
-  memberEpoch: 0,
-  heartbeatIntervalMs: 0,
-  assignment: null,
-});
-
-export function heartbeat(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change<Beaten> {
+export function heartbeat(
+  table: GroupTable,
+  request: ShareHeartbeat,
+  nowMs: number,
+): Change<HeartbeatResult> | Refusal {
   const wrong = whatIsWrong(request);
-  const change =
-    wrong !== null
-      ? new Refusal(ErrorCode.INVALID_REQUEST, wrong)
-      : request.memberEpoch === LEAVES
-        ? goodbye(table, request)
-        : stay(table, request, nowMs);
-  if (!(change instanceof Refusal)) return change;
-  const answer = refused(change.errorCode, change.errorMessage);
-  return { records: [], response: { answer, toBegin: null }, replayed: () => {} };
+  if (wrong !== null) return new Refusal(ErrorCode.INVALID_REQUEST, wrong);
+  return request.memberEpoch === LEAVE_GROUP_EPOCH ? goodbye(table, request) : stay(table, request, nowMs);
 }
 
 function whatIsWrong(request: ShareHeartbeat): string | null {
@@ -66,26 +56,26 @@ function whatIsWrong(request: ShareHeartbeat): string | null {
   if (rackId !== null && rackId.trim() === '') return 'The rack is empty; it may be null.';
   if (memberEpoch === 0 && (subscribedTopicNames === null || subscribedTopicNames.length === 0))
     return 'A member that joins must subscribe to topics.';
-  return memberEpoch < LEAVES
-    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVES} leaves.`
+  return memberEpoch < LEAVE_GROUP_EPOCH
+    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} leaves.`
     : null;
 }
 
 export const unknownGroup = (groupId: string): Refusal =>
   new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
 
-function goodbye(table: GroupTable, request: ShareHeartbeat): Change<Beaten> | Refusal {
+function goodbye(table: GroupTable, request: ShareHeartbeat): Change<HeartbeatResult> | Refusal {
   const { groupId, memberEpoch, memberId } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unknownGroup(groupId);
   const member = knownMember(group, memberId, null);
   if (member instanceof Refusal) return member;
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left.`);
-  const answer = { ...refused(ErrorCode.NONE, null), memberId, memberEpoch };
+  const answer = { ...heartbeatError(ErrorCode.NONE, null), memberId, memberEpoch };
   return { ...removeMember(table.context, group, member), response: { answer, toBegin: null } };
 }
 
-function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change<Beaten> | Refusal {
+function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change<HeartbeatResult> | Refusal {
   const { context } = table;
   const { groupId, memberEpoch, memberId } = request;
   const group = groupFor(table, request);
@@ -107,7 +97,7 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
   let isNewEpoch =
     !sameNames(before.subscribedTopicNames, profile.subscribedTopicNames) ||
     (group.assignmentEpoch >= epoch && isAnyUnassigned(group));
-  if (isNewEpoch || !isChecked(group, image)) {
+  if (isNewEpoch || !isHashCurrent(group.checkedImage, image)) {
     const hash = hashOfTopics(names, image);
     isNewEpoch ||= hash !== group.topicsHash;
     if (isNewEpoch) {
@@ -115,9 +105,9 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
       records.push(epochRecord(groupId, epoch, hash));
     }
   }
-  const aim = aimOf(context, group, profile, epoch, nowMs);
-  records.push(...aim.records);
-  const member = moved(profile, aim, isNewEpoch, image);
+  const target = reconcileTargetOf(context, group, profile, epoch, nowMs);
+  records.push(...target.records);
+  const member = moved(profile, target, isNewEpoch, image);
   if (!samePlace(member, profile)) records.push(currentRecord(groupId, member));
   const toBegin = beginStates(context, group, names, epoch, nowMs);
   if (toBegin !== null) records.push(...toBegin.records);
@@ -141,7 +131,7 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
       const kept = table.groups.get(groupId);
       if (!(kept instanceof ShareGroup)) return;
       if (memberEpoch === 0) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
-      renewSession(table, kept, memberId);
+      timeouts.renewSession(table, kept, member);
       kept.checkedImage = image;
       if (toBegin !== null) kept.waitForStates(nowMs);
     },
@@ -188,43 +178,38 @@ function subscribedNames(group: ShareGroup, changed: ShareMember): ReadonlySet<s
   return names;
 }
 
-/** Topics and racks are in these parts of the metadata, which are replaced as a whole. */
-function isChecked({ checkedImage }: ShareGroup, image: MetadataImage): boolean {
-  return (
-    checkedImage !== null &&
-    checkedImage.topicsByName === image.topicsByName &&
-    checkedImage.brokers === image.brokers
-  );
-}
-
-interface Aim {
+interface ReconcileTarget {
   readonly epoch: number;
   readonly target: Assignment;
   readonly records: readonly MachineRecord[];
 }
 
-function aimOf(
+function reconcileTargetOf(
   context: GroupContext,
   group: ShareGroup,
   member: ShareMember,
   epoch: number,
   nowMs: number,
-): Aim {
+): ReconcileTarget {
   if (epoch <= group.assignmentEpoch || !isTargetDue(context, group, nowMs)) {
-    const target = group.targets.get(member.memberId) ?? NOTHING;
-    return { epoch: group.assignmentEpoch, target, records: [] };
+    return { epoch: group.assignmentEpoch, target: group.targetOf(member), records: [] };
   }
   const { records, targets } = newTargets(context, group, member, epoch, nowMs);
   return { epoch, target: targets.get(member.memberId) ?? NOTHING, records };
 }
 
 /** The member has its target at once, but for topics that it has unsubscribed from. */
-function moved(member: ShareMember, aim: Aim, isNewEpoch: boolean, image: MetadataImage): ShareMember {
-  if (member.memberEpoch === aim.epoch && !isNewEpoch) return member;
+function moved(
+  member: ShareMember,
+  { epoch, target }: ReconcileTarget,
+  isNewEpoch: boolean,
+  image: MetadataImage,
+): ShareMember {
+  if (member.memberEpoch === epoch && !isNewEpoch) return member;
   const wanted = topicIdsOf(member.subscribedTopicNames, image);
-  const assigned = new Map([...aim.target].filter(([topicId]) => wanted.has(topicId)));
-  if (member.memberEpoch === aim.epoch) return { ...member, assigned };
-  return { ...member, assigned, memberEpoch: aim.epoch, previousEpoch: member.memberEpoch };
+  const assigned = new Map([...target].filter(([topicId]) => wanted.has(topicId)));
+  if (member.memberEpoch === epoch) return { ...member, assigned };
+  return { ...member, assigned, memberEpoch: epoch, previousEpoch: member.memberEpoch };
 }
 
 /**

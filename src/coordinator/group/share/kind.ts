@@ -3,9 +3,9 @@ import type { GroupRecord } from '../../../../protocol';
 import type { Assignment } from '../assignors/assignment';
 import type { GroupKind, GroupTable } from '../group';
 import { ShareGroup } from './group';
-import { renewSession } from './limits';
 import { newMember } from './member';
 import { topicsRecord } from './records';
+import { timeouts } from './timeouts';
 import { forgetting, NO_TOPICS, topicsOf } from './topics';
 
 export const shareKind: GroupKind = {
@@ -20,8 +20,7 @@ export const shareKind: GroupKind = {
   ],
   replay,
   lead(table, group) {
-    if (!(group instanceof ShareGroup)) return;
-    for (const { memberId } of group.members.values()) renewSession(table, group, memberId);
+    if (group instanceof ShareGroup) timeouts.scheduleTimeouts(table, group);
   },
   forget(group, topicIds) {
     const topics = group instanceof ShareGroup ? forgetting(group.topics, topicIds) : null;

@@ -1,5 +1,6 @@
 /** A member of a share group. Never changed, only replaced. */
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
+import { sameNames } from '../modern/topics';
 import type { GroupClient } from '../types';
 
 export interface ShareMember extends GroupClient {
@@ -22,10 +23,6 @@ export const newMember = (memberId: string): ShareMember => ({
   previousEpoch: -1,
   assigned: NOTHING,
 });
-
-export function sameNames(some: readonly string[], others: readonly string[]): boolean {
-  return some.length === others.length && some.every((name, at) => name === others[at]);
-}
 
 export function sameProfile(one: ShareMember, other: ShareMember): boolean {
   return (

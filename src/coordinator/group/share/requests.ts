@@ -1,13 +1,13 @@
 /** Requests of the share protocol, on the groups that this node coordinates. */
 import { ErrorCode, zeroUuid } from '../../../../protocol';
 import { coordinatorErrorOf } from '../../errors';
-import { inOrder } from '../../in-order';
 import type { ShareStates } from '../../share-state/types';
 import type { GroupOperations } from '../coordinator';
 import { Refusal } from '../modern/refusal';
-import { describeGroup, undescribed } from './describe';
+import { describeError, type GroupProtocol, GroupRequests, heartbeatError } from '../modern/requests';
+import { describeGroup } from './describe';
 import { ShareGroup } from './group';
-import { heartbeat, refused, type StatesToBegin } from './heartbeat';
+import { type HeartbeatResult, heartbeat, type StatesToBegin, unknownGroup } from './heartbeat';
 import {
   type Alteration,
   alterOffsets,
@@ -40,26 +40,36 @@ const failed = (errorCode: ErrorCode, errorMessage: string | null = textOf(error
   topics: [],
 });
 
+const protocol: GroupProtocol<ShareHeartbeat, HeartbeatResult, DescribedShareGroup> = {
+  heartbeat,
+  heartbeatError: (errorCode, errorMessage) => ({
+    answer: heartbeatError(errorCode, errorMessage),
+    toBegin: null,
+  }),
+  describe({ groups }, groupId) {
+    const group = groups.get(groupId);
+    return group instanceof ShareGroup ? describeGroup(group) : unknownGroup(groupId);
+  },
+  describeError,
+};
+
 export class LocalShareGroups implements ShareGroups {
   readonly #all: GroupOperations;
   readonly #states: ShareStates;
+  readonly #requests: GroupRequests<ShareHeartbeat, HeartbeatResult, DescribedShareGroup>;
 
   constructor(all: GroupOperations, states: ShareStates) {
     this.#all = all;
     this.#states = states;
+    this.#requests = new GroupRequests(all, protocol);
   }
 
   /** States begin beside the answer: the member gets their partitions with a later one. */
   heartbeat(request: ShareHeartbeat, done: (answer: ShareHeartbeatAnswer) => void): void {
-    this.#all.change(
-      request.groupId,
-      (shard, nowMs) => heartbeat(shard, request, nowMs),
-      ({ answer, toBegin }) => {
-        done(answer);
-        if (toBegin !== null) this.#begin(toBegin);
-      },
-      (errorCode) => done(refused(coordinatorErrorOf(errorCode), null)),
-    );
+    this.#requests.heartbeat(request, ({ answer, toBegin }) => {
+      done(answer);
+      if (toBegin !== null) this.#begin(toBegin);
+    });
   }
 
   #begin({ groupId, places, stateEpoch }: StatesToBegin): void {
@@ -82,29 +92,7 @@ export class LocalShareGroups implements ShareGroups {
   }
 
   describe(groupIds: readonly string[], done: (groups: readonly DescribedShareGroup[]) => void): void {
-    inOrder(
-      groupIds,
-      (groupId, described: (group: DescribedShareGroup) => void) => {
-        if (groupId === '') {
-          described(undescribed(groupId, ErrorCode.INVALID_GROUP_ID));
-          return;
-        }
-        this.#all.operate(
-          groupId,
-          ({ groups }) => {
-            const group = groups.get(groupId);
-            const response =
-              group instanceof ShareGroup
-                ? describeGroup(group)
-                : undescribed(groupId, ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
-            return { records: [], response };
-          },
-          described,
-          (errorCode) => described(undescribed(groupId, coordinatorErrorOf(errorCode))),
-        );
-      },
-      done,
-    );
+    this.#requests.describe(groupIds, done);
   }
 
   describeOffsets(request: DescribeShareOffsets, done: (answer: DescribedShareOffsets) => void): void {

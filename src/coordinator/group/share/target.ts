@@ -1,26 +1,18 @@
 /** The target assignment of a share group, for its present epoch. */
 import type { MachineRecord } from '../../../replicated/machine';
-import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
-import { inCopiedOrder, inHashOrder, stringHash } from '../assignors/hash-order';
+import { type Assignment, sameAssignment } from '../assignors/assignment';
+import { inCopiedOrder, stringHash } from '../assignors/hash-order';
 import { assignSimply } from '../assignors/simple';
 import type { GroupContext } from '../context';
-import { groupSetting } from '../modern/settings';
-import { topicIdsOf } from '../modern/topics';
+import { membersWith } from '../modern/members';
+import { changedTargets, inAssignorOrder } from '../modern/target';
+import { sameNames, topicIdsOf } from '../modern/topics';
 import type { ShareGroup } from './group';
-import { type ShareMember, sameNames } from './member';
+import type { ShareMember } from './member';
 import { targetEpochRecord, targetRecord } from './records';
 
 /** As `group.share.assignors` has it. Others cannot run here. */
 export const ASSIGNOR = 'simple';
-
-/**
- * Between two assignments there is a pause, in which further members may join. A wall clock that was set back does
- * not prolong it.
- */
-export function isTargetDue(context: GroupContext, group: ShareGroup, nowMs: number): boolean {
-  const sinceMs = nowMs - group.assignedAtMs;
-  return sinceMs < 0 || sinceMs >= groupSetting(context, group.groupId, 'share.assignment.interval.ms');
-}
 
 /** Are there partitions with state that no member has been given? */
 export function isAnyUnassigned(group: ShareGroup): boolean {
@@ -46,28 +38,24 @@ export function newTargets(
   nowMs: number,
 ): { readonly targets: ReadonlyMap<string, Assignment>; readonly records: readonly MachineRecord[] } {
   const image = context.image();
-  const members = new Map(group.members).set(changed.memberId, changed);
-  const ordered = inHashOrder(members.keys(), stringHash).map((memberId) => members.get(memberId)!);
+  const members = membersWith(group, changed);
+  const ordered = inAssignorOrder(members);
   const [first, ...others] = ordered;
   const assigned = assignSimply({
-    members: ordered.map(({ memberId, subscribedTopicNames }) => ({
-      memberId,
+    members: ordered.map((member) => ({
+      memberId: member.memberId,
       instanceId: null,
-      topicIds: [...topicIdsOf(inCopiedOrder(subscribedTopicNames, stringHash), image)],
-      assigned: group.targets.get(memberId) ?? NOTHING,
+      topicIds: [...topicIdsOf(inCopiedOrder(member.subscribedTopicNames, stringHash), image)],
+      assigned: group.targetOf(member),
     })),
     isAlike: others.every(({ subscribedTopicNames }) =>
       sameNames(subscribedTopicNames, first!.subscribedTopicNames),
     ),
     partitionsOf: (topicId) => group.topics.initialized.get(topicId)?.partitions ?? [],
   });
-  const records: MachineRecord[] = [];
-  for (const { memberId } of ordered) {
-    const target = assigned.get(memberId) ?? NOTHING;
-    const before = group.targets.get(memberId);
-    if (before === undefined || !sameAssignment(before, target))
-      records.push(targetRecord(group.groupId, memberId, target));
-  }
+  const records = changedTargets(group, ordered, assigned, sameAssignment).map(([memberId, target]) =>
+    targetRecord(group.groupId, memberId, target),
+  );
   records.push(targetEpochRecord(group.groupId, epoch, nowMs));
   context.logger.info(`Group ${group.groupId}: epoch ${epoch}, assigned to ${members.size} members.`);
   return { targets: assigned, records };

@@ -6,17 +6,20 @@ import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { GroupContext } from '../context';
+import { membersWith } from '../modern/members';
+import { isReconciled } from '../modern/reconciling-group';
 import { Refusal } from '../modern/refusal';
+import { isTargetDue } from '../modern/target';
 import { hashOfTopics } from '../modern/topics';
 import { type ConfiguredTopology, configureTopics } from './configure';
 import type { StreamsGroup } from './group';
-import { isGathering } from './limits';
-import { isReconciled, type StreamsMember, sameForTasks, samePlace, sameProfile } from './member';
-import { type Configured, offsetsByTask, type ReportedOffsets } from './passing';
+import { type StreamsMember, sameForTasks, samePlace, sameProfile } from './member';
 import { reconcile } from './reconcile';
 import { currentRecord, epochRecord, profileRecord, topologyRecord } from './records';
-import { assignmentConfigs, isTargetDue, membersWith, newTargets, sameConfigs } from './target';
+import { type Configured, offsetsByTask, type ReportedOffsets } from './soft-state';
+import { assignmentConfigs, newTargets, sameConfigs } from './target';
 import { NO_TASKS, type TargetTasks } from './tasks';
+import { isInitialRebalanceDelayed } from './timeouts';
 import { requiredTopics, sameTopology } from './topology';
 import {
   type StatusDetail,
@@ -89,7 +92,7 @@ export function advance(
 
   let target: TargetTasks = group.targetOf(changed);
   let targetEpoch = group.assignmentEpoch;
-  if (isNew || isGathering(group)) {
+  if (isNew || isInitialRebalanceDelayed(group)) {
     target = NO_TASKS;
     status.push(delayed('initial rebalance delay'));
   } else if (epoch > group.assignmentEpoch && !isTargetDue(context, group, nowMs)) {
@@ -168,12 +171,12 @@ function topologyFor({ groupId, topology }: StreamsGroup, asked: Topology | null
 
 /** Topics are looked at only after one was created, deleted or given partitions. */
 function configure(
-  { passing, stored, topology: known }: StreamsGroup,
+  { softState, stored, topology: known }: StreamsGroup,
   topology: Topology,
   image: MetadataImage,
 ): { readonly configured: Configured; readonly topicsHash: number | bigint } | Refusal {
   const { topicsByName } = image;
-  const before = known === null ? null : passing.configured;
+  const before = known === null ? null : softState.configured;
   if (before?.topicsByName === topicsByName) return { configured: before, topicsHash: stored.topicsHash };
   const topicsHash = hashOfTopics(requiredTopics(topology), image);
   if (before !== null && topicsHash === stored.topicsHash) {
@@ -198,11 +201,11 @@ function whatIsOutside({ subtopologies }: ConfiguredTopology, request: StreamsHe
 }
 
 function reportedBy(
-  { passing }: StreamsGroup,
+  { softState }: StreamsGroup,
   { memberId, taskEndOffsets, taskOffsets }: StreamsHeartbeat,
 ): ReportedOffsets | Refusal | null {
   if (taskOffsets === null && taskEndOffsets === null) return null;
-  const before = passing.offsetsOf(memberId);
+  const before = softState.offsetsOf(memberId);
   const state = taskOffsets === null ? before.state : offsetsByTask(taskOffsets);
   const end = taskEndOffsets === null ? before.end : offsetsByTask(taskEndOffsets);
   if (state !== null && end !== null) return { state, end };

@@ -35,7 +35,7 @@ export function answerTo(
   const hasEndpointMoved =
     !sameEndpoint(before.member.userEndpoint, member.userEndpoint) ||
     (haveTasksChanged && member.userEndpoint !== null);
-  const newEpoch = group.passing.endpointsEpoch + (hasEndpointMoved ? 1 : 0);
+  const newEpoch = group.softState.endpointsEpoch + (hasEndpointMoved ? 1 : 0);
   const endpointsEpoch = before.isStored ? newEpoch : 0;
   const others = [...group.members.values()].filter(
     ({ memberId }) => memberId !== member.memberId && memberId !== before.replacedId,
@@ -66,12 +66,12 @@ export function answerTo(
 }
 
 function statusOf(
-  { passing }: StreamsGroup,
+  { softState }: StreamsGroup,
   { knowsTags, memberId, shutdownApplication }: StreamsHeartbeat,
   { configs, member }: Advanced,
 ): readonly StatusDetail[] {
   const status: StatusDetail[] = [];
-  const stoppedBy = passing.stoppedBy ?? (shutdownApplication ? memberId : null);
+  const stoppedBy = softState.stoppedBy ?? (shutdownApplication ? memberId : null);
   if (stoppedBy !== null) {
     status.push({
       statusCode: StreamsStatus.shutdownApplication,

@@ -1,6 +1,6 @@
 /** What a heartbeat must have, whatever the state of its group. */
 import { ErrorCode } from '../../../../protocol';
-import { LEAVES, LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { Refusal } from '../modern/refusal';
 import type { StreamsHeartbeat, Topology } from './types';
 
@@ -19,10 +19,10 @@ function whatIsWrong(request: StreamsHeartbeat): string | null {
   if (groupId.trim() === '') return 'The group id is empty.';
   if (instanceId !== null && instanceId.trim() === '') return 'The instance id is empty; it may be null.';
   if (rackId !== null && rackId.trim() === '') return 'The rack is empty; it may be null.';
-  if (memberEpoch < LEFT_FOR_A_WHILE)
-    return `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVES} and ${LEFT_FOR_A_WHILE} leave.`;
-  if (memberEpoch === LEFT_FOR_A_WHILE && instanceId === null)
-    return `Only a static member leaves with the epoch ${LEFT_FOR_A_WHILE}: the instance id is null.`;
+  if (memberEpoch < LEAVE_GROUP_STATIC_EPOCH)
+    return `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`;
+  if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH && instanceId === null)
+    return `Only a static member leaves with the epoch ${LEAVE_GROUP_STATIC_EPOCH}: the instance id is null.`;
   const reported = [request.activeTasks, request.standbyTasks, request.warmupTasks];
   if (memberEpoch === 0) {
     if (request.rebalanceTimeoutMs === -1) return 'A member that joins must say its rebalance timeout.';

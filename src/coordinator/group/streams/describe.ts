@@ -1,14 +1,14 @@
 import { ErrorCode } from '../../../../protocol';
 import { partitionsOf } from '../modern/owned';
 import type { StreamsGroup } from './group';
-import type { Offsets } from './passing';
+import type { Offsets } from './soft-state';
 import { ASSIGNOR } from './target';
 import { byRole, eachTask, NO_TASKS } from './tasks';
 import { bySubtopologyId } from './topology';
 import type { DescribedStreamsGroup, DescribedTopology, InternalTopic, TaskOffset, TopicInfo } from './types';
 
 export function describeGroup(group: StreamsGroup): DescribedStreamsGroup {
-  const { assignmentEpoch, groupId, members, passing, state: groupState, stored, targets } = group;
+  const { assignmentEpoch, groupId, members, softState, state: groupState, stored, targets } = group;
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -21,8 +21,8 @@ export function describeGroup(group: StreamsGroup): DescribedStreamsGroup {
     members: [...members.values()].map((member) => ({
       ...member,
       clientTags: [...member.clientTags].map(([key, value]) => ({ key, value })),
-      taskOffsets: listed(passing.offsetsOf(member.memberId).state),
-      taskEndOffsets: listed(passing.offsetsOf(member.memberId).end),
+      taskOffsets: listed(softState.offsetsOf(member.memberId).state),
+      taskEndOffsets: listed(softState.offsetsOf(member.memberId).end),
       assignment: byRole((role) => partitionsOf(member.assigned[role])),
       targetAssignment: targets.get(member.memberId) ?? NO_TASKS,
     })),
@@ -30,9 +30,9 @@ export function describeGroup(group: StreamsGroup): DescribedStreamsGroup {
 }
 
 /** Once all topics are there, with their partition counts; before that, as the members sent it. */
-function describedTopology({ passing, topology }: StreamsGroup): DescribedTopology | null {
+function describedTopology({ softState, topology }: StreamsGroup): DescribedTopology | null {
   if (topology === null) return null;
-  const configured = passing.configured?.topology;
+  const configured = softState.configured?.topology;
   const subtopologies =
     configured?.trouble === null
       ? [...configured.subtopologies.values()].map((subtopology) => ({
@@ -66,22 +66,4 @@ function listed(offsets: Offsets): readonly TaskOffset[] {
   const tasks: TaskOffset[] = [];
   eachTask(offsets, (subtopologyId, partition, offset) => tasks.push({ subtopologyId, partition, offset }));
   return tasks.sort((one, other) => bySubtopologyId(one, other) || one.partition - other.partition);
-}
-
-export function undescribed(
-  groupId: string,
-  errorCode: ErrorCode,
-  errorMessage: string | null = null,
-): DescribedStreamsGroup {
-  return {
-    errorCode,
-    errorMessage,
-    groupId,
-    groupState: '',
-    groupEpoch: 0,
-    assignmentEpoch: 0,
-    assignorName: null,
-    topology: null,
-    members: [],
-  };
 }

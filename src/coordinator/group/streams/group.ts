@@ -1,42 +1,22 @@
-import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
-import type { GroupContext } from '../context';
-import type { Group } from '../group';
-import { MemberDeadlines } from '../modern/deadlines';
-import type { CommittedOffset } from '../offset-records';
-import type { CommitOffsets, FetchOffsets } from '../types';
-import { isReconciled, newMember, type StreamsMember } from './member';
-import { PassingState } from './passing';
+import { type CommittedTopic, ReconcilingGroup } from '../modern/reconciling-group';
+import { newMember, type StreamsMember } from './member';
 import { groupTombstones } from './records';
-import { FIRST_EPOCH, type GroupEpoch, NEW_GROUP } from './stored';
+import { SoftState } from './soft-state';
+import { type GroupEpoch, NEW_GROUP } from './stored';
 import { eachTask, NO_TASKS, type Role, roles, type TargetTasks } from './tasks';
 import { readersOf } from './topology';
 import type { StreamsGroupState, Topology } from './types';
 
-/** `gather`: of the group, before its first assignment. Its member id is empty. */
-export type Purpose = 'session' | 'revoke' | 'gather';
-
-/**
- * A group to which the broker assigns the tasks of an application (KIP-1071). As in a consumer group, each change
- * begins an epoch, for which targets are computed; each member then moves to its target by itself. Only replayed
- * records change the state, but for `passing`.
- */
-export class StreamsGroup implements Group {
+/** A group to which the broker assigns the tasks of a Kafka Streams application (KIP-1071). */
+export class StreamsGroup extends ReconcilingGroup<StreamsMember, TargetTasks> {
   readonly type = 'streams';
-  readonly protocolType = 'streams';
-  readonly groupId: string;
+  readonly emptyTarget = NO_TASKS;
   stored: GroupEpoch = NEW_GROUP;
-  /** The epoch for which the targets were computed. */
-  assignmentEpoch = FIRST_EPOCH;
-  assignedAtMs = 0;
-  readonly targets = new Map<string, TargetTasks>();
-  readonly deadlines = new MemberDeadlines<Purpose>();
-  readonly passing = new PassingState();
+  readonly softState = new SoftState();
   #topology: Topology | null = null;
   /** By topic, the subtopology that reads it. */
   #readers: ReadonlyMap<string, string> = new Map();
-  readonly #members = new Map<string, StreamsMember>();
-  readonly #instances = new Map<string, string>();
   /** How many members of a process have each task, by role. The key is that of `taskKey`. */
   readonly #processes: Readonly<Record<Role, Map<string, Map<string, number>>>> = {
     active: new Map(),
@@ -44,8 +24,8 @@ export class StreamsGroup implements Group {
     warmup: new Map(),
   };
 
-  constructor(groupId: string) {
-    this.groupId = groupId;
+  get epoch(): number {
+    return this.stored.epoch;
   }
 
   get topology(): Topology | null {
@@ -57,37 +37,10 @@ export class StreamsGroup implements Group {
     this.#readers = topology === null ? new Map() : readersOf(topology);
   }
 
-  get members(): ReadonlyMap<string, StreamsMember> {
-    return this.#members;
-  }
-
-  get memberCount(): number {
-    return this.#members.size;
-  }
-
   get state(): StreamsGroupState {
-    if (this.#members.size === 0) return 'Empty';
+    if (this.memberCount === 0) return 'Empty';
     if (this.#topology?.epoch !== this.stored.validatedTopologyEpoch) return 'NotReady';
-    if (this.stored.epoch > this.assignmentEpoch) return 'Assigning';
-    for (const member of this.#members.values()) {
-      if (!isReconciled(member, this.assignmentEpoch)) return 'Reconciling';
-    }
-    return 'Stable';
-  }
-
-  get isDisposable(): boolean {
-    return this.#members.size === 0;
-  }
-
-  memberOf(instanceId: string | null): StreamsMember | undefined {
-    return instanceId === null ? undefined : this.#members.get(this.#instances.get(instanceId) ?? '');
-  }
-
-  /** The target of a member; a static member that came back has that of its instance. */
-  targetOf({ instanceId, memberId }: StreamsMember): TargetTasks {
-    return (
-      this.targets.get(memberId) ?? this.targets.get(this.memberOf(instanceId)?.memberId ?? '') ?? NO_TASKS
-    );
+    return this.rebalanceState;
   }
 
   /** The process that runs a task, or has yet to give it up. */
@@ -100,32 +53,21 @@ export class StreamsGroup implements Group {
     return this.#processes[role].get(taskKey(subtopologyId, partition))?.has(processId) === true;
   }
 
-  /** Adds or replaces a member. */
-  put(member: StreamsMember): void {
-    const before = this.#members.get(member.memberId);
-    if (before !== undefined) this.#release(before);
-    this.#members.set(member.memberId, member);
-    if (member.instanceId !== null) this.#instances.set(member.instanceId, member.memberId);
+  override remove(memberId: string): void {
+    if (!this.members.has(memberId)) return;
+    super.remove(memberId);
+    this.softState.forget(memberId, this.memberCount === 0);
+  }
+
+  protected newMember(memberId: string): StreamsMember {
+    return newMember(memberId);
+  }
+
+  protected override index(member: StreamsMember): void {
     this.#count(member, 1);
   }
 
-  /** Creates the member if a record about it comes before its profile, as after a compaction. */
-  edit(memberId: string, change: Partial<StreamsMember>): void {
-    this.put({ ...(this.#members.get(memberId) ?? newMember(memberId)), ...change });
-  }
-
-  remove(memberId: string): void {
-    const member = this.#members.get(memberId);
-    if (member === undefined) return;
-    this.#release(member);
-    this.#members.delete(memberId);
-    this.passing.forget(memberId, this.#members.size === 0);
-  }
-
-  #release(member: StreamsMember): void {
-    const { instanceId, memberId } = member;
-    if (instanceId !== null && this.#instances.get(instanceId) === memberId)
-      this.#instances.delete(instanceId);
+  protected override unindex(member: StreamsMember): void {
     this.#count(member, -1);
   }
 
@@ -147,68 +89,21 @@ export class StreamsGroup implements Group {
   }
 
   isSubscribed(topicName: string): boolean {
-    return this.#members.size > 0 && this.#readers.has(topicName);
+    return this.memberCount > 0 && this.#readers.has(topicName);
   }
 
-  /** As in a consumer group, a commit may have crossed with the answer that had the new epoch. */
-  admitCommit(_context: GroupContext, request: CommitOffsets): ErrorCode {
-    const { canMissGroup, generationId: epoch, groupInstanceId, memberId, topics, transaction } = request;
-    if (epoch < 0 && this.#members.size === 0) return ErrorCode.NONE;
-    if (transaction !== undefined && epoch === -1 && memberId === '' && groupInstanceId === null) {
-      return ErrorCode.NONE;
-    }
-    const member = this.#members.get(memberId);
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    if (transaction === undefined && !canMissGroup) return ErrorCode.UNSUPPORTED_VERSION;
-    if (epoch === member.memberEpoch) return ErrorCode.NONE;
-    const hadAll =
-      epoch < member.memberEpoch &&
-      topics.every(({ name, partitions }) =>
-        partitions.every(({ partitionIndex }) => this.#hasRunSince(member, name, partitionIndex, epoch)),
-      );
-    if (hadAll) return ErrorCode.NONE;
-    return canMissGroup ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.ILLEGAL_GENERATION;
-  }
-
-  #hasRunSince(
+  /** A member owns a partition through the active task of the subtopology that reads the topic. */
+  protected ownedSince(
     { assigned, revoking }: StreamsMember,
-    topic: string,
+    { name }: CommittedTopic,
     partition: number,
-    epoch: number,
-  ): boolean {
-    const reader = this.#readers.get(topic) ?? '';
-    const since = assigned.active.get(reader)?.get(partition) ?? revoking.active.get(reader)?.get(partition);
-    return since !== undefined && since <= epoch;
-  }
-
-  checkFetch({ memberEpoch, memberId }: FetchOffsets): ErrorCode {
-    if (memberId === null && memberEpoch < 0) return ErrorCode.NONE;
-    const member = this.#members.get(memberId ?? '');
-    if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
-    return memberEpoch === member.memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
-  checkOffsetDeletion(): ErrorCode {
-    return ErrorCode.NONE;
-  }
-
-  checkDeletion(): ErrorCode {
-    return this.#members.size === 0 ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
-  }
-
-  retainedSinceMs({ commitTimestampMs }: CommittedOffset): number {
-    return commitTimestampMs;
+  ): number | undefined {
+    const reader = this.#readers.get(name) ?? '';
+    return assigned.active.get(reader)?.get(partition) ?? revoking.active.get(reader)?.get(partition);
   }
 
   tombstones(): readonly MachineRecord[] {
-    return groupTombstones(this.groupId, [...this.#members.keys()]);
-  }
-
-  /** No request waits in this protocol. */
-  answerWaiting(): void {}
-
-  stop(context: GroupContext): void {
-    this.deadlines.clear(context);
+    return groupTombstones(this.groupId, [...this.members.keys()]);
   }
 }
 

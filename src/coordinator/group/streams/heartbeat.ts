@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
-import { LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { isFull, knownMember } from '../modern/members';
 import { Refusal } from '../modern/refusal';
 import { groupSetting } from '../modern/settings';
@@ -12,10 +12,10 @@ import { answerTo } from './answer';
 import { checkHeartbeat } from './check';
 import { StreamsGroup } from './group';
 import { leave } from './leave';
-import { gather, isGathering, limitRevocation, renewSession } from './limits';
 import { newMember, type StreamsMember } from './member';
 import { currentRecord, memberTombstones, profileRecord, targetRecord } from './records';
 import { hasTask, type OwnedTasks, type Role } from './tasks';
+import { delayInitialRebalance, isInitialRebalanceDelayed, timeouts } from './timeouts';
 import type { StreamsHeartbeat, StreamsHeartbeatAnswer, TaskIds } from './types';
 
 const nothingAnswered: StreamsHeartbeatAnswer = {
@@ -33,7 +33,10 @@ const nothingAnswered: StreamsHeartbeatAnswer = {
   missingTopics: [],
 };
 
-export const refused = ({ errorCode, errorMessage }: Refusal): StreamsHeartbeatAnswer => ({
+export const heartbeatError = (
+  errorCode: ErrorCode,
+  errorMessage: string | null,
+): StreamsHeartbeatAnswer => ({
   ...nothingAnswered,
   errorCode,
   errorMessage,
@@ -43,11 +46,11 @@ export function heartbeat(
   table: GroupTable,
   request: StreamsHeartbeat,
   nowMs: number,
-): Change<StreamsHeartbeatAnswer> {
-  const change =
+): Change<StreamsHeartbeatAnswer> | Refusal {
+  return (
     checkHeartbeat(request) ??
-    (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs));
-  return change instanceof Refusal ? { records: [], response: refused(change), replayed: () => {} } : change;
+    (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
+  );
 }
 
 function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHeartbeatAnswer> | Refusal {
@@ -56,14 +59,14 @@ function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHe
   if (!(group instanceof StreamsGroup)) return unknownGroup(groupId);
   const left = leave(table, group, request);
   if (left instanceof Refusal) return left;
-  const forHowLong = memberEpoch === LEFT_FOR_A_WHILE ? ' for a while' : '';
+  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' for a while' : '';
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   return {
     records: left.records,
     response: { ...nothingAnswered, memberId, memberEpoch },
     replayed: () => {
       left.replayed();
-      if (shutdownApplication && group.memberCount > 0) group.passing.stopAll(memberId);
+      if (shutdownApplication && group.memberCount > 0) group.softState.stopAll(memberId);
     },
   };
 }
@@ -99,23 +102,23 @@ function stay(
       if (!(present instanceof StreamsGroup)) return;
       if (isJoining) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
       learn(present, request, advanced);
-      present.passing.moveEndpoints(endpointsEpoch);
-      renewSession(table, present, advanced.member);
-      if (advanced.hasMoved) limitRevocation(table, present, advanced.member);
-      if (delayMs > 0 && !isGathering(present)) gather(table, present, delayMs);
+      present.softState.moveEndpoints(endpointsEpoch);
+      timeouts.renewSession(table, present, advanced.member);
+      if (advanced.hasMoved) timeouts.scheduleRevocation(table, present, advanced.member);
+      if (delayMs > 0 && !isInitialRebalanceDelayed(present)) delayInitialRebalance(table, present, delayMs);
     },
   };
 }
 
 function learn(
-  { passing }: StreamsGroup,
+  { softState }: StreamsGroup,
   request: StreamsHeartbeat,
   { configured, offsets }: Advanced,
 ): void {
   const { memberId } = request;
-  passing.configure(configured);
-  if (offsets !== null) passing.report(memberId, offsets);
-  if (request.shutdownApplication) passing.stopAll(memberId);
+  softState.configure(configured);
+  if (offsets !== null) softState.report(memberId, offsets);
+  if (request.shutdownApplication) softState.stopAll(memberId);
 }
 
 const unknownGroup = (groupId: string): Refusal =>
@@ -150,7 +153,7 @@ function join(group: StreamsGroup, { instanceId, memberId }: StreamsHeartbeat): 
   if (known === undefined) {
     return { member: group.members.get(memberId) ?? newMember(memberId), records: [], replacedId: null };
   }
-  if (known.memberEpoch !== LEFT_FOR_A_WHILE) {
+  if (known.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
     return new Refusal(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Member ${known.memberId} of group ${groupId} still has the instance id ${instanceId}.`,

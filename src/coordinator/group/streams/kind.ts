@@ -2,9 +2,9 @@
 import type { GroupRecord, GroupRecordName } from '../../../../protocol';
 import type { GroupKind, GroupTable } from '../group';
 import { StreamsGroup } from './group';
-import { limitAll } from './limits';
 import { currentOf, epochOf, profileOf, targetOf } from './records';
 import { OWNS_NO_TASKS } from './tasks';
+import { timeouts } from './timeouts';
 
 const names = [
   'StreamsGroupMetadata',
@@ -24,7 +24,7 @@ export const streamsKind: GroupKind = {
     if (isOfStreams(record)) replay(table, record);
   },
   lead(table, group) {
-    if (group instanceof StreamsGroup) limitAll(table, group);
+    if (group instanceof StreamsGroup) timeouts.scheduleTimeouts(table, group);
   },
 };
 

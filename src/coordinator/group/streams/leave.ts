@@ -2,9 +2,9 @@
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
-import { LEFT_FOR_A_WHILE } from '../modern/epochs';
+import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { knownMember } from '../modern/members';
-import type { Owned } from '../modern/owned';
+import { withZeroEpochs } from '../modern/owned';
 import { Refusal } from '../modern/refusal';
 import type { StreamsGroup } from './group';
 import type { StreamsMember } from './member';
@@ -37,17 +37,9 @@ export function leave(
 ): Omit<Change<unknown>, 'response'> | Refusal {
   const member = knownMember(group, memberId, instanceId);
   if (member instanceof Refusal) return member;
-  if (memberEpoch !== LEFT_FOR_A_WHILE || instanceId === null) return removeMember(table, group, member);
-  // The next member of this instance may commit with any of its epochs.
-  const assigned = { ...member.assigned, active: sinceEver(member.assigned.active) };
-  const away = { ...member, memberEpoch: LEFT_FOR_A_WHILE, assigned, revoking: OWNS_NO_TASKS };
+  if (memberEpoch !== LEAVE_GROUP_STATIC_EPOCH || instanceId === null)
+    return removeMember(table, group, member);
+  const assigned = { ...member.assigned, active: withZeroEpochs(member.assigned.active) };
+  const away = { ...member, memberEpoch: LEAVE_GROUP_STATIC_EPOCH, assigned, revoking: OWNS_NO_TASKS };
   return { records: [currentRecord(group.groupId, away)], replayed: () => {} };
 }
-
-const sinceEver = (owned: Owned): Owned =>
-  new Map(
-    [...owned].map(([subtopologyId, partitions]) => [
-      subtopologyId,
-      new Map([...partitions.keys()].map((partition) => [partition, 0])),
-    ]),
-  );

@@ -1,13 +1,9 @@
 /** A member of a streams group, usually a thread of an application, and its tasks. Never changed, only replaced. */
+
+import type { MemberState } from '../modern/reconciling-group';
 import type { GroupClient } from '../types';
 import { OWNS_NO_TASKS, type OwnedTasks, sameOwnedTasks } from './tasks';
 import type { Endpoint } from './types';
-
-/**
- * `unrevoked`: it has yet to give up tasks. `unreleased`: it waits for tasks that others have yet to give up.
- * `unknown`: written by a newer broker.
- */
-export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown';
 
 /** What a member says about itself. */
 export interface MemberProfile extends GroupClient {
@@ -22,7 +18,7 @@ export interface MemberProfile extends GroupClient {
 
 export interface StreamsMember extends MemberProfile {
   readonly memberId: string;
-  /** `LEFT_FOR_A_WHILE` for a static member that is away. */
+  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that is away. */
   readonly memberEpoch: number;
   readonly previousEpoch: number;
   readonly state: MemberState;
@@ -83,7 +79,3 @@ export const samePlace = (one: StreamsMember, other: StreamsMember): boolean =>
     one.state === other.state &&
     sameOwnedTasks(one.assigned, other.assigned) &&
     sameOwnedTasks(one.revoking, other.revoking));
-
-/** Does the member have all that the targets of this epoch give it? */
-export const isReconciled = ({ memberEpoch, state }: StreamsMember, assignmentEpoch: number): boolean =>
-  state === 'stable' && memberEpoch === assignmentEpoch;

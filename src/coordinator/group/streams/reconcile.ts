@@ -16,7 +16,7 @@ import {
   TaskDraft,
 } from './tasks';
 
-export interface StreamsAim {
+export interface ReconcileTarget {
   readonly epoch: number;
   readonly target: TargetTasks;
   /** What the member said it has; null if it said nothing. */
@@ -33,7 +33,7 @@ export interface StreamsAim {
 }
 
 /** Returns the same member if it cannot move now. */
-export function reconcile(member: StreamsMember, aim: StreamsAim): StreamsMember {
+export function reconcile(member: StreamsMember, aim: ReconcileTarget): StreamsMember {
   switch (member.state) {
     case 'stable':
       return member.memberEpoch === aim.epoch ? member : next(member, aim, member.memberEpoch);
@@ -47,7 +47,7 @@ export function reconcile(member: StreamsMember, aim: StreamsAim): StreamsMember
 }
 
 /** Without a report, the member may still have all of them. */
-function hasAny({ owned }: StreamsAim, revoking: OwnedTasks): boolean {
+function hasAny({ owned }: ReconcileTarget, revoking: OwnedTasks): boolean {
   if (owned === null) return true;
   return roles.some((role) =>
     [...owned[role]].some(([subtopologyId, partitions]) =>
@@ -63,7 +63,7 @@ interface Moves {
 }
 
 /** @param epoch  The member's while it still has tasks to give up. */
-function next(member: StreamsMember, aim: StreamsAim, epoch: number): StreamsMember {
+function next(member: StreamsMember, aim: ReconcileTarget, epoch: number): StreamsMember {
   const { assigned } = member;
   const isTaken = takenIn(member, aim);
   let isAnyTaken = false;
@@ -114,7 +114,7 @@ type IsTaken = (subtopologyId: string, partition: number) => boolean;
 /** Must the member wait for a task, because another one has it? */
 function takenIn(
   { assigned, processId }: StreamsMember,
-  { isOnProcess, runnerOf }: StreamsAim,
+  { isOnProcess, runnerOf }: ReconcileTarget,
 ): Readonly<Record<Role, IsTaken>> {
   const hasOther =
     (role: 'standby' | 'warmup'): IsTaken =>
@@ -161,7 +161,7 @@ function changeRoles(assigned: OwnedTasks, { standby, warmup }: Readonly<Record<
  */
 function keepUntilActive(
   assigned: OwnedTasks,
-  aim: StreamsAim,
+  aim: ReconcileTarget,
   moves: Readonly<Record<Role, Moves>>,
 ): boolean {
   const copies = (visit: (role: 'standby' | 'warmup', subtopologyId: string, partition: number) => void) => {

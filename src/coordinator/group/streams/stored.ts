@@ -1,5 +1,4 @@
-/** A new group has the epoch 1, and its first assignment is empty. */
-export const FIRST_EPOCH = 1;
+import { FIRST_EPOCH } from '../modern/epochs';
 
 /** What a group keeps with its epoch. */
 export interface GroupEpoch {

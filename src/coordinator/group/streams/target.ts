@@ -4,16 +4,16 @@ import { groupConfigValue } from '../../../config/group-config';
 import { listElements } from '../../../config/keys';
 import { configsOf } from '../../../metadata/image';
 import type { MachineRecord } from '../../../replicated/machine';
-import { inHashOrder, stringHash } from '../assignors/hash-order';
 import type { GroupContext } from '../context';
 import { groupSetting } from '../modern/settings';
+import { changedTargets, inAssignorOrder } from '../modern/target';
 import type { ConfiguredTopology } from './configure';
 import type { StreamsGroup } from './group';
 import type { StreamsMember } from './member';
-import type { Offsets } from './passing';
 import { targetEpochRecord, targetRecord } from './records';
+import type { Offsets } from './soft-state';
 import { assignSticky } from './sticky';
-import { NO_TASKS, sameTargetTasks, type TargetTasks } from './tasks';
+import { sameTargetTasks, type TargetTasks } from './tasks';
 
 /** The only one: other names in `group.streams.assignors` are classes that cannot run here. */
 export const ASSIGNOR = 'sticky';
@@ -41,20 +41,6 @@ export const missingTags = (
   configs: ReadonlyMap<string, string>,
 ): readonly string[] => listElements(configs.get(TAGS) ?? '').filter((tag) => !clientTags.has(tag));
 
-/** As `isTargetDue` of consumer groups. */
-export function isTargetDue(context: GroupContext, group: StreamsGroup, nowMs: number): boolean {
-  const sinceMs = nowMs - group.assignedAtMs;
-  return sinceMs < 0 || sinceMs >= groupSetting(context, group.groupId, 'streams.assignment.interval.ms');
-}
-
-/** The members as they will be, with `joining` in the place of itself or of its static member. */
-export function membersWith(group: StreamsGroup, joining: StreamsMember): ReadonlyMap<string, StreamsMember> {
-  const members = new Map(group.members);
-  const replaced = group.memberOf(joining.instanceId);
-  if (replaced !== undefined && replaced.memberId !== joining.memberId) members.delete(replaced.memberId);
-  return members.set(joining.memberId, joining);
-}
-
 export interface AssignedEpoch {
   readonly epoch: number;
   /** What the heartbeat that asks for it reports, and the group does not know yet. */
@@ -72,7 +58,7 @@ export function newTargets(
   nowMs: number,
 ): { readonly targets: ReadonlyMap<string, TargetTasks>; readonly records: readonly MachineRecord[] } {
   const { groupId } = group;
-  const ordered = inHashOrder(members.keys(), stringHash).map((memberId) => members.get(memberId)!);
+  const ordered = inAssignorOrder(members);
   const targets =
     topology.trouble === null
       ? assignSticky({
@@ -81,20 +67,15 @@ export function newTargets(
             processId,
             assigned,
             stateOffsets:
-              reported?.memberId === memberId ? reported.state : group.passing.offsetsOf(memberId).state,
+              reported?.memberId === memberId ? reported.state : group.softState.offsetsOf(memberId).state,
           })),
           subtopologies: topology.subtopologies,
           standbyCount: Number(configs.get(STANDBY_COUNT) ?? 0),
         })
       : new Map<string, TargetTasks>();
-  const records: MachineRecord[] = [];
-  for (const member of ordered) {
-    const { memberId } = member;
-    const target = targets.get(memberId) ?? NO_TASKS;
-    const before = group.targets.get(memberId);
-    if (before !== undefined && sameTargetTasks(before, target)) continue;
-    records.push(targetRecord(groupId, memberId, target));
-  }
+  const records = changedTargets(group, ordered, targets, sameTargetTasks).map(([memberId, target]) =>
+    targetRecord(groupId, memberId, target),
+  );
   records.push(targetEpochRecord(groupId, epoch, nowMs));
   context.logger.info(
     `Group ${groupId}: epoch ${epoch}, assigned by ${ASSIGNOR} to ${members.size} members.`,

@@ -1,4 +1,4 @@
-/** What the coordinator knows of a streams group and does not write: the next one hears it from the members. */
+/** State of a streams group that is not persisted: a new coordinator rebuilds it from heartbeats. */
 import type { MetadataImage } from '../../../metadata/types';
 import type { ConfiguredTopology } from './configure';
 import type { TaskOffset } from './types';
@@ -19,7 +19,7 @@ export interface Configured {
   readonly topicsByName: MetadataImage['topicsByName'];
 }
 
-export class PassingState {
+export class SoftState {
   readonly #offsets = new Map<string, ReportedOffsets>();
   #configured: Configured | null = null;
   #stoppedBy: string | null = null;

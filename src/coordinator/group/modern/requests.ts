@@ -1,0 +1,92 @@
+import { ErrorCode } from '../../../../protocol';
+import { coordinatorErrorOf } from '../../errors';
+import { inOrder } from '../../in-order';
+import type { Change } from '../context';
+import type { GroupOperations } from '../coordinator';
+import type { GroupTable } from '../group';
+import { Refusal } from './refusal';
+
+/** The heartbeat and describe APIs of one group type. */
+export interface GroupProtocol<Request, Response, Description> {
+  heartbeat(table: GroupTable, request: Request, nowMs: number): Change<Response> | Refusal;
+  heartbeatError(errorCode: ErrorCode, errorMessage: string | null): Response;
+  describe(table: GroupTable, groupId: string): Description | Refusal;
+  describeError(groupId: string, errorCode: ErrorCode, errorMessage: string | null): NoInfer<Description>;
+}
+
+/** Runs heartbeat and describe requests on the shard that owns the group, and turns failures into error responses. */
+export class GroupRequests<Request extends { readonly groupId: string }, Response, Description> {
+  readonly #operations: GroupOperations;
+  readonly #protocol: GroupProtocol<Request, Response, Description>;
+
+  constructor(operations: GroupOperations, protocol: GroupProtocol<Request, Response, Description>) {
+    this.#operations = operations;
+    this.#protocol = protocol;
+  }
+
+  heartbeat(request: Request, done: (response: Response) => void): void {
+    const protocol = this.#protocol;
+    this.#operations.change(
+      request.groupId,
+      (shard, nowMs) => {
+        const change = protocol.heartbeat(shard, request, nowMs);
+        if (!(change instanceof Refusal)) return change;
+        const response = protocol.heartbeatError(change.errorCode, change.errorMessage);
+        return { records: [], response, replayed: () => {} };
+      },
+      done,
+      (errorCode) => done(protocol.heartbeatError(coordinatorErrorOf(errorCode), null)),
+    );
+  }
+
+  describe(groupIds: readonly string[], done: (groups: readonly Description[]) => void): void {
+    inOrder(
+      groupIds,
+      (groupId, next: (group: Description) => void) => this.#describeOne(groupId, next),
+      done,
+    );
+  }
+
+  #describeOne(groupId: string, done: (group: Description) => void): void {
+    const protocol = this.#protocol;
+    if (groupId === '') {
+      done(protocol.describeError(groupId, ErrorCode.INVALID_GROUP_ID, null));
+      return;
+    }
+    this.#operations.operate(
+      groupId,
+      (shard) => {
+        const result = protocol.describe(shard, groupId);
+        const response =
+          result instanceof Refusal
+            ? protocol.describeError(groupId, result.errorCode, result.errorMessage)
+            : result;
+        return { records: [], response };
+      },
+      done,
+      (errorCode) => done(protocol.describeError(groupId, coordinatorErrorOf(errorCode), null)),
+    );
+  }
+}
+
+/** Entry of a describe response for a group that cannot be described. */
+export const describeError = (groupId: string, errorCode: ErrorCode, errorMessage: string | null) => ({
+  errorCode,
+  errorMessage,
+  groupId,
+  groupState: '' as const,
+  groupEpoch: 0,
+  assignmentEpoch: 0,
+  assignorName: '',
+  members: [] as const,
+});
+
+/** Heartbeat response of a consumer or share group that carries only an error code. */
+export const heartbeatError = (errorCode: ErrorCode, errorMessage: string | null) => ({
+  errorCode,
+  errorMessage,
+  memberId: null,
+  memberEpoch: 0,
+  heartbeatIntervalMs: 0,
+  assignment: null,
+});

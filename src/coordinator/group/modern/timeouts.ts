@@ -1,0 +1,81 @@
+import { ErrorCode } from '../../../../protocol';
+import { type Change, type GroupContext, nothingToWrite, type Step } from '../context';
+import type { GroupTable } from '../group';
+import type { TimeoutKind } from './deadlines';
+import type { ModernGroup, ModernMember } from './group';
+
+/** The differences between the group types. */
+export interface TimeoutPolicy<Group, Member> {
+  /** The unit of assignment, for log messages. */
+  readonly unit: 'partitions' | 'tasks';
+  sessionTimeoutMs(context: GroupContext, groupId: string, member: Member): number;
+  /** null: no revocation timeout applies to the member in its current state. */
+  revocationTimeoutMs(member: Member): number | null;
+  removeMember(table: GroupTable, group: Group, member: Member): Omit<Change<unknown>, 'response'>;
+}
+
+/** Schedules the member timeouts of one group type. A timeout that expires removes the member from its group. */
+export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends ModernMember> {
+  readonly #policy: TimeoutPolicy<Group, Member>;
+
+  constructor(policy: TimeoutPolicy<Group, Member>) {
+    this.#policy = policy;
+  }
+
+  /** Starts the timeouts of all members, when this broker becomes the coordinator or a classic group is upgraded. */
+  scheduleTimeouts(table: GroupTable, group: Group): void {
+    for (const member of group.members.values()) {
+      this.renewSession(table, group, member);
+      this.scheduleRevocation(table, group, member);
+    }
+  }
+
+  renewSession(table: GroupTable, group: Group, member: Member): void {
+    const timeoutMs = this.#policy.sessionTimeoutMs(table.context, group.groupId, member);
+    this.expireAfter(table, group, member.memberId, 'session', timeoutMs, 'its session has ended');
+  }
+
+  /** Starts the revocation timeout, or cancels it if the member has nothing left to revoke. */
+  scheduleRevocation(table: GroupTable, group: Group, member: Member): void {
+    const { context } = table;
+    const { memberEpoch, memberId } = member;
+    const timeoutMs = this.#policy.revocationTimeoutMs(member);
+    if (timeoutMs === null) {
+      group.deadlines.cancel(context, memberId, 'revoke');
+      return;
+    }
+    const reason = `it did not give up its ${this.#policy.unit} within ${timeoutMs} ms`;
+    group.deadlines.set(context, memberId, 'revoke', timeoutMs, () =>
+      group.members.get(memberId)?.memberEpoch === memberEpoch
+        ? this.#expire(table, group, memberId, reason)
+        : nothingToWrite,
+    );
+  }
+
+  expireAfter(
+    table: GroupTable,
+    group: Group,
+    memberId: string,
+    kind: TimeoutKind,
+    delayMs: number,
+    reason: string,
+  ): void {
+    group.deadlines.set(table.context, memberId, kind, delayMs, () =>
+      this.#expire(table, group, memberId, reason),
+    );
+  }
+
+  #expire(table: GroupTable, group: Group, memberId: string, reason: string): Step {
+    const member = group.members.get(memberId);
+    if (member === undefined || table.groups.get(group.groupId) !== group) return nothingToWrite;
+    table.context.logger.info(`Group ${group.groupId}: member ${memberId} is out, because ${reason}.`);
+    return {
+      ...this.#policy.removeMember(table, group, member),
+      settled: (errorCode) => {
+        // The write failed, for example on a full disk. Try again after another session timeout.
+        if (errorCode !== ErrorCode.NONE && group.members.has(memberId))
+          this.renewSession(table, group, member);
+      },
+    };
+  }
+}
