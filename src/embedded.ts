@@ -228,7 +228,7 @@ export class Broker {
     try {
       const at = { host: options.host ?? '127.0.0.1', port: options.adminPort };
       const say = (word: string, values: unknown): Promise<unknown> => sayTo(controls, word, values);
-      const door = options.testControls === true ? { isOpenToAll: false, say } : null;
+      const door = options.testControls === true ? { isOpenToAll: false, run: say } : null;
       const token = adminTokenOf(nodes.brokers[0]!.services.config);
       return new Broker(nodes, await startAdmin(at, () => nodes.brokers, door, token), controls);
     } catch (error) {

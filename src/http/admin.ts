@@ -1,4 +1,4 @@
-/** Answers of the admin port, independent of HTTP: path in, status and body out. */
+/** Handlers for health checks, metrics and the version. */
 import type { RunningBroker } from '../broker/broker';
 import { version } from '../version';
 import { brokerFamilies } from './metrics/broker-metrics';
@@ -16,57 +16,47 @@ import { requestFamilies } from './metrics/request-metrics';
 import { Survey } from './metrics/survey';
 import { topicFamilies } from './metrics/topic-metrics';
 import { trafficFamilies } from './metrics/traffic-metrics';
-
-export interface Answer {
-  readonly status: number;
-  readonly contentType: string;
-  /** Each piece takes a bounded time to make. The sender lets the event loop run in between. */
-  readonly body: Iterable<string>;
-}
+import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from './response';
 
 export interface AdminSource {
-  /** The brokers of this process, [] until they serve clients. Several are of one cluster. */
+  /** The brokers of this process, all of one cluster; empty until they serve clients. */
   brokers(): readonly RunningBroker[];
   readonly process: ProcessWatch;
 }
 
-const PLAIN = 'text/plain; charset=utf-8';
+const PATHS: readonly string[] = ['/livez', '/readyz', '/metrics', '/version'];
 
-/**
- * `/livez`: the process runs. `/readyz`: the broker is fully available, or 503 with the reason. `/metrics`:
- * metrics in Prometheus format. `/version`: JSON.
- */
-export function answerOf(path: string, source: AdminSource): Answer {
-  switch (path) {
-    case '/livez':
-      return text(200, 'live\n');
-    case '/readyz': {
-      const [broker] = source.brokers();
-      const why = broker === undefined ? 'starting' : broker.impediment();
-      return why === null ? text(200, 'ready\n') : text(503, `${why}\n`);
-    }
-    case '/metrics':
-      return {
-        status: 200,
-        contentType: EXPOSITION_CONTENT_TYPE,
-        body: expositionOf(families(source)),
-      };
-    case '/version':
-      return json({
-        name: 'pyralog',
-        version,
-        node: process.version,
-        clusterId: source.brokers()[0]?.clusterId ?? null,
-        nodeId: source.brokers()[0]?.nodeId ?? null,
-      });
-    case '/':
-      return text(200, '/livez\n/readyz\n/metrics\n/version\n');
-    default:
-      return text(404, `${path} is not served; there are: /livez /readyz /metrics /version\n`);
-  }
+export const index = (): HttpResponse => textResponse(200, `${PATHS.join('\n')}\n`);
+
+export const notFound = (path: string): HttpResponse =>
+  textResponse(404, `${path} is not served; there are: ${PATHS.join(' ')}\n`);
+
+export const liveness = (): HttpResponse => textResponse(200, 'live\n');
+
+/** 200 if the broker is fully available, otherwise 503 with the reason. */
+export function readiness(source: AdminSource): HttpResponse {
+  const [broker] = source.brokers();
+  const reason = broker === undefined ? 'starting' : broker.impediment();
+  return reason === null ? textResponse(200, 'ready\n') : textResponse(503, `${reason}\n`);
 }
 
-/** To be awaited before an answer with metrics: brokers ask others for what they do not know. */
+export function versionInfo(source: AdminSource): HttpResponse {
+  const [broker] = source.brokers();
+  const info = {
+    name: 'pyralog',
+    version,
+    node: process.version,
+    clusterId: broker?.clusterId ?? null,
+    nodeId: broker?.nodeId ?? null,
+  };
+  return uncachedResponse(200, JSON_CONTENT_TYPE, [`${JSON.stringify(info, null, 2)}\n`]);
+}
+
+/** In the Prometheus text format. */
+export const metrics = (source: AdminSource): HttpResponse =>
+  uncachedResponse(200, EXPOSITION_CONTENT_TYPE, expositionOf(families(source)));
+
+/** Await this before `metrics`: it fetches the end offsets of partitions that other brokers lead. */
 export async function prepareMetrics(source: AdminSource): Promise<void> {
   await Promise.all(
     source
@@ -99,17 +89,5 @@ function* families(source: AdminSource): Generator<Family> {
     help: 'Version of Pyralog',
     type: 'gauge',
     samples: [{ labels: { version }, value: 1 }],
-  };
-}
-
-function text(status: number, body: string): Answer {
-  return { status, contentType: PLAIN, body: [body] };
-}
-
-function json(value: object): Answer {
-  return {
-    status: 200,
-    contentType: 'application/json; charset=utf-8',
-    body: [`${JSON.stringify(value, null, 2)}\n`],
   };
 }

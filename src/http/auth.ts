@@ -1,32 +1,83 @@
-/** Who may read the admin port: where it listens, and the token that it wants. */
+/** Access to the admin port: its bind address, and the permissions that routes require. */
 import { createHash, timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
 import type { BrokerConfig } from '../config/broker-config';
+import { type HttpResponse, jsonError } from './response';
+import type { TestEndpoint } from './test-controls';
 
 /**
- * The address that the admin port is bound to; '' for all. Metrics have the names of topics and groups, which the clients
- * of a protected broker need a right to see: without a token its port is open to this machine alone.
+ * The bind address of the admin port; '' for all interfaces. Metrics contain topic and group names, which clients of a
+ * secured broker need a permission to see, so without a token such a broker binds to localhost.
  */
 export function adminHostOf(config: BrokerConfig): string {
   const host = config.value('admin.host');
   if (config.isSet('admin.host') || adminTokenOf(config) !== null) return host ?? '';
   const listeners = config.listeners.length > 0 ? config.listeners : [config.cluster!.links];
-  const isProtected =
+  const isSecured =
     (config.value('authorizer.class.name')?.trim() ?? '') !== '' ||
     listeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT');
-  return isProtected ? 'localhost' : '';
+  return isSecured ? 'localhost' : '';
 }
 
 export const adminTokenOf = (config: Pick<BrokerConfig, 'value'>): string | null =>
   config.value('admin.token')?.trim() || null;
 
-/** What probes of containers ask, which send no token. */
-const openPaths: readonly string[] = ['/livez', '/readyz'];
+export type Permission = 'admin-token' | 'test-controls';
 
-/** @param authorization  The header of the request. */
-export function mayRead(path: string, authorization: string | undefined, token: string | null): boolean {
-  if (token === null || openPaths.includes(path)) return true;
-  const given = /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '';
-  // Digests have the same length, so the time tells nothing of the token.
+export interface AccessPolicy {
+  /** The value of admin.token; null if it is not set. */
+  readonly token: string | null;
+  /** null without --test-controls. */
+  readonly tests: Pick<TestEndpoint, 'isOpenToAll'> | null;
+}
+
+export interface Requester {
+  readonly headers: IncomingHttpHeaders;
+  readonly remoteAddress: string;
+}
+
+/** Returns the response that denies the request, or null to allow it. */
+type Check = (requester: Requester, policy: AccessPolicy) => HttpResponse | null;
+
+const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
+
+const checks: Readonly<Record<Permission, Check>> = {
+  'admin-token': ({ headers }, { token }) =>
+    token === null || hasBearerToken(headers.authorization, token)
+      ? null
+      : {
+          status: 401,
+          headers: { 'www-authenticate': 'Bearer' },
+          body: ['admin.token is missing or wrong\n'],
+        },
+  'test-controls': ({ headers, remoteAddress }, { tests }) => {
+    if (tests === null)
+      return jsonError({ status: 404, message: 'this broker was started without --test-controls' });
+    // A web page can send requests to localhost too. Browsers add an Origin header; other clients do not.
+    if (headers.origin !== undefined)
+      return jsonError({ status: 403, message: 'web pages may not control the broker' });
+    if (tests.isOpenToAll || LOOPBACK.test(remoteAddress)) return null;
+    const message = 'only programs of this machine are heard; --test-controls all lets others in';
+    return jsonError({ status: 403, message });
+  },
+};
+
+/** Returns the response for the first permission that the requester lacks, or null if it has all. */
+export function checkPermissions(
+  permissions: readonly Permission[],
+  requester: Requester,
+  policy: AccessPolicy,
+): HttpResponse | null {
+  for (const permission of permissions) {
+    const denial = checks[permission](requester, policy);
+    if (denial !== null) return denial;
+  }
+  return null;
+}
+
+function hasBearerToken(authorization: string | undefined, token: string): boolean {
+  const presented = /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '';
+  // Digests have equal lengths, so the timing reveals nothing about the token.
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  return timingSafeEqual(digest(given), digest(token));
+  return timingSafeEqual(digest(presented), digest(token));
 }

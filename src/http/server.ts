@@ -1,12 +1,13 @@
-/** The admin port: an HTTP server for health checks and metrics. */
+/** The admin port: an HTTP server for the routes of `router.ts`. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { RunningBroker } from '../broker/broker';
-import { type AdminSource, answerOf, prepareMetrics } from './admin';
-import { mayRead } from './auth';
+import { type AccessPolicy, checkPermissions } from './auth';
 import { listenAtAll, portOf } from './listen';
 import { ProcessWatch } from './metrics/process-metrics';
-import { answerTest, isTestPath, type TestDoor } from './test-controls';
+import type { HttpResponse } from './response';
+import { matchRoute, type RouteContext, routes } from './router';
+import type { TestEndpoint } from './test-controls';
 
 export interface AdminServer {
   readonly host: string;
@@ -15,28 +16,30 @@ export interface AdminServer {
   close(): Promise<void>;
 }
 
-/** Each connection may hold one answer in memory. */
+/** Each connection may hold one response in memory. */
 const CONNECTIONS_MAX = 64;
 
 /**
- * @param brokers  All of this process, [] until they serve. Health and most metrics are those of the first.
- * @param tests    null: the broker is not under test.
- * @param token    Wanted by all but probes; null: none is.
+ * @param brokers  The brokers of this process; empty until they serve. Health and most metrics are the first one's.
+ * @param tests    null without --test-controls.
+ * @param token    The value of admin.token; null if it is not set.
  * @throws AdminListenError
  */
 export async function startAdmin(
   at: { readonly host: string; readonly port: number },
   brokers: () => readonly RunningBroker[],
-  tests: TestDoor | null = null,
+  tests: TestEndpoint | null = null,
   token: string | null = null,
 ): Promise<AdminServer> {
   // Loaded only if the admin port is enabled.
   const { createServer } = require('node:http') as typeof import('node:http');
-  const source: AdminSource = { brokers, process: new ProcessWatch() };
+  const context = { brokers, process: new ProcessWatch(), tests, token };
   const servers = await listenAtAll(at, () => {
     const server = createServer((request, response) => {
-      // Fails if the client disconnects during the answer.
-      answer(source, tests, token, request, response).catch(() => response.destroy());
+      // A client that disconnects, or a handler that throws, ends only this connection.
+      dispatch(context, request)
+        .then((result) => send(result, request, response))
+        .catch(() => response.destroy());
     });
     server.maxConnections = CONNECTIONS_MAX;
     server.requestTimeout = 10_000;
@@ -46,7 +49,7 @@ export async function startAdmin(
     host: at.host === '' ? 'localhost' : at.host,
     port: portOf(servers[0]!),
     close: async () => {
-      source.process.stop();
+      context.process.stop();
       await Promise.all(servers.map(close));
     },
   };
@@ -59,45 +62,57 @@ function close(server: Server): Promise<void> {
   });
 }
 
-async function answer(
-  source: AdminSource,
-  tests: TestDoor | null,
-  token: string | null,
+/** The one place that checks permissions and reads bodies. No body is read before the permissions are granted. */
+async function dispatch(
+  context: RouteContext & AccessPolicy,
+  request: IncomingMessage,
+): Promise<HttpResponse> {
+  // The last route matches every path.
+  const match = matchRoute(routes, request.method ?? '', request.url ?? '/')!;
+  const { route } = match;
+  const requester = { headers: request.headers, remoteAddress: request.socket.remoteAddress ?? '' };
+  const denial = checkPermissions(route.permissions, requester, context);
+  if (denial !== null) return denial;
+  if (match.error !== null) return route.errorResponse(match.error);
+  const limit = route.bodySizeBytesMax;
+  const body = limit === null ? Buffer.alloc(0) : await readBody(request, limit);
+  if (body === null) return route.errorResponse({ status: 413, message: `more than ${limit} bytes` });
+  return route.handle(context, { params: match.params, body });
+}
+
+/** null if the body exceeds the limit. The rest is then discarded, so that the client gets to read the response. */
+async function readBody(request: IncomingMessage, sizeBytesMax: number): Promise<Buffer | null> {
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    sizeBytes += chunk.length;
+    if (sizeBytes <= sizeBytesMax) chunks.push(chunk);
+    else chunks.length = 0;
+  }
+  return sizeBytes > sizeBytesMax ? null : Buffer.concat(chunks);
+}
+
+async function send(
+  { status, headers, body }: HttpResponse,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const path = (request.url ?? '/').replace(/\?.*$/s, '');
-  // Orders of tests have rules of their own.
-  if (isTestPath(path)) return answerTest(tests, path, request, response);
-  if (!mayRead(path, request.headers.authorization, token)) {
-    response.writeHead(401, { 'www-authenticate': 'Bearer' }).end('admin.token is missing or wrong\n');
-    return;
-  }
+  // Discards a body that was not read.
   request.resume();
-  if (request.method !== 'GET' && request.method !== 'HEAD') {
-    response.writeHead(405, { allow: 'GET, HEAD' }).end();
-    return;
-  }
-  if (path === '/metrics') await prepareMetrics(source);
-  const { status, contentType, body } = answerOf(path, source);
-  response.writeHead(status, { 'content-type': contentType, 'cache-control': 'no-store' });
-  if (request.method === 'HEAD') {
-    response.end();
-    return;
-  }
-  await sendPieces(body, response);
+  response.writeHead(status, headers);
+  if (request.method !== 'HEAD') await sendPieces(body, response);
   response.end();
 }
 
 /**
- * Sends `body` one piece per turn of the event loop, so that requests of clients are served in between. The
- * next piece is made when the reader has taken the last one. Ends early if the reader disconnects.
+ * Sends `body` one piece per turn of the event loop, so that Kafka requests are served in between. The
+ * next piece is produced when the stream has accepted the previous one. Stops early if the reader disconnects.
  */
 export async function sendPieces(body: Iterable<string>, response: Writable): Promise<void> {
   for (const piece of body) {
     if (response.destroyed) return;
-    if (!response.write(piece)) await roomOrEnd(response);
-    // The stream may have room within the same turn.
+    if (!response.write(piece)) await drainedOrClosed(response);
+    // The stream may drain within the same turn.
     await nextTurn();
   }
 }
@@ -106,14 +121,14 @@ function nextTurn(): Promise<void> {
   return new Promise((turn) => setImmediate(turn));
 }
 
-function roomOrEnd(response: Writable): Promise<void> {
+function drainedOrClosed(response: Writable): Promise<void> {
   return new Promise((done) => {
-    const over = (): void => {
-      response.off('drain', over);
-      response.off('close', over);
+    const settle = (): void => {
+      response.off('drain', settle);
+      response.off('close', settle);
       done();
     };
-    response.once('drain', over);
-    response.once('close', over);
+    response.once('drain', settle);
+    response.once('close', settle);
   });
 }

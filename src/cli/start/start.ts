@@ -8,7 +8,7 @@ import type { RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { adminHostOf, adminTokenOf } from '../../http/auth';
 import { type AdminServer, startAdmin } from '../../http/server';
-import type { TestDoor } from '../../http/test-controls';
+import type { TestEndpoint } from '../../http/test-controls';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
 import type { Seeding } from '../../launch/seed/seeding';
 import { createLogger, type Logger } from '../../telemetry/logger';
@@ -169,10 +169,10 @@ function readText(path: string): string {
   }
 }
 
-const doorOf = (controls: TestControls, heard: string | undefined): TestDoor | null =>
+const doorOf = (controls: TestControls, heard: string | undefined): TestEndpoint | null =>
   heard === undefined
     ? null
-    : { isOpenToAll: heard === 'all', say: (word, values) => say(controls, word, values) };
+    : { isOpenToAll: heard === 'all', run: (command, args) => say(controls, command, args) };
 
 type Exit = (code: number) => void;
 
@@ -209,7 +209,7 @@ function adminOf(
   logger: Logger,
   exit: Exit,
   brokers: () => readonly RunningBroker[],
-  door: TestDoor | null,
+  door: TestEndpoint | null,
 ): { open(): Promise<void> } {
   const firstPort = config.int('admin.port');
   // Each process has its own metrics.

@@ -3,16 +3,24 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zeroUuid } from '../../../protocol';
 import type { CommittedOffsets } from '../../../src/coordinator/group/types';
-import { answerOf } from '../../../src/http/admin';
+import {
+  type AdminSource,
+  liveness,
+  metrics,
+  notFound,
+  readiness,
+  versionInfo,
+} from '../../../src/http/admin';
 import { ProcessWatch } from '../../../src/http/metrics/process-metrics';
+import type { HttpResponse } from '../../../src/http/response';
 import { BrokerWorld } from '../../support/broker-world';
 import { textBatch } from '../../support/fixtures';
 
 const watch = new ProcessWatch();
 afterAll(() => watch.stop());
 
-const bodyOf = (path: string, world: BrokerWorld | null): string => {
-  const { status, body } = answerOf(path, {
+const bodyOf = (handler: (source: AdminSource) => HttpResponse, world: BrokerWorld | null): string => {
+  const { status, body } = handler({
     brokers: () => (world === null ? [] : [world.broker]),
     process: watch,
   });
@@ -21,7 +29,7 @@ const bodyOf = (path: string, world: BrokerWorld | null): string => {
 
 /** Metrics without those of the process, which change with each run. */
 const samplesOf = (world: BrokerWorld): string =>
-  bodyOf('/metrics', world)
+  bodyOf(metrics, world)
     .split('\n')
     .filter(
       (line) =>
@@ -100,7 +108,7 @@ test('each metric appears once, with help and type before its samples', async ()
   await world.create([{ name: 't' }]);
   const seen = new Set<string>();
   let current = '';
-  for (const line of bodyOf('/metrics', world).replace('200 ', '').trimEnd().split('\n')) {
+  for (const line of bodyOf(metrics, world).replace('200 ', '').trimEnd().split('\n')) {
     const help = /^# HELP (\S+) \S/.exec(line)?.[1];
     if (help !== undefined) {
       expect(seen).not.toContain(help);
@@ -123,7 +131,7 @@ test('pieces do not grow with the number of partitions', async () => {
     { name: 'many', numPartitions: 1_000 },
     { name: 'more', numPartitions: 1_000 },
   ]);
-  const { body } = answerOf('/metrics', { brokers: () => [world.broker], process: watch });
+  const { body } = metrics({ brokers: () => [world.broker], process: watch });
   let longest = 0;
   let lines = 0;
   for (const piece of body) {
@@ -136,19 +144,19 @@ test('pieces do not grow with the number of partitions', async () => {
 }, 60_000);
 
 test('live at once, ready only between start and stop', async () => {
-  expect(bodyOf('/livez', null)).toBe('200 live\n');
-  expect(bodyOf('/readyz', null)).toBe('503 starting\n');
-  expect(bodyOf('/metrics', null)).toContain('process_resident_memory_bytes');
+  expect(bodyOf(liveness, null)).toBe('200 live\n');
+  expect(bodyOf(readiness, null)).toBe('503 starting\n');
+  expect(bodyOf(metrics, null)).toContain('process_resident_memory_bytes');
   const world = new BrokerWorld();
   await world.start();
-  expect(bodyOf('/readyz', world)).toBe('200 ready\n');
-  const version = JSON.parse(bodyOf('/version', world).replace('200 ', '')) as Record<string, unknown>;
+  expect(bodyOf(readiness, world)).toBe('200 ready\n');
+  const version = JSON.parse(bodyOf(versionInfo, world).replace('200 ', '')) as Record<string, unknown>;
   expect(Object.keys(version)).toEqual(['name', 'version', 'node', 'clusterId', 'nodeId']);
   expect([version.clusterId, version.nodeId]).toEqual([world.broker.clusterId, 1]);
   const stopping = world.broker.stop();
-  expect(bodyOf('/readyz', world)).toBe('503 stopping\n');
+  expect(bodyOf(readiness, world)).toBe('503 stopping\n');
   await world.until(stopping);
-  expect(bodyOf('/nothing', world)).toBe(
+  expect(bodyOf(() => notFound('/nothing'), world)).toBe(
     '404 /nothing is not served; there are: /livez /readyz /metrics /version\n',
   );
 });
@@ -161,10 +169,10 @@ test('not ready while the disk is full', async () => {
   faults.failNext.push({ operation: 'write', path: /journal/, code: 'ENOSPC' });
   faults.spaceSizeBytes = 0;
   await world.append('t', textBatch('a'));
-  expect(bodyOf('/readyz', world)).toMatch(/^503 the disk takes no appends: .*ENOSPC/);
-  expect(bodyOf('/metrics', world)).toContain('\nkafka_log_logmanager_offlinelogdirectorycount 1\n');
+  expect(bodyOf(readiness, world)).toMatch(/^503 the disk takes no appends: .*ENOSPC/);
+  expect(bodyOf(metrics, world)).toContain('\nkafka_log_logmanager_offlinelogdirectorycount 1\n');
   faults.spaceSizeBytes = Number.POSITIVE_INFINITY;
   await world.until(new Promise<void>((healed) => world.machine.host.monotonic.after(2_000, healed)));
-  expect(bodyOf('/readyz', world)).toBe('200 ready\n');
+  expect(bodyOf(readiness, world)).toBe('200 ready\n');
   await world.stop();
 });

@@ -1,5 +1,5 @@
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import { adminHostOf, mayRead } from '../../../src/http/auth';
+import { adminHostOf, checkPermissions, type Permission } from '../../../src/http/auth';
 
 test.each([
   ['', {}],
@@ -12,10 +12,38 @@ test.each([
   expect(adminHostOf(defaultBrokerConfig(settings))).toBe(host);
 });
 
-test('with a token only probes are answered without it', () => {
-  expect(mayRead('/metrics', undefined, null)).toBe(true);
-  expect(mayRead('/readyz', undefined, 'secret')).toBe(true);
-  expect(mayRead('/metrics', 'Bearer secret', 'secret')).toBe(true);
-  for (const header of [undefined, '', 'secret', 'Bearer ', 'Bearer secre', 'Bearer secrets', 'Basic secret'])
-    expect(mayRead('/metrics', header, 'secret')).toBe(false);
+test.each([
+  { authorization: undefined, token: null, status: undefined },
+  { authorization: 'Bearer secret', token: 'secret', status: undefined },
+  { authorization: 'bearer  secret', token: 'secret', status: undefined },
+  ...[undefined, '', 'secret', 'Bearer ', 'Bearer secre', 'Bearer secrets', 'Basic secret'].map(
+    (authorization) => ({ authorization, token: 'secret', status: 401 }),
+  ),
+])(
+  'with admin.token $token, the header $authorization is denied with $status',
+  ({ authorization, token, status }) => {
+    const requester = { headers: { authorization }, remoteAddress: '127.0.0.1' };
+    expect(checkPermissions(['admin-token'], requester, { token, tests: null })?.status).toBe(status);
+  },
+);
+
+test.each([
+  { remoteAddress: '127.0.0.1', isOpenToAll: false, status: undefined },
+  { remoteAddress: '::ffff:127.0.0.2', isOpenToAll: false, status: undefined },
+  { remoteAddress: '::1', isOpenToAll: false, status: undefined },
+  { remoteAddress: '192.0.2.1', isOpenToAll: false, status: 403 },
+  { remoteAddress: '', isOpenToAll: false, status: 403 },
+  { remoteAddress: '192.0.2.1', isOpenToAll: true, status: undefined },
+])(
+  'test controls (open to all: $isOpenToAll) deny $remoteAddress with $status',
+  ({ remoteAddress, isOpenToAll, status }) => {
+    const policy = { token: null, tests: { isOpenToAll } };
+    expect(checkPermissions(['test-controls'], { headers: {}, remoteAddress }, policy)?.status).toBe(status);
+  },
+);
+
+test('a route with several permissions requires all of them', () => {
+  const permissions: Permission[] = ['test-controls', 'admin-token'];
+  const policy = { token: 'secret', tests: { isOpenToAll: true } };
+  expect(checkPermissions(permissions, { headers: {}, remoteAddress: '::1' }, policy)?.status).toBe(401);
 });

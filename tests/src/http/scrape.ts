@@ -1,7 +1,7 @@
 /** Reads the metrics page of a process as Prometheus does. */
 
 import type { RunningBroker } from '../../../src/broker/broker';
-import { answerOf } from '../../../src/http/admin';
+import { metrics } from '../../../src/http/admin';
 import { ProcessWatch } from '../../../src/http/metrics/process-metrics';
 
 export interface ReadSample {
@@ -18,7 +18,7 @@ export interface Scrape {
 
 export function scrape(...brokers: readonly RunningBroker[]): Scrape {
   const watch = new ProcessWatch();
-  const text = [...answerOf('/metrics', { brokers: () => brokers, process: watch }).body].join('');
+  const text = [...metrics({ brokers: () => brokers, process: watch }).body].join('');
   watch.stop();
   return readScrape(text);
 }
