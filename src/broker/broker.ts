@@ -9,6 +9,7 @@ import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
 import { PartitionDriver } from '../partition/replica/driver';
 import { authorizerOf } from '../security/authorizer/authorizer';
 import { ListenerSecurity } from '../security/listeners/listener-security';
+import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
 import { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
@@ -18,7 +19,7 @@ import type { RemoteEnds } from './remote-ends';
 import type { Upkeep } from './upkeep';
 
 /** `connect` serves a client in this process. */
-export type BeforeClients = (connect: (stream: Stream) => StreamHandler) => Promise<void>;
+export type BeforeClients = (connect: Server['connect']) => Promise<void>;
 
 export interface BrokerOptions {
   readonly host: Host;
@@ -58,6 +59,11 @@ export interface RunningBroker {
   /** null for a single broker, which has all partitions. */
   readonly remoteEnds: RemoteEnds | null;
   readonly upkeep: Upkeep;
+  /**
+   * Connects an in-process client to broker `nodeId`, this one or another, which serves it with the ACLs and quotas of
+   * `caller`. Rejects with a `TunnelError`.
+   */
+  connect(nodeId: number, stream: Stream, caller: Caller): Promise<StreamHandler>;
   /** null when clients are served in full, otherwise the reason, for readiness checks. */
   impediment(): string | null;
   /**
@@ -150,11 +156,13 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       ...(abandoned === undefined ? [] : [abandoned]),
     ]);
     if (server !== null && isAlone(config.cluster))
-      await options.beforeClients?.((stream) => server.connect(stream));
+      await options.beforeClients?.((stream, caller) => server.connect(stream, caller));
     if (config.cluster === null) listeners = (await server?.listen()) ?? [];
     server?.open();
+    parts.inProcessClients.open(server);
     const stop = async (): Promise<void> => {
       await parts.leave();
+      parts.inProcessClients.stopAccepting();
       parts.stopWaiting();
       await server?.stop(ANSWERS_GRACE_MS);
       await close();
@@ -168,6 +176,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       services,
       remoteEnds: parts.remoteEnds,
       upkeep: parts.upkeep,
+      connect: (nodeId, stream, caller) => parts.inProcessClients.connect(nodeId, stream, caller),
       impediment: () => (stopping !== null ? 'stopping' : trouble.words),
       stop: () => {
         stopping ??= stop();

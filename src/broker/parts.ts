@@ -3,6 +3,7 @@ import { hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore } from '../../storage';
 import type { BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
+import { IN_PROCESS_LISTENER, inProcessEndpoint } from '../config/in-process-listener';
 import { resolveTopicConfig } from '../config/topic-config';
 import { joinTransaction } from '../coordinator/transaction/joining';
 import { FetchSessions } from '../handlers/fetch/fetch-sessions';
@@ -46,6 +47,7 @@ import { BrokerCluster } from './cluster';
 import { Coordinators } from './coordinators';
 import type { DiskTrouble } from './disk-trouble';
 import { HostedTopics } from './hosted-topics';
+import { InProcessClients } from './in-process-clients';
 import { Neighbours } from './neighbours';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteEnds } from './remote-ends';
@@ -86,6 +88,7 @@ export class BrokerParts {
   /** null: a single broker, which has all partitions. */
   readonly remoteEnds: RemoteEnds | null;
   readonly upkeep: Upkeep;
+  readonly inProcessClients: InProcessClients;
   readonly #options: BrokerPartsOptions;
   readonly #registry: PartitionRegistry;
   /** null: a single broker. */
@@ -195,6 +198,7 @@ export class BrokerParts {
       replicasPerTurn,
     });
     this.services = this.#newServices();
+    this.inProcessClients = new InProcessClients(this.services, this.#cluster);
     this.remoteEnds =
       this.#cluster === null
         ? null
@@ -418,6 +422,7 @@ export class BrokerParts {
     this.#coordinators.close();
     this.#neighbours?.close();
     this.#registry.close();
+    this.inProcessClients.close();
     this.#cluster?.close();
     this.#options.security.close();
     return new Promise((fulfil, reject) => {
@@ -512,6 +517,10 @@ export class BrokerParts {
   ): { host: string; port: number } | null {
     const { config } = this.#options;
     const { listenerName } = connection;
+    if (listenerName === IN_PROCESS_LISTENER) {
+      const isKnown = nodeId === config.nodeId || this.#metadata!.image.nodes.has(nodeId);
+      return isKnown ? inProcessEndpoint(nodeId) : null;
+    }
     if (nodeId !== config.nodeId) {
       const broker = this.#metadata!.image.nodes.get(nodeId);
       const endpoint = broker?.endpoints.find((one) => one.listenerName === listenerName);

@@ -1,25 +1,38 @@
-/** A connection between a client and the broker of the same process, without the network. */
+/** A client's connection to the broker in the same process, without the network. */
 import { Duplex } from 'node:stream';
 import type { Stream, StreamHandler } from '../host/host';
+import { BrokerConnectionError } from './errors';
 
-const address = { remoteAddress: '127.0.0.1', remotePort: 0, localAddress: '127.0.0.1', localPort: 0 };
+/** The broker takes the client's address from the caller's identity, not from the stream. */
+const noAddress = { remoteAddress: '', remotePort: 0, localAddress: '', localPort: 0 };
 
-export class InsideSocket extends Duplex {
-  readonly #broker: StreamHandler;
-  /** What the client has written and the broker has not read. */
+export class InProcessSocket extends Duplex {
+  #handler: StreamHandler | null = null;
+  /** Bytes that the client has written and the broker has not read. */
   #unread: Buffer = Buffer.alloc(0);
-  #taken: (() => void) | null = null;
+  #onConsumed: ((error?: Error) => void) | null = null;
   #isPaused = false;
+  #isEnded = false;
 
-  constructor(connect: (stream: Stream) => StreamHandler) {
-    super();
-    this.#broker = connect({
+  /** @param connect  Hands the stream to a broker. null: the broker rejects it. */
+  static async open(
+    connect: (stream: Stream) => Promise<StreamHandler> | StreamHandler | null,
+  ): Promise<InProcessSocket> {
+    const socket = new InProcessSocket();
+    socket.#handler = await connect(socket.#brokerSide());
+    if (socket.#handler !== null && !socket.destroyed) return socket;
+    socket.#handler?.onClose(null);
+    throw new BrokerConnectionError('CLOSED', 'the broker closed the connection');
+  }
+
+  #brokerSide(): Stream {
+    return {
       id: 0,
       peerCertificate: null,
-      ...address,
+      ...noAddress,
       write: (buffers, written) => {
-        // The buffers are lent until they are written.
-        this.push(Buffer.concat(buffers));
+        // Copied, because the broker reuses the buffers after `written`.
+        if (!this.#isEnded) this.push(Buffer.concat(buffers));
         setImmediate(written);
       },
       pauseReading: () => {
@@ -27,11 +40,15 @@ export class InsideSocket extends Duplex {
       },
       resumeReading: () => {
         this.#isPaused = false;
-        this.#deliver();
+        // Like a socket, never calls the handler from within one of its own calls.
+        setImmediate(() => this.#deliver());
       },
-      end: () => void this.push(null),
+      end: () => {
+        this.#isEnded = true;
+        this.once('end', () => this.destroy()).push(null);
+      },
       destroy: () => void this.destroy(),
-    });
+    };
   }
 
   setNoDelay(): void {}
@@ -42,28 +59,29 @@ export class InsideSocket extends Duplex {
 
   override _read(): void {}
 
-  override _write(chunk: Buffer, _encoding: string, taken: () => void): void {
-    this.#unread = chunk;
-    this.#taken = taken;
+  /** Joins the parts of a request, each of which would otherwise cost a round trip to another broker. */
+  override _writev(chunks: { chunk: Buffer }[], onConsumed: (error?: Error) => void): void {
+    this.#unread = chunks.length === 1 ? chunks[0]!.chunk : Buffer.concat(chunks.map(({ chunk }) => chunk));
+    this.#onConsumed = onConsumed;
     this.#deliver();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.#broker.onClose(error);
+    this.#handler?.onClose(error);
+    this.#deliver();
     done(error);
   }
 
   #deliver(): void {
-    while (!this.#isPaused && this.#unread.length > 0) {
-      const into = this.#broker.readBuffer();
-      const part = this.#unread.subarray(0, into.length);
-      into.set(part);
-      this.#unread = this.#unread.subarray(part.length);
-      this.#broker.onData(part.length);
+    while (!this.#isPaused && !this.destroyed && this.#unread.length > 0) {
+      const sizeBytes = this.#unread.copy(this.#handler!.readBuffer());
+      this.#unread = this.#unread.subarray(sizeBytes);
+      this.#handler!.onData(sizeBytes);
     }
-    if (this.#unread.length > 0) return;
-    const taken = this.#taken;
-    this.#taken = null;
-    taken?.();
+    // A write is pending while the broker pauses, so that `destroySoon` does not drop bytes that it still forwards.
+    if (this.#isPaused && !this.destroyed) return;
+    const onConsumed = this.#onConsumed;
+    this.#onConsumed = null;
+    onConsumed?.(this.destroyed ? new Error('the broker closed the connection') : undefined);
   }
 }

@@ -39,7 +39,7 @@ export class Questions {
   }
 
   notAnswered(id: number, topic: string): void {
-    this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not know such questions'), null);
+    this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not know such questions', true), null);
   }
 
   /** The contact broke: it is unknown whether the questions arrived. */
@@ -56,7 +56,12 @@ export class Questions {
     pending.done(error, answer);
   }
 
-  #error(code: PeerRequestError['code'], topic: string, reason: string): PeerRequestError {
-    return new PeerRequestError(code, `Question ${topic} to node ${this.#nodeId}: ${reason}`);
+  #error(
+    code: PeerRequestError['code'],
+    topic: string,
+    reason: string,
+    isUnsupported = false,
+  ): PeerRequestError {
+    return new PeerRequestError(code, `Question ${topic} to node ${this.#nodeId}: ${reason}`, isUnsupported);
   }
 }

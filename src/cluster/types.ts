@@ -56,6 +56,8 @@ export class PeerRequestError extends Error {
   constructor(
     readonly code: 'NOT_SENT' | 'LOST' | 'TIMED_OUT',
     message: string,
+    /** The peer's version has no handler for the topic. */
+    readonly isUnsupported = false,
   ) {
     super(message);
   }

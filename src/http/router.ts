@@ -1,6 +1,9 @@
 /** The route table of the HTTP server, and the matching of requests against it. */
+import type { Cluster } from '../client/cluster';
+import type { Caller } from '../security/principal';
 import * as admin from './admin';
 import type { Permission } from './auth';
+import type { ClientOptions } from './client';
 import { type HttpResponse, jsonError, type RequestError, textError } from './response';
 import { runTestCommand, type TestEndpoint } from './test-controls';
 
@@ -8,6 +11,8 @@ import { runTestCommand, type TestEndpoint } from './test-controls';
 export interface RouteContext extends admin.AdminSource {
   /** null without --test-controls. */
   readonly tests: TestEndpoint | null;
+  /** See `clientFor`. null until the broker serves clients. */
+  clientFor(caller: Caller, options: ClientOptions): Cluster | null;
 }
 
 export interface RouteRequest {

@@ -3,6 +3,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { RunningBroker } from '../broker/broker';
 import { type AccessPolicy, checkPermissions } from './auth';
+import { clientFor } from './client';
 import { listenAtAll, portOf } from './listen';
 import { ProcessWatch } from './metrics/process-metrics';
 import type { HttpResponse } from './response';
@@ -33,7 +34,16 @@ export async function startAdmin(
 ): Promise<AdminServer> {
   // Loaded only if the admin port is enabled.
   const { createServer } = require('node:http') as typeof import('node:http');
-  const context = { brokers, process: new ProcessWatch(), tests, token };
+  const context: RouteContext & AccessPolicy = {
+    brokers,
+    process: new ProcessWatch(),
+    tests,
+    token,
+    clientFor(caller, options) {
+      const [broker] = brokers();
+      return broker === undefined ? null : clientFor(broker, caller, options);
+    },
+  };
   const servers = await listenAtAll(at, () => {
     const server = createServer((request, response) => {
       // A client that disconnects, or a handler that throws, ends only this connection.

@@ -1,11 +1,13 @@
 /** The listeners with their connections, connection limits and shutdown. */
 import { addressText, FramePool } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
+import { IN_PROCESS_LISTENER } from '../config/in-process-listener';
 import type { ListenerConfig } from '../config/listeners';
 import { PEER_LISTENER } from '../config/quorum';
 import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handler';
 import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
-import { type ClientSession, ownSession } from '../security/listeners/session';
+import { type ClientSession, inProcessSession } from '../security/listeners/session';
+import { type Caller, thisBroker } from '../security/principal';
 import { Connection, type ConnectionContext } from './connection';
 import { ConnectionLimits, type ExceededLimit } from './connection-limits';
 import { dispatcher } from './dispatch';
@@ -28,8 +30,11 @@ export interface Server {
   listen(): Promise<readonly BoundListener[]>;
   /** Starts to serve requests. */
   open(): void;
-  /** A client in this process, which is served at once. */
-  connect(stream: Stream): StreamHandler;
+  /**
+   * Accepts an in-process client. ACLs, quotas and connection limits apply to `caller` as they do over a socket. The
+   * broker's own principal is exempt, and is served even before `open`. null: the connection is rejected.
+   */
+  connect(stream: Stream, caller: Caller): StreamHandler | null;
   /**
    * Stops accepting connections, answers the requests that were read, and closes. After `graceMs` all
    * remaining connections are closed.
@@ -63,6 +68,9 @@ const trialMs = 500;
 /** Interval of the sweep without an idle timeout. */
 const sweepMs = 150_000;
 
+/** Far above the ids that the host gives to sockets. */
+const inProcessIdMin = 2 ** 32;
+
 export function createServer(services: BrokerServices, handlers: readonly Handler[]): Server {
   return new RunningServer(services, handlers);
 }
@@ -75,6 +83,9 @@ class RunningServer implements Server {
   readonly #limits: ConnectionLimits;
   /** Connections above a limit, oldest first, with that limit. */
   readonly #held = new Map<Connection, ExceededLimit>();
+  /** In-process connections of the broker's own principal. */
+  readonly #own = new Set<Connection>();
+  #inProcessCount = 0;
   #listeners: Listener[] = [];
   #idleSweep: Timer | null = null;
   #isStopping = false;
@@ -128,11 +139,17 @@ class RunningServer implements Server {
     for (const connection of this.#connections) connection.begin();
   }
 
-  connect(stream: Stream): StreamHandler {
-    const { interBrokerListenerName, listeners } = this.#config;
-    const listener = listeners.find(({ name }) => name === interBrokerListenerName)!;
-    const context = { ...this.#context, isOpen: true, connectionClosed: () => {} };
-    return new Connection(stream, infoOf(stream, listener, ownSession), context);
+  connect(stream: Stream, caller: Caller): StreamHandler | null {
+    if (this.#isStopping) return null;
+    const info = inProcessInfo(inProcessIdMin + this.#inProcessCount++, caller);
+    if (caller.principal !== thisBroker) return this.#accept(stream, info);
+    const connectionClosed = (closed: Connection): void => {
+      this.#own.delete(closed);
+      this.#context.connectionEnded(info);
+    };
+    const connection = new Connection(stream, info, { ...this.#context, isOpen: true, connectionClosed });
+    this.#own.add(connection);
+    return connection;
   }
 
   #bind(config: ListenerConfig, isForPeers: boolean): Promise<BoundListener> {
@@ -142,7 +159,7 @@ class RunningServer implements Server {
       const sessionOf = this.#security.sessionsOf(config);
       this.#context.host.network.listen(
         { ...config, tls: tls.settingsOf(config), isTlsOptional: tls.isOptional(config) },
-        (stream) => this.#accept({ ...config, name }, stream, sessionOf(stream)),
+        (stream) => this.#accept(stream, infoOf(stream, { ...config, name }, sessionOf(stream))),
         (error, listener) => {
           if (listener === null) {
             const code = (error as { code?: string } | null)?.code ?? 'UNKNOWN';
@@ -162,10 +179,9 @@ class RunningServer implements Server {
     });
   }
 
-  #accept(listener: ListenerConfig, stream: Stream, session: ClientSession): StreamHandler | null {
+  #accept(stream: Stream, info: ConnectionInfo): StreamHandler | null {
     if (this.#isStopping) return null;
-    const info = infoOf(stream, listener, session);
-    const { remoteAddress } = stream;
+    const { remoteAddress } = info;
     const limit = this.#limits.exceededBy(remoteAddress) ?? this.#tooFast(remoteAddress);
     const mayWait =
       limit?.closesAfterMs !== undefined || !limit?.isOfAddress || this.#context.acceptPeer !== null;
@@ -268,7 +284,7 @@ class RunningServer implements Server {
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     for (const listener of this.#listeners.splice(0)) listener.close(() => {});
-    for (const connection of [...this.#held.keys()]) connection.destroy();
+    for (const connection of [...this.#held.keys(), ...this.#own]) connection.destroy();
     if (this.#connections.size === 0) return;
     await new Promise<void>((fulfil) => {
       const late = this.#context.host.monotonic.after(graceMs, () => {
@@ -290,4 +306,19 @@ function infoOf(
 ): ConnectionInfo {
   const addresses = { remoteAddress, remotePort, localAddress, localPort };
   return { id, listenerName: name, securityProtocol, ...addresses, session };
+}
+
+function inProcessInfo(id: number, { principal, clientAddress }: Caller): ConnectionInfo {
+  return {
+    id,
+    listenerName: IN_PROCESS_LISTENER,
+    // The broker does not know how the caller authenticated, so it rejects requests for delegation tokens.
+    securityProtocol: 'PLAINTEXT',
+    // Node reports an IPv4 client of a dual-stack server as ::ffff:a.b.c.d, which no host ACL would match.
+    remoteAddress: clientAddress.replace(/^::ffff:(?=\d+\.)/i, ''),
+    remotePort: 0,
+    localAddress: '127.0.0.1',
+    localPort: 0,
+    session: inProcessSession(principal),
+  };
 }

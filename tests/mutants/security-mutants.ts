@@ -6,6 +6,7 @@ const rights = 'tests/src/handlers/access/table.test.ts';
 const rules = 'tests/src/security/authorizer/rules.test.ts';
 const certificates = 'tests/src/host/node/secure-server.test.ts';
 const links = 'tests/src/broker/link-login.test.ts';
+const inProcess = 'tests/src/http/client.test.ts';
 
 /** Slips by which a stranger gets in, or learns what is none of its business. */
 export const SECURITY_MUTANTS: readonly Mutant[] = [
@@ -56,6 +57,22 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     find: 'if (!this.#context.isBroker(this.info)) {',
     replace: 'if (false) {',
     simulation: links,
+  },
+  {
+    name: "an in-process client keeps the broker's principal",
+    rule: 'rights are asked first',
+    file: 'src/server/server.ts',
+    find: 'session: inProcessSession(principal),',
+    replace: 'session: inProcessSession(thisBroker),',
+    simulation: inProcess,
+  },
+  {
+    name: "a forwarded client gets the broker's principal",
+    rule: 'rights are asked first',
+    file: 'src/broker/in-process-clients.ts',
+    find: 'isBroker === true ? thisBroker : { type, name }',
+    replace: 'thisBroker',
+    simulation: inProcess,
   },
   {
     name: 'a right is checked after the change',

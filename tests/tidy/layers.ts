@@ -78,7 +78,17 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [...ground, 'text', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
   // The HTTP server: health, metrics and the routes of the test controls.
-  http: [...ground, 'quotas', 'partition', 'metadata', 'coordinator', 'handlers', 'broker'],
+  http: [
+    ...ground,
+    'quotas',
+    'security',
+    'client',
+    'partition',
+    'metadata',
+    'coordinator',
+    'handlers',
+    'broker',
+  ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
     'protocol',
@@ -88,6 +98,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'telemetry',
     'host',
     'host/node',
+    'security',
     'client',
     'broker',
   ],

@@ -1,8 +1,9 @@
 /** `--seed` and `KAFKA_CREATE_TOPICS`: what a broker is given before its clients come. */
 import { readFileSync, statSync } from 'node:fs';
+import type { BeforeClients } from '../../broker/broker';
 import { Cluster, type ClusterOptions } from '../../client/cluster';
-import { InsideSocket } from '../../client/in-process-socket';
-import type { Stream, StreamHandler } from '../../host/host';
+import { InProcessSocket } from '../../client/in-process-socket';
+import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
 import { type Planted, plant } from './plant';
 import { noSeeds, readSeedObjects, readSeeds, readTopicWords, SeedError, type Seeds } from './seeds';
@@ -80,9 +81,10 @@ export class Seeding {
   }
 
   /** For a broker that is alone: `connect` serves this process before any client. @throws SeedError */
-  readonly beforeClients = async (connect: (stream: Stream) => StreamHandler): Promise<void> => {
+  readonly beforeClients: BeforeClients = async (connect) => {
     this.#isDone = false;
-    const dial = async (): Promise<InsideSocket> => new InsideSocket(connect);
+    const dial = (): Promise<InProcessSocket> =>
+      InProcessSocket.open((stream) => connect(stream, brokerCaller));
     await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false);
   };
 

@@ -1,7 +1,7 @@
 /** What one connection has proven about its client, and what it may ask for until then. */
 import type { ErrorCode } from '../../../protocol';
 import type { Stream } from '../../host/host';
-import { anonymous, type Principal, thisBroker } from '../principal';
+import { anonymous, type Principal } from '../principal';
 import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';
 
@@ -63,8 +63,12 @@ export const openSession: ClientSession = {
   judge: () => null,
 };
 
-/** Of requests that the broker makes to itself. */
-export const ownSession: ClientSession = { ...openSession, principal: thisBroker };
+/** For an in-process client, whose principal is authenticated elsewhere. It can never become a link between brokers. */
+export const inProcessSession = (principal: Principal): ClientSession => ({
+  ...openSession,
+  principal,
+  judge: (apiKey) => (apiKey < OWN_KEYS_MIN ? null : { reason: `API key ${apiKey} is reserved for brokers` }),
+});
 
 /** Of a listener that asks for client certificates. */
 export class CertificateSession implements ClientSession {

@@ -136,11 +136,11 @@ test('a start that is interrupted among its records is continued by the next one
       ...common,
       host,
       beforeClients: (connect) =>
-        read().beforeClients((stream) => {
+        read().beforeClients((stream, caller) => {
           if (left <= 0) throw new Error('cut');
           const write: typeof stream.write = (buffers, written) =>
             left-- > 0 ? stream.write(buffers, written) : stream.destroy();
-          return connect({ ...stream, write });
+          return connect({ ...stream, write }, caller);
         }),
     });
     wasCut = await first.then(

@@ -1,0 +1,196 @@
+/**
+ * Byte streams between brokers, multiplexed over their links. A tunnel is opened by a peer request, which a broker of
+ * an older version rejects as unknown, and lasts at most as long as the contact in which it was opened.
+ */
+import type { Host } from '../host/host';
+import { CHUNK_SIZE_BYTES_MAX, TUNNEL_HEADER_BYTES, Tunnel, TunnelFrame } from './tunnel';
+import type { PeerListener, PeerRequestError, Peers } from './types';
+
+const OPEN = 'tunnel-open';
+/** Each broker numbers the tunnels that it opens, so the two directions need topics of their own. */
+const TO_ACCEPTOR = 'tunnel-to-acceptor';
+const TO_OPENER = 'tunnel-to-opener';
+const ID_BYTES = TUNNEL_HEADER_BYTES - 1;
+
+/** Tunnels that one broker may have open to another. */
+export const TUNNELS_PER_PEER_MAX = 1_000;
+/** Chunks wait while more than this is unsent on the link, so that they do not delay replication for long. */
+const LINK_BACKLOG_BYTES_MAX = 4 * 1024 * 1024;
+
+export class TunnelError extends Error {
+  override readonly name = 'TunnelError';
+
+  /** @param code  `UNSUPPORTED`: the peer runs an older version. `UNAVAILABLE`: a retry may succeed. */
+  constructor(
+    readonly code: 'UNSUPPORTED' | 'UNAVAILABLE',
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export interface TunnelsOptions {
+  readonly peers: Peers;
+  readonly host: Pick<Host, 'endOfTurn'>;
+  /** The backlog at which a link breaks. */
+  readonly unsentSizeBytesMax: number;
+  /** Sets the receiver of a tunnel that a peer opens and returns null, or returns the reason to reject it. */
+  accept(tunnel: Tunnel, header: Buffer): string | null;
+}
+
+interface PeerTunnels {
+  readonly opened: Map<number, Tunnel>;
+  readonly accepted: Map<number, Tunnel>;
+  /** Tunnels with a chunk to send, in the order of their turns. */
+  readonly scheduled: Set<Tunnel>;
+  isWaitingForRoom: boolean;
+}
+
+export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
+  readonly #options: TunnelsOptions;
+  readonly #byPeer = new Map<number, PeerTunnels>();
+  #lastId = 0;
+
+  constructor(options: TunnelsOptions) {
+    this.#options = options;
+    const { peers } = options;
+    // An empty response accepts the tunnel; any other is the reason for the rejection.
+    peers.onAsked(OPEN, ({ nodeId }, body, respond) =>
+      respond(Buffer.from(this.#accept(nodeId, body) ?? '')),
+    );
+    peers.onTold(TO_ACCEPTOR, ({ nodeId }, frame) => deliver(this.#byPeer.get(nodeId)?.accepted, frame));
+    peers.onTold(TO_OPENER, ({ nodeId }, frame) => deliver(this.#byPeer.get(nodeId)?.opened, frame));
+  }
+
+  /** Open tunnels, in both directions. */
+  get count(): number {
+    return [...this.#byPeer.values()].reduce(
+      (sum, { accepted, opened }) => sum + accepted.size + opened.size,
+      0,
+    );
+  }
+
+  /** `header` goes to the peer's `accept`, which must not write before it returns. `done` must set the receiver. */
+  open(
+    nodeId: number,
+    header: Buffer,
+    timeoutMs: number,
+    done: (result: Tunnel | TunnelError) => void,
+  ): void {
+    const { host, peers } = this.#options;
+    if (peers.peer(nodeId) === undefined) {
+      host.endOfTurn(() => done(new TunnelError('UNAVAILABLE', 'there is no link to it')));
+      return;
+    }
+    const id = ++this.#lastId;
+    const request = Buffer.concat([Buffer.alloc(ID_BYTES), header]);
+    request.writeUIntBE(id, 0, ID_BYTES);
+    peers.ask(nodeId, OPEN, request, timeoutMs, (error, rejection) => {
+      // The peer may still accept it.
+      if (error?.code === 'TIMED_OUT') peers.tell(nodeId, TO_ACCEPTOR, frameOf(TunnelFrame.close, id));
+      if (error !== null) done(tunnelErrorOf(error));
+      else if (rejection!.length > 0) done(new TunnelError('UNAVAILABLE', rejection!.toString()));
+      else done(this.#create(nodeId, 'opened', id));
+    });
+  }
+
+  /** Frames of the previous contact may be lost. The peer gets the same event and closes its ends. */
+  onPeerUp({ nodeId }: { readonly nodeId: number }): void {
+    this.#abandon(nodeId);
+  }
+
+  onPeerDown({ nodeId }: { readonly nodeId: number }): void {
+    this.#abandon(nodeId);
+  }
+
+  close(): void {
+    for (const nodeId of [...this.#byPeer.keys()]) for (const tunnel of this.#with(nodeId)) tunnel.destroy();
+  }
+
+  #abandon(nodeId: number): void {
+    for (const tunnel of this.#with(nodeId)) tunnel.abandon();
+    this.#byPeer.delete(nodeId);
+  }
+
+  #with(nodeId: number): Tunnel[] {
+    const state = this.#byPeer.get(nodeId);
+    return state === undefined ? [] : [...state.opened.values(), ...state.accepted.values()];
+  }
+
+  #accept(nodeId: number, request: Buffer): string | null {
+    if (request.length < ID_BYTES) return 'the request is truncated';
+    const id = request.readUIntBE(0, ID_BYTES);
+    const accepted = this.#byPeer.get(nodeId)?.accepted;
+    if (accepted?.has(id)) return `tunnel ${id} is already open`;
+    if (accepted?.size === TUNNELS_PER_PEER_MAX)
+      return `it has reached the limit of ${TUNNELS_PER_PEER_MAX} forwarded connections from this broker`;
+    const tunnel = this.#create(nodeId, 'accepted', id);
+    const rejection = this.#options.accept(tunnel, request.subarray(ID_BYTES));
+    if (rejection !== null) tunnel.abandon();
+    return rejection;
+  }
+
+  #create(nodeId: number, role: 'opened' | 'accepted', id: number): Tunnel {
+    const { host, peers } = this.#options;
+    const state = this.#byPeer.get(nodeId) ?? {
+      opened: new Map(),
+      accepted: new Map(),
+      scheduled: new Set(),
+      isWaitingForRoom: false,
+    };
+    this.#byPeer.set(nodeId, state);
+    const topic = role === 'opened' ? TO_ACCEPTOR : TO_OPENER;
+    const tunnel: Tunnel = new Tunnel({
+      send: (kind, data) => peers.tell(nodeId, topic, frameOf(kind, id, data)),
+      schedule: () => {
+        state.scheduled.add(tunnel);
+        this.#sendWhenRoom(nodeId, state);
+      },
+      release: () => {
+        state[role].delete(id);
+        state.scheduled.delete(tunnel);
+      },
+      endOfTurn: (run) => host.endOfTurn(run),
+    });
+    state[role].set(id, tunnel);
+    return tunnel;
+  }
+
+  /** Adds less than two chunks at a time, so that no number of tunnels can break the link by its backlog. */
+  #sendWhenRoom(nodeId: number, state: PeerTunnels): void {
+    if (state.isWaitingForRoom || state.scheduled.size === 0) return;
+    state.isWaitingForRoom = true;
+    const { peers, unsentSizeBytesMax } = this.#options;
+    peers.whenRoom(nodeId, Math.min(LINK_BACKLOG_BYTES_MAX, unsentSizeBytesMax / 4), () => {
+      state.isWaitingForRoom = false;
+      let sizeBytes = 0;
+      for (const tunnel of state.scheduled) {
+        state.scheduled.delete(tunnel);
+        sizeBytes += tunnel.sendChunk();
+        if (sizeBytes >= CHUNK_SIZE_BYTES_MAX) break;
+      }
+      this.#sendWhenRoom(nodeId, state);
+    });
+  }
+}
+
+/** Frames for unknown tunnels are ignored: they have crossed a close frame. */
+function deliver(tunnels: ReadonlyMap<number, Tunnel> | undefined, frame: Buffer): void {
+  if (frame.length < TUNNEL_HEADER_BYTES) return;
+  tunnels?.get(frame.readUIntBE(1, ID_BYTES))?.onFrame(frame[0]!, frame.subarray(TUNNEL_HEADER_BYTES));
+}
+
+function frameOf(kind: number, id: number, data: readonly Uint8Array[] = []): Buffer {
+  const frame = Buffer.concat([Buffer.alloc(TUNNEL_HEADER_BYTES), ...data]);
+  frame[0] = kind;
+  frame.writeUIntBE(id, 1, ID_BYTES);
+  return frame;
+}
+
+const tunnelErrorOf = ({ isUnsupported, message }: PeerRequestError): TunnelError =>
+  isUnsupported
+    ? new TunnelError(
+        'UNSUPPORTED',
+        'it runs an older version that does not accept forwarded clients; upgrade it',
+      )
+    : new TunnelError('UNAVAILABLE', message);
