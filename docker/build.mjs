@@ -1,7 +1,19 @@
 // Builds the package: `node docker/build.mjs [code] [types] [cache] [--outdir DIR]`. Without a step name it runs
 // all three. Plain JavaScript, so that it needs nothing compiled first.
+//
+// A running broker loads bundles on demand, and several builds may run at once. So unchanged files are left alone,
+// and changed ones are replaced atomically.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import module from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -46,9 +58,32 @@ const linkBundles = {
   },
 };
 
+function writeIfChanged(path, contents) {
+  if (existsSync(path) && readFileSync(path).equals(contents)) return;
+  mkdirSync(dirname(path), { recursive: true });
+  const temporary = `${path}.${process.pid}.tmp`;
+  const isProgram = contents.toString('latin1', 0, 2) === '#!';
+  try {
+    writeFileSync(temporary, contents, { mode: isProgram ? 0o777 : 0o666 });
+    renameSync(temporary, path);
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+async function withTemporaryDirectory(use) {
+  const directory = mkdtempSync(join(tmpdir(), 'pyralog-build-'));
+  try {
+    await use(directory);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
 async function buildCode(outdir) {
-  await build({
+  const { outputFiles } = await build({
     ...common,
+    write: false,
     entryPoints: BUNDLES,
     outdir,
     inject: ['src/host/node/globals.ts'],
@@ -57,29 +92,33 @@ async function buildCode(outdir) {
     sourcesContent: false,
     plugins: [linkBundles],
   });
+  for (const { path, contents } of outputFiles) writeIfChanged(path, Buffer.from(contents));
 }
 
-function buildTypes(outdir) {
+async function buildTypes(outdir) {
   const tsc = join(dirname(require.resolve('typescript/package.json')), 'bin/tsc');
-  const args = [tsc, '-p', join(root, 'tsconfig.types.json'), '--outDir', join(outdir, 'types')];
-  const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
-  if (status !== 0) throw new Error('tsc could not write the type declarations');
+  await withTemporaryDirectory((directory) => {
+    const args = [tsc, '-p', join(root, 'tsconfig.types.json'), '--outDir', directory];
+    const { status } = spawnSync(process.execPath, args, { stdio: 'inherit' });
+    if (status !== 0) throw new Error('tsc could not write the type declarations');
+    for (const name of readdirSync(directory, { recursive: true })) {
+      if (name.endsWith('.d.ts'))
+        writeIfChanged(join(outdir, 'types', name), readFileSync(join(directory, name)));
+    }
+  });
 }
 
 /** Node 22.1 and newer have a compile cache of their own. A missing cache only slows the start, so it is no error. */
 async function buildCodeCache(outdir) {
   if ('enableCompileCache' in module) return;
-  const directory = mkdtempSync(join(tmpdir(), 'pyralog-build-'));
-  try {
+  await withTemporaryDirectory(async (directory) => {
     const outfile = join(directory, 'write-code-cache.cjs');
     await build({ ...common, entryPoints: ['docker/write-code-cache.ts'], outfile });
     const args = [outfile, join(outdir, 'start.js'), join(directory, 'data')];
     const options = { encoding: 'utf8', timeout: CACHE_TIMEOUT_MS };
     const { status, stdout, stderr } = spawnSync(process.execPath, args, options);
     if (status !== 0) console.warn(`Could not write the code cache for start.js:\n${stdout}${stderr}`);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 const steps = { code: buildCode, types: buildTypes, cache: buildCodeCache };
@@ -93,7 +132,13 @@ if (unknown !== undefined) {
   console.error(`Unknown build step "${unknown}". The steps are ${Object.keys(steps).join(', ')}.`);
   process.exit(2);
 }
+const outdir = resolve(values.outdir ?? join(root, 'dist'));
+
+// `npx pyralog` links the checkout into npm's cache, and npm runs `prepare` for every link. An existing build is used
+// as it is. `prepare` must call this file directly: `npm run` would overwrite both variables.
+const isNpxLink = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
+if (isNpxLink && existsSync(join(outdir, 'pyralog.js'))) process.exit(0);
+
 for (const [name, step] of Object.entries(steps)) {
-  if (positionals.length === 0 || positionals.includes(name))
-    await step(resolve(values.outdir ?? join(root, 'dist')));
+  if (positionals.length === 0 || positionals.includes(name)) await step(outdir);
 }

@@ -47,7 +47,7 @@ function run(path: string, source: Buffer, cachedData: Buffer | undefined): Load
   return {
     exports: program.exports,
     keep() {
-      const temporaryPath = `${keptPath(path)}.new`;
+      const temporaryPath = `${keptPath(path)}.${process.pid}.tmp`;
       writeFileSync(temporaryPath, Buffer.concat([keyOf(source), script.createCachedData()]));
       renameSync(temporaryPath, keptPath(path));
     },

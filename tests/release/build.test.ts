@@ -1,0 +1,51 @@
+import { execFileSync } from 'node:child_process';
+import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+let outdir: string;
+beforeEach(() => {
+  outdir = mkdtempSync(join(tmpdir(), 'pyralog-build-test-'));
+});
+afterEach(() => rmSync(outdir, { recursive: true }));
+
+/** Runs the build as the `prepare` script of `npm COMMAND`. */
+function prepare(command: string): void {
+  const env = { ...process.env, npm_command: command, npm_lifecycle_event: 'prepare' };
+  execFileSync(process.execPath, ['docker/build.mjs', 'code', '--outdir', outdir], { env });
+}
+
+test('a rebuild replaces changed files atomically and leaves the others alone', () => {
+  const program = join(outdir, 'pyralog.js');
+  const start = join(outdir, 'start.js');
+  prepare('ci');
+  const built = readFileSync(program, 'utf8');
+  const { ino, mtimeMs } = statSync(start);
+  writeFileSync(program, 'outdated');
+  // A second name for the file shows what a process that has opened it would read.
+  linkSync(program, join(outdir, 'opened'));
+
+  prepare('ci');
+
+  expect(readFileSync(program, 'utf8')).toBe(built);
+  expect(statSync(program).mode & 0o100).toBe(0o100);
+  expect(readFileSync(join(outdir, 'opened'), 'utf8')).toBe('outdated');
+  expect(statSync(start)).toMatchObject({ ino, mtimeMs });
+});
+
+test('npx uses an existing build', () => {
+  writeFileSync(join(outdir, 'pyralog.js'), 'built earlier');
+  prepare('exec');
+  expect(readdirSync(outdir)).toEqual(['pyralog.js']);
+  expect(readFileSync(join(outdir, 'pyralog.js'), 'utf8')).toBe('built earlier');
+});
+
+test('npx builds if there is no build', () => {
+  prepare('exec');
+  expect(readdirSync(outdir)).toContain('pyralog.js');
+});
+
+test('the prepare script calls the build directly, so that the build can recognise npx', () => {
+  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8')) as { scripts: Record<string, string> };
+  expect(scripts.prepare).toBe('node docker/build.mjs');
+});
