@@ -1,0 +1,22 @@
+name: Toolchains
+description: Installs the languages that .ci/run needs. Maven and a C compiler come with the runner.
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 20
+        cache: npm
+    - uses: actions/setup-go@v6
+      with:
+        go-version: stable
+        cache-dependency-path: compat-tests/**/go.sum
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 17
+        cache: maven
+    - uses: actions/setup-python@v6
+      with:
+        python-version: '3.11'

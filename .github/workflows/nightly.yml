@@ -1,0 +1,21 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-24.04 # Has Docker, which the containers step needs.
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test builds earlier commits.
+          persist-credentials: false
+      - uses: ./.github/actions/toolchains
+      - run: .ci/run --all
