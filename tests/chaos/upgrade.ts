@@ -1,36 +1,46 @@
 /**
- * `npm run chaos -- upgrade`: three brokers of the last release are exchanged for this build one by one, back again, and
- * forward once more, while producers write and a group reads. Then the new features are turned on. The release is
- * built from the history of this repository.
+ * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/releasing.md, replaces its three brokers
+ * with this build one by one, rolls back, and upgrades again, while producers write and a group reads. Then it enables
+ * the new features and moves a replica. The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { describeLayout, reassign, upgradeFeatures } from '../../src/client/membership';
 import { createTopics } from '../../src/client/topics';
-import { buildOf, LAST_RELEASE } from '../support/earlier-build';
+import { METADATA_VERSION, METADATA_VERSION_LEVEL, servesMoves } from '../../src/metadata/features';
+import { buildOf, MissingCommitError } from '../support/earlier-build';
 import { Fleet } from '../support/fleet';
+import { freePorts } from '../support/ports';
+import { type EarlierRelease, earlierReleases } from '../support/releases';
+import { waitUntil } from '../support/wait';
 import { clusterAt, persist, readBack, runMember, write } from './clients';
 import { Health } from './health';
 import { Ledger } from './ledger';
 
+const BROKERS = 3;
 const PARTITIONS = 6;
-const WITHIN_MS = 60_000;
+/** Each restart switches a broker to the other build: upgrade, rollback, upgrade. */
+const RESTARTS = [1, 2, 3, 1, 2, 3, 3, 2, 1] as const;
+const LOG_LINES = 40;
+// Both limits only end a run that hangs.
+const STEP_TIMEOUT_MS = 180_000;
+const RUN_TIMEOUT_MS = 600_000;
 
-async function until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + WITHIN_MS; !(await isDone()); await delay(50))
-    assert(performance.now() < endMs, `not within ${WITHIN_MS} ms: ${what}`);
-}
+const until = (description: string, check: () => boolean | Promise<boolean>): Promise<boolean> =>
+  waitUntil(description, check, { timeoutMs: STEP_TIMEOUT_MS, intervalMs: 50 });
 
-async function run(fleet: Fleet, upgraded: Set<number>): Promise<void> {
+/** @param upgraded  The brokers that `fleet` starts with this build. */
+async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded: Set<number>): Promise<void> {
   await fleet.start(fleet.nodeIds);
   const health = new Health(fleet);
   const cluster = clusterAt(fleet.addresses);
   const create = async (name: string): Promise<void> => {
-    const topic = { name, partitions: PARTITIONS, replicationFactor: 3, configs: [] };
-    await until(`${name} is created`, async () => {
+    const topic = { name, partitions: PARTITIONS, replicationFactor: BROKERS, configs: [] };
+    await until(`the creation of topic ${name}`, async () => {
       const { error } = (await persist(() => createTopics(cluster, [topic])))[0]!;
       return error === null || error.code === 'TOPIC_ALREADY_EXISTS';
     });
@@ -42,73 +52,126 @@ async function run(fleet: Fleet, upgraded: Set<number>): Promise<void> {
   const writers = ledger.acknowledged.map((_, partition) =>
     write(load, partition, { acks: -1, batchRecords: 20, recordsPerS: 400 }),
   );
-  const goesOn = (): Promise<void> => {
+  const waitForProgress = async (): Promise<void> => {
     const before = [...ledger.acknowledged];
-    return until('the group commits new records', () =>
-      before.every((count, at) => ledger.committed[at]! > count),
+    await until('the group to commit new records', () =>
+      before.every((count, partition) => ledger.committed[partition]! > count),
     );
   };
-  const change = async (): Promise<void> => {
-    await goesOn();
-    for (const [step, nodeId] of [1, 2, 3, 1, 2, 3, 3, 2, 1].entries()) {
+  const restartAll = async (): Promise<void> => {
+    for (const [step, nodeId] of RESTARTS.entries()) {
       await fleet.stop([nodeId]);
       if (!upgraded.delete(nodeId)) upgraded.add(nodeId);
       await fleet.start([nodeId]);
       await create(`step-${step}`);
-      assert.equal(await health.whole(WITHIN_MS), null);
-      await goesOn();
-      console.log(`this build runs on [${[...upgraded].sort()}]`);
-      if (upgraded.size !== 2) continue;
-      const newer = clusterAt(fleet.address([...upgraded][0]!));
-      await assert.rejects(
-        persist(() => upgradeFeatures(newer)),
-        /INVALID_UPDATE_VERSION/,
-      );
-      await newer.close();
+      assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
+      await waitForProgress();
+      console.log(`  this build runs on brokers [${[...upgraded].sort()}]`);
+      if (upgraded.size === BROKERS - 1 && release.metadataLevel < METADATA_VERSION_LEVEL) {
+        const newer = clusterAt(fleet.address([...upgraded][0]!));
+        await assert.rejects(
+          persist(() => upgradeFeatures(newer)),
+          /INVALID_UPDATE_VERSION/,
+        );
+        await newer.close();
+      }
     }
-    await assert.rejects(
-      persist(() => reassign(cluster, 'stream', 0, [3, 1])),
-      /pyralog cluster upgrade/,
-    );
+  };
+  const moveReplica = async (): Promise<void> => {
+    const move = () => persist(() => reassign(cluster, 'stream', 0, [3, 1]));
+    if (!servesMoves(new Map([[METADATA_VERSION, release.metadataLevel]])))
+      await assert.rejects(move(), /pyralog cluster upgrade/);
     await persist(() => upgradeFeatures(cluster));
-    await persist(() => reassign(cluster, 'stream', 0, [3, 1]));
-    await until('the move ends', async () =>
-      (await persist(() => describeLayout(cluster))).partitions.some(
-        ({ replicas }) => replicas.join() === '3,1',
+    await move();
+    await until('the reassignment to finish', async () =>
+      (await describeLayout(cluster)).partitions.some(
+        ({ index, name, replicas }) => name === 'stream' && index === 0 && replicas.join() === '3,1',
       ),
     );
-    await goesOn();
+  };
+  const operate = async (): Promise<void> => {
+    await waitForProgress();
+    await restartAll();
+    await moveReplica();
+    await waitForProgress();
     isOver = true;
   };
-  await Promise.all([...writers, runMember(load, 'readers'), change()]);
+  await Promise.all([...writers, runMember(load, 'readers'), operate()]);
   const { acknowledged, duplicated, lost, reordered } = ledger.judge(await readBack(load));
-  console.log(`${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated, ${reordered} reordered`);
-  assert.deepEqual([lost, duplicated, reordered, ledger.violations], [0, 0, 0, []]);
+  console.log(
+    `  ${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated, ${reordered} reordered`,
+  );
+  assert.deepEqual(
+    { lost, duplicated, reordered, violations: ledger.violations },
+    { lost: 0, duplicated: 0, reordered: 0, violations: [] },
+  );
+  await Promise.all([health.close(), cluster.close()]);
 }
 
-async function main(): Promise<number> {
-  const released = await buildOf(LAST_RELEASE);
+async function testUpgrade(release: EarlierRelease): Promise<void> {
+  const earlierProgram = await buildOf(release.commit);
+  const [port] = await freePorts(BROKERS * (BROKERS + 2));
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-upgrade-'));
   const upgraded = new Set<number>();
-  const programOf = (nodeId: number): string => (upgraded.has(nodeId) ? 'dist/pyralog.js' : released);
+  const started = new Set<number>();
   const fleet = new Fleet({
-    size: 3,
+    size: BROKERS,
     folder,
-    port: 21_100,
+    port: port!,
     overrides: { 'offsets.topic.num.partitions': '4' },
-    programOf,
+    programOf: (nodeId) => {
+      started.add(nodeId);
+      return upgraded.has(nodeId) ? 'dist/pyralog.js' : earlierProgram;
+    },
   });
   try {
-    await run(fleet, upgraded);
-    return 0;
+    const timeout = delay(RUN_TIMEOUT_MS).then(() => assert.fail(`timed out after ${RUN_TIMEOUT_MS} ms`));
+    await Promise.race([upgradeUnderLoad(release, fleet, upgraded), timeout]);
   } catch (error) {
-    console.error(error, ...fleet.nodeIds.map((nodeId) => `\n${nodeId}: ${fleet.logTail(nodeId, 10)}`));
-    return 1;
+    for (const nodeId of started) {
+      const build = upgraded.has(nodeId) ? 'this build' : release.commit;
+      console.log(`--- log of broker ${nodeId} (now ${build})\n${fleet.logTail(nodeId, LOG_LINES)}`);
+    }
+    throw error;
   } finally {
     await fleet.end();
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
-// After a failure the clients would retry for ever.
-void main().then((code) => process.exit(code));
+function chooseReleases(): readonly EarlierRelease[] {
+  const { from } = parseArgs({ options: { from: { type: 'string' } } }).values;
+  const all = earlierReleases();
+  const chosen = all.filter(({ commit }) => from === undefined || from.startsWith(commit));
+  if (chosen.length > 0) return chosen;
+  throw new Error(
+    `docs/releasing.md has no commit ${from}; it lists ${all.map(({ commit }) => commit).join(', ')}`,
+  );
+}
+
+async function main(): Promise<number> {
+  const releases = chooseReleases();
+  let failed = 0;
+  for (const release of releases) {
+    const name = `upgrade from ${release.version} (${release.commit})`;
+    console.log(name);
+    try {
+      await testUpgrade(release);
+      console.log(`ok ${name}`);
+    } catch (error) {
+      failed++;
+      console.log(`not ok ${name}:`, error instanceof MissingCommitError ? error.message : error);
+    }
+  }
+  console.log(`upgrade: ${releases.length - failed} passed, ${failed} failed`);
+  return failed === 0 ? 0 : 1;
+}
+
+// After a failure the clients retry forever, so exit explicitly, once the output has been written.
+main().then(
+  (code) => process.stdout.write('', () => process.exit(code)),
+  (error: Error) => {
+    console.error(error.message);
+    process.exit(2);
+  },
+);

@@ -5,6 +5,7 @@ import { dirname, join, normalize } from 'node:path';
 const pages = [
   'README.md',
   'CHANGELOG.md',
+  '.github/SECURITY.md',
   ...readdirSync('docs', { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => join('docs', name)),
@@ -50,7 +51,8 @@ test('links of the manual', () => {
 });
 
 test('docs/README.md or README.md names every page', () => {
-  const named = ['README.md', 'docs/README.md'].map((path) => readFileSync(path, 'utf8')).join('\n');
+  const named =
+    readFileSync('README.md', 'utf8') + readFileSync('docs/README.md', 'utf8').replaceAll('](', '](docs/');
   const lost = pages
     .filter((page) => page.startsWith('docs/') && !page.includes('decisions') && page !== 'docs/README.md')
     .filter((page) => !named.includes(`(${page})`));

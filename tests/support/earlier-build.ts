@@ -1,28 +1,37 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { runOk } from '../../compat-tests/process';
+import { run, runOk } from '../../compat-tests/process';
 
-/** Release 0.1.0. */
-export const LAST_RELEASE = '69c7f60';
+/** What a build reads. Older commits lack some of these. */
+const BUILD_INPUTS = [
+  'package.json',
+  'tsconfig.json',
+  'src',
+  'protocol',
+  'storage',
+  'raft',
+  'docker',
+] as const;
 
-/** Builds a commit of this repository with the packages that are installed now. Returns the path of its program. */
+export class MissingCommitError extends Error {}
+
+/**
+ * Builds a commit of this repository with the packages that are installed now. Returns the path of its program.
+ * @throws MissingCommitError
+ */
 export async function buildOf(commit: string): Promise<string> {
-  const folder = resolve('dist/builds', commit);
+  const { code, stdout } = await run('git', ['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
+  if (code !== 0)
+    throw new MissingCommitError(
+      `commit ${commit} is not in this checkout. Use a git clone with the full history; in a shallow one, run: git fetch --unshallow`,
+    );
+  const hash = stdout.trim();
+  const folder = resolve('dist/builds', hash.slice(0, 12));
   const archive = join(folder, 'source.tar');
+  rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  await runOk('git', [
-    'archive',
-    '--output',
-    archive,
-    commit,
-    'package.json',
-    'tsconfig.json',
-    'src',
-    'protocol',
-    'storage',
-    'raft',
-    'docker',
-  ]);
+  const inputs = (await runOk('git', ['ls-tree', '--name-only', hash, ...BUILD_INPUTS])).trim().split('\n');
+  await runOk('git', ['archive', '--output', archive, hash, ...inputs]);
   await runOk('tar', ['-xf', archive, '-C', folder]);
   await runOk('npm', ['run', '--silent', '--prefix', folder, 'build:code'], { timeoutMs: 300_000 });
   return join(folder, 'dist/pyralog.js');

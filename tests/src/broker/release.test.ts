@@ -1,14 +1,28 @@
-// Every later version must serve all that a released version has stored.
+// Every later version must serve all that a released version has stored. docs/releasing.md lists the directories.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponse,
+  DescribeAclsRequest,
+  DescribeAclsResponse,
+  DescribeClientQuotasRequest,
+  DescribeClientQuotasResponse,
   DescribeConfigsRequest,
   DescribeConfigsResponse,
+  DescribeDelegationTokenRequest,
+  DescribeDelegationTokenResponse,
   DescribeProducersRequest,
   DescribeProducersResponse,
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponse,
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
+  DescribeUserScramCredentialsRequest,
+  DescribeUserScramCredentialsResponse,
   errorName,
   ListGroupsRequest,
   ListGroupsResponse,
@@ -18,6 +32,14 @@ import {
   ListTransactionsResponse,
   MetadataRequest,
   MetadataResponse,
+  SaslAuthenticateRequest,
+  SaslAuthenticateResponse,
+  SaslHandshakeRequest,
+  SaslHandshakeResponse,
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeResponse,
+  StreamsGroupDescribeRequest,
+  StreamsGroupDescribeResponse,
 } from '../../../protocol';
 import {
   baseOffsetOf,
@@ -33,19 +55,21 @@ import {
   readEndMarker,
   recordsOf,
 } from '../../../protocol/batch';
+import { FIRST_RELEASE_LEVEL } from '../../../src/metadata/features';
 import { MemoryDisk } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { Lifetime } from '../../sim/scheduler';
 import { committedOffsets } from '../../support/groups';
+import { earlierReleases } from '../../support/releases';
 import { type SimulatedBroker, startOn } from '../../support/simulated-broker';
 import { fetchFrom } from '../../support/topics';
 
-const TESTDATA = join(__dirname, 'testdata', 'release-0.1.0');
 const TOPIC = 2;
 const BROKER = 4;
+const GROUP = 32;
 const EARLIEST = -2;
-/** Settings with these sources were changed: of a topic, of one broker, of all brokers. */
-const CHANGED = [1, 2, 3];
+/** Settings with these sources were changed: of a topic, of one broker, of all brokers, of a group. */
+const CHANGED = [1, 2, 3, 8];
 
 interface Packed {
   readonly madeAtMs: number;
@@ -53,18 +77,19 @@ interface Packed {
   readonly files: Readonly<Record<string, string>>;
 }
 
-async function startFrom(name: string): Promise<SimulatedBroker> {
-  const { files, madeAtMs } = JSON.parse(
-    gunzipSync(readFileSync(join(TESTDATA, `${name}.json.gz`))).toString(),
-  ) as Packed;
+async function startFrom(
+  path: string,
+  config: Readonly<Record<string, string>> = {},
+): Promise<SimulatedBroker> {
+  const { files, madeAtMs } = JSON.parse(gunzipSync(readFileSync(`${path}.json.gz`)).toString()) as Packed;
   const world = createWorld(1);
   // Soon after, so that the open transaction has not timed out.
   const machine = new SimulatedMachine(world, { startUnixMs: madeAtMs + 60_000 });
   const lifetime = new Lifetime();
   const disk = new MemoryDisk((run) => void world.scheduler.after(0, lifetime, run));
-  for (const [path, content] of Object.entries(files)) disk.put(path, Buffer.from(content, 'base64'));
+  for (const [name, content] of Object.entries(files)) disk.put(name, Buffer.from(content, 'base64'));
   machine.host = { ...machine.host, disk };
-  return startOn(world, machine, {});
+  return startOn(world, machine, config);
 }
 
 function bytesText(bytes: Buffer | null): string {
@@ -153,9 +178,91 @@ async function describeContents(broker: SimulatedBroker): Promise<string> {
   return `${lines.join('\n')}\n`;
 }
 
-test.each(['closed', 'crashed'])('a %s directory of release 0.1.0 is served completely', async (name) => {
-  const text = await describeContents(await startFrom(name));
-  const file = join(TESTDATA, `${name}.txt`);
-  if (process.env.UPDATE === '1') writeFileSync(file, text);
-  expect(text).toBe(readFileSync(file, 'utf8'));
+/** ACLs can only be listed with an authorizer, and delegation tokens only by an authenticated client. */
+const SECURED = {
+  listeners: 'SASL_PLAINTEXT://:9092',
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'listener.name.sasl_plaintext.plain.sasl.jaas.config':
+    'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="secret";',
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:admin',
+  'delegation.token.secret.key': 'golden',
+} as const;
+
+/** The kinds of state that commit 69c7f60 did not have. */
+async function describeNewerContents(broker: SimulatedBroker): Promise<string> {
+  const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
+  const anyAcl = {
+    resourceTypeFilter: 1,
+    resourceNameFilter: null,
+    patternTypeFilter: 1,
+    principalFilter: null,
+    hostFilter: null,
+    operation: 1,
+    permissionType: 1,
+  };
+  const contents = {
+    features: (await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 4, software)).finalizedFeatures,
+    users: (
+      await broker.ask(DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse, 0, {
+        users: null,
+      })
+    ).results,
+    acls: (await broker.ask(DescribeAclsRequest, DescribeAclsResponse, 3, anyAcl)).resources,
+    quotas: (
+      await broker.ask(DescribeClientQuotasRequest, DescribeClientQuotasResponse, 1, {
+        components: [],
+        strict: false,
+      })
+    ).entries,
+    tokens: (
+      await broker.ask(DescribeDelegationTokenRequest, DescribeDelegationTokenResponse, 3, { owners: null })
+    ).tokens.map((token) => ({ ...token, hmac: bytesText(token.hmac) })),
+    groupConfig: await configLines(broker, GROUP, 'share'),
+    consumerGroups: (
+      await broker.ask(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, 1, {
+        groupIds: ['consumer'],
+        includeAuthorizedOperations: false,
+      })
+    ).groups,
+    streamsGroups: (
+      await broker.ask(StreamsGroupDescribeRequest, StreamsGroupDescribeResponse, 0, {
+        groupIds: ['streams'],
+        includeAuthorizedOperations: false,
+      })
+    ).groups,
+    shareGroups: (
+      await broker.ask(ShareGroupDescribeRequest, ShareGroupDescribeResponse, 1, {
+        groupIds: ['share'],
+        includeAuthorizedOperations: false,
+      })
+    ).groups,
+    shareOffsets: (
+      await broker.ask(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse, 1, {
+        groups: [{ groupId: 'share', topics: null }],
+      })
+    ).groups,
+  };
+  return Object.entries(contents)
+    .map(([name, value]) => `\n${name} ${JSON.stringify(value)}\n`)
+    .join('');
+}
+
+function expectAsRecorded(path: string, text: string): void {
+  if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
+  expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
+}
+
+describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataLevel }) => {
+  test.each(['closed', 'crashed'])('a %s directory is served completely', async (name) => {
+    const path = join(goldenDirectory!, name);
+    if (metadataLevel === FIRST_RELEASE_LEVEL)
+      return expectAsRecorded(path, await describeContents(await startFrom(path)));
+    const broker = await startFrom(path, SECURED);
+    await broker.ask(SaslHandshakeRequest, SaslHandshakeResponse, 1, { mechanism: 'PLAIN' });
+    await broker.ask(SaslAuthenticateRequest, SaslAuthenticateResponse, 2, {
+      authBytes: Buffer.from('\0admin\0secret'),
+    });
+    expectAsRecorded(path, (await describeContents(broker)) + (await describeNewerContents(broker)));
+  });
 });

@@ -27,8 +27,8 @@ const settings = {
 
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
 
-async function startBroker(directory) {
-  const overrides = Object.entries(settings).flatMap((pair) => ['--override', pair.join('=')]);
+async function startBroker(directory, config) {
+  const overrides = Object.entries({ ...settings, ...config }).flatMap((pair) => ['--override', pair.join('=')]);
   const words = ['start', '--data-dir', directory, '--admin-port', '-1', ...overrides];
   const broker = spawn(process.execPath, [join(checkout, 'dist/pyralog.js'), ...words], { stdio: 'inherit' });
   await pause(3000);
@@ -142,16 +142,17 @@ function pack(directory, madeAtMs, file) {
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
     .sort();
   const files = Object.fromEntries(entries.map((path) => [path, readFileSync(join(directory, path), 'base64')]));
-  writeFileSync(join(__dirname, file), gzipSync(JSON.stringify({ madeAtMs, files }), { level: 9 }));
+  writeFileSync(file, gzipSync(JSON.stringify({ madeAtMs, files }), { level: 9 }));
 }
 
-async function make(signal, file) {
+async function make(signal, file, config, fillMore) {
   const directory = mkdtempSync(join(tmpdir(), 'pyralog-make-'));
   const madeAtMs = Date.now();
-  const broker = await startBroker(directory);
+  const broker = await startBroker(directory, config);
   const ended = new Promise((done) => broker.on('exit', done));
   try {
     await fill(madeAtMs);
+    await fillMore();
   } finally {
     broker.kill(signal);
   }
@@ -160,7 +161,8 @@ async function make(signal, file) {
   rmSync(directory, { recursive: true });
 }
 
-async function main() {
+/** Scripts for later commits pass their own folder, broker settings, and a function that stores more data. */
+async function makeDirectories(folder, config = {}, fillMore = async () => {}) {
   await zstd.init();
   const frame = (compress) => () => ({ compress: async ({ buffer }) => Buffer.from(await compress(buffer)) });
   const reading = (decompress) => async (bytes) => Buffer.from(await decompress(bytes));
@@ -168,12 +170,10 @@ async function main() {
   CompressionCodecs[CompressionTypes.Snappy] = codec(snappy.compress, (bytes) => snappy.uncompress(bytes));
   CompressionCodecs[CompressionTypes.LZ4] = codec(lz4.compressFrame, lz4.decompressFrame);
   CompressionCodecs[CompressionTypes.ZSTD] = codec(zstd.compress, zstd.decompress);
-  await make('SIGTERM', 'closed.json.gz');
-  await make('SIGKILL', 'crashed.json.gz');
+  await make('SIGTERM', join(folder, 'closed.json.gz'), config, fillMore);
+  await make('SIGKILL', join(folder, 'crashed.json.gz'), config, fillMore);
   process.exit(0);
 }
 
-main().catch((error) => {
-  console.error(error);
-  process.exit(1);
-});
+module.exports = { checkout, makeDirectories, PORT };
+if (require.main === module) void makeDirectories(__dirname);

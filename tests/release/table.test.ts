@@ -1,0 +1,74 @@
+// The table of releases in docs/releasing.md against the rest of the repository. Needs no git history.
+// tests/src/broker/release.test.ts opens the golden directories of every earlier row.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { METADATA_VERSION_LEVEL } from '../../src/metadata/features';
+import { version } from '../../src/version';
+import { JOURNAL_VERSION } from '../../storage/format/journal-format';
+import { earlierReleases, parseReleases, readReleases } from '../support/releases';
+import { listFiles } from '../tidy/source';
+
+const read = (path: string): string => readFileSync(path, 'utf8');
+const releases = readReleases();
+const current = releases.at(-1)!;
+
+describe('the current row', () => {
+  test('is the last one, and the only one without a commit', () => {
+    expect(releases.filter(({ commit }) => commit === null)).toEqual([current]);
+  });
+
+  test('has the version of the package, which no earlier row has', () => {
+    expect(current.version).toBe(version);
+    expect(earlierReleases().map((release) => release.version)).not.toContain(version);
+  });
+
+  test('has the version of the lock file', () => {
+    expect(JSON.parse(read('package-lock.json'))).toMatchObject({ version, packages: { '': { version } } });
+  });
+
+  test('has the journal format and the metadata.version of the code', () => {
+    expect(current).toMatchObject({ journalFormat: JOURNAL_VERSION, metadataLevel: METADATA_VERSION_LEVEL });
+  });
+
+  test('has the format version of all other files', () => {
+    // Read from the source, so that the constant of a new kind of file is checked too.
+    const constants = listFiles(['storage'], ['.ts']).flatMap((path) =>
+      [...read(path).matchAll(/\bconst (?!JOURNAL_VERSION)\w*VERSION = (\d+)/g)].map(([, value]) => ({
+        path,
+        value: Number(value),
+      })),
+    );
+    expect(constants.map(({ path }) => path)).toContain('storage/store/manifest.ts');
+    expect(constants.filter(({ value }) => value !== current.fileFormat)).toEqual([]);
+  });
+});
+
+test('the table keeps the first two releases', () => {
+  expect(releases.slice(0, 2).map(({ commit }) => commit)).toEqual(['69c7f60', '8038d06']);
+});
+
+test.each(earlierReleases())(
+  'commit $commit has a golden directory of its own',
+  ({ commit, goldenDirectory }) => {
+    expect(goldenDirectory).not.toBeNull();
+    expect(readdirSync(goldenDirectory!)).toEqual(
+      expect.arrayContaining(['closed.json.gz', 'closed.txt', 'crashed.json.gz', 'crashed.txt']),
+    );
+    expect(read(join(goldenDirectory!, 'README.md'))).toContain(commit);
+  },
+);
+
+test('the changelog has a section for each version, newest first', () => {
+  const headings = [...read('CHANGELOG.md').matchAll(/^## (\S+)/gm)].map(([, heading]) => heading);
+  expect(headings).toEqual([...new Set(releases.map((release) => release.version))].reverse());
+});
+
+test.each(['README.md', 'docs/embedding.md'])('%s names no tarball of another version', (page) => {
+  const names = read(page).match(/pyralog-[\d.]+\.tgz/g) ?? [];
+  expect(names.filter((name) => name !== `pyralog-${version}.tgz`)).toEqual([]);
+});
+
+test('a malformed row is rejected, not skipped', () => {
+  const page = read('docs/releasing.md').replace('`8038d06` |', '8038d06 |');
+  expect(() => parseReleases(page)).toThrow('malformed row: | 0.1.0 | 8038d06 |');
+});
