@@ -4,9 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
 
-// Processes of their own take their time on a busy machine.
-jest.setTimeout(60_000);
-
 const page = readFileSync('docs/embedding.md', 'utf8') + readFileSync('docs/testing.md', 'utf8');
 const examples = new Map(
   [...page.matchAll(/<!-- example: (\S+) -->\n```ts\n([\s\S]*?)```/g)].map(([, name, text]) => [
@@ -18,7 +15,7 @@ let folder: PackageFolder;
 
 beforeAll(() => {
   folder = makePackageFolder({ types: true });
-}, 60_000);
+});
 afterAll(() => folder.remove());
 
 test('they pass, leave no handle open, and jest ends by itself', () => {
@@ -44,7 +41,7 @@ test('they pass, leave no handle open, and jest ends by itself', () => {
     readonly openHandles: readonly unknown[];
   };
   expect(result).toMatchObject({ numPassedTests: 4, numTotalTests: 4, openHandles: [] });
-}, 60_000);
+});
 
 test('their types hold', () => {
   const files = [...examples].map(([name, text]) => folder.write(name, text));
@@ -53,4 +50,4 @@ test('their types hold', () => {
   const roots = ['--typeRoots', join(__dirname, '../../node_modules/@types')];
   const tsc = join(__dirname, '../../node_modules/.bin/tsc');
   expect(runIn(folder, tsc, ...words, ...types, ...roots, ...files)).toBe('');
-}, 30_000);
+});

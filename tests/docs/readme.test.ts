@@ -2,8 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
 
-jest.setTimeout(60_000);
-
 const examples = [...readFileSync('README.md', 'utf8').matchAll(/```js\n([\s\S]*?)```/g)].map(
   ([, text]) => text!,
 );

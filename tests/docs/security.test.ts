@@ -1,14 +1,19 @@
-// The lines of docs/security.md that lead from nothing to passwords over TLS run as they are shown.
+/**
+ * The lines of docs/security.md that lead from nothing to passwords over TLS run as they are shown.
+ *
+ * @jest-environment ./tests/support/jest/broker-environment.cjs
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { makePackageFolder, type PackageFolder } from '../support/package-folder';
-
-jest.setTimeout(60_000);
+import { freePort } from '../support/ports';
 
 let folder: PackageFolder;
 let server: ChildProcess | null = null;
+let serverLog = '';
+Object.assign(globalThis, { brokerLogs: () => serverLog });
+
 beforeAll(() => {
   folder = makePackageFolder({ types: false });
   const command = folder.program.map((word) => `'${word}'`).join(' ');
@@ -22,14 +27,6 @@ afterAll(async () => {
   }
   folder.remove();
 });
-
-async function freePort(): Promise<number> {
-  const probe = createServer();
-  await new Promise<void>((bound) => probe.listen(0, bound));
-  const { port } = probe.address() as { readonly port: number };
-  await new Promise((closed) => probe.close(closed));
-  return port;
-}
 
 function shell(lines: string): ChildProcess {
   const env = { ...process.env, PATH: `${join(folder.path, 'bin')}${delimiter}${process.env.PATH}` };
@@ -59,6 +56,11 @@ test('from nothing to passwords over TLS in ten lines', async () => {
   expect(blocks.join('').trim().split('\n')).toHaveLength(10);
   const [starting, using] = blocks.map((text) => text.replaceAll('9093', port));
   server = shell(starting!);
+  for (const stream of [server.stdout!, server.stderr!]) {
+    stream.on('data', (chunk) => {
+      serverLog += chunk;
+    });
+  }
   expect(await printed(server, 'serves Kafka')).toContain('serves Kafka');
   expect(await printed(shell(using!))).toBe('alice added\n');
   const reading = using!

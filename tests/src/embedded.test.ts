@@ -11,9 +11,8 @@ import { Reader } from '../../src/client/reader';
 import { createTopics } from '../../src/client/topics';
 import { Broker, type BrokerOptions, type LogEntry } from '../../src/embedded';
 import { makePackageFolder, type PackageFolder, runIn } from '../support/package-folder';
-
-// Child processes are slow on a busy machine.
-jest.setTimeout(60_000);
+import { freePort } from '../support/ports';
+import { waitUntil } from '../support/wait';
 
 const open: { stop(): Promise<void> }[] = [];
 const clusters: Cluster[] = [];
@@ -34,7 +33,7 @@ async function start(options: BrokerOptions = {}): Promise<Broker> {
   return broker;
 }
 
-function clusterOf(broker: Broker, timeoutMs = 5_000): Cluster {
+function clusterOf(broker: Broker, timeoutMs = 60_000): Cluster {
   const { host, port } = broker;
   const cluster = new Cluster({ bootstrap: [{ host, port }], clientId: 'test', timeoutMs });
   clusters.push(cluster);
@@ -153,7 +152,7 @@ test('several listeners, and an IPv6 address', async () => {
     const cluster = new Cluster({
       bootstrap: [{ host: '127.0.0.1', port }],
       clientId: 'test',
-      timeoutMs: 5_000,
+      timeoutMs: 60_000,
     });
     clusters.push(cluster);
     expect((await cluster.describe([])).brokers).toMatchObject([{ host: '127.0.0.1', port }]);
@@ -192,19 +191,24 @@ BROKER_OPTIONS: option storage: "disk": expected 'memory', { memoryBytesMax } fr
 test('at the memory limit appends are refused, reads go on, and other brokers are not affected', async () => {
   const broker = await start({ storage: { memoryBytesMax: 32 * 1024 * 1024 }, log: 'silent' });
   // The error is retriable, so the client retries until its timeout.
-  const cluster = clusterOf(broker, 500);
+  const impatient = clusterOf(broker, 500);
+  const cluster = clusterOf(broker);
   await produce(cluster, 't', 'first');
   const large = Buffer.alloc(900_000, 1);
-  const failure = await problemOf(
-    (async () => {
-      for (let count = 0; count < 100; count++) await produce(cluster, 't', large);
-    })(),
-  );
-  expect(failure).toBeInstanceOf(RefusedError);
+  // On a busy machine the short timeout may also end a request that the broker has not rejected.
+  const failure = await waitUntil('the broker to reject an append', async () => {
+    const error = await problemOf(
+      (async () => {
+        for (let count = 0; count < 100; count++) await produce(impatient, 't', large);
+      })(),
+    );
+    if (error instanceof RefusedError) return error;
+    throw error;
+  });
   expect(failure.code).toBe('KAFKA_STORAGE_ERROR');
   expect(await read(cluster, 't', 1)).toEqual(['first']);
   await produce(clusterOf(await start()), 't', large);
-}, 30_000);
+});
 
 test('log entries go to the function of the program, whose errors do not affect the broker', async () => {
   const entries: LogEntry[] = [];
@@ -214,7 +218,7 @@ test('log entries go to the function of the program, whose errors do not affect 
   });
   const cluster = clusterOf(broker);
   await cluster.describe([]);
-  await expect(clusterOf(broker).describe([])).rejects.toThrow();
+  await expect(clusterOf(broker, 5_000).describe([])).rejects.toThrow();
   expect(entries).toContainEqual({
     level: 'warn',
     message: 'Refusing a connection from 127.0.0.1: max.connections.per.ip=1 are open',
@@ -223,10 +227,9 @@ test('log entries go to the function of the program, whose errors do not affect 
 });
 
 test('await using stops the broker at the end of the block, and a second stop returns the same result', async () => {
-  let port = 0;
+  const port = await freePort();
   {
-    await using broker = await Broker.start();
-    port = broker.port;
+    await using broker = await Broker.start({ port });
     await clusterOf(broker).describe([]);
   }
   const gone = new Cluster({ bootstrap: [{ host: '127.0.0.1', port }], clientId: 'test', timeoutMs: 1_000 });
@@ -240,7 +243,7 @@ test('a stop does not wait for a long poll', async () => {
   const cluster = clusterOf(broker);
   await produce(cluster, 't', 'a');
   const positions = [{ topic: 't', partition: 0, offset: 1, endOffset: null }];
-  const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 60_000 });
+  const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 600_000 });
   const polled = reader.poll().catch(() => []);
   await cluster.describe(['t']);
   await broker.stop();
@@ -251,7 +254,7 @@ describe('as an installed package', () => {
   let folder: PackageFolder;
   beforeAll(() => {
     folder = makePackageFolder({ types: true });
-  }, 60_000);
+  });
   afterAll(() => folder.remove());
 
   test('the package works with require and import, and the process ends by itself after a stop', () => {
@@ -328,7 +331,7 @@ describe('as an installed package', () => {
     // One broker takes more than a megabyte of heap and buffers, so 60 leaked ones would exceed this by far.
     expect(result.heap).toBeLessThan(2_000_000);
     expect(result.buffers).toBeLessThan(8_000_000);
-  }, 60_000);
+  });
 
   test.each([
     ['node16', ['a.mts', 'a.cts']],
@@ -372,7 +375,7 @@ test('several nodes form a cluster that survives the stop of one', async () => {
   expect(broker.nodes.map(({ nodeId }) => nodeId)).toEqual([0, 1, 2]);
   expect(broker.bootstrapServers.split(',')).toHaveLength(3);
   const bootstrap = broker.nodes.map(({ host, port }) => ({ host, port }));
-  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
+  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 60_000 });
   clusters.push(cluster);
   await produce(cluster, 'orders', 'before');
   await broker.nodes[0]!.stop();

@@ -1,5 +1,10 @@
-// The command line: the real bundle in a real process on a real directory.
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+/**
+ * The command line: the real bundle in a real process on a real directory.
+ *
+ * @jest-environment ./tests/support/jest/broker-environment.cjs
+ */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import {
   closeSync,
   constants,
@@ -11,99 +16,71 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { connect, createServer, type Server } from 'node:net';
+import { connect, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { buildSync } from 'esbuild';
 import { Kafka, logLevel } from 'kafkajs';
 import { createAndWait, untilServed, withAdmin } from '../../compat-tests/topics';
-
-// Child processes are slow on a busy machine.
-jest.setTimeout(60_000);
+import { BrokerProcess } from '../support/broker-process';
+import { makePackageFolder } from '../support/package-folder';
+import { canConnect, freePort, freePorts } from '../support/ports';
+import { waitUntil } from '../support/wait';
+import { watchBrokers } from '../support/watch-brokers';
 
 let bundle: string;
 let work: string;
-const running = new Set<ChildProcess>();
 
 beforeAll(() => {
   work = mkdtempSync(join(tmpdir(), 'pyralog-main-'));
-  // Inside the project, where the packages that are not bundled are found.
-  bundle = join(__dirname, '../../node_modules/.cache/pyralog', `main-${process.pid}.js`);
-  buildSync({
-    entryPoints: [join(__dirname, '../../src/main.ts')],
-    outfile: bundle,
-    bundle: true,
-    platform: 'node',
-    target: 'node20',
-    format: 'cjs',
-    packages: 'external',
-    logLevel: 'warning',
-  });
+  bundle = makePackageFolder({ types: false }).program[1]!;
 });
+afterAll(() => rmSync(work, { recursive: true, force: true, maxRetries: 5 }));
+watchBrokers();
 
-afterAll(() => {
-  for (const child of running) child.kill('SIGKILL');
-  rmSync(work, { recursive: true, force: true });
-  rmSync(bundle, { force: true });
-});
+/** The messages of a log, or plain lines. */
+const messagesOf = (output: string): string[] =>
+  output
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => (line.startsWith('{') ? (JSON.parse(line) as { msg: string }).msg : line));
 
-interface Started {
-  readonly child: ChildProcess;
-  /** Messages of the log, or plain lines. */
-  readonly lines: string[];
-  readonly exit: Promise<number | null>;
+class Started extends BrokerProcess {
+  readonly exit = this.exited.then(({ code }) => code);
+
+  get lines(): string[] {
+    return messagesOf(this.log());
+  }
 }
+
+const run = (env: Readonly<Record<string, string>>, program: string, ...args: string[]): Started =>
+  new Started({ command: [program], args, env });
 
 const pyralog = (...options: string[]): Started => run({}, process.execPath, bundle, ...options);
 
-function run(env: Readonly<Record<string, string>>, program: string, ...words: string[]): Started {
-  const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } });
-  running.add(child);
-  const lines: string[] = [];
-  let rest = '';
-  const read = (chunk: Buffer): void => {
-    const parts = (rest + chunk.toString()).split('\n');
-    rest = parts.pop()!;
-    for (const part of parts)
-      lines.push(part.startsWith('{') ? (JSON.parse(part) as { msg: string }).msg : part);
-  };
-  child.stdout.on('data', read);
-  child.stderr.on('data', read);
-  const exit = new Promise<number | null>((done) => child.once('close', done));
-  void exit.then(() => running.delete(child));
-  return { child, lines, exit };
-}
+const NO_FIXED_PORTS = ['--port', '0', '--admin-port', '-1'];
 
-async function serving(started: Started): Promise<number> {
-  for (const deadlineMs = performance.now() + 20_000; performance.now() < deadlineMs; ) {
-    const line = started.lines.find((text) => text.includes('serves Kafka on'));
-    if (line !== undefined) return Number(/:(\d+)$/.exec(line)![1]);
-    if (started.child.exitCode !== null) break;
-    await new Promise((turn) => setImmediate(turn));
-  }
-  throw new Error(`not started: ${started.lines.join('\n')}`);
-}
+const startIn = (directory: string): Started => pyralog('start', ...NO_FIXED_PORTS, '--data-dir', directory);
 
 const failure = (...options: string[]): Promise<string> => ended(pyralog(...options));
 
-async function ended({ exit, lines }: Started): Promise<string> {
-  const code = await exit;
-  return [`exit ${code}`, ...lines].join('\n').replaceAll(work, 'WORK');
+async function ended(started: Started): Promise<string> {
+  const code = await started.exit;
+  return [`exit ${code}`, ...started.lines].join('\n').replaceAll(work, 'WORK');
 }
 
-async function freePort(): Promise<{ server: Server; port: number }> {
-  const server = createServer();
-  await new Promise<void>((bound) => server.listen(0, () => bound()));
-  return { server, port: (server.address() as { port: number }).port };
+async function occupy(port: number): Promise<Server> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  await once(server.listen(port), 'listening');
+  return server;
 }
 
 test('start, stop in order, start again on the same directory: the same cluster', async () => {
   const directory = join(work, 'twice');
   const identities: string[] = [];
   for (let round = 0; round < 2; round++) {
-    const broker = pyralog('start', '--port', '0', '--data-dir', directory);
-    expect(await serving(broker)).toBeGreaterThan(0);
+    const broker = startIn(directory);
+    await broker.serving();
+    expect(broker.port).toBeGreaterThan(0);
     identities.push(readFileSync(join(directory, 'identity')).toString('hex'));
     broker.child.kill('SIGTERM');
     expect(await broker.exit).toBe(0);
@@ -114,12 +91,12 @@ test('start, stop in order, start again on the same directory: the same cluster'
 
 test('the directory of a killed broker can be opened by the next one', async () => {
   const directory = join(work, 'killed');
-  const first = pyralog('start', '--port', '0', '--data-dir', directory);
-  await serving(first);
+  const first = startIn(directory);
+  await first.serving();
   first.child.kill('SIGKILL');
   await first.exit;
-  const second = pyralog('start', '--port', '0', '--data-dir', directory);
-  await serving(second);
+  const second = startIn(directory);
+  await second.serving();
   second.child.kill('SIGINT');
   expect(await second.exit).toBe(0);
 });
@@ -141,7 +118,8 @@ test('a formatted directory belongs to its cluster from the first start on, with
     `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=${login}\n`,
   );
   const broker = pyralog('kafka-server-start', file, '--override', 'num.partitions=2');
-  const server = `127.0.0.1:${await serving(broker)}`;
+  await broker.serving();
+  const server = broker.address;
   const asked = pyralog('kafka-cluster', 'cluster-id', '--bootstrap-server', server, '--config', user);
   expect(await asked.exit).toBe(0);
   expect(asked.lines).toEqual([`Cluster ID: ${id}`]);
@@ -154,12 +132,12 @@ test('--host limits the listener and the admin port to one address, and leaves o
   const file = join(work, 'hosts.properties');
   writeFileSync(
     file,
-    'listeners=CONTROLLER://:9093,PLAINTEXT://:0\ncontroller.listener.names=CONTROLLER\nadmin.port=0\n',
+    `listeners=CONTROLLER://:${await freePort()},PLAINTEXT://:0\ncontroller.listener.names=CONTROLLER\nadmin.port=0\n`,
   );
   const broker = pyralog('start', file, '--host', '127.0.0.1', '--data-dir', join(work, 'host'));
-  await serving(broker);
+  await broker.serving();
   expect(broker.lines.find((line) => line.includes('serves Kafka on'))).toMatch(/ on 127\.0\.0\.1:\d+$/);
-  while (Number.isNaN(adminPort(broker))) await new Promise((turn) => setImmediate(turn));
+  await broker.adminPort();
   expect(broker.lines.join('\n')).toMatch(/Health and metrics on 127\.0\.0\.1:/);
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
@@ -169,36 +147,19 @@ test('--host limits the listener and the admin port to one address, and leaves o
 });
 
 describe('--processes', () => {
-  async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
-    for (const endMs = performance.now() + 40_000; !(await isTrue()); await delay(20))
-      expect(performance.now()).toBeLessThan(endMs);
-  }
-
-  const isFree = (port: number): Promise<boolean> =>
-    new Promise((tell) => {
-      const server = createServer().once('error', () => tell(false));
-      server.listen(port, () => server.close(() => tell(true)));
-    });
-
-  /** The first of six ports in a row, below those that the system hands out. */
-  async function freePorts(): Promise<number> {
-    for (let first = 23_000 + (process.pid % 400) * 10; ; first += 10) {
-      const found = await Promise.all([0, 1, 2, 3, 4, 5].map((at) => isFree(first + at)));
-      if (!found.includes(false)) return first;
-    }
-  }
-
   const start = (name: string, port: number, ...more: string[]): Started =>
     pyralog('start', '--processes', '3', '--port', String(port), '--data-dir', join(work, name), ...more);
 
   const pidsOf = ({ lines }: Started, node: number): number[] =>
     lines.flatMap((line) => new RegExp(`^Node ${node} is process (\\d+)$`).exec(line)?.[1] ?? []).map(Number);
 
-  const allServe = ({ lines }: Started, port: number): Promise<void> =>
-    until(() => lines.some((line) => line.includes('serves Kafka on') && line.endsWith(`:${port}`)));
+  const allServe = (started: Started, port: number) =>
+    started.waitForLog(new RegExp(`serves Kafka on \\S+:${port}"`));
+
+  const firstOfSixPorts = async (): Promise<number> => (await freePorts(6))[0]!;
 
   test('brokers share the partitions, one that dies comes back, and one signal stops all', async () => {
-    const port = await freePorts();
+    const port = await firstOfSixPorts();
     const first = start('processes', port, '--admin-port', String(port + 3));
     await allServe(first, port);
     const address = `127.0.0.1:${port}`;
@@ -214,6 +175,7 @@ describe('--processes', () => {
       messages: [0, 1, 2].map((partition) => ({ partition, value: 'a' })),
     });
     await producer.disconnect();
+    await first.waitForLog(new RegExp(`Health and metrics on \\S+:${port + 5}"`));
     expect(await (await fetch(`http://127.0.0.1:${port + 5}/version`)).json()).toMatchObject({ nodeId: 2 });
 
     // A client of another machine must not be sent to its own.
@@ -223,7 +185,7 @@ describe('--processes', () => {
     }
 
     process.kill(pidsOf(first, 2)[0]!, 'SIGKILL');
-    await until(() => pidsOf(first, 2).length === 2);
+    await first.waitUntil('node 2 to restart', () => pidsOf(first, 2).length === 2);
     expect(first.lines).toContain('Node 2 has ended by SIGKILL, and starts again');
     const ends = await withAdmin(address, async (admin) => {
       await untilServed(admin, 'spread');
@@ -239,18 +201,18 @@ describe('--processes', () => {
   });
 
   test('no broker outlives a command that is killed', async () => {
-    const port = await freePorts();
+    const port = await firstOfSixPorts();
     const first = start('orphans', port, '--admin-port', '-1');
     await allServe(first, port);
-    expect([await isFree(port + 1), await isFree(port + 2)]).toEqual([false, false]);
+    const listening = () => Promise.all([canConnect(port + 1), canConnect(port + 2)]);
+    expect(await listening()).toEqual([true, true]);
     first.child.kill('SIGKILL');
-    await until(async () => (await isFree(port + 1)) && (await isFree(port + 2)));
+    await waitUntil('the other nodes to close their ports', async () => !(await listening()).includes(true));
   });
 
   test('a broker that cannot start ends the command, with its reason', async () => {
-    const port = await freePorts();
-    const taken = createServer((socket) => socket.destroy());
-    await new Promise<void>((bound) => taken.listen(port + 2, bound));
+    const port = await firstOfSixPorts();
+    const taken = await occupy(port + 2);
     const first = start('taken', port, '--admin-port', '-1');
     expect(await first.exit).toBe(1);
     taken.close();
@@ -265,7 +227,7 @@ describe('--processes', () => {
     expect(await failure('start', '--processes', '2', '--data-dir', data)).toBe(
       'exit 1\nWORK/single has the data of a single broker, which --processes does not take over: name another --data-dir',
     );
-    const port = await freePorts();
+    const port = await firstOfSixPorts();
     const nodes = pyralog(
       'start',
       '--nodes',
@@ -293,8 +255,8 @@ describe('--processes', () => {
 });
 
 test('a signal that comes twice at once is one orderly stop', async () => {
-  const broker = pyralog('start', '--port', '0', '--data-dir', join(work, 'signalled'));
-  await serving(broker);
+  const broker = startIn(join(work, 'signalled'));
+  await broker.serving();
   broker.child.kill('SIGTERM');
   broker.child.kill('SIGINT');
   expect(await broker.exit).toBe(0);
@@ -306,7 +268,7 @@ test('a hangup stops the broker in order, unless nohup has started it', async ()
   const start = ['start', '--port', '0', '--override', 'admin.port=-1', '--data-dir'];
   const plain = run({ _: process.execPath }, process.execPath, bundle, ...start, join(work, 'hangup'));
   const kept = run({ _: '/usr/bin/nohup' }, process.execPath, bundle, ...start, join(work, 'nohup'));
-  await Promise.all([serving(plain), serving(kept)]);
+  await Promise.all([plain.serving(), kept.serving()]);
   for (const { child } of [kept, plain]) child.kill('SIGHUP');
   expect(await plain.exit).toBe(0);
   expect(plain.lines.slice(-2)).toEqual(['SIGHUP: stopping', 'Stopped']);
@@ -317,21 +279,35 @@ test('a hangup stops the broker in order, unless nohup has started it', async ()
 
 // npx signals its shell. dash dies of that and does not tell the program that it runs.
 test('a broker that npx has started stops when the shell between them is ended', async () => {
-  const words = `"$0" "${bundle}" start --port 0 --data-dir "${join(work, 'npx')}"; exit`;
-  const shell = run({ npm_lifecycle_script: 'pyralog start' }, 'sh', '-c', words, process.execPath);
-  await serving(shell);
-  shell.child.kill('SIGTERM');
-  // Closed when the broker, too, has left standard output.
-  await shell.exit;
-  expect(shell.lines.slice(-2)).toEqual(['npm has ended: stopping', 'Stopped']);
+  const script = `"$0" "${bundle}" start ${NO_FIXED_PORTS.join(' ')} --data-dir "${join(work, 'npx')}"; exit`;
+  const env = { ...process.env, npm_lifecycle_script: 'pyralog start' };
+  // A pipe, because it closes only when the broker has exited too.
+  const shell = spawn('sh', ['-c', script, process.execPath], { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const closed = once(shell, 'close');
+  let output = '';
+  shell.stdout.on('data', (chunk) => {
+    output += chunk;
+  });
+  try {
+    await waitUntil('the broker to serve', () => output.includes('serves Kafka on'), { state: () => output });
+  } finally {
+    shell.kill('SIGTERM');
+  }
+  await closed;
+  expect(messagesOf(output).slice(-2)).toEqual(['npm has ended: stopping', 'Stopped']);
 });
 
 test('the script of npm start leaves no shell between npm and the broker', async () => {
   const { scripts } = JSON.parse(readFileSync(join(__dirname, '../../package.json'), 'utf8'));
   const script = (scripts.start as string).replace('dist/pyralog.js', `"${bundle}"`);
   // With a command behind it no shell gives up its process by itself.
-  const shell = run({}, 'sh', '-c', `${script} --port 0 --data-dir "${join(work, 'npm')}"; exit`);
-  await serving(shell);
+  const shell = run(
+    {},
+    'sh',
+    '-c',
+    `${script} ${NO_FIXED_PORTS.join(' ')} --data-dir "${join(work, 'npm')}"; exit`,
+  );
+  await shell.serving();
   shell.child.kill('SIGTERM');
   expect(await shell.exit).toBe(0);
   expect(shell.lines.slice(-2)).toEqual(['SIGTERM: stopping', 'Stopped']);
@@ -341,17 +317,20 @@ test('a log that is not read keeps no client waiting, nor the end of the process
   const pipe = join(work, 'log-pipe');
   execFileSync('mkfifo', [pipe]);
   const reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
-  const { server, port } = await freePort();
-  await new Promise((closed) => server.close(closed));
+  const port = await freePort();
   const words = ['start', '--port', String(port), '--data-dir', join(work, 'unread')];
   const limit = ['--override', 'max.connections.per.ip=1', '--override', 'admin.port=-1'];
-  const writer = openSync(pipe, 'w');
-  const child = spawn(process.execPath, [bundle, ...words, ...limit], {
-    stdio: ['ignore', writer, 'inherit'],
-  });
-  running.add(child);
-  closeSync(writer);
-  const exit = new Promise((done) => child.once('close', done));
+  const broker = run(
+    {},
+    'sh',
+    '-c',
+    `exec "$@" > "${pipe}"`,
+    'sh',
+    process.execPath,
+    bundle,
+    ...words,
+    ...limit,
+  );
   const dial = (): Promise<boolean> =>
     new Promise((end) => {
       const socket = connect(port, '127.0.0.1');
@@ -359,12 +338,10 @@ test('a log that is not read keeps no client waiting, nor the end of the process
       socket.once('end', () => end(true));
       socket.resume();
     });
-  const client = await new Promise<ReturnType<typeof connect>>((connected) => {
-    const attempt = (): void => {
-      const socket = connect(port, '127.0.0.1', () => connected(socket));
-      socket.once('error', () => setImmediate(attempt));
-    };
-    attempt();
+  const client = await broker.waitUntil('a connection', async (): Promise<Socket> => {
+    const socket = connect(port, '127.0.0.1');
+    await once(socket, 'connect');
+    return socket.on('error', () => {});
   });
   // Each refusal is a line; a pipe holds some hundred of them.
   for (let round = 0; round < 50; round++) await Promise.all(Array.from({ length: 40 }, dial));
@@ -372,18 +349,18 @@ test('a log that is not read keeps no client waiting, nor the end of the process
   // ApiVersions, version 0.
   client.write(Buffer.from('0000000a00120000000000070000', 'hex'));
   expect((await answered).readInt32BE(4)).toBe(7);
-  child.kill('SIGTERM');
-  expect(await exit).toBe(0);
+  await broker.stop();
   closeSync(reader);
 });
 
 test('a properties file with a controller listener starts; unknown keys warn; --port keeps the host', async () => {
   const file = join(work, 'server.properties');
+  const controllerPort = await freePort();
   const properties = {
     'process.roles': 'broker,controller',
     'node.id': '5',
-    'controller.quorum.voters': '5@localhost:9093',
-    listeners: 'PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:9093',
+    'controller.quorum.voters': `5@localhost:${controllerPort}`,
+    listeners: `PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:${controllerPort}`,
     'controller.listener.names': 'CONTROLLER',
     'log.dirs': join(work, 'from-file'),
     'made.up': '1',
@@ -395,7 +372,7 @@ test('a properties file with a controller listener starts; unknown keys warn; --
       .join('\n'),
   );
   const broker = pyralog('start', file, '--port', '0');
-  await serving(broker);
+  await broker.serving();
   expect(broker.lines).toContain('Unknown configuration key made.up is ignored.');
   expect(broker.lines.join('\n')).toContain('serves Kafka on 127.0.0.1:');
   expect(existsSync(join(work, 'from-file', 'identity'))).toBe(true);
@@ -413,7 +390,7 @@ test('start --env takes the variables of a container, and names them in its mess
     KAFKA_CREATE_TOPICS_SEPARATOR: ';',
   };
   const broker = run(env, process.execPath, bundle, 'start', '--env');
-  await serving(broker);
+  await broker.serving();
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
   // Test containers of three languages wait for these.
@@ -432,14 +409,13 @@ test('start --env takes the variables of a container, and names them in its mess
 
 test('errors of the user have a message of one line and exit code 1', async () => {
   const inUse = join(work, 'in-use');
-  const holder = pyralog('start', '--port', '0', '--data-dir', inUse);
-  await serving(holder);
-  const { server, port } = await freePort();
   const newer = join(work, 'newer');
-  const made = pyralog('start', '--port', '0', '--data-dir', newer);
-  await serving(made);
-  made.child.kill('SIGTERM');
-  await made.exit;
+  const ofNodeOne = join(work, 'node-1');
+  const [holder, ...stopped] = [inUse, newer, ofNodeOne].map(startIn);
+  await Promise.all([holder!, ...stopped].map((broker) => broker.serving()));
+  await Promise.all(stopped.map((broker) => broker.stop()));
+  const port = await freePort();
+  const server = await occupy(port);
   const identity = readFileSync(join(newer, 'identity'));
   identity.writeUInt32LE(99, 4);
   writeFileSync(join(newer, 'identity'), identity);
@@ -448,52 +424,43 @@ test('errors of the user have a message of one line and exit code 1', async () =
   // Without the admin port, whose message would appear only in slow starts.
   const start = (...options: string[]) => failure('start', '--override', 'admin.port=-1', ...options);
   const startEnv = (env: Readonly<Record<string, string>>, ...dialect: readonly string[]) => {
-    const all = { KAFKA_LOG_DIRS: join(work, 'e'), KAFKA_ADMIN_PORT: '-1', ...env };
+    const all = { KAFKA_LOG_DIRS: mkdtempSync(join(work, 'env-')), KAFKA_ADMIN_PORT: '-1', ...env };
     return ended(run(all, process.execPath, bundle, 'start', '--env', ...dialect));
   };
   const seed = join(work, 'seed.jsonl');
   writeFileSync(seed, '{"topic":"orders"}\n{"topic":"returns","partitions":"3"}\n');
   const report = {
-    'port in use': await start('--port', String(port), '--data-dir', join(work, 'p')),
-    'directory in use': await start('--port', '0', '--data-dir', inUse),
-    'directory of a newer format': await start('--port', '0', '--data-dir', newer),
-    'a file where the directory should be': await start(
-      '--port',
-      '0',
-      '--data-dir',
-      join(work, 'file', 'data'),
-    ),
-    'another node id': await start(
-      '--port',
-      '0',
-      '--data-dir',
-      inUse.replace('in-use', 'twice'),
-      '--override',
-      'node.id=9',
-    ),
-    'a bad value': await start('--override', 'num.partitions=many'),
-    'no key': await start('--override', 'many'),
-    'a bad port': await start('--port', '70000'),
-    'two directories': await start('--override', 'log.dirs=/a,/b'),
-    'a missing file': await start(join(work, 'missing.properties')),
-    'a broken seed': await start('--seed', seed),
-    'a wrong variable': await startEnv({ KAFKA_NUM_PARTITIONS: 'many' }),
-    'a missing variable': await startEnv({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' }, 'confluent'),
-    'a port of a variable in use': await startEnv({ KAFKA_LISTENERS: `PLAINTEXT://127.0.0.1:${port}` }),
-    'a file where the directory of a variable should be': await startEnv({
+    'port in use': start('--port', String(port), '--data-dir', join(work, 'p')),
+    'directory in use': start('--port', '0', '--data-dir', inUse),
+    'directory of a newer format': start('--port', '0', '--data-dir', newer),
+    'a file where the directory should be': start('--port', '0', '--data-dir', join(work, 'file', 'data')),
+    'another node id': start('--port', '0', '--data-dir', ofNodeOne, '--override', 'node.id=9'),
+    'a bad value': start('--override', 'num.partitions=many'),
+    'no key': start('--override', 'many'),
+    'a bad port': start('--port', '70000'),
+    'two directories': start('--override', 'log.dirs=/a,/b'),
+    'a missing file': start(join(work, 'missing.properties')),
+    'a broken seed': start('--seed', seed),
+    'a wrong variable': startEnv({ KAFKA_NUM_PARTITIONS: 'many' }),
+    'a missing variable': startEnv({ KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' }, 'confluent'),
+    'a port of a variable in use': startEnv({ KAFKA_LISTENERS: `PLAINTEXT://127.0.0.1:${port}` }),
+    'a file where the directory of a variable should be': startEnv({
+      KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:0',
       KAFKA_LOG_DIRS: join(work, 'file', 'data'),
     }),
   };
+  const outputs = await Promise.all(
+    Object.entries(report).map(async ([name, output]) => `${name}: ${await output}`),
+  );
   server.close();
-  holder.child.kill('SIGTERM');
-  await holder.exit;
-  const text = Object.entries(report)
-    .map(([name, lines]) => `${name}: ${lines.replaceAll('\n', ' | ').replaceAll(`:${port}`, ':PORT')}`)
+  await holder!.stop();
+  const text = outputs
+    .map((output) => output.replaceAll('\n', ' | ').replaceAll(`:${port}`, ':PORT'))
     .join('\n');
   const file = join(__dirname, 'testdata', 'start-failures.txt');
   if (process.env.UPDATE === '1') writeFileSync(file, `${text}\n`);
   expect(`${text}\n`).toBe(readFileSync(file, 'utf8'));
-}, 60_000);
+});
 
 test('help names the command and its options; the version is that of the package', async () => {
   expect(await failure('--version')).toBe(
@@ -503,16 +470,12 @@ test('help names the command and its options; the version is that of the package
   for (const option of ['--override', '--port', '--data-dir', 'config']) expect(help).toContain(option);
 });
 
-const adminPort = (started: Started): number =>
-  Number(/:(\d+)$/.exec(started.lines.find((text) => text.startsWith('Health and metrics on')) ?? '')?.[1]);
-
 test('an explicit admin port that is in use ends the start', async () => {
   const broker = pyralog('start', '--port', '0', '--admin-port', '0', '--data-dir', join(work, 'admin'));
-  await serving(broker);
-  while (Number.isNaN(adminPort(broker))) await new Promise((turn) => setImmediate(turn));
-  const answer = await fetch(`http://localhost:${adminPort(broker)}/readyz`);
+  await broker.serving();
+  const taken = String(await broker.adminPort());
+  const answer = await fetch(`http://localhost:${taken}/readyz`);
   expect([answer.status, await answer.text()]).toEqual([200, 'ready\n']);
-  const taken = String(adminPort(broker));
   const second = ['start', '--port', '0', '--data-dir', join(work, 'admin2'), '--admin-port', taken];
   expect(await failure(...second)).toContain(`Port in use: cannot listen on *:${taken} (admin)`);
   broker.child.kill('SIGTERM');
@@ -524,19 +487,17 @@ test('without a properties file the default admin port is used if it is free, wi
   const file = join(work, 'admin.properties');
   writeFileSync(file, '');
   const broker = pyralog('start', file, ...options);
-  await serving(broker);
+  await broker.serving();
   broker.child.kill('SIGTERM');
   await broker.exit;
   expect(broker.lines.join('\n')).not.toMatch(/admin|Health/);
   const plain = pyralog('start', '--port', '0', '--data-dir', join(work, 'admin3'));
   const other = pyralog('start', '--port', '0', '--data-dir', join(work, 'admin4'));
-  await Promise.all([serving(plain), serving(other)]);
+  await Promise.all([plain.serving(), other.serving()]);
   const told = ({ lines }: Started) =>
     lines.filter((line) => /^Health and metrics on|there is no admin port/.test(line));
-  for (const deadlineMs = performance.now() + 10_000; performance.now() < deadlineMs; ) {
-    if (told(plain).length + told(other).length === 2) break;
-    await new Promise((turn) => setImmediate(turn));
-  }
+  for (const each of [plain, other])
+    await each.waitUntil('a line about the admin port', () => told(each).length > 0);
   expect(told(plain).concat(told(other)).sort().at(-1)).toBe(
     'Port in use: cannot listen on *:9644 (admin); there is no admin port. --admin-port N takes another.',
   );
@@ -544,4 +505,4 @@ test('without a properties file the default admin port is used if it is free, wi
     child.kill('SIGTERM');
     expect(await exit).toBe(0);
   }
-}, 30_000);
+});

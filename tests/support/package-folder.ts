@@ -1,9 +1,9 @@
 /**
- * A folder with the package installed in `node_modules/pyralog`, built by docker/build.mjs. It
- * lies inside the project, where the dependencies are found, and outside node_modules, which jest ignores.
+ * Folders from which the package can be imported. docker/build.mjs builds it once per jest run, inside the
+ * project, where its dependencies are found.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const root = join(__dirname, '../..');
@@ -17,15 +17,45 @@ export interface PackageFolder {
   remove(): void;
 }
 
+function runFolder(): string {
+  const folder = process.env.PYRALOG_TEST_RUN;
+  if (folder === undefined) throw new Error('tests/support/jest/global-setup.cjs has not run');
+  return folder;
+}
+
+/** Creates `target` unless it exists. The rename is atomic, so no worker sees another's unfinished build. */
+function buildOnce(target: string, build: (staging: string) => string): void {
+  if (existsSync(target)) return;
+  const built = build(mkdtempSync(join(runFolder(), 'build-')));
+  mkdirSync(dirname(target), { recursive: true });
+  try {
+    renameSync(built, target);
+  } catch (error) {
+    if (!existsSync(target)) throw error;
+  }
+}
+
+function runBuild(outdir: string, ...steps: readonly string[]): void {
+  execFileSync(process.execPath, [join(root, 'docker/build.mjs'), ...steps, '--outdir', outdir]);
+}
+
 export function makePackageFolder(options: { readonly types: boolean }): PackageFolder {
-  mkdirSync(join(root, 'dist'), { recursive: true });
-  const path = mkdtempSync(join(root, 'dist/test-package-'));
-  const installed = join(path, 'node_modules/pyralog');
+  const installed = join(runFolder(), 'node_modules/pyralog');
   const dist = join(installed, 'dist');
-  mkdirSync(dist, { recursive: true });
-  const steps = options.types ? ['code', 'types'] : ['code'];
-  execFileSync(process.execPath, [join(root, 'docker/build.mjs'), ...steps, '--outdir', dist]);
-  cpSync(join(root, 'package.json'), join(installed, 'package.json'));
+  buildOnce(installed, (staging) => {
+    runBuild(join(staging, 'dist'), 'code', 'cache');
+    cpSync(join(root, 'package.json'), join(staging, 'package.json'));
+    return staging;
+  });
+  if (options.types) {
+    buildOnce(join(dist, 'types'), (staging) => {
+      runBuild(staging, 'types');
+      return join(staging, 'types');
+    });
+  }
+  const path = mkdtempSync(join(runFolder(), 'user-'));
+  // Without a manifest of its own the folder belongs to the project, and `pyralog` resolves to the project's dist/.
+  writeFileSync(join(path, 'package.json'), '{ "private": true }\n');
   return {
     path,
     program: [process.execPath, join(dist, 'pyralog.js')],
@@ -46,7 +76,7 @@ export function runIn(folder: PackageFolder, command: string, ...words: readonly
       cwd: folder.path,
       encoding: 'utf8',
       stdio: 'pipe',
-      timeout: 60_000,
+      timeout: 110_000,
     });
   } catch (error) {
     const { stdout, stderr } = error as { readonly stdout: string; readonly stderr: string };

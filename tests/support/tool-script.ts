@@ -11,14 +11,15 @@
  * ```
  *
  * `$` adds the address of the broker, `%` runs the line as it stands. `@` stands for what begins the names of one run, so
- * that two runs share a broker. BROKER is its address, CERTIFICATES the folder with those of tests. `> name` after the
- * words writes the output to a file, which later lines call `./name`.
+ * that two runs share a broker. BROKER is its address, CERTIFICATES the folder with those of tests, CLOSED an address
+ * on which nothing listens. `> name` after the words writes the output to a file, which later lines call `./name`.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Terminal } from '../../src/cli/kafka-tools/shell/terminal';
 import { runNamed } from '../../src/cli/kafka-tools/tools';
+import { freePort } from './ports';
 
 export interface ToolOutcome {
   readonly code: number | null;
@@ -74,8 +75,10 @@ export async function replay(script: string, world: ScriptWorld): Promise<string
 async function play(line: string, world: ScriptWorld, folder: string): Promise<string> {
   const match = /^([$%]) (?:printf '([^']*)' \| )?(.*?)(?: > (\S+))?$/.exec(line)!;
   const [, sigil, input = '', command, file] = match;
+  const closed = line.includes('CLOSED') ? `127.0.0.1:${await freePort()}` : 'CLOSED';
   const named = (text: string): string =>
     text
+      .replaceAll('CLOSED', closed)
       .replaceAll('@', world.prefix)
       .replaceAll('./', `${folder}/`)
       .replaceAll('BROKER', world.bootstrap)
@@ -91,7 +94,7 @@ async function play(line: string, world: ScriptWorld, folder: string): Promise<s
   const address = sigil === '$' ? ['--bootstrap-server', world.bootstrap] : [];
   const outcome = await world.run(name!, [...words, ...address], text);
   if (file !== undefined) writeFileSync(join(folder, file), outcome.stdout);
-  return `${line}\n${settled(outcome, world, folder)}\n`;
+  return `${line}\n${settled(outcome, world, folder).replaceAll(closed, 'CLOSED')}\n`;
 }
 
 /** Without what changes from run to run, and without the text that helps a person only. */

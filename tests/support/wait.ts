@@ -1,5 +1,5 @@
 /** Polls for a condition. Tests use this instead of sleeping for a guessed time. */
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
 /** Only a failing test waits this long. It is below jest's timeout, so that the description is reported. */
@@ -7,6 +7,7 @@ export const WAIT_TIMEOUT_MS = 60_000;
 
 export interface WaitOptions {
   readonly timeoutMs?: number;
+  /** 0 checks in every turn of the event loop. */
   readonly intervalMs?: number;
   /** Evaluated on timeout and added to the error. */
   readonly state?: () => unknown;
@@ -40,7 +41,7 @@ export async function waitUntil<T>(
       const lastState = state === undefined ? '' : `\nlast state: ${format(await state())}`;
       throw new Error(`timed out after ${timeoutMs} ms waiting for ${description}${lastError}${lastState}`);
     }
-    await delay(intervalMs);
+    await (intervalMs === 0 ? nextTurn() : delay(intervalMs));
   }
 }
 

@@ -1,6 +1,5 @@
 // The brokers of a cluster change from plain links to TLS and back, one broker after the other.
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster } from '../../../src/client/cluster';
@@ -11,6 +10,8 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { type DirectoryBroker, startInDirectory } from '../../../src/launch/directory-broker';
 import { certificatePath } from '../../support/certificates';
 import { lineLogger, replicasPerTurn } from '../../support/fixtures';
+import { freePorts } from '../../support/ports';
+import { waitUntil } from '../../support/wait';
 
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-rolling-'));
 const lines: string[] = [];
@@ -20,14 +21,6 @@ afterAll(async () => {
   await Promise.all(running.map((broker) => broker.stop()));
   rmSync(folder, { recursive: true });
 });
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  for (const server of servers) await new Promise<void>((bound) => server.listen(0, '127.0.0.1', bound));
-  const ports = servers.map((server) => (server.address() as { readonly port: number }).port);
-  for (const server of servers) await new Promise((closed) => server.close(closed));
-  return ports;
-}
 
 interface Links {
   readonly protocol: 'PLAINTEXT' | 'SSL';
@@ -66,7 +59,7 @@ test('no write fails while brokers restart with other links', async () => {
   };
   await Promise.all(nodes.map((node) => start(node, { protocol: 'PLAINTEXT', isOptional: false })));
   const bootstrap = ports.slice(3).map((port) => ({ host: '127.0.0.1', port }));
-  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
+  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 60_000 });
   const topic = { name: 't', partitions: 1, replicationFactor: 3, configs: [] };
   expect((await createTopics(cluster, [topic]))[0]!.error).toBeNull();
   const producer = new Producer(cluster, {
@@ -90,9 +83,11 @@ test('no write fails while brokers restart with other links', async () => {
     for (const node of nodes) {
       await running[node]!.stop();
       await start(node, links);
-      let inSync = 0;
-      while (inSync < 3)
-        inSync = (await cluster.describe(['t'])).topics[0]!.partitions[0]!.inSyncReplicas.length;
+      await waitUntil(
+        `node ${node} to be in sync again`,
+        async () => (await cluster.describe(['t'])).topics[0]!.partitions[0]!.inSyncReplicas.length === 3,
+        { state: () => lines.slice(-40).join('\n') },
+      );
     }
   }
   isChanging = false;
@@ -101,4 +96,4 @@ test('no write fails while brokers restart with other links', async () => {
   const ends = await listOffsets(cluster, await cluster.topic('t'), latestTimestamp, [0]);
   expect(ends.get(0)).toBe(count);
   await cluster.close();
-}, 60_000);
+});

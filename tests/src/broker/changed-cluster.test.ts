@@ -74,4 +74,4 @@ test('they open whole after a crash, at other ports', async () => {
     await cluster.close();
     await broker.stop();
   }
-}, 60_000);
+});

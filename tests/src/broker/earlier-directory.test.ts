@@ -102,4 +102,4 @@ test('it opens whole, gets users and rules, and opens whole again', async () => 
   expect(await contentsOf(cluster)).toEqual(contents);
   await cluster.close();
   await broker.stop();
-}, 30_000);
+});

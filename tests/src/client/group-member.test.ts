@@ -84,7 +84,7 @@ describe('with a broker', () => {
     ]);
     expect(await deleteGroup(cluster, 'g')).toEqual({ name: 'g', error: null });
     await expect(describeAnyGroup(cluster, 'g')).rejects.toMatchObject({ code: 'GROUP_ID_NOT_FOUND' });
-  }, 30_000);
+  });
 
   test('a commit of an ended generation returns false', async () => {
     const member = new GroupMember(cluster, 'late', ['t']);
@@ -101,5 +101,5 @@ describe('with a broker', () => {
     expect((await committedOffsets(cluster, 'late')).map(({ offset }) => offset)).toEqual(old ? [3] : []);
     await next.leave();
     await others.close();
-  }, 30_000);
+  });
 });

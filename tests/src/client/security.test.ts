@@ -15,7 +15,7 @@ let folder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'pyralog-security-'));
   broker = await Broker.start({ config: securedListener });
-}, 60_000);
+});
 afterAll(async () => {
   await broker.stop();
   rmSync(folder, { recursive: true });

@@ -1,6 +1,7 @@
 import type { PeerListener, RaftMessage } from '../../../src/cluster/types';
 import { EntryKind } from '../../../storage';
 import { startLinked } from '../../support/linked-process';
+import { waitUntil } from '../../support/wait';
 import { key } from './rig';
 
 interface Heard extends PeerListener {
@@ -20,17 +21,13 @@ function listener(): Heard {
   };
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await new Promise((turn) => setImmediate(turn));
-}
-
 test('over real sockets entries of all sizes arrive unchanged, and the end of a process is noticed', async () => {
   const heard = [listener(), listener()] as const;
   const one = await startLinked(1, heard[0]);
   const two = await startLinked(2, heard[1]);
   // One address is enough: the other node learns from the hello where to dial back.
   one.links.setAddress(2, '127.0.0.1', two.port);
-  await until(() => heard.every(({ events }) => events.length === 1));
+  await waitUntil('both links', () => heard.every(({ events }) => events.length === 1));
   const entries = [0, 10, 5_000, 70_000, 3_000_000].map((sizeBytes, at) => ({
     index: at + 1,
     term: 1,
@@ -43,7 +40,7 @@ test('over real sockets entries of all sizes arrive unchanged, and the end of a 
   const message = { kind: 'append', term: 1, previousIndex: 0, previousTerm: 0, commitIndex: 0 } as const;
   const ends = { from: one.links.self, to: { nodeId: 2, incarnation: 'disk 2' } };
   for (let count = 0; count < 20; count++) one.links.send(key, { ...message, ...ends, entries });
-  await until(() => heard[1].messages.length === 20);
+  await waitUntil('20 messages', () => heard[1].messages.length === 20);
   for (const received of heard[1].messages) {
     const arrived = received.kind === 'append' ? received.entries : [];
     const isSame = arrived.map(({ bytes, ...rest }, at) => {
@@ -53,7 +50,7 @@ test('over real sockets entries of all sizes arrive unchanged, and the end of a 
     expect(isSame).toEqual([true, true, true, true, true]);
   }
   await two.stop();
-  await until(() => heard[0].events.length === 2);
+  await waitUntil('the link to go down', () => heard[0].events.length === 2);
   expect(heard[0].events).toEqual(['up 2', 'down 2']);
   await one.stop();
 });

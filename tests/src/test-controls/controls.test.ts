@@ -3,11 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigResourceTypes, Kafka, logLevel, type Producer } from 'kafkajs';
+import { createAndWait, untilJoined } from '../../../compat-tests/topics';
 import { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/reader';
 import { Broker } from '../../../src/embedded';
+import { waitUntil } from '../../support/wait';
 
 const DAY_MS = 86_400_000;
+const CLIENT = { logLevel: logLevel.NOTHING, connectionTimeout: 60_000 };
 let broker: Broker;
 let kafka: Kafka;
 
@@ -16,7 +19,7 @@ beforeEach(async () => {
   broker = await Broker.start({ config: { 'log.cleaner.backoff.ms': 600_000 } });
   kafka = new Kafka({
     brokers: [broker.bootstrapServers],
-    logLevel: logLevel.NOTHING,
+    ...CLIENT,
     retry: { initialRetryTime: 5, retries: 8 },
   });
 });
@@ -48,10 +51,20 @@ async function topics(): Promise<readonly string[]> {
   return found;
 }
 
+/** Like `admin.setOffsets` of kafkajs, which waits 5 s for a fetch before it returns. */
+async function commitAsMember(groupId: string, topic: string, offset: string): Promise<void> {
+  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 10 });
+  await consumer.connect();
+  await consumer.subscribe({ topic });
+  await consumer.run({ autoCommit: false, eachBatch: async () => {} });
+  await consumer.commitOffsets([{ topic, partition: 0, offset }]);
+  await consumer.disconnect();
+}
+
 /** Records as `key=value`. */
 async function readAll(topic: string): Promise<readonly string[]> {
   const bootstrap = [{ host: broker.host, port: broker.port }];
-  const cluster = new Cluster({ bootstrap, clientId: 'reader', timeoutMs: 10_000 });
+  const cluster = new Cluster({ bootstrap, clientId: 'reader', timeoutMs: 60_000 });
   const endOffset = Number((await offsets(topic)).split('-')[1]);
   const start = { topic, partition: 0, offset: 0, endOffset };
   const reader = new Reader(cluster, [start], { isolation: 'read_committed', waitMs: 100 });
@@ -76,15 +89,13 @@ test('a week passes at once: records go as retention says, and their timestamps 
   expect(broker.test.now() - startedMs).toBeGreaterThanOrEqual(21 * DAY_MS);
 });
 
-test('time that stands still', () => {
+test('time that stands still', async () => {
   broker.test.freeze();
   const stoppedMs = broker.test.now();
   const untilMs = performance.now() + 5;
   while (performance.now() < untilMs) expect(broker.test.now()).toBe(stoppedMs);
   broker.test.resume();
-  const latestMs = performance.now() + 1_000;
-  while (broker.test.now() === stoppedMs && performance.now() < latestMs);
-  expect(broker.test.now()).toBeGreaterThan(stoppedMs);
+  await waitUntil('the clock to advance', () => broker.test.now() > stoppedMs);
 });
 
 test('an error that is ordered twice is retried by the client, and the record arrives once', async () => {
@@ -155,7 +166,7 @@ describe.each(['memory', 'a directory'])('states in %s', (where) => {
     await broker.stop();
     directory = mkdtempSync(join(tmpdir(), 'pyralog-'));
     broker = await Broker.start({ storage: { directory } });
-    kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+    kafka = new Kafka({ brokers: [broker.bootstrapServers], ...CLIENT });
   });
   afterEach(async () => {
     if (where === 'memory') return;
@@ -189,7 +200,7 @@ describe.each(['memory', 'a directory'])('states in %s', (where) => {
     const seed = [{ topic: 'orders' }, { topic: 'orders', value: 'two shirts' }];
     await broker.stop();
     broker = await Broker.start({ storage, seed });
-    kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+    kafka = new Kafka({ brokers: [broker.bootstrapServers], ...CLIENT });
     const admin = kafka.admin();
     await admin.connect();
     await admin.deleteTopics({ topics: ['orders'] });
@@ -208,7 +219,7 @@ describe.each(['memory', 'a directory'])('states in %s', (where) => {
 test('a state has what was acknowledged before it was on the disk', async () => {
   await broker.stop();
   broker = await Broker.start({ config: { 'write.caching': true, 'write.caching.max.ms': 60_000 } });
-  kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  kafka = new Kafka({ brokers: [broker.bootstrapServers], ...CLIENT });
   for (const value of ['first', 'second'])
     await producing((producer) => producer.send({ topic: 't', messages: [{ value }] }));
   await broker.test.snapshot('two records');
@@ -239,19 +250,21 @@ test('two brokers that do not hear each other: the third goes on with either', a
   broker = await Broker.start({ nodes: 3 });
   kafka = new Kafka({
     brokers: broker.nodes.map(({ port }) => `127.0.0.1:${port}`),
-    logLevel: logLevel.NOTHING,
+    ...CLIENT,
   });
   const admin = kafka.admin();
   await admin.connect();
-  await admin.createTopics({ topics: [{ topic: 't', numPartitions: 3, replicationFactor: 3 }] });
+  await untilJoined(admin, 3);
+  await createAndWait(admin, { topic: 't', numPartitions: 3, replicationFactor: 3 });
   const id = broker.test.fault({ link: [0, 1], silence: true });
   await producing((producer) =>
     producer.send({ topic: 't', messages: [0, 1, 2].map((partition) => ({ partition, value: 'x' })) }),
   );
-  const found = await admin.fetchTopicOffsets('t');
+  // The fault may cause an election.
+  const found = await waitUntil('leaders of all partitions', () => admin.fetchTopicOffsets('t'));
   expect(found.map(({ high }) => high)).toEqual(['1', '1', '1']);
   await admin.disconnect();
-  expect(broker.test.faults()[0]!.hits).toBeGreaterThan(0);
+  await waitUntil('the fault to drop a message', () => broker.test.faults()[0]!.hits > 0);
   broker.test.removeFault(id);
 });
 
@@ -266,11 +279,7 @@ test('why: a reader that is behind, a record that was refused, a transaction, th
   await expect(
     producing((producer) => producer.send({ topic: 'orders', messages: [{ value: 'x'.repeat(2_000) }] })),
   ).rejects.toThrow();
-  await admin.setOffsets({
-    groupId: 'shipping',
-    topic: 'orders',
-    partitions: [{ partition: 0, offset: '1' }],
-  });
+  await commitAsMember('shipping', 'orders', '1');
   await admin.disconnect();
   const producer = kafka.producer({ transactionalId: 'payments', maxInFlightRequests: 1, idempotent: true });
   await producer.connect();
@@ -304,11 +313,7 @@ test('what clients did is written down, and happens again on an empty broker', a
   await producer.connect();
   for (const value of ['a', 'b']) await producer.send({ topic: 'orders', messages: [{ key: 'k', value }] });
   await producer.disconnect();
-  await admin.setOffsets({
-    groupId: 'shipping',
-    topic: 'orders',
-    partitions: [{ partition: 0, offset: '1' }],
-  });
+  await commitAsMember('shipping', 'orders', '1');
   const recording = JSON.parse(JSON.stringify(broker.test.recorded())) as object[];
   await admin.disconnect();
   expect(JSON.stringify(recording)).toContain('"value":{"text":"b"}');

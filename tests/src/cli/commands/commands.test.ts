@@ -6,19 +6,20 @@ import { declareCommand } from '../../../../src/cli/commands/commands';
 import { Broker } from '../../../../src/embedded';
 import { certificatePath } from '../../../support/certificates';
 import { makePackageFolder, type PackageFolder } from '../../../support/package-folder';
+import { freePort } from '../../../support/ports';
 import { PLAIN, securedListener } from '../../../support/secured-listener';
-
-// Child processes are slow on a busy machine.
-jest.setTimeout(60_000);
 
 let folder: PackageFolder;
 let broker: Broker;
+/** Nothing listens on it. */
+let closedPort: string;
 const running = new Set<ChildProcess>();
 
 beforeAll(async () => {
   folder = makePackageFolder({ types: false });
   broker = await Broker.start();
-}, 60_000);
+  closedPort = String(await freePort());
+});
 afterAll(async () => {
   for (const child of running) child.kill('SIGKILL');
   await broker.stop();
@@ -66,6 +67,7 @@ async function run(command: string, input: string | Buffer = ''): Promise<Finish
 const settled = (text: string): string =>
   text
     .replaceAll(String(broker.port), 'PORT')
+    .replaceAll(closedPort, 'CLOSED')
     .replace(/"timestamp":\d+/g, '"timestamp":TIME')
     .replace(/(id |"id": ")[A-Za-z0-9_-]{22}/g, '$1ID')
     .replace(/in \d+ ms/g, 'in N ms')
@@ -77,7 +79,8 @@ const atOnce = '# From here on in any order, several at a time.\n';
 async function played(block: string): Promise<string> {
   const command = /^\$ (?:printf '([^\n]*)' \| )?pyralog (.*)$/m.exec(block)!;
   const input = (command[1] ?? '').replaceAll('\\n', '\n');
-  const { code, stdout, stderr } = await run(command[2]!.replace('PORT', String(broker.port)), input);
+  const line = command[2]!.replace('PORT', String(broker.port)).replace('CLOSED', closedPort);
+  const { code, stdout, stderr } = await run(line, input);
   const [first] = block.split('\n');
   return `${first}\n${settled(stdout)}${settled(stderr)}${code === 0 ? '' : `exit ${code}\n`}\n`;
 }
@@ -91,7 +94,7 @@ test('a session: what each command prints and how it ends', async () => {
   text += atOnce + (await Promise.all(together!.map(played))).join('');
   if (process.env.UPDATE === '1') writeFileSync(file, text);
   expect(text).toBe(script);
-}, 120_000);
+});
 
 test('a variable of the environment names the brokers of commands without -b', async () => {
   const child = startWith({ PYRALOG_BOOTSTRAP: broker.bootstrapServers }, 'health');
@@ -166,8 +169,9 @@ test.each([
 ])('consume goes on after a restart of the only broker, %s', async (_, options) => {
   const directory = mkdtempSync(join(folder.path, 'data-'));
   const storage = { directory };
-  let own = await Broker.start({ storage });
-  const { bootstrapServers, port } = own;
+  const port = await freePort();
+  let own = await Broker.start({ storage, port });
+  const { bootstrapServers } = own;
   await run(`topic create kept -p 1 -b ${bootstrapServers}`);
   await run(`produce kept -b ${bootstrapServers}`, 'before\n');
   const child = start('consume', 'kept', '-b', bootstrapServers, ...options);
@@ -201,7 +205,7 @@ test('consume follows a topic, also in a group, and an interrupt ends it with it
   expect(JSON.parse(stdout)).toMatchObject([
     { group: 'followers', state: 'Empty', members: 0, places: [{ partition: 0, committed: 1, lag: 0 }] },
   ]);
-}, 30_000);
+});
 
 test('a single line is sent at once', async () => {
   const child = start('produce', 'typed', '--json', '-b', broker.bootstrapServers);
@@ -215,17 +219,15 @@ test('a single line is sent at once', async () => {
 });
 
 test('what consume --json prints can be produced again', async () => {
-  await run('topic create original -p 3');
+  await Promise.all([run('topic create original copy -p 3'), run('topic create small -p 1')]);
   await run('produce original -K : -H source=test', 'a:1\nb:2\nc:3\n');
   await run('produce original -K : -Z -p 1 --timestamp 1700000000000', 'a:\n');
   await run('produce original -p 2', Buffer.from('c3280a', 'hex'));
   const { stdout } = await run('consume original -e --json');
-  await run('topic create copy -p 3');
   expect((await run('produce copy --json', stdout)).code).toBe(0);
   const copied = await run('consume copy -e --json');
   expect(copied.stdout.replaceAll('"copy"', '"original"')).toBe(stdout);
   // Here the partitions of the records are missing.
-  await run('topic create small -p 1');
   expect((await run('produce small --json', stdout)).code).toBe(0);
   expect((await run('consume small -e -f %K')).stdout).toHaveLength(6);
 });
@@ -243,7 +245,7 @@ test('a record that is too large is named by its line and the limit; small ones 
   // The broker would close the connection without a word.
   const { stderr } = await run('produce narrow', Buffer.alloc(120_000_000, 'x'));
   expect(stderr).toMatch(/^pyralog: Line 1: .* max.message.bytes is 1000 /);
-}, 60_000);
+});
 
 test('with acks 0 produce does not wait, and the records arrive', async () => {
   await run('topic create unacknowledged -p 1');
@@ -256,7 +258,7 @@ test('every codec is written and read', async () => {
   for (const codec of ['none', 'gzip', 'snappy', 'lz4', 'zstd'])
     expect((await run(`produce codecs -z ${codec}`, `by ${codec}\n`)).stderr).toBe('');
   expect((await run('consume codecs -e')).stdout).toBe('by none\nby gzip\nby snappy\nby lz4\nby zstd\n');
-}, 30_000);
+});
 
 test('an unknown command is refused', () => {
   expect(() => declareCommand('nonsense', undefined as never)).toThrow(TypeError);

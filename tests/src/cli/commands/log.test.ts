@@ -8,15 +8,13 @@ import { logCommand } from '../../../../src/cli/commands/log';
 import { makePackageFolder, type PackageFolder } from '../../../support/package-folder';
 import { makeDirectory, ORDERS } from '../../data-dir/made-directory';
 
-jest.setTimeout(60_000);
-
 let folder: PackageFolder;
 let directory: string;
 beforeAll(() => {
   folder = makePackageFolder({ types: false });
   directory = mkdtempSync(join(tmpdir(), 'pyralog-log-'));
   makeDirectory(directory);
-}, 60_000);
+});
 afterAll(() => {
   folder.remove();
   rmSync(directory, { recursive: true });

@@ -10,8 +10,6 @@ import { topicCommand } from '../../../../src/cli/commands/topic';
 import { Broker } from '../../../../src/embedded';
 import { runOwn } from '../../../support/tool-script';
 
-jest.setTimeout(60_000);
-
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-commands-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -5,7 +5,7 @@ import { runOwn } from '../../../support/tool-script';
 let broker: Broker;
 beforeAll(async () => {
   broker = await Broker.start();
-}, 60_000);
+});
 afterAll(() => broker.stop());
 
 const lost = [{ close: true }, { loseAnswer: true }];

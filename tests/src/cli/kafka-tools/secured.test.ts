@@ -11,4 +11,4 @@ test('tools say who they are, and tell when a broker does not take it', async ()
   const world = { bootstrap: broker.bootstrapServers, prefix: 'compat-tools-12345678-theirs-', run: runOwn };
   expect(await replay(script, world)).toBe(script);
   await broker.stop();
-}, 60_000);
+});

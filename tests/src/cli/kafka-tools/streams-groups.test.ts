@@ -21,7 +21,7 @@ beforeAll(async () => {
     clientId: 'counter',
     timeoutMs: 10_000,
   });
-}, 60_000);
+});
 afterAll(async () => {
   await cluster.close();
   await broker.stop();

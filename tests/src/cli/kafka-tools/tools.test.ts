@@ -10,7 +10,7 @@ import { replay, runOwn, withoutApis } from '../../../support/tool-script';
 let broker: Broker;
 beforeAll(async () => {
   broker = await Broker.start({ config: { 'replication.factor.clamp': 'false' } });
-}, 60_000);
+});
 afterAll(() => broker.stop());
 
 const folder = join(__dirname, 'testdata');

@@ -3,6 +3,7 @@ import { connect, type Socket } from 'node:net';
 import type { Listener, Stream, StreamHandler } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
 import type { Disk } from '../../../../storage';
+import { waitUntil } from '../../../support/wait';
 
 const host = nodeHost(undefined as unknown as Disk);
 
@@ -58,12 +59,9 @@ function dial(port: number): Promise<Socket> {
   });
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  for (const deadlineMs = performance.now() + 3_000; !isDone(); ) {
-    if (performance.now() > deadlineMs) throw new Error('not done within 3 s');
-    await new Promise((turn) => setImmediate(turn));
-  }
-}
+/** Several tests count turns of the event loop, or what is read in one. */
+const eachTurnUntil = (description: string, isDone: () => boolean) =>
+  waitUntil(description, isDone, { intervalMs: 0 });
 
 // Clients resolve `localhost` to either family, and would be refused at an address that is left out.
 test('a listener binds every address of its host', async () => {
@@ -98,7 +96,7 @@ test("data is read into the handler's buffer, even a small one, and writes keep 
   const sent = Buffer.from(Array.from({ length: 100_000 }, (_, at) => at % 251));
   client.write(sent);
   const size = (): number => accepted[0]?.received.reduce((sum, chunk) => sum + chunk.length, 0) ?? 0;
-  await until(() => size() === sent.length);
+  await eachTurnUntil('all data', () => size() === sent.length);
   const { stream, received } = accepted[0]!;
   expect(Buffer.concat(received).equals(sent)).toBe(true);
   expect(Math.max(...received.map((chunk) => chunk.length))).toBeLessThanOrEqual(1024);
@@ -114,19 +112,19 @@ test("data is read into the handler's buffer, even a small one, and writes keep 
   let written = 0;
   stream.write([Buffer.from('one '), Buffer.from('two ')], () => written++);
   stream.write([Buffer.from('three')], () => written++);
-  await until(() => answered === 'one two three' && written === 2);
+  await eachTurnUntil('the reply', () => answered === 'one two three' && written === 2);
   const ended = new Promise((end) => client.once('end', end));
   stream.end();
   await ended;
   client.destroy();
-  await until(() => accepted[0]!.isClosed);
+  await eachTurnUntil('the close', () => accepted[0]!.isClosed);
 });
 
 test('a paused stream is not read until it resumes', async () => {
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
   client.write('first');
-  await until(() => accepted[0]?.received.length === 1);
+  await eachTurnUntil('the first read', () => accepted[0]?.received.length === 1);
   const { stream, received } = accepted[0]!;
   stream.pauseReading();
   client.write('second');
@@ -134,18 +132,18 @@ test('a paused stream is not read until it resumes', async () => {
   for (let turn = 0; turn < 50; turn++) await new Promise((next) => setImmediate(next));
   expect(Buffer.concat(received).toString()).toBe('first');
   stream.resumeReading();
-  await until(() => Buffer.concat(received).toString() === 'firstsecond');
+  await eachTurnUntil('the second read', () => Buffer.concat(received).toString() === 'firstsecond');
   stream.destroy();
-  await until(() => accepted[0]!.isClosed);
+  await eachTurnUntil('the close', () => accepted[0]!.isClosed);
 });
 
 test('a client that sends without a pause leaves time for other events after each MiB', async () => {
   const { listener, accepted } = await listen(1 << 17);
   const client = await dial(listener.port);
-  await until(() => accepted.length === 1);
+  await eachTurnUntil('the connection', () => accepted.length === 1);
   client.write(Buffer.alloc(32 << 20));
   const turns: number[] = [];
-  await until(() => {
+  await eachTurnUntil('all data', () => {
     turns.push(Buffer.concat(accepted[0]!.received.splice(0)).length);
     return turns.reduce((sum, sizeBytes) => sum + sizeBytes) === 32 << 20;
   });
@@ -155,7 +153,7 @@ test('a client that sends without a pause leaves time for other events after eac
 test('a stream that its handler pauses in such a read stays paused', async () => {
   const { listener, accepted } = await listen(1 << 17);
   const client = await dial(listener.port);
-  await until(() => accepted.length === 1);
+  await eachTurnUntil('the connection', () => accepted.length === 1);
   const [handler] = accepted;
   let total = 0;
   handler!.onData = (sizeBytes) => {
@@ -163,21 +161,21 @@ test('a stream that its handler pauses in such a read stays paused', async () =>
     total += sizeBytes;
   };
   client.write(Buffer.alloc(2 << 20));
-  await until(() => total >= 1 << 20);
+  await eachTurnUntil('the first MiB', () => total >= 1 << 20);
   let turns = 0;
-  await until(() => ++turns === 20);
+  await eachTurnUntil('20 turns', () => ++turns === 20);
   expect(total).toBeLessThan((1 << 20) + (1 << 17));
   handler!.stream.resumeReading();
-  await until(() => total === 2 << 20);
+  await eachTurnUntil('all data', () => total === 2 << 20);
 });
 
 test('a large write is split over several turns while other streams are active', async () => {
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
   client.write('ask');
-  await until(() => accepted[0]?.received.length === 1);
+  await eachTurnUntil('the first client', () => accepted[0]?.received.length === 1);
   (await dial(listener.port)).write('small');
-  await until(() => accepted[1]?.received.length === 1);
+  await eachTurnUntil('the second client', () => accepted[1]?.received.length === 1);
   const received: Buffer[] = [];
   client.on('data', (chunk) => received.push(chunk));
   const { stream } = accepted[0]!;
@@ -196,7 +194,7 @@ test('a large write is split over several turns while other streams are active',
   stream.end();
   const due = Buffer.concat([...sent, Buffer.from('behind')]);
   const size = (): number => received.reduce((sum, chunk) => sum + chunk.length, 0);
-  await until(() => accepted[0]!.isClosed && size() >= due.length);
+  await eachTurnUntil('all data and the close', () => accepted[0]!.isClosed && size() >= due.length);
   expect(written).toEqual(['large', 'small']);
   expect(turns).toBeGreaterThan(8_000_000 / 262_144 - 2);
   expect(Buffer.concat(received).equals(due)).toBe(true);
@@ -206,25 +204,25 @@ test('a client that disconnects during a large write releases its buffers', asyn
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
   client.write('ask');
-  await until(() => accepted[0]?.received.length === 1);
+  await eachTurnUntil('the first client', () => accepted[0]?.received.length === 1);
   // The client does not read: the kernel buffers some data, and the rest waits.
   client.pause();
   (await dial(listener.port)).write('small');
-  await until(() => accepted[1]?.received.length === 1);
+  await eachTurnUntil('the second client', () => accepted[1]?.received.length === 1);
   const { stream } = accepted[0]!;
   let written = 0;
   for (let turn = 0; turn < 3; turn++) stream.write([Buffer.alloc(20_000_000)], () => written++);
   for (let turn = 0; turn < 50; turn++) await new Promise((next) => setImmediate(next));
   expect(written).toBeLessThan(3);
   client.destroy();
-  await until(() => accepted[0]!.isClosed && written === 3);
+  await eachTurnUntil('the close and all callbacks', () => accepted[0]!.isClosed && written === 3);
 });
 
 // Linux shows the timers of its sockets; the second kind is that of keep-alive probes.
 (existsSync('/proc/net/tcp') ? test : test.skip)('an idle client is probed', async () => {
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
-  await until(() => accepted.length === 1);
+  await eachTurnUntil('the connection', () => accepted.length === 1);
   const hex = (port: number): string => port.toString(16).toUpperCase().padStart(4, '0');
   const ends = new RegExp(`\\w+:${hex(listener.port)} \\w+:${hex(client.localPort!)} 01 \\S+ (\\d\\d):`);
   expect(ends.exec(readFileSync('/proc/net/tcp', 'utf8'))?.[1]).toBe('02');

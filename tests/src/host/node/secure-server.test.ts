@@ -4,6 +4,7 @@ import type { Listener, Stream, TlsSettings } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
 import type { Disk } from '../../../../storage';
 import { certificateText } from '../../../support/certificates';
+import { waitUntil } from '../../../support/wait';
 
 const { network } = nodeHost(undefined as unknown as Disk);
 const authority = certificateText('ca');
@@ -69,13 +70,6 @@ function exchange(port: number, text: string, options: ConnectionOptions = {}): 
   });
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  for (const deadlineMs = performance.now() + 5_000; !isDone(); ) {
-    if (performance.now() > deadlineMs) throw new Error('not done within 5 s');
-    await new Promise((turn) => setImmediate(turn));
-  }
-}
-
 test('data of any size goes both ways, over both versions', async () => {
   const { listener, streams } = await echo(settings);
   const text = 'x'.repeat(200_000);
@@ -91,7 +85,7 @@ test('a required certificate must come from a trusted authority', async () => {
   expect(streams[0]!.peerCertificate).toBeInstanceOf(Buffer);
   expect(await exchange(listener.port, 'hello')).not.toBe('hello');
   expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
-  await until(() => ends.length === 2);
+  await waitUntil('both streams to close', () => ends.length === 2);
   expect(ends.sort()).toEqual([
     'its certificate is not accepted: UNABLE_TO_VERIFY_LEAF_SIGNATURE',
     'the TLS handshake failed: peer did not return a certificate',
@@ -104,7 +98,7 @@ test('a requested certificate may be missing, but not be of a stranger', async (
   expect(await exchange(listener.port, 'hello')).toBe('hello');
   expect(streams[0]!.peerCertificate).toBeNull();
   expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
-  await until(() => ends.length > 0);
+  await waitUntil('the stream to close', () => ends.length > 0);
   expect(ends[0]).toBe('its certificate is not accepted: UNABLE_TO_VERIFY_LEAF_SIGNATURE');
 });
 
@@ -133,7 +127,7 @@ test('says what a client without TLS has sent; one that only connects is no erro
     });
     socket.on('error', () => {});
     opened.push(() => socket.destroy());
-    await until(() => ends.length > count);
+    await waitUntil('the stream to close', () => ends.length > count);
   }
   expect(ends).toEqual([
     'an HTTP request on a TLS listener',
@@ -152,7 +146,7 @@ test('where TLS is optional, the first byte of a client tells whether it has it'
   expect(await exchange(listener.port, 'hello', show('other/alice'))).not.toBe('hello');
   expect(streams.map(({ hasTls }) => hasTls)).toEqual([false, true, false]);
   const silent = connectPlainly(listener.port, '127.0.0.1', () => silent.destroy());
-  await until(() => ends.length === 2);
+  await waitUntil('two streams to close', () => ends.length === 2);
   listener.replaceTls({ ...settings, own: own('other/broker') });
   expect(await exchange(listener.port, 'hello', { ...show('alice'), ca: certificateText('other/ca') })).toBe(
     'hello',
@@ -169,7 +163,7 @@ test('a client checks authority and name of the server, and shows its own certif
         onData: (sizeBytes: number) => fulfil(memory.toString('latin1', 0, sizeBytes)),
         onClose() {},
       };
-      network.connect({ host, port: listener.port, timeoutMs: 5_000, tls }, handler, (error, stream) => {
+      network.connect({ host, port: listener.port, timeoutMs: 60_000, tls }, handler, (error, stream) => {
         if (stream === null) return fulfil((error as NodeJS.ErrnoException).code!);
         opened.push(() => stream.destroy());
         stream.write([Buffer.from('hello')], () => {});

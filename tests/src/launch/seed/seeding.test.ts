@@ -42,7 +42,7 @@ async function withSeeds<T>(
     beforeClients: seeding.beforeClients,
   });
   const bootstrap = [{ host: '127.0.0.1', port: broker.listeners[0]!.port }];
-  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
+  const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 60_000 });
   try {
     return [await look(cluster), log.join('\n')];
   } finally {
@@ -104,7 +104,7 @@ async function valuesOf(port: number, topic: string): Promise<readonly string[]>
   const cluster = new Cluster({
     bootstrap: [{ host: '127.0.0.1', port }],
     clientId: 'test',
-    timeoutMs: 10_000,
+    timeoutMs: 60_000,
   });
   const ends = await listOffsets(cluster, await cluster.topic(topic), latestTimestamp);
   const positions = [...ends].map(([partition, endOffset]) => ({ topic, partition, offset: 0, endOffset }));
