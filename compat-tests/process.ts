@@ -19,7 +19,7 @@ export interface RunOptions {
  * Runs a program to its end. Resolves with any exit code; rejects when it cannot start or exceeds its time.
  */
 export function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<Finished> {
-  const timeoutMs = options.timeoutMs ?? 60_000;
+  const timeoutMs = options.timeoutMs ?? 150_000;
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       stdio: ['pipe', 'pipe', 'pipe'],

@@ -1,7 +1,13 @@
-/** The results of a suite. A failed case is printed at once; the runner prints the sums at the end. */
+import { brokerLogs } from '../tests/support/broker-process';
+
+/**
+ * The results of a suite. A failed case is printed at once, with the brokers' logs; the runner prints the sums
+ * at the end.
+ */
 export class Report {
   #passed = 0;
   #failed = 0;
+  #printedLogs = '';
 
   constructor(readonly suite: string) {}
 
@@ -23,6 +29,9 @@ export class Report {
     this.#failed += 1;
     console.log(`  not ok ${this.suite}: ${name}`);
     for (const line of reason.trimEnd().split('\n').slice(0, 40)) console.log(`      ${line}`);
+    const logs = brokerLogs();
+    if (logs !== this.#printedLogs) console.log(logs);
+    this.#printedLogs = logs;
   }
 
   /** Runs one case. It fails when `body` rejects or exceeds `timeoutMs`. */

@@ -1,3 +1,4 @@
+import { forgetExitedBrokers } from '../tests/support/broker-process';
 import { type BrokerUnderTest, foreignBroker, startBroker } from './broker';
 import { isInstalled, runOk } from './process';
 import { Report } from './report';
@@ -25,7 +26,7 @@ async function main(suites: readonly Suite[], names: readonly string[]): Promise
   const chosen = choose(suites, names);
   const foreign = process.env.BOOTSTRAP_SERVERS;
   const needsOurs = foreign === undefined && chosen.some((suite) => suite.broker !== null);
-  if (needsOurs) await runOk('npm', ['run', '--silent', 'build']);
+  if (needsOurs) await runOk('npm', ['run', '--silent', 'build:code']);
   const start = (own: readonly string[]): Promise<BrokerUnderTest> =>
     foreign === undefined ? startBroker([...asKafka, ...own]) : Promise.resolve(foreignBroker(foreign));
   const nodes = process.env.NODES === undefined ? [] : ['--nodes', process.env.NODES];
@@ -34,6 +35,7 @@ async function main(suites: readonly Suite[], names: readonly string[]): Promise
   const reports: Report[] = [];
   const ends = new Report('broker');
   for (const suite of chosen) {
+    forgetExitedBrokers();
     const own = suite.broker ? await start(suite.broker) : null;
     const report = await runSuite(suite, (own ?? shared)?.bootstrap ?? '');
     if (report !== null) reports.push(report);
@@ -52,10 +54,9 @@ async function main(suites: readonly Suite[], names: readonly string[]): Promise
 
 async function end(broker: BrokerUnderTest, report: Report, name: string): Promise<void> {
   if (!broker.isOurs) return;
-  const words = broker.logTail();
   const problem = await broker.stop();
   if (problem === null) report.pass(name);
-  else report.fail(name, `${problem}\n${words}`);
+  else report.fail(name, problem);
 }
 
 function choose(suites: readonly Suite[], names: readonly string[]): readonly Suite[] {

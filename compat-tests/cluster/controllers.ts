@@ -1,21 +1,20 @@
 /** A quorum grows as Kafka's manual says: with its tools, which talk to the controllers' own listeners. */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort, untilConnectable } from '../broker';
-import { HANG_MS, type ToolName, toolOk } from '../java/tools';
+import { type BrokerProcess, startBrokerProcess } from '../../tests/support/broker-process';
+import { freePorts } from '../../tests/support/ports';
+import { type ToolName, toolOk } from '../java/tools';
 import { runOk } from '../process';
 import type { Report } from '../report';
 
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qk';
 
 export async function growsQuorum(folder: string, report: Report): Promise<void> {
-  const ports = [await freePort(), await freePort()];
+  const ports = await freePorts(2);
   const address = (nodeId: number): string => `127.0.0.1:${ports[nodeId - 1]}`;
   const fileOf = (nodeId: number): string => join(folder, `controller-${nodeId}.properties`);
-  const children: ChildProcess[] = [];
+  const controllers: BrokerProcess[] = [];
   const start = async (nodeId: number, role: string): Promise<void> => {
     const lines = [
       'process.roles=controller',
@@ -28,9 +27,8 @@ export async function growsQuorum(folder: string, report: Report): Promise<void>
     writeFileSync(fileOf(nodeId), lines.join('\n'));
     const format = ['kafka-storage', 'format', '-t', CLUSTER_ID, '-c', fileOf(nodeId), role];
     await runOk(process.execPath, ['dist/pyralog.js', ...format]);
-    const child = spawn(process.execPath, ['dist/pyralog.js', 'start', fileOf(nodeId)], { stdio: 'ignore' });
-    children.push(child);
-    await untilConnectable(ports[nodeId - 1]!, child, HANG_MS);
+    const options = { name: `controller ${nodeId}`, args: [fileOf(nodeId)], port: ports[nodeId - 1]! };
+    controllers.push(await startBrokerProcess(options));
   };
   const ask = (nodeId: number, name: ToolName, ...words: string[]): Promise<string> =>
     toolOk(name, ['--bootstrap-controller', address(nodeId), ...words]);
@@ -56,7 +54,6 @@ export async function growsQuorum(folder: string, report: Report): Promise<void>
       );
     });
   } finally {
-    const running = children.filter((child) => child.kill('SIGKILL'));
-    await Promise.all(running.map((child) => once(child, 'exit')));
+    await Promise.all(controllers.map((controller) => controller.kill()));
   }
 }

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Fleet } from '../../tests/support/fleet';
 import { numbersBelow, readNumbers, writeNumbers } from '../../tests/support/numbered-records';
+import { waitUntil } from '../../tests/support/wait';
 import { HANG_MS, Tools } from '../java/tools';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';
@@ -13,8 +13,7 @@ import type { Report } from '../report';
 import type { Suite } from '../suite';
 import { growsQuorum } from './controllers';
 
-/** Below the ports that the system hands out. */
-const FIRST_PORT = 21_200;
+const POLL = { timeoutMs: HANG_MS, intervalMs: 100 };
 
 export const clusterSuite: Suite = {
   name: 'cluster',
@@ -29,7 +28,7 @@ export const clusterSuite: Suite = {
       'num.partitions': '12',
       'offsets.topic.num.partitions': '4',
     };
-    const fleet = new Fleet({ size: 4, voterCount: 3, folder, port: FIRST_PORT, overrides });
+    const fleet = await Fleet.create({ size: 4, voterCount: 3, folder, overrides });
     try {
       await fleet.start([1, 2, 3]);
       const operator = new Operator(fleet, folder, report);
@@ -71,15 +70,14 @@ class Operator {
   }
 
   async #untilWhole(): Promise<void> {
-    const endMs = performance.now() + HANG_MS;
-    for (
-      let now = await this.#status();
-      now.moves.length + now.underReplicated > 0;
-      now = await this.#status()
-    ) {
-      assert(performance.now() < endMs, JSON.stringify(now));
-      await delay(100);
-    }
+    const isWhole = async (): Promise<boolean> => {
+      const { moves, underReplicated } = await this.#status();
+      return moves.length + underReplicated === 0;
+    };
+    await waitUntil('all replicas to be in place', isWhole, {
+      ...POLL,
+      state: () => this.#status().catch(String),
+    });
   }
 
   async #hasAllRecords(): Promise<void> {
@@ -95,7 +93,7 @@ class Operator {
         return !isOver;
       });
       const change = async (): Promise<void> => {
-        while (this.#writtenCount === 0 && !isOver) await delay(20);
+        await waitUntil('the first record', () => this.#writtenCount > 0 || isOver);
         await assert.rejects(this.#command('drain', '3'), /No broker can take the replica/);
         await fleet.start([4]);
         assert.match(await this.#command('balance', '--dry-run'), /numbers +\d+ +[123,]+ +[\d,]*4/);
@@ -116,8 +114,8 @@ class Operator {
     });
     await report.case('a balance waits for a broker that is down, but not for ever', async () => {
       await fleet.kill([4]);
-      const endMs = performance.now() + HANG_MS;
-      while ((await this.#status()).nodes.at(-1)!.state !== 'down') assert(performance.now() < endMs);
+      const isDown = async () => (await this.#status()).nodes.at(-1)!.state === 'down';
+      await waitUntil('broker 4 to be reported as down', isDown, POLL);
       const failure = await this.#command('balance', '--timeout', '5000').catch(String);
       await fleet.start([4]);
       assert.match(failure, /Waiting for broker 4, which is down[\s\S]*Broker 4 is down: start it/);

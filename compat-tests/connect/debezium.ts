@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { Kafka, logLevel } from 'kafkajs';
+import { waitUntil } from '../../tests/support/wait';
 import { fetchJars } from '../jvm';
-import { Member, until } from '../kafkajs/members';
+import { Member } from '../kafkajs/members';
 import { freshTopic, type Suite, type SuiteContext } from '../suite';
 import { untilServed, withAdmin } from '../topics';
 import { Postgres } from './postgres';
@@ -38,11 +39,10 @@ async function run({ bootstrap, report }: SuiteContext): Promise<void> {
       reader = await Member.start(kafka, topic, { topics: [topic] });
     }
     const { seen } = reader;
-    await until(
-      () => `${count} changes, not ${seen.length}`,
-      () => seen.length >= count,
-      MOVED_WITHIN_MS,
-    );
+    await waitUntil(`${count} changes`, () => seen.length >= count, {
+      timeoutMs: MOVED_WITHIN_MS,
+      state: () => seen.length,
+    });
     return seen.map(({ key, value }) => `${(JSON.parse(key) as { id: number }).id} ${words(value)}`);
   };
   try {

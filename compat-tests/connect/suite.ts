@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Admin, ConfigResourceTypes, Kafka, logLevel } from 'kafkajs';
+import { waitUntil } from '../../tests/support/wait';
 import { fetchJars } from '../jvm';
-import { Member, until } from '../kafkajs/members';
+import { Member } from '../kafkajs/members';
 import type { Report } from '../report';
 import { freshTopic, type Suite, type SuiteContext } from '../suite';
 import { createAndWait, untilServed } from '../topics';
@@ -72,7 +73,8 @@ async function movesFiles(worker: Worker, kafka: Kafka, folder: string, report: 
     appendFileSync(source, `${lines.join('\n')}\n`);
   };
   const moved = () => (existsSync(sink) ? readFileSync(sink, 'utf8').split('\n').slice(0, -1) : []);
-  const arrives = () => until('all lines', () => moved().length >= written.length, MOVED_WITHIN_MS);
+  const arrives = () =>
+    waitUntil('all lines', () => moved().length >= written.length, { timeoutMs: MOVED_WITHIN_MS });
 
   await report.case('a file source and a file sink move every line once', async () => {
     writeFileSync(source, '');
@@ -106,7 +108,7 @@ async function movesFiles(worker: Worker, kafka: Kafka, folder: string, report: 
     }
     await worker.start();
     const reader = await Member.start(kafka, topic, { topics: [topic] });
-    await until('all lines', () => reader.seen.length >= written.length, MOVED_WITHIN_MS);
+    await waitUntil('all lines', () => reader.seen.length >= written.length, { timeoutMs: MOVED_WITHIN_MS });
     await reader.stop();
     assert.deepEqual(reader.values(), written);
   });
@@ -142,7 +144,7 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
       'offset.lag.max': '0',
     });
     const reader = await Member.start(kafka, copy, { topics: [copy] });
-    await until('300 copies', () => reader.seen.length >= 300, MOVED_WITHIN_MS);
+    await waitUntil('300 copies', () => reader.seen.length >= 300, { timeoutMs: MOVED_WITHIN_MS });
     await reader.stop();
     const place = ({ partition, value }: { partition: number; value: string }) => `${partition} ${value}`;
     assert.deepEqual(reader.seen.map(place).sort(), messages.map(place).sort());
@@ -157,7 +159,7 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
   await report.case('MirrorMaker translates the positions of a group', async () => {
     const group = freshTopic('connect-mirrored-group');
     const reader = await Member.start(kafka, group, { topics: [topic] });
-    await until('300 records', () => reader.seen.length >= 300);
+    await waitUntil('300 records', () => reader.seen.length >= 300);
     await reader.stop();
     const every = ['refresh.groups', 'sync.group.offsets', 'emit.checkpoints'];
     await worker.connect('checkpoints', {
@@ -172,6 +174,8 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
       const [translated] = await admin.fetchOffsets({ groupId: group, topics: [copy] });
       return translated!.partitions.map(({ offset }) => offset).join(' ');
     };
-    await until('the positions', async () => (await positions()) === '100 100 100', MOVED_WITHIN_MS);
+    await waitUntil('the positions', async () => (await positions()) === '100 100 100', {
+      timeoutMs: MOVED_WITHIN_MS,
+    });
   });
 }

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort } from '../broker';
+import { freePort } from '../../tests/support/ports';
+import { waitUntil } from '../../tests/support/wait';
 import { virtualMachine } from '../jvm';
-import { until } from '../kafkajs/members';
 
 export type Config = Readonly<Record<string, string>>;
 
@@ -48,7 +48,7 @@ export class Worker {
     });
     closeSync(log);
     this.#child = child;
-    await this.#until('the worker answers', async () => {
+    await this.#until('the REST API of the worker', async () => {
       const answer = await fetch(`${this.#url}/connectors`).catch(() => null);
       return answer?.ok === true;
     });
@@ -66,7 +66,7 @@ export class Worker {
   }
 
   async untilRunning(name: string): Promise<void> {
-    await this.#until(`${name} runs`, async () => {
+    await this.#until(`${name} to run`, async () => {
       const answer = await fetch(`${this.#url}/connectors/${name}/status`);
       if (!answer.ok) return false;
       const { connector, tasks } = (await answer.json()) as Status;
@@ -104,7 +104,7 @@ export class Worker {
       if (this.#child?.exitCode !== null) throw new Error('the worker has ended');
       return holds();
     };
-    await until(what, isThere, CHANGE_WITHIN_MS).catch((error: Error) => {
+    await waitUntil(what, isThere, { timeoutMs: CHANGE_WITHIN_MS, intervalMs: 50 }).catch((error: Error) => {
       throw new Error(`${error.message}\n${readFileSync(this.#logFile, 'utf8').slice(-3_000)}`);
     });
   }

@@ -7,7 +7,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from '../../src/client/cluster';
-import { freePort } from '../broker';
+import { freePort } from '../../tests/support/ports';
+import { median } from '../../tests/support/statistics';
 import { buildImage, container, IMAGE } from './engine';
 
 const HOST = '127.0.0.1';
@@ -59,9 +60,6 @@ async function memoryMb(id: string): Promise<number> {
   const text = await container('exec', id, 'cat', '/proc/1/status');
   return Number(/VmRSS:\s+(\d+)/.exec(text)![1]) / 1e3;
 }
-
-const median = (values: readonly number[]): number =>
-  [...values].sort((left, right) => left - right)[values.length >> 1]!;
 
 async function main(): Promise<void> {
   const rounds = Number(process.argv[2] ?? 9);

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { freePort, untilConnectable } from '../broker';
+import { BrokerProcess } from '../../tests/support/broker-process';
+import { freePort } from '../../tests/support/ports';
 import { runOk } from '../process';
 import type { Suite } from '../suite';
 
@@ -15,7 +15,7 @@ import type { Suite } from '../suite';
 export const executableSuite: Suite = {
   name: 'executable',
   programs: [],
-  timeoutMs: 60_000,
+  timeoutMs: 240_000,
   prepare: async () => {
     await runOk('npm', ['run', '--silent', 'executable'], { timeoutMs: 120_000 });
   },
@@ -29,12 +29,12 @@ export const executableSuite: Suite = {
     const ok = (words: readonly string[], input = ''): Promise<string> =>
       runOk(program, words, { env, input, cwd: folder });
     const words = ['start', '--port', String(port), '--admin-port', '-1'];
-    const broker = spawn(program, words, { cwd: folder, env, stdio: 'ignore' });
+    const broker = new BrokerProcess({ command: [program], args: words, cwd: folder, env });
     try {
       await report.case('it says its version and starts', async () => {
         const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
         assert.equal(await ok(['--version']), `${version}\n`);
-        await untilConnectable(port, broker, 20_000);
+        await broker.serving();
       });
       await report.case('every codec, with its library', async () => {
         const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
@@ -57,6 +57,7 @@ export const executableSuite: Suite = {
         const producer = new Kafka({
           brokers: [env.PYRALOG_BOOTSTRAP],
           logLevel: logLevel.NOTHING,
+          connectionTimeout: 30_000,
         }).producer();
         await producer.connect();
         const value = 'x'.repeat(3_000_000);
@@ -67,18 +68,16 @@ export const executableSuite: Suite = {
       });
       await report.case('it leaves nothing behind but its data, and stops in order', async () => {
         assert.deepEqual(readdirSync(folder).sort(), ['data', name]);
-        const ended = new Promise((resolve) => broker.once('exit', resolve));
-        broker.kill('SIGTERM');
-        assert.equal(await ended, 0);
+        await broker.stop();
       });
     } finally {
-      broker.kill('SIGKILL');
+      await broker.kill();
       rmSync(folder, { recursive: true, force: true });
     }
   },
 };
 
 /** null where the system does not say. */
-function threadsOf({ pid }: ChildProcess): number | null {
-  return process.platform === 'linux' ? readdirSync(`/proc/${pid}/task`).length : null;
+function threadsOf({ child }: BrokerProcess): number | null {
+  return process.platform === 'linux' ? readdirSync(`/proc/${child.pid}/task`).length : null;
 }

@@ -1,4 +1,4 @@
 import { goSuite } from '../go';
 
 /** franz-go, pinned in go.mod; the cases are in main.go. */
-export const franzGoSuite = goSuite('franz-go', 180_000);
+export const franzGoSuite = goSuite('franz-go', 600_000);

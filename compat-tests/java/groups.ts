@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { untilStable } from '../topics';
@@ -314,12 +315,13 @@ function offsetRows(output: string): readonly OffsetRow[] {
 }
 
 async function untilLag(tools: Tools, group: string, lag: number): Promise<void> {
-  const endMs = performance.now() + HANG_MS;
-  while (true) {
+  let lags: readonly unknown[] = [];
+  const hasLag = async (): Promise<boolean> => {
     const rows = offsetRows(await tools.ok('kafka-consumer-groups', ['--describe', '--group', group]));
-    if (rows.length > 0 && rows.every((row) => row.lag === String(lag))) return;
-    if (performance.now() > endMs) throw new Error(`the lag is ${rows.map((row) => row.lag).join()}`);
-  }
+    lags = rows.map((row) => row.lag);
+    return lags.length > 0 && lags.every((each) => each === String(lag));
+  };
+  await waitUntil(`a lag of ${lag}`, hasLag, { timeoutMs: HANG_MS, state: () => lags });
 }
 
 /** Revoked partitions are reported, too, whether a rebalance takes all of them or some. */

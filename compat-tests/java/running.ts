@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
+import { waitUntil } from '../../tests/support/wait';
 import { HANG_MS, javaArguments, type Program, type ToolName, type Tools } from './tools';
 
 export type Event = Readonly<Record<string, unknown>>;
@@ -28,13 +28,10 @@ export class Running {
   }
 
   async until(what: string, holds: (events: readonly Event[]) => boolean): Promise<void> {
-    const endMs = performance.now() + HANG_MS;
-    while (!holds(this.events)) {
-      assert.equal(this.#child.exitCode, null, `ended before ${what}: ${this.#errors}`);
-      if (performance.now() > endMs)
-        throw new Error(`no ${what}; last events: ${JSON.stringify(this.events.slice(-5))}`);
-      await delay(50);
-    }
+    const state = () => ({ events: this.events.slice(-5), stderr: this.#errors });
+    const isOver = () => holds(this.events) || this.#child.exitCode !== null;
+    await waitUntil(what, isOver, { timeoutMs: HANG_MS, intervalMs: 50, state });
+    assert.ok(holds(this.events), `ended before ${what}: ${this.#errors}`);
   }
 
   /** Stops it in order: it commits and leaves its group. */

@@ -10,8 +10,6 @@ import { tellsTheSame } from './streams';
 import { lines, Tools } from './tools';
 
 const CASE_MS_MAX = 400_000;
-/** Three brokers of their own need 15 ports in a row, below those that a system gives to clients. */
-const PORT = 9_000 + (process.pid % 700) * 15;
 
 /** KafkaShareConsumer, and the tool for its groups. */
 export async function shares(tools: Tools, report: Report): Promise<void> {
@@ -117,7 +115,7 @@ async function readsAgain(tools: Tools, topic: string, count: number): Promise<v
 
 async function survives(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-shares-'));
-  const fleet = new Fleet({ size: 3, folder, port: PORT, overrides: {} });
+  const fleet = await Fleet.create({ size: 3, folder, overrides: {} });
   const members: Running[] = [];
   try {
     await fleet.start(fleet.nodeIds);

@@ -10,8 +10,6 @@ import { type Event, Running } from './running';
 import { lines, type ToolName, Tools } from './tools';
 
 const CASE_MS_MAX = 400_000;
-/** A broker of its own needs 3 ports in a row, below those that a system gives to clients. */
-const PORT = 20_000 + (process.pid % 4_000) * 3;
 /** Two source partitions, and as many of the repartition topic. */
 const TASKS = ['0_0', '0_1', '1_0', '1_1'];
 const WORDS = ['to', 'be', 'or', 'not', 'to', 'be'];
@@ -153,7 +151,7 @@ async function deletes({ sink, tools }: Application): Promise<void> {
 
 async function survives(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-streams-'));
-  const fleet = new Fleet({ size: 1, folder, port: PORT, overrides: {} });
+  const fleet = await Fleet.create({ size: 1, folder, overrides: {} });
   let one: Running | null = null;
   try {
     await fleet.start(fleet.nodeIds);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { Running } from './running';
@@ -108,7 +108,7 @@ async function administers(tools: Tools): Promise<void> {
   try {
     const producers = async () =>
       lines(await ask('describe-producers', '--topic', topic, '--partition', '0'));
-    const opened = await until('an open transaction', async () => {
+    const opened = await waitUntil('an open transaction', async () => {
       const [, row] = await producers();
       // ProducerId, ProducerEpoch, LatestCoordinatorEpoch, LastSequence, LastTimestamp,
       // CurrentTransactionStartOffset
@@ -125,7 +125,7 @@ async function administers(tools: Tools): Promise<void> {
     const hanging = await ask('find-hanging', '--topic', topic, '--max-transaction-timeout', '0');
     assert.doesNotMatch(hanging, new RegExp(`${topic}\\s+0\\s`));
     await ask('abort', '--topic', topic, '--partition', '0', '--start-offset', opened);
-    await until('an aborted transaction', async () => {
+    await waitUntil('an aborted transaction', async () => {
       const [, row] = await producers();
       const start = row?.trim().split(/\s+/).at(-1);
       return start === opened ? null : true;
@@ -134,16 +134,7 @@ async function administers(tools: Tools): Promise<void> {
     writer.kill();
   }
   await ask('forceTerminateTransaction', '--transactionalId', topic);
-  await until('no open transaction any more', async () =>
+  await waitUntil('no open transaction any more', async () =>
     /Empty|Complete/.test(await ask('describe', '--transactional-id', topic)) ? true : null,
   );
-}
-
-async function until<Found>(what: string, look: () => Promise<Found | null>): Promise<Found> {
-  for (let attempt = 0; attempt < 20; attempt += 1) {
-    const found = await look();
-    if (found !== null) return found;
-    await delay(200);
-  }
-  throw new Error(`no ${what}`);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { until } from '../kafkajs/members';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { createTopic } from '../topics';
@@ -51,7 +51,7 @@ export async function callbacks(client: KafkaJavascript, bootstrap: string, repo
     producer.setPollInterval(20);
     for (let at = 0; at < 1_000; at += 1)
       producer.produce(topic, 0, Buffer.from(`v${at}`), `k${at}`, 5_000 + at, null, [{ h: `${at}` }]);
-    await until('1,000 reports', () => offsets.length === 1_000);
+    await waitUntil('1,000 reports', () => offsets.length === 1_000);
     await disconnected(producer);
     assert.deepEqual(offsets, counted(1_000));
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { until } from '../kafkajs/members';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { untilServed, withAdmin } from '../topics';
@@ -39,7 +39,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
     const [, later] = await admin.fetchTopicOffsetsByTimestamp(topic, 1);
     assert.deepEqual([later?.partition, later?.offset], [1, '4']);
     await admin.deleteTopics({ topics: [topic] });
-    await until('it is gone', async () => !(await admin.listTopics()).includes(topic));
+    await waitUntil('it is gone', async () => !(await admin.listTopics()).includes(topic));
   });
 
   await report.case(
@@ -53,7 +53,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
         await idempotent.disconnect();
       }
       const member = await Member.start(kafka, topic, topic);
-      await until('2,500 records', () => member.seen.length >= 2_500);
+      await waitUntil('2,500 records', () => member.seen.length >= 2_500);
       await member.stop();
       const wanted = codecs.flatMap((codec) => numbered(500, codec).map(({ value }) => value));
       assert.deepEqual(member.values(), wanted);
@@ -68,7 +68,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
     ];
     await producer.send({ topic, messages });
     const member = await Member.start(kafka, topic, topic);
-    await until('2 records', () => member.seen.length === 2);
+    await waitUntil('2 records', () => member.seen.length === 2);
     await member.stop();
     assert.deepEqual(
       member.seen.map(({ message }) => [message.key?.toString(), message.value?.toString()]),
@@ -85,17 +85,13 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
     async () => {
       const topic = await create('group', 4);
       const first = await Member.start(kafka, topic, topic);
-      await until('4 partitions', () => first.consumer.assignment().length === 4);
+      await waitUntil('4 partitions', () => first.consumer.assignment().length === 4);
       const second = await Member.start(kafka, topic, topic);
       const shares = () => [first, second].map(({ consumer }) => consumer.assignment().length);
-      await until(
-        () => `two and two, not ${shares()}`,
-        () => shares().every((share) => share === 2),
-        30_000,
-      );
+      await waitUntil('an even assignment', () => shares().every((share) => share === 2), { state: shares });
       await producer.send({ topic, messages: numbered(200) });
       const values = () => [...first.values(), ...second.values()].sort();
-      await until('200 records', () => values().length >= 200);
+      await waitUntil('200 records', () => values().length >= 200);
       assert.deepEqual(
         values(),
         numbered(200)
@@ -107,7 +103,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
 
       await producer.send({ topic, messages: numbered(20, 'late') });
       const heir = await Member.start(kafka, topic, topic);
-      await until('20 records', () => heir.seen.length >= 20);
+      await waitUntil('20 records', () => heir.seen.length >= 20);
       const { groups } = await admin.describeGroups([topic]);
       assert.equal(groups[0]?.members.length, 1);
       await heir.stop();
@@ -124,12 +120,12 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
     const topic = await create('group-admin');
     await producer.send({ topic, messages: numbered(5) });
     const member = await Member.start(kafka, topic, topic);
-    await until('5 records', () => member.seen.length === 5);
+    await waitUntil('5 records', () => member.seen.length === 5);
     await member.consumer.commitOffsets([{ topic, partition: 0, offset: '3' }]);
     const committed = async () =>
       (await admin.fetchOffsets({ groupId: topic, topics: [topic] }))[0]?.partitions[0]?.offset;
     // In Kafka the commit becomes visible a moment after the answer.
-    await until('a position', async () => (await committed()) === '3');
+    await waitUntil('a position', async () => (await committed()) === '3');
     await member.stop();
     assert.ok((await admin.listGroups()).groups.some(({ groupId }) => groupId === topic));
     await admin.deleteGroups([topic]);
@@ -150,7 +146,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
     }
     await transactional.disconnect();
     const member = await Member.start(kafka, topic, topic);
-    await until('20 records', () => member.seen.length >= 20);
+    await waitUntil('20 records', () => member.seen.length >= 20);
     await member.stop();
     assert.deepEqual(
       member.values(),
@@ -164,7 +160,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
       const topic = await create('positions');
       await producer.send({ topic, messages: numbered(10) });
       const member = await Member.start(kafka, topic, topic);
-      await until('10 records', () => member.seen.length === 10);
+      await waitUntil('10 records', () => member.seen.length === 10);
       const transactional = await connected(kafka.producer({ kafkaJS: { transactionalId: topic } }));
       const position = async () =>
         (await admin.fetchOffsets({ groupId: topic, topics: [topic] }))[0]?.partitions[0]?.offset;
@@ -176,7 +172,7 @@ export async function promises(client: KafkaJavascript, bootstrap: string, repor
         const topics = [{ topic, partitions: [{ partition: 0, offset }] }];
         await transaction.sendOffsets({ consumer: member.consumer, topics });
         await (isCommitted ? transaction.commit() : transaction.abort());
-        await until('the position of the first', async () => (await position()) === '4');
+        await waitUntil('the position of the first', async () => (await position()) === '4');
       }
       await Promise.all([transactional.disconnect(), member.stop()]);
     },

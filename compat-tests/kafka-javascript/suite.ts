@@ -7,7 +7,7 @@ import { promises } from './promises';
 export const kafkaJavascriptSuite: Suite = {
   name: 'kafka-javascript',
   programs: ['make', 'g++', 'python3'],
-  timeoutMs: 240_000,
+  timeoutMs: 600_000,
   prepare: installClient,
   run: async ({ bootstrap, report }) => {
     const client = loadClient();

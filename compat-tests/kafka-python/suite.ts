@@ -5,7 +5,7 @@ import type { Suite } from '../suite';
 export const kafkaPythonSuite: Suite = {
   name: 'kafka-python',
   programs: ['python3'],
-  timeoutMs: 180_000,
+  timeoutMs: 600_000,
   prepare: () => prepareEnvironment('kafka-python'),
   run: (context) => runClient('kafka-python', context, 170_000),
 };

@@ -5,6 +5,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { median } from '../../tests/support/statistics';
 import { startBroker } from '../broker';
 import { fetchJars, jarFolder } from '../jvm';
 import { runOk } from '../process';
@@ -31,9 +32,6 @@ async function timed(program: string, words: readonly string[]): Promise<number>
   return performance.now() - startMs;
 }
 
-const median = (values: readonly number[]): number =>
-  Math.round([...values].sort((left, right) => left - right)[values.length >> 1]!);
-
 async function main(): Promise<void> {
   const rounds = Number(process.argv[2] ?? 15);
   await runOk('npm', ['run', '--silent', 'build:code']);
@@ -50,7 +48,7 @@ async function main(): Promise<void> {
         const java = [...virtualMachine, '-cp', join(jarFolder('java'), '*'), className, ...all];
         theirs.push(await timed('java', java));
       }
-      console.log(`${name}: ${median(ours)} ms, Kafka's own ${median(theirs)} ms`);
+      console.log(`${name}: ${Math.round(median(ours))} ms, Kafka's own ${Math.round(median(theirs))} ms`);
     }
   } finally {
     await broker.stop();

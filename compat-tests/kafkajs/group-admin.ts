@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { type Admin, AssignerProtocol, ConfigResourceTypes, KafkaJSDeleteGroupsError } from 'kafkajs';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { createAndWait } from '../topics';
-import { Member, until } from './members';
+import { Member } from './members';
 import type { Clients } from './suite';
 
 /** kafkajs's admin client: groups, their offsets, and existing topics. */
@@ -23,13 +24,13 @@ async function administersGroups({ kafka, admin, producer }: Clients, report: Re
       Member.start(kafka, topic, { topics: [topic] }),
       Member.start(kafka, topic, { topics: [topic] }),
     ]);
-    await until('one partition each', () => members.every(({ assigned }) => assigned.length === 1));
+    await waitUntil('one partition each', () => members.every(({ assigned }) => assigned.length === 1));
     const { groups } = await admin.listGroups();
     const overview = groups.find(({ groupId }) => groupId === topic);
     assert.equal(overview?.protocolType, 'consumer');
 
     let described = await describe(admin, topic);
-    await until('the group is stable', async () => {
+    await waitUntil('the group is stable', async () => {
       described = await describe(admin, topic);
       return described?.state === 'Stable';
     });
@@ -97,7 +98,7 @@ async function administersOffsets({ kafka, admin, producer }: Clients, report: R
     await admin.setOffsets({ groupId, topic, partitions });
     assert.deepEqual(await fetched(), ['3', '9']);
     const member = await Member.start(kafka, groupId, { topics: [topic] });
-    await until('eight records', () => member.seen.length >= 8);
+    await waitUntil('eight records', () => member.seen.length >= 8);
     await member.stop();
     const first = (partition: number) => member.seen.find((seen) => seen.partition === partition)?.offset;
     assert.deepEqual([first(0), first(1), member.seen.length], ['3', '9', 8]);
@@ -125,7 +126,7 @@ async function administersOffsets({ kafka, admin, producer }: Clients, report: R
 
   await report.case('setOffsets while the group has members is refused', async () => {
     const member = await Member.start(kafka, groupId, { topics: [topic] });
-    await until('an assignment', () => member.assigned.length === 2);
+    await waitUntil('an assignment', () => member.assigned.length === 2);
     const partitions = [{ partition: 0, offset: '0' }];
     await assert.rejects(
       admin.setOffsets({ groupId, topic, partitions }),
@@ -151,7 +152,7 @@ async function altersTopics({ admin, producer }: Clients, report: Report): Promi
     await admin.createPartitions({ ...to(3), validateOnly: true });
     assert.equal((await admin.fetchTopicOffsets(topic)).length, 1);
     await admin.createPartitions(to(3));
-    await until('three leaders', async () => {
+    await waitUntil('three leaders', async () => {
       const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
       const partitions = topics[0]?.partitions ?? [];
       return partitions.length === 3 && partitions.every(({ leader }) => leader >= 0);
@@ -162,7 +163,7 @@ async function altersTopics({ admin, producer }: Clients, report: Report): Promi
         () => true,
         () => false,
       );
-    await until('three leaders that serve', serves);
+    await waitUntil('three leaders that serve', serves);
     const messages = [0, 1, 2].map((partition) => ({ value: 'one', partition }));
     await producer.send({ topic, acks: -1, messages });
     assert.deepEqual(
@@ -181,12 +182,12 @@ async function altersTopics({ admin, producer }: Clients, report: Report): Promi
     await alter('retention.ms', '3600000', true);
     assert.equal(await config('retention.ms'), '604800000');
     await alter('retention.ms', '3600000');
-    await until('the new value', async () => (await config('retention.ms')) === '3600000');
+    await waitUntil('the new value', async () => (await config('retention.ms')) === '3600000');
     await assert.rejects(alter('retention.ms', 'soon'), /config/i);
     await assert.rejects(alter('no.such.key', '1'), /config/i);
     // AlterConfigs replaces the whole set: all other settings return to their defaults.
     await alter('cleanup.policy', 'compact');
-    await until('the default again', async () => (await config('retention.ms')) === '604800000');
+    await waitUntil('the default again', async () => (await config('retention.ms')) === '604800000');
     assert.equal(await config('cleanup.policy'), 'compact');
   });
 

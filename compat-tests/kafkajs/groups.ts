@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { CompressionTypes, type Message } from 'kafkajs';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { createAndWait } from '../topics';
-import { Member, until } from './members';
+import { Member } from './members';
 import type { Clients } from './suite';
 
 /** Consumer groups: joining, assignments, leaving, commits, and the position of a returning member. */
@@ -31,7 +31,7 @@ async function consumes(clients: Clients, report: Report): Promise<void> {
       await producer.send({ topic, acks: -1, compression, messages: numbered(300, name) });
     const member = await Member.start(kafka, topic, { topics: [topic] });
     try {
-      await until('1,500 records', () => member.seen.length >= 1_500);
+      await waitUntil('1,500 records', () => member.seen.length >= 1_500);
       const wanted = codecs.flatMap(([name]) => numbered(300, name).map(({ value }) => String(value)));
       assert.deepEqual([...member.values()].sort(), wanted.sort());
       for (const partition of [0, 1, 2]) {
@@ -65,7 +65,7 @@ async function consumes(clients: Clients, report: Report): Promise<void> {
         },
       },
     });
-    await until('40 records', () => read.length === 40);
+    await waitUntil('40 records', () => read.length === 40);
     await member.stop();
     assert.equal(await committed(clients, topic, topic), '40');
   });
@@ -74,15 +74,18 @@ async function consumes(clients: Clients, report: Report): Promise<void> {
     const topic = await filled(clients, 'end', 1, numbered(20));
     const member = await Member.start(kafka, topic, { topics: [topic], fromBeginning: false });
     try {
-      await until('an assignment', () => member.assigned.length === 1);
+      await waitUntil('an assignment', () => member.assigned.length === 1);
       // The first fetch determines the position: records sent before it would not count as new.
       let sent = 0;
-      await until('a record', async () => {
-        await producer.send({ topic, acks: -1, messages: [{ value: `new-${sent}` }] });
-        sent += 1;
-        await delay(100);
-        return member.seen.length > 0;
-      });
+      await waitUntil(
+        'a record',
+        async () => {
+          await producer.send({ topic, acks: -1, messages: [{ value: `new-${sent}` }] });
+          sent += 1;
+          return member.seen.length > 0;
+        },
+        { intervalMs: 100 },
+      );
       assert.ok(member.values().every((value) => value.startsWith('new-')));
       assert.ok(Number(member.seen[0]?.offset) >= 20);
     } finally {
@@ -105,7 +108,7 @@ async function consumes(clients: Clients, report: Report): Promise<void> {
           topics.add(topic);
         },
       });
-      await until('both topics', () => topics.size === 2);
+      await waitUntil('both topics', () => topics.size === 2);
       assert.deepEqual([...topics].sort(), [one, other]);
     } finally {
       await consumer.disconnect();
@@ -120,29 +123,28 @@ async function rebalances(clients: Clients, report: Report): Promise<void> {
     const topic = await filled(clients, 'rebalance', 4, numbered(100, 'first'));
     const start = { topics: [topic] };
     const first = await Member.start(kafka, topic, start);
-    await until('100 records', () => first.seen.length >= 100);
+    await waitUntil('100 records', () => first.seen.length >= 100);
     assert.equal(first.assigned.length, 4);
 
     const second = await Member.start(kafka, topic, start);
-    await until(
-      () => `two and two: ${first.assigned} / ${second.assigned}`,
-      () => first.assigned.length === 2 && second.assigned.length === 2,
-    );
+    await waitUntil('an even assignment', () => first.assigned.length === 2 && second.assigned.length === 2, {
+      state: () => `two and two: ${first.assigned} / ${second.assigned}`,
+    });
     const all = [0, 1, 2, 3].map((partition) => `${topic}-${partition}`);
     assert.deepEqual([...first.assigned, ...second.assigned].sort(), all);
 
     await producer.send({ topic, acks: -1, messages: numbered(100, 'shared') });
     const shared = () =>
       [...first.values(), ...second.values()].filter((value) => value.startsWith('shared'));
-    await until('100 records on both', () => new Set(shared()).size === 100);
+    await waitUntil('100 records on both', () => new Set(shared()).size === 100);
     assert.ok(second.values().some((value) => value.startsWith('shared')));
     const owned = new Set(second.assigned);
     assert.ok(second.seen.every((seen) => owned.has(`${seen.topic}-${seen.partition}`)));
 
     await second.stop();
-    await until('four again', () => first.assigned.length === 4);
+    await waitUntil('four again', () => first.assigned.length === 4);
     await producer.send({ topic, acks: -1, messages: numbered(100, 'alone') });
-    await until('100 records alone', () => {
+    await waitUntil('100 records alone', () => {
       return new Set(first.values().filter((value) => value.startsWith('alone'))).size === 100;
     });
     await first.stop();
@@ -155,14 +157,17 @@ async function rebalances(clients: Clients, report: Report): Promise<void> {
       Member.start(kafka, topic, { topics: [topic] }),
     ]);
     const sizes = () => members.map(({ assigned }) => assigned.length).sort();
-    await until('one and none', () => sizes().join() === '0,1' && members.every(({ joins }) => joins > 0));
+    await waitUntil(
+      'one and none',
+      () => sizes().join() === '0,1' && members.every(({ joins }) => joins > 0),
+    );
     const owner = members.find(({ assigned }) => assigned.length === 1);
     const other = members.find((member) => member !== owner);
     assert.ok(owner !== undefined && other !== undefined);
     await owner.stop();
-    await until('the idle one owns it', () => other.assigned.length === 1);
+    await waitUntil('the idle one owns it', () => other.assigned.length === 1);
     await producer.send({ topic, acks: -1, messages: [{ value: 'taken over' }] });
-    await until('the record', () => other.values().includes('taken over'));
+    await waitUntil('the record', () => other.values().includes('taken over'));
     await other.stop();
   });
 
@@ -177,19 +182,19 @@ async function rebalances(clients: Clients, report: Report): Promise<void> {
         eachMessage: () => Promise.reject(new Error('the application failed')),
       },
     });
-    await until('an assignment', () => stuck.assigned.length === 2);
+    await waitUntil('an assignment', () => stuck.assigned.length === 2);
     const next = await Member.start(kafka, topic, { topics: [topic], config });
-    await until('both partitions', () => next.assigned.length === 2, 40_000);
-    await until('all records', () => new Set(next.values()).size === 10);
+    await waitUntil('both partitions', () => next.assigned.length === 2, { timeoutMs: 40_000 });
+    await waitUntil('all records', () => new Set(next.values()).size === 10);
     await Promise.all([stuck.stop(), next.stop()]);
   });
 
   await report.case('new partitions reach a running group', async () => {
     const topic = await filled(clients, 'grown', 1, numbered(5));
     const member = await Member.start(kafka, topic, { topics: [topic], config: { metadataMaxAge: 500 } });
-    await until('five records', () => member.seen.length === 5);
+    await waitUntil('five records', () => member.seen.length === 5);
     await clients.admin.createPartitions({ topicPartitions: [{ topic, count: 3 }] });
-    await until('three partitions', () => member.assigned.length === 3, 30_000);
+    await waitUntil('three partitions', () => member.assigned.length === 3, { timeoutMs: 30_000 });
     await member.stop();
   });
 }
@@ -200,12 +205,12 @@ async function positions(clients: Clients, report: Report): Promise<void> {
   await report.case('a group goes on where it stopped', async () => {
     const topic = await filled(clients, 'resume', 1, numbered(50));
     const first = await Member.start(kafka, topic, { topics: [topic] });
-    await until('50 records', () => first.seen.length === 50);
+    await waitUntil('50 records', () => first.seen.length === 50);
     await first.stop();
     assert.equal(await committed(clients, topic, topic), '50');
     await producer.send({ topic, acks: -1, messages: numbered(10, 'later') });
     const second = await Member.start(kafka, topic, { topics: [topic] });
-    await until('ten more', () => second.seen.length >= 10);
+    await waitUntil('ten more', () => second.seen.length >= 10);
     await second.stop();
     assert.deepEqual(
       second.seen.map(({ offset }) => offset),
@@ -217,7 +222,7 @@ async function positions(clients: Clients, report: Report): Promise<void> {
     const topic = await filled(clients, 'manual', 1, numbered(30));
     const run = { autoCommit: false };
     const first = await Member.start(kafka, topic, { topics: [topic], run });
-    await until('30 records', () => first.seen.length === 30);
+    await waitUntil('30 records', () => first.seen.length === 30);
     assert.equal(await committed(clients, topic, topic), '-1');
     await first.consumer.commitOffsets([{ topic, partition: 0, offset: '12', metadata: 'twelve' }]);
     await first.stop();
@@ -227,7 +232,7 @@ async function positions(clients: Clients, report: Report): Promise<void> {
       [['12', 'twelve']],
     );
     const second = await Member.start(kafka, topic, { topics: [topic], run });
-    await until('the rest', () => second.seen.length >= 18);
+    await waitUntil('the rest', () => second.seen.length >= 18);
     await second.stop();
     assert.equal(second.seen[0]?.offset, '12');
   });
@@ -237,7 +242,7 @@ async function positions(clients: Clients, report: Report): Promise<void> {
     const members = await Promise.all(
       ['a', 'b'].map((name) => Member.start(kafka, `${topic}-${name}`, { topics: [topic] })),
     );
-    await until('40 records each', () => members.every(({ seen }) => seen.length >= 40));
+    await waitUntil('40 records each', () => members.every(({ seen }) => seen.length >= 40));
     await Promise.all(members.map((member) => member.stop()));
     for (const member of members) assert.equal(new Set(member.values()).size, 40);
   });
@@ -245,14 +250,14 @@ async function positions(clients: Clients, report: Report): Promise<void> {
   await report.case('seek: back to 5, and forward to the end', async () => {
     const topic = await filled(clients, 'seek', 1, numbered(20));
     const member = await Member.start(kafka, topic, { topics: [topic] });
-    await until('20 records', () => member.seen.length === 20);
+    await waitUntil('20 records', () => member.seen.length === 20);
     member.seen.length = 0;
     member.consumer.seek({ topic, partition: 0, offset: '5' });
-    await until('15 records again', () => member.seen.length === 15);
+    await waitUntil('15 records again', () => member.seen.length === 15);
     assert.equal(member.seen[0]?.offset, '5');
     member.seen.length = 0;
     member.consumer.seek({ topic, partition: 0, offset: '19' });
-    await until('the last record again', () => member.seen.length === 1);
+    await waitUntil('the last record again', () => member.seen.length === 1);
     assert.equal(member.seen[0]?.offset, '19');
     await member.stop();
   });
@@ -265,7 +270,7 @@ async function positions(clients: Clients, report: Report): Promise<void> {
       partitions: [{ partition: 0, offset: '1000' }],
     });
     const member = await Member.start(kafka, topic, { topics: [topic] });
-    await until('seven records', () => member.seen.length >= 7);
+    await waitUntil('seven records', () => member.seen.length >= 7);
     await member.stop();
     assert.equal(member.seen[0]?.offset, '0');
   });
@@ -273,16 +278,16 @@ async function positions(clients: Clients, report: Report): Promise<void> {
   await report.case('a paused partition rests while the other goes on, and loses nothing', async () => {
     const topic = await filled(clients, 'pause', 2, []);
     const member = await Member.start(kafka, topic, { topics: [topic] });
-    await until('an assignment', () => member.assigned.length === 2);
+    await waitUntil('an assignment', () => member.assigned.length === 2);
     member.consumer.pause([{ topic, partitions: [0] }]);
     const messages = [0, 1].flatMap((partition) =>
       numbered(10, `p${partition}`).map((message) => ({ ...message, partition })),
     );
     await producer.send({ topic, acks: -1, messages });
-    await until('ten records of partition 1', () => count(member, 1) === 10);
+    await waitUntil('ten records of partition 1', () => count(member, 1) === 10);
     assert.equal(count(member, 0), 0);
     member.consumer.resume([{ topic, partitions: [0] }]);
-    await until('ten records of partition 0', () => count(member, 0) === 10);
+    await waitUntil('ten records of partition 0', () => count(member, 0) === 10);
     await member.stop();
   });
 }

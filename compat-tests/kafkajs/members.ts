@@ -1,5 +1,4 @@
 /** One member of a group, written like an application, with a record of its events. */
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Consumer, ConsumerConfig, ConsumerRunConfig, EachMessageHandler, Kafka } from 'kafkajs';
 
 export interface Seen {
@@ -65,19 +64,5 @@ export class Member {
   /** Leaves the group; by default kafkajs commits processed records first. */
   stop(): Promise<void> {
     return this.consumer.disconnect();
-  }
-}
-
-/** Waits until `holds` returns true; rejects with `what` after `timeoutMs`. */
-export async function until(
-  what: string | (() => string),
-  holds: () => boolean | Promise<boolean>,
-  timeoutMs = 20_000,
-): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  while (!(await holds())) {
-    if (performance.now() > endMs)
-      throw new Error(`not within ${timeoutMs} ms: ${typeof what === 'string' ? what : what()}`);
-    await delay(25);
   }
 }

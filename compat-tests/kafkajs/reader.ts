@@ -49,7 +49,7 @@ export class Reader {
       socketFactory: socketFactory(),
       brokers: [bootstrap],
       clientId: 'compat-reader',
-      connectionTimeout: 5_000,
+      connectionTimeout: 30_000,
       requestTimeout: 30_000,
       enforceRequestTimeout: true,
       metadataMaxAge: 300_000,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { COMPATIBILITY, SchemaRegistry, SchemaType } from '@kafkajs/confluent-schema-registry';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { createAndWait } from '../topics';
-import { until } from './members';
 import type { Clients } from './suite';
 
 interface Registered {
@@ -128,7 +128,7 @@ export async function registry(clients: Clients, report: Report): Promise<void> 
             decoded.set(Number(key), await schemas.decode(value));
           },
         });
-        await until('100 values', () => decoded.size === 100);
+        await waitUntil('100 values', () => decoded.size === 100);
       } finally {
         await consumer.disconnect();
       }

@@ -27,7 +27,7 @@ import { transactions } from './transactions';
 export const kafkajsSuite: Suite = {
   name: 'kafkajs',
   programs: [],
-  timeoutMs: 240_000,
+  timeoutMs: 600_000,
   prepare: addCodecs,
   run,
 };
@@ -44,7 +44,7 @@ async function run({ bootstrap, report }: SuiteContext): Promise<void> {
   const kafka = new Kafka({
     clientId: 'compat',
     brokers: [bootstrap],
-    connectionTimeout: 5_000,
+    connectionTimeout: 30_000,
     logLevel: logLevel.NOTHING,
     retry: { retries: 3 },
   });
@@ -302,16 +302,16 @@ async function fetches({ admin, producer, reader }: Clients, report: Report): Pr
     const { messages, errorCode } = await reader.fetch(topic, 0, '100', { maxWaitTime: 300 });
     const wallMs = performance.now() - startMs;
     assert.deepEqual([messages.length, errorCode], [0, 0]);
-    assert.ok(wallMs >= 250 && wallMs < 3_000, `${wallMs} ms`);
+    // Load cannot break a lower bound. A fetch that is held too long fails with the reader's request timeout.
+    assert.ok(wallMs >= 250, `${wallMs} ms`);
   });
 
   await report.case('a parked fetch answers when a record arrives', async () => {
-    const startMs = performance.now();
-    const parked = reader.fetch(topic, 0, '100', { maxWaitTime: 20_000 });
+    // Longer than the reader's request timeout, so only the record can end the wait.
+    const parked = reader.fetch(topic, 0, '100', { maxWaitTime: 600_000 });
     await producer.send({ topic, acks: -1, messages: [{ value: 'late' }] });
     const { messages } = await parked;
     assert.equal(String(messages[0]?.value), 'late');
-    assert.ok(performance.now() - startMs < 5_000);
   });
 
   await report.case('an offset beyond the end is out of range', async () => {

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import type { Message, Producer } from 'kafkajs';
+import { waitUntil } from '../../tests/support/wait';
 import type { Report } from '../report';
 import { freshTopic } from '../suite';
 import { createAndWait } from '../topics';
-import { Member, until } from './members';
+import { Member } from './members';
 import type { Clients } from './suite';
 
 /**
@@ -31,10 +32,9 @@ export async function transactions(clients: Clients, report: Report): Promise<vo
     await producer.disconnect();
     const member = await Member.start(clients.kafka, topic, { topics: [topic] });
     try {
-      await until(
-        () => `${wanted.length} records, not ${member.seen.length}`,
-        () => member.seen.length >= wanted.length,
-      );
+      await waitUntil('all records', () => member.seen.length >= wanted.length, {
+        state: () => `${wanted.length} records, not ${member.seen.length}`,
+      });
       assert.deepEqual([...member.values()].sort(), wanted.sort());
     } finally {
       await member.stop();
@@ -63,10 +63,10 @@ export async function transactions(clients: Clients, report: Report): Promise<vo
         return topic?.partitions[0]?.offset;
       };
       await commitBy('4', true);
-      await until('a position', async () => (await position()) === '4');
+      await waitUntil('a position', async () => (await position()) === '4');
       await commitBy('9', false);
       await commitBy('7', true);
-      await until('the next position', async () => (await position()) === '7');
+      await waitUntil('the next position', async () => (await position()) === '7');
       await producer.disconnect();
     },
   );
@@ -83,7 +83,7 @@ export async function transactions(clients: Clients, report: Report): Promise<vo
     await assert.rejects(transaction.commit(), /epoch|fenced/i);
     const member = await Member.start(clients.kafka, topic, { topics: [topic] });
     try {
-      await until('a record', () => member.seen.length > 0);
+      await waitUntil('a record', () => member.seen.length > 0);
       assert.deepEqual(member.values(), ['of the second']);
     } finally {
       await member.stop();

@@ -11,7 +11,7 @@ import { createTopic, untilStable } from '../topics';
 export const kcatSuite: Suite = {
   name: 'kcat',
   programs: ['kcat'],
-  timeoutMs: 180_000,
+  timeoutMs: 600_000,
   prepare: async () => undefined,
   run: async ({ bootstrap, report }: SuiteContext) => {
     const kcat = new Kcat(bootstrap);

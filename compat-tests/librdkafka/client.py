@@ -190,10 +190,10 @@ def watermarks():
     assert client.flush(30) == 0
     reader = consumer()
     try:
-        assert reader.get_watermark_offsets(TopicPartition(topic, 0), timeout=10) == (0, 20)
+        assert reader.get_watermark_offsets(TopicPartition(topic, 0), timeout=30) == (0, 20)
 
         def at_time(timestamp):
-            return reader.offsets_for_times([TopicPartition(topic, 0, timestamp)], timeout=10)[0].offset
+            return reader.offsets_for_times([TopicPartition(topic, 0, timestamp)], timeout=30)[0].offset
 
         assert at_time(1_700_000_000_500) == 5
         assert at_time(1_700_000_000_501) == 6
@@ -228,7 +228,7 @@ def list_offsets():
 def metadata():
     """list_topics, describe_cluster and describe_topics agree"""
     topic = create("metadata", partitions=3)
-    listed = ADMIN.list_topics(timeout=10)
+    listed = ADMIN.list_topics(timeout=30)
     assert topic in listed.topics
     assert sorted(listed.topics[topic].partitions) == [0, 1, 2]
     cluster = ADMIN.describe_cluster().result(30)
@@ -265,7 +265,7 @@ def create_refusals():
     assert refusal(NewTopic(fresh, 0, 1)) == KafkaError.INVALID_PARTITIONS
     assert refusal(NewTopic(fresh, 1, 99)) == KafkaError.INVALID_REPLICATION_FACTOR
     assert refusal(NewTopic(fresh, 1, 1), validate_only=True) is None
-    assert fresh not in ADMIN.list_topics(timeout=10).topics
+    assert fresh not in ADMIN.list_topics(timeout=30).topics
 
 
 @case
@@ -274,7 +274,7 @@ def delete_topics():
     topic = create("deleted")
     send(producer(acks="all"), topic, numbered(5))
     ADMIN.delete_topics([topic])[topic].result(30)
-    assert topic not in ADMIN.list_topics(timeout=10).topics
+    assert topic not in ADMIN.list_topics(timeout=30).topics
     unknown = f"{PREFIX}-never"
     try:
         ADMIN.delete_topics([unknown])[unknown].result(30)

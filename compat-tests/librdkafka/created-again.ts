@@ -2,16 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { Fleet } from '../../tests/support/fleet';
+import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
 import { prepareEnvironment, pythonOf } from '../python';
 import { freshTopic, type Suite, sourceFolder } from '../suite';
 import { createAndWait, withAdmin } from '../topics';
 
-/** The brokers need 15 ports in a row, below those that a system gives to clients. */
-const FIRST_PORT = 20_000 + (process.pid % 800) * 15;
 const PARTITIONS = 3;
 const RECORDS = 30;
 const WITHIN_MS = 60_000;
@@ -31,7 +29,7 @@ export const createdAgainSuite: Suite = {
   run: async ({ report }) => {
     const folder = mkdtempSync(join(tmpdir(), 'pyralog-created-again-'));
     const overrides = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '4' };
-    const fleet = new Fleet({ size: 3, folder, port: FIRST_PORT, overrides });
+    const fleet = await Fleet.create({ size: 3, folder, overrides });
     try {
       await fleet.start(fleet.nodeIds);
       for (const [when, between] of events) {
@@ -175,15 +173,9 @@ class Reader {
   }
 
   async #until(what: string, holds: () => boolean): Promise<void> {
-    const endMs = performance.now() + WITHIN_MS;
-    while (!holds()) {
-      if (performance.now() > endMs) {
-        const who = this.#inGroup ? 'in a group' : 'without a group';
-        const read = [...this.#values].join(' ');
-        throw new Error(`the consumer ${who} did not get ${what}. It read ${read}\n${this.#errors}`);
-      }
-      await delay(50);
-    }
+    const who = this.#inGroup ? 'in a group' : 'without a group';
+    const state = () => `it read ${[...this.#values].join(' ')}\n${this.#errors}`;
+    await waitUntil(`the consumer ${who} to get ${what}`, holds, { timeoutMs: WITHIN_MS, state });
   }
 
   async end(): Promise<void> {

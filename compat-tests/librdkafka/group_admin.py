@@ -74,7 +74,7 @@ def old_group_calls():
     until("one", lambda: len(member.owned) == 1)
 
     def stable():
-        found = [group for group in ADMIN.list_groups(topic, timeout=10) if group.id == topic]
+        found = [group for group in ADMIN.list_groups(topic, timeout=30) if group.id == topic]
         return found and found[0].state == "Stable" and found[0]
 
     until("stable", stable)
@@ -125,7 +125,7 @@ def create_partitions():
         return refusal(ADMIN.create_partitions([NewPartitions(name, count)], **options)[name])
 
     assert grow(3, validate_only=True) is None
-    assert len(ADMIN.list_topics(topic, timeout=10).topics[topic].partitions) == 1
+    assert len(ADMIN.list_topics(topic, timeout=30).topics[topic].partitions) == 1
     assert grow(3) is None
     assert grow(2) == KafkaError.INVALID_PARTITIONS
     assert grow(3) == KafkaError.INVALID_PARTITIONS
@@ -198,7 +198,7 @@ def acts_at_once():
 @case
 def broker_configs():
     """a broker's configs: described with sources and sensitivity, one altered and put back, a read-only one refused"""
-    broker = str(next(iter(ADMIN.list_topics(timeout=10).brokers)))
+    broker = str(next(iter(ADMIN.list_topics(timeout=30).brokers)))
     place = ConfigResource(ResourceType.BROKER, broker)
     before = config_of(place, "log.cleaner.threads")
     assert before.is_read_only is False and before.is_sensitive is False

@@ -220,7 +220,7 @@ def take(client, count):
 
 
 def committed(client, topic, partition=0):
-    return client.committed([TopicPartition(topic, partition)], timeout=10)[0]
+    return client.committed([TopicPartition(topic, partition)], timeout=30)[0]
 
 
 @case
@@ -308,7 +308,7 @@ def positions_in_group():
     member = reader(topic)
     take(member, 20)
     assert member.position([TopicPartition(topic, 0)])[0].offset == 20
-    [found] = member.offsets_for_times([TopicPartition(topic, 0, 1_700_000_007_500)], timeout=10)
+    [found] = member.offsets_for_times([TopicPartition(topic, 0, 1_700_000_007_500)], timeout=30)
     assert found.offset == 8, found
     member.seek(TopicPartition(topic, 0, found.offset))
     assert take(member, 1)[0].offset() == 8

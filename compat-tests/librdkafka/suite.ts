@@ -7,7 +7,7 @@ import type { Suite } from '../suite';
 export const librdkafkaSuite: Suite = {
   name: 'librdkafka',
   programs: ['python3'],
-  timeoutMs: 240_000,
+  timeoutMs: 600_000,
   prepare: () => prepareEnvironment('librdkafka'),
   run: (context) => runClient('librdkafka', context, 230_000),
 };

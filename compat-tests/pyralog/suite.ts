@@ -6,7 +6,7 @@ import { freshTopic, type Suite, type SuiteContext } from '../suite';
 export const pyralogSuite: Suite = {
   name: 'pyralog',
   programs: [],
-  timeoutMs: 120_000,
+  timeoutMs: 600_000,
   // With a foreign broker there may be no build yet.
   prepare: async () => {
     await runOk('npm', ['run', '--silent', 'build:code']);

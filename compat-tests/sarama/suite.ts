@@ -1,4 +1,4 @@
 import { goSuite } from '../go';
 
 /** sarama, pinned in go.mod; the cases are in main.go. */
-export const saramaSuite = goSuite('sarama', 180_000);
+export const saramaSuite = goSuite('sarama', 600_000);

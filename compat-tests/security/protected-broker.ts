@@ -1,16 +1,15 @@
 /** A broker with a listener of each protocol and an authorizer, in settings that Apache Kafka takes too. */
-import { setTimeout as delay } from 'node:timers/promises';
 import {
   AclOperationTypes,
   AclPermissionTypes,
   AclResourceTypes,
-  type Admin,
   Kafka,
   logLevel,
   ResourcePatternTypes,
 } from 'kafkajs';
 import { certificatePath } from '../../tests/support/certificates';
 import { PLAIN } from '../../tests/support/secured-listener';
+import { waitUntil } from '../../tests/support/wait';
 import { runOk } from '../process';
 import type { Attempt } from './attempt';
 
@@ -83,19 +82,9 @@ export async function admitAlice(open: string, topics: readonly string[]): Promi
     });
     const words = ['dist/pyralog.js', 'user', 'add', 'alice', '-b', open];
     await runOk(process.execPath, words, { input: `${PASSWORD}\n` });
-    for (const topic of topics) await untilLed(admin, topic);
+    for (const topic of topics)
+      await waitUntil(`a leader of ${topic}`, () => admin.fetchTopicOffsets(topic), { intervalMs: 50 });
   } finally {
     await admin.disconnect();
-  }
-}
-
-async function untilLed(admin: Admin, topic: string): Promise<void> {
-  for (const endMs = performance.now() + 60_000; ; await delay(50)) {
-    try {
-      await admin.fetchTopicOffsets(topic);
-      return;
-    } catch (error) {
-      if (performance.now() > endMs) throw error;
-    }
   }
 }

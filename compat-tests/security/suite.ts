@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startKafka, startOurs } from '../../tests/differential/peer';
 import { certificatePath } from '../../tests/support/certificates';
-import { freePort } from '../broker';
+import { freePort } from '../../tests/support/ports';
 import { goSuite } from '../go';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';

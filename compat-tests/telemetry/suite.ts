@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
-import { freePort, startBroker } from '../broker';
-import { Tools, tool } from '../java/tools';
+import { freePort } from '../../tests/support/ports';
+import { waitUntil } from '../../tests/support/wait';
+import { startBroker } from '../broker';
+import { Running } from '../java/running';
+import { Tools } from '../java/tools';
 import { fetchJars } from '../jvm';
 import { freshTopic, type Suite } from '../suite';
-
-const WAIT_MS = 60_000;
 
 /** Metrics that a Java client reports of itself (KIP-714), read as Prometheus reads them. */
 export const telemetrySuite: Suite = {
@@ -25,27 +25,19 @@ export const telemetrySuite: Suite = {
       const subscription = ['--alter', '--name', 'all', '--interval', '500'];
       const wanted = ['--metrics', 'org.apache.kafka.consumer.fetch.manager.'];
       await tools.ok('kafka-client-metrics', [...subscription, ...wanted]);
-      const words = [
-        '--bootstrap-server',
-        broker.bootstrap,
-        '--topic',
-        topic,
-        '--timeout-ms',
-        String(10_000),
-      ];
-      const consumer = tool('kafka-console-consumer', words);
-      const endMs = performance.now() + WAIT_MS;
-      let text = '';
-      while (!text.includes('kafka_client_consumer_fetch_manager_') && performance.now() < endMs) {
-        await delay(200);
-        text = await metrics();
-      }
+      const consumer = new Running(tools, 'kafka-console-consumer', ['--topic', topic]);
+      const reported = async (): Promise<string | false> => {
+        const text = await metrics();
+        return text.includes('kafka_client_consumer_fetch_manager_') && text;
+      };
+      const text = await waitUntil('metrics of the consumer', reported, { intervalMs: 200 }).finally(() =>
+        consumer.stop(),
+      );
       const names = new Set(
         Array.from(text.matchAll(/^(kafka_client_\w+)\{client_id="console-consumer"/gm), ([, name]) => name!),
       );
       assert.ok(names.size > 3, 'no metrics of the consumer');
       for (const name of names) assert.match(name, /^kafka_client_consumer_fetch_manager_/);
-      await consumer;
     });
     await report.case('the broker stops in order', async () => assert.equal(await broker.stop(), null));
   },

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort, startBroker } from '../broker';
+import { freePort } from '../../tests/support/ports';
+import { startBroker } from '../broker';
 import { fetchJars, jarFolder } from '../jvm';
 import { run, runOk } from '../process';
 import { prepareEnvironment, pythonOf } from '../python';

@@ -16,7 +16,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createTopics } from '../../src/client/topics';
 import { SeededRandom } from '../sim/random';
+import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';
+import { freePorts } from '../support/ports';
 import { clusterAt, type LoadOptions, persist, readBack, runMember, write } from './clients';
 import { changes, faults, type Scene } from './faults';
 import { Health } from './health';
@@ -35,12 +37,11 @@ interface Options {
   readonly seconds: number;
   readonly seed: number;
   readonly rate: number;
-  readonly port: number;
 }
 
 function optionsOf(words: readonly string[]): Options {
   const text = { type: 'string' } as const;
-  const options = { nodes: text, seconds: text, seed: text, rate: text, port: text };
+  const options = { nodes: text, seconds: text, seed: text, rate: text };
   const { values } = parseArgs({ args: [...words], options });
   const number = (name: keyof typeof options, otherwise: number): number => {
     const value = values[name] === undefined ? otherwise : Number(values[name]);
@@ -52,7 +53,6 @@ function optionsOf(words: readonly string[]): Options {
     seconds: number('seconds', 60),
     seed: number('seed', Math.floor(Date.now() / 1000)),
     rate: number('rate', 4_000),
-    port: number('port', 21_000),
   };
 }
 
@@ -66,8 +66,8 @@ class Chaos implements Scene {
   #slowestStartMs = 0;
   #slowestLedMs = 0;
 
-  constructor(options: Options, folder: string) {
-    const { nodes, port, seed } = options;
+  constructor(options: Options, folder: string, port: number) {
+    const { nodes, seed } = options;
     this.#options = options;
     this.random = new SeededRandom(seed);
     const overrides = {
@@ -209,7 +209,8 @@ class Chaos implements Scene {
 async function main(): Promise<number> {
   const options = optionsOf(process.argv.slice(2));
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-chaos-'));
-  const chaos = new Chaos(options, folder);
+  const [port] = await freePorts(options.nodes * (options.nodes + 2));
+  const chaos = new Chaos(options, folder, port!);
   let isGood = false;
   try {
     await chaos.begin();
@@ -227,6 +228,7 @@ async function main(): Promise<number> {
     isGood = lost + duplicated + reordered + violations.length === 0;
     return isGood ? 0 : 1;
   } finally {
+    if (!isGood) console.log(brokerLogs());
     await chaos.end();
     await chaos.fleet.end();
     if (isGood) rmSync(folder, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 /**
  * One group of clients of others, while brokers are killed: `npm run chaos -- groups [--kind consumer] [--nodes 3]
- * [--seconds 60] [--every 15] [--clients java,franz-go] [--port 22000]`.
+ * [--seconds 60] [--every 15] [--clients java,franz-go]`.
  *
  *   consumer    consumers of several makes, to which the broker assigns the partitions (KIP-848)
  *   migration   Java's consumers, which change from the classic protocol to that one and back
@@ -36,7 +36,7 @@ async function main(): Promise<number> {
     'offsets.topic.replication.factor': String(Math.min(3, size)),
     'offsets.topic.num.partitions': '3',
   };
-  const kills = { size, port: number('--port', 22_000), everyMs: 1000 * number('--every', 15), overrides };
+  const kills = { size, everyMs: 1000 * number('--every', 15), overrides };
   return whileKilling(kills, (bootstrap) => {
     const cluster = clusterAt(bootstrap);
     return load({ bootstrap, cluster, names, seconds: number('--seconds', 60) }).finally(() =>

@@ -3,7 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';
+import { freePorts } from '../support/ports';
 import { Door } from './door';
 
 /** How long a killed broker stays down. */
@@ -11,8 +13,6 @@ const AWAY_MS = 2_000;
 
 export interface Kills {
   readonly size: number;
-  /** The first of many ports. */
-  readonly port: number;
   readonly everyMs: number;
   readonly overrides: Readonly<Record<string, string>>;
 }
@@ -24,14 +24,14 @@ export interface Kills {
  * @returns The exit code.
  */
 export async function whileKilling(
-  { everyMs, overrides, port, size }: Kills,
+  { everyMs, overrides, size }: Kills,
   load: (addresses: string) => Promise<string>,
 ): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-chaos-'));
-  // The ports below are used by the fleet.
-  const advertisedPort = (nodeId: number): number => port + size * (size + 2) + nodeId;
-  const fleet = new Fleet({ size, folder, port, overrides, advertisedPort });
-  const doors = fleet.nodeIds.map((nodeId) => new Door(port + nodeId - 1));
+  const doorPorts = await freePorts(size);
+  const advertisedPort = (nodeId: number): number => doorPorts[nodeId - 1]!;
+  const fleet = await Fleet.create({ size, folder, overrides, advertisedPort });
+  const doors = fleet.nodeIds.map((nodeId) => new Door(fleet.port(nodeId)));
   try {
     await fleet.start(fleet.nodeIds);
     await Promise.all(doors.map((door, at) => door.open(advertisedPort(fleet.nodeIds[at]!))));
@@ -43,6 +43,7 @@ export async function whileKilling(
     return 0;
   } catch (error) {
     console.error(error);
+    console.error(brokerLogs());
     console.error(`Data and logs of the brokers: ${folder}`);
     return 1;
   } finally {

@@ -1,11 +1,10 @@
 /** A broker process behind disk-shim.c, which can simulate a power cut and disk errors. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import {
   closeSync,
   mkdirSync,
   mkdtempSync,
   openSync,
-  readFileSync,
   readSync,
   realpathSync,
   rmSync,
@@ -13,14 +12,14 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
+import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
+import { freePort } from '../support/ports';
 import { cutPower, type PowerCut } from './power-cut';
 
 /** Fields of `struct control`, in order. */
 const FIELDS = ['failingSyncs', 'isFull', 'shortWriteEvery'] as const;
 type Field = (typeof FIELDS)[number];
 const CONTROL_SIZE_BYTES = 4096;
-const START_WITHIN_MS = 60_000;
 
 export class ShimmedBroker {
   readonly folder: string;
@@ -29,7 +28,7 @@ export class ShimmedBroker {
   readonly #words: readonly string[];
   readonly #hasShim: boolean;
   #port = 0;
-  #child: ChildProcess | null = null;
+  #process: BrokerProcess | null = null;
 
   /** @param volume  Folder for the data, without the shim; null: the temporary folder, behind the shim. */
   constructor(words: readonly string[], volume: string | null) {
@@ -53,8 +52,7 @@ export class ShimmedBroker {
   async start(): Promise<void> {
     if (this.#port === 0) this.#port = await freePort();
     const { data, notes, backup } = this.#places;
-    const log = openSync(join(this.folder, 'log'), 'a');
-    const words = ['dist/pyralog.js', 'start', '--port', String(this.#port), '--data-dir', data];
+    const words = ['--port', String(this.#port), '--data-dir', data];
     const shim = {
       // File operations through io_uring would bypass the shim.
       UV_USE_IO_URING: '0',
@@ -64,12 +62,12 @@ export class ShimmedBroker {
       SHIM_BACKUP: backup,
       SHIM_CONTROL: join(this.folder, 'control'),
     };
-    this.#child = spawn(process.execPath, [...words, '--override', 'admin.port=-1', ...this.#words], {
-      stdio: ['ignore', log, log],
-      env: { ...process.env, ...(this.#hasShim ? shim : {}) },
+    this.#process = await startBrokerProcess({
+      args: [...words, '--admin-port', '-1', ...this.#words],
+      env: this.#hasShim ? shim : {},
+      logFile: join(this.folder, 'log'),
+      port: this.#port,
     });
-    closeSync(log);
-    await untilConnectable(this.#port, this.#child, START_WITHIN_MS);
   }
 
   set(field: Field, value: number): void {
@@ -93,18 +91,8 @@ export class ShimmedBroker {
     return cutPower(this.#places, Math.random() < 0.5 ? 0 : 0.5);
   }
 
-  /** The last lines of its log. */
-  get lastLines(): readonly string[] {
-    return readFileSync(join(this.folder, 'log'), 'utf8').trim().split('\n').slice(-10);
-  }
-
   async end(signal: NodeJS.Signals): Promise<void> {
-    const child = this.#child;
-    this.#child = null;
-    if (child === null || child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise<void>((done) => child.once('exit', () => done()));
-    child.kill(signal);
-    await ended;
+    await this.#process?.kill(signal);
   }
 
   async remove(): Promise<void> {

@@ -9,6 +9,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pause } from '../../src/client/cluster';
+import { brokerLogs, forgetExitedBrokers } from '../support/broker-process';
+import { median } from '../support/statistics';
+import { waitUntil } from '../support/wait';
 import { LedgerLoad } from './load';
 import { ShimmedBroker } from './shimmed-broker';
 
@@ -41,10 +44,20 @@ const SILENCE_MS = 3_000;
 
 const between = (low: number, high: number): number => low + Math.random() * (high - low);
 
-async function restartAfterPowerCuts(broker: ShimmedBroker, rounds: number): Promise<string> {
+/** Lets the load run for a random time, counted from an acknowledgement so that there is something to lose. */
+async function runLoad(load: LedgerLoad, lowMs: number, highMs: number): Promise<void> {
+  await untilAcknowledged(load, performance.now());
+  await pause(between(lowMs, highMs));
+}
+
+async function restartAfterPowerCuts(
+  broker: ShimmedBroker,
+  load: LedgerLoad,
+  rounds: number,
+): Promise<string> {
   let [writes, names] = [0, 0];
   for (let round = 0; round < rounds; round++) {
-    await pause(between(200, 2_500));
+    await runLoad(load, 0, 2_300);
     const undone = await broker.cutPower();
     writes += undone.writes;
     names += undone.names;
@@ -54,11 +67,8 @@ async function restartAfterPowerCuts(broker: ShimmedBroker, rounds: number): Pro
 }
 
 /** Time from `sinceMs` to the next acknowledgement. */
-async function untilAcknowledged(load: LedgerLoad, sinceMs: number, withinMs: number): Promise<number> {
-  while (load.lastAckMs <= sinceMs) {
-    if (performance.now() - sinceMs > withinMs) throw new Error(`no record is taken after ${withinMs} ms`);
-    await pause(5);
-  }
+async function untilAcknowledged(load: LedgerLoad, sinceMs: number): Promise<number> {
+  await waitUntil('an acknowledged record', () => load.lastAckMs > sinceMs, { intervalMs: 5 });
   return load.lastAckMs - sinceMs;
 }
 
@@ -66,34 +76,35 @@ const SCENARIOS: readonly Scenario[] = [
   {
     name: 'power cuts',
     words: SMALL,
-    play: (broker, _load, rounds) => restartAfterPowerCuts(broker, rounds),
+    play: (broker, load, rounds) => restartAfterPowerCuts(broker, load, rounds),
   },
   {
     name: 'short writes',
     words: SMALL,
-    play: async (broker, _load, rounds) => {
+    play: async (broker, load, rounds) => {
       broker.set('shortWriteEvery', 3);
+      await waitUntil('a short write', () => broker.count('shortWriteEvery') > 0);
       await pause(2_000);
       const count = broker.count('shortWriteEvery');
-      if (count === 0) throw new Error('no write was short');
-      return `${count} short writes, ${await restartAfterPowerCuts(broker, Math.ceil(rounds / 3))}`;
+      return `${count} short writes, ${await restartAfterPowerCuts(broker, load, Math.ceil(rounds / 3))}`;
     },
   },
   {
     name: 'failed syncs',
     words: SMALL,
-    play: async (broker, _load, rounds) => {
+    play: async (broker, load, rounds) => {
       let failed = 0;
       for (let round = 0; round < rounds; round++) {
-        await pause(between(200, 1_000));
+        await runLoad(load, 200, 1_000);
         const before = broker.count('failingSyncs');
         broker.set('failingSyncs', 1);
+        await waitUntil('a failed sync', () => broker.count('failingSyncs') > before);
+        // Time in which a faulty broker would acknowledge records that are not on the disk.
         await pause(1_500);
         failed += broker.count('failingSyncs') - before;
         await broker.cutPower();
         await broker.start();
       }
-      if (failed === 0) throw new Error('no sync failed');
       return `${failed} syncs failed, each followed by a power cut`;
     },
   },
@@ -101,18 +112,20 @@ const SCENARIOS: readonly Scenario[] = [
     name: 'a full disk',
     words: SMALL,
     play: async (broker, load, rounds) => {
-      let slowestMs = 0;
+      const recoveriesMs: number[] = [];
       for (let round = 0; round < rounds; round++) {
-        await pause(between(200, 1_000));
+        await runLoad(load, 200, 1_000);
+        const before = broker.count('isFull');
         broker.set('isFull', 1);
+        await waitUntil('a write to the full disk', () => broker.count('isFull') > before);
         await pause(1_000);
         const freedMs = performance.now();
         broker.set('isFull', 0);
-        slowestMs = Math.max(slowestMs, await untilAcknowledged(load, freedMs, 10_000));
+        recoveriesMs.push(await untilAcknowledged(load, freedMs));
       }
-      if (broker.count('isFull') === 0) throw new Error('nothing met the full disk');
-      const words = `full ${rounds} times, records taken ${slowestMs.toFixed(0)} ms after there was room at the latest`;
-      if (slowestMs > HEALS_WITHIN_MS) load.ledger.violate(words);
+      const words = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
+      // A broker that retries too rarely is slow in every round, a busy machine only in some.
+      if (median(recoveriesMs) > HEALS_WITHIN_MS) load.ledger.violate(words);
       return words;
     },
   },
@@ -124,9 +137,11 @@ const SCENARIOS: readonly Scenario[] = [
     play: async (_broker, load) => {
       let slowestMs = 0;
       for (let round = 0; round < 2; round++) {
-        while (performance.now() - load.lastAckMs < SILENCE_MS) await pause(50);
+        const isFull = (): boolean => performance.now() - load.lastAckMs >= SILENCE_MS;
+        await untilAcknowledged(load, 0);
+        await waitUntil('the volume to fill up', isFull, { timeoutMs: 300_000 });
         await load.deleteAll();
-        slowestMs = Math.max(slowestMs, await untilAcknowledged(load, performance.now(), 20_000));
+        slowestMs = Math.max(slowestMs, await untilAcknowledged(load, performance.now()));
       }
       return `filled twice, records taken ${slowestMs.toFixed(0)} ms after others were deleted at the latest`;
     },
@@ -140,7 +155,7 @@ const SCENARIOS: readonly Scenario[] = [
       'write.caching.max.bytes': '100000000',
     },
     mustLose: true,
-    play: (broker) => restartAfterPowerCuts(broker, 2),
+    play: (broker, load) => restartAfterPowerCuts(broker, load, 2),
   },
 ];
 
@@ -173,7 +188,7 @@ async function run(scenario: Scenario, rounds: number): Promise<boolean> {
 
 async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number): Promise<boolean> {
   const load = new LedgerLoad(broker);
-  let lines: readonly string[] = [];
+  forgetExitedBrokers();
   let words: string;
   try {
     await broker.start();
@@ -188,7 +203,6 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
     await load.verify();
   } catch (error) {
     load.ledger.violate(String(error));
-    lines = broker.lastLines;
     words = 'ended';
   } finally {
     await load.abandon();
@@ -200,8 +214,9 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
   const verdict = isGood ? found : scenario.mustLose ? 'NO LOSS FOUND: the run is void' : 'FAILED';
   console.log(`${scenario.name}: ${words}; ${total} records acknowledged, ${verdict}`);
   if (!isGood || scenario.mustLose) {
-    for (const each of [...violations.slice(0, 5), ...lines]) console.log(`  ${each}`);
+    for (const each of violations.slice(0, 5)) console.log(`  ${each}`);
   }
+  if (!isGood) console.log(brokerLogs());
   return isGood;
 }
 

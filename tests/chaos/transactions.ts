@@ -1,6 +1,6 @@
 /**
  * Transactions while brokers are killed: `npm run chaos -- transactions [--nodes 3] [--seconds
- * 180] [--every 20] [--port 21000]`.
+ * 180] [--every 20]`.
  *
  * The load generator (tests/bench/load, which needs Go) writes transactions, aborts a fifth of
  * them, and reads committed records meanwhile. With `--clients java` Kafka's own programs run instead, until
@@ -49,11 +49,11 @@ async function main(): Promise<number> {
   if (run === undefined) throw new UsageError(`--clients takes one of: ${Object.keys(loads).join(', ')}`);
   if (clients === 'generator') await buildGenerator();
   const number = (flag: string, otherwise: number): number => Number(after(flag, String(otherwise)));
-  const [size, port] = [number('--nodes', 3), number('--port', 21_000)];
+  const size = number('--nodes', 3);
   const replicas = String(Math.min(3, size));
   const overrides = { 'transaction.state.log.replication.factor': replicas };
   const everyMs = 1000 * number('--every', 20);
-  return whileKilling({ size, port, everyMs, overrides }, (addresses) =>
+  return whileKilling({ size, everyMs, overrides }, (addresses) =>
     run({ addresses, replicas, seconds: after('--seconds', '180') }),
   );
 }

@@ -65,7 +65,10 @@ export class Run {
         return;
       case 'raw': {
         const moment = { nowMs: Date.now() };
-        const results = await this.#both((side) => side.sendRaw(step.client, step.bytes, moment));
+        const expectsSilence = step.expect.includes('timeout');
+        const results = await this.#both((side) =>
+          side.sendRaw(step.client, step.bytes, moment, expectsSilence),
+        );
         return this.#compare('raw', 0, step.line, step.expect, results);
       }
       case 'from':

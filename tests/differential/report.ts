@@ -90,6 +90,10 @@ export class Report implements Listener {
     this.failed(`${scenario}:${line} ${why}`);
   }
 
+  get failureCount(): number {
+    return this.#failures.length + this.#different;
+  }
+
   failed(why: string): void {
     this.#failures.push(why);
     console.log(`\nFAILED ${why}`);

@@ -165,10 +165,16 @@ async function runWith(
     const kafka = await start(given === null ? startKafka(folder, config, nodeCount) : runningKafka(given));
     const program = options.program ?? 'dist/pyralog.js';
     const ours = options.isKafkaOnly ? null : await start(startOurs(folder, config, nodeCount, program));
-    await use(kafka, ours).catch((error: unknown) => {
+    const printLogs = (): void => {
+      console.log(`The log of Kafka ends with:\n${kafka.logTail()}`);
       if (ours !== null) console.log(`The log of Pyralog ends with:\n${ours.logTail()}`);
+    };
+    const failuresBefore = report.failureCount;
+    await use(kafka, ours).catch((error: unknown) => {
+      printLogs();
       throw error;
     });
+    if (report.failureCount > failuresBefore) printLogs();
   } finally {
     for (const broker of brokers) {
       const problem = await broker.stop();

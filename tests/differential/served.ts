@@ -20,23 +20,20 @@ import {
   responseHeaderVersion,
   type ValueOf,
 } from '../../protocol';
+import { WAIT_TIMEOUT_MS, waitUntil } from '../support/wait';
 import type { Connection } from './client';
 
-const ANSWER_WITHIN_MS = 10_000;
 const header = { correlationId: 1, clientId: 'differential' };
 
 /** The names of the served APIs; closes the connection. */
 export async function servedBy(connection: Connection): Promise<ReadonlySet<string>> {
   connection.send(Buffer.concat(encodeRequest(ApiVersionsRequest, 0, header, {})));
-  const outcome = await connection.receive(ANSWER_WITHIN_MS);
+  const outcome = await connection.receive(WAIT_TIMEOUT_MS);
   connection.close();
   if (outcome.kind !== 'answer') throw new Error(`ApiVersions was answered by: ${outcome.kind}`);
   const { apiKeys } = decode(ApiVersionsResponse, 0, outcome.payload, 4);
   return new Set(apiKeys.map(({ apiKey }) => apiByKey(apiKey)?.name ?? String(apiKey)));
 }
-
-const READY_WITHIN_MS = 30_000;
-const PAUSE_MS = 50;
 
 /** So many that each partition of `__transaction_state` has some. */
 const TRANSACTIONAL_IDS = Array.from({ length: 300 }, (_, at) => `any-${at}`);
@@ -49,18 +46,17 @@ async function askUntil<Request extends Fields, Response extends Fields>(
   body: InputOf<Message<Request>>,
   isReady: (answer: ValueOf<Message<Response>>) => boolean,
 ): Promise<void> {
-  const untilMs = performance.now() + READY_WITHIN_MS;
   const [version] = request.versions;
   const bodyOffset = responseHeaderVersion(response, version) === 0 ? 4 : 5;
-  for (;;) {
+  let last: ValueOf<Message<Response>> | undefined;
+  const ask = async (): Promise<boolean> => {
     connection.send(Buffer.concat(encodeRequest(request, version, header, body)));
-    const outcome = await connection.receive(ANSWER_WITHIN_MS);
+    const outcome = await connection.receive(WAIT_TIMEOUT_MS);
     if (outcome.kind !== 'answer') throw new Error(`${request.name} was answered by: ${outcome.kind}`);
-    if (isReady(decode(response, version, outcome.payload, bodyOffset))) return;
-    if (performance.now() > untilMs) throw new Error(`${request.name} is never answered as it should be`);
-    // Another process gives no notice when it is ready.
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-  }
+    last = decode(response, version, outcome.payload, bodyOffset);
+    return isReady(last);
+  };
+  await waitUntil(`the expected response to ${request.name}`, ask, { intervalMs: 50, state: () => last });
 }
 
 /** Waits until a node knows all nodes of its cluster; closes the connection. */

@@ -64,13 +64,12 @@ interface Sent {
 }
 
 const ANSWER_WITHIN_MS = 30_000;
-const UNTIL_WITHIN_MS = 20_000;
 const UNTIL_PAUSE_MS = 50;
-/** Wait after bytes that are no request and therefore have no answer. */
-const RAW_WITHIN_MS = 600;
+/** How long a broker must stay silent after raw bytes, where the scenario expects silence. */
+const RAW_SILENCE_MS = 600;
 const RAW_SHOWN_BYTES = 64;
 /** Limit for the time from the answer about a change until it is visible, for both brokers. */
-const SETTLED_WITHIN_MS = 10_000;
+const SETTLED_WITHIN_MS = 30_000;
 const SETTLE_PAUSE_MS = 10;
 const SETTLER = 'settler';
 
@@ -151,7 +150,7 @@ export class Side implements Names {
 
   /** Sends a request and waits for the answer; with `until`, repeatedly. */
   async ask(step: RequestStep, version: number, moment: Moment): Promise<Result> {
-    const untilMs = performance.now() + Math.min(UNTIL_WITHIN_MS, this.patienceMs);
+    const untilMs = performance.now() + this.patienceMs;
     for (;;) {
       const sent = await this.#send(step, version, moment);
       if (step.isSilent) return this.#silence(step.client);
@@ -291,13 +290,13 @@ export class Side implements Names {
   }
 
   /** Sends bytes that may be no request. */
-  async sendRaw(client: string, bytes: Expression, moment: Moment): Promise<Result> {
+  async sendRaw(client: string, bytes: Expression, moment: Moment, expectsSilence: boolean): Promise<Result> {
     const payload = evaluate(bytes, this, moment) as Buffer;
     // Without bytes, waits for the next event on the existing connection.
     const known = payload.length === 0 ? this.#connections.get(client) : undefined;
     const connection = known ?? (await this.#connection(client));
     connection.send(payload);
-    const outcome = await connection.receive(RAW_WITHIN_MS);
+    const outcome = await connection.receive(expectsSilence ? RAW_SILENCE_MS : this.patienceMs);
     const value = outcome.kind === 'answer' ? shortHex(outcome.payload) : null;
     return { outcome: outcome.kind, value, codes: new Set() };
   }

@@ -1,21 +1,29 @@
 /** The broker of the soak test: a separate process with a probe inside. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import type { ChildProcess } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
-import { folder, startCommand, watch } from '../bench/rivals';
+import { folder, startCommand } from '../bench/rivals';
+import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
+import { freePort } from '../support/ports';
 import type { ProbeReading, ProbeRequest } from './probe';
 
 const ANSWER_WITHIN_MS = 60_000;
 
 export class SoakBroker {
   private constructor(
-    readonly address: string,
-    readonly child: ChildProcess,
+    private readonly broker: BrokerProcess,
     /** Time from the start of its process until it accepted connections. */
     readonly readyMs: number,
   ) {}
+
+  get address(): string {
+    return this.broker.address;
+  }
+
+  get child(): ChildProcess {
+    return this.broker.child;
+  }
 
   /**
    * @param data       Folder of the data; an existing one is continued.
@@ -38,17 +46,15 @@ export class SoakBroker {
       String(adminPort),
       ...overrides.flatMap((pair) => ['--override', pair]),
     ]);
-    const log = openSync(logFile(data), 'a');
     const startedAtMs = performance.now();
-    const child = spawn(command, ['--expose-gc', '--require', probe, ...words], {
-      stdio: ['ignore', log, log, 'ipc'],
+    const broker = await startBrokerProcess({
+      command: [command, '--expose-gc', '--require', probe],
+      args: words,
+      logFile: logFile(data),
+      ipc: true,
+      port,
     });
-    closeSync(log);
-    watch(child);
-    await untilConnectable(port, child, 60_000).catch((error: Error) => {
-      throw new Error(`${error.message}\n${logTail(data)}`);
-    });
-    return new SoakBroker(`127.0.0.1:${port}`, child, performance.now() - startedAtMs);
+    return new SoakBroker(broker, performance.now() - startedAtMs);
   }
 
   reset(): void {
@@ -68,7 +74,7 @@ export class SoakBroker {
   #ask(request: ProbeRequest): Promise<ProbeReading> {
     return new Promise((fulfil, reject) => {
       const timer = setTimeout(() => reject(new Error('the probe is silent')), ANSWER_WITHIN_MS);
-      const died = (): void => reject(new Error('the broker has ended'));
+      const died = (): void => reject(new Error(`the broker has exited\n${this.broker.describe()}`));
       this.child.once('exit', died);
       this.child.once('message', (reading) => {
         clearTimeout(timer);
@@ -80,10 +86,7 @@ export class SoakBroker {
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {
-    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
-    const ended = new Promise<void>((done) => this.child.once('exit', () => done()));
-    this.child.kill(signal);
-    await ended;
+    await this.broker.kill(signal);
   }
 
   #send(request: ProbeRequest): void {

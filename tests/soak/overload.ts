@@ -6,7 +6,6 @@
  * exits with 1 when one is broken.
  */
 import { readFileSync } from 'node:fs';
-import { freePort } from '../../compat-tests/broker';
 import { runOk } from '../../compat-tests/process';
 import type { ClientConnection } from '../../src/client/connection';
 import { latestTimestamp, listOffsets } from '../../src/client/offsets';
@@ -14,6 +13,7 @@ import { createTopics } from '../../src/client/topics';
 import { figure } from '../bench/figure';
 import { clusterAt } from '../bench/group-load';
 import { commandWords, runProgram } from '../bench/rivals';
+import { freePort } from '../support/ports';
 import { SoakBroker } from './broker';
 import { batchOf, health, openConnections, poll, readThrough, write } from './overload-load';
 

@@ -1,27 +1,14 @@
 /** Brokers of one cluster as separate processes on one machine, connected through proxies. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import { untilConnectable } from '../../compat-tests/broker';
+import { BrokerProcess } from './broker-process';
+import { freePorts } from './ports';
 import { Wires } from './wires';
-
-const START_WITHIN_MS = 60_000;
-const SERVES = 'serves Kafka on';
 
 export interface FleetOptions {
   readonly size: number;
   readonly folder: string;
-  /** The first of `size * (size + 2)` ports. */
+  /** The first of `size * (size + 2)` consecutive ports, which `Fleet.create` reserves. */
   readonly port: number;
   readonly overrides: Readonly<Record<string, string>>;
   /** So many of the first nodes vote on metadata; by default all. Links to the others pass no proxy. */
@@ -36,9 +23,12 @@ export class Fleet {
   readonly nodeIds: readonly number[];
   readonly wires: Wires;
   readonly #options: FleetOptions;
-  readonly #processes = new Map<number, ChildProcess>();
-  /** Brokers that were not seen to serve yet, with the number of their earlier processes that have served. */
-  readonly #starting = new Map<number, number>();
+  readonly #processes = new Map<number, BrokerProcess>();
+
+  static async create(options: Omit<FleetOptions, 'port'>): Promise<Fleet> {
+    const [port] = await freePorts(options.size * (options.size + 2));
+    return new Fleet({ ...options, port: port! });
+  }
 
   constructor(options: FleetOptions) {
     const { port, size } = options;
@@ -51,9 +41,13 @@ export class Fleet {
     );
   }
 
+  port(nodeId: number): number {
+    return this.#options.port + nodeId - 1;
+  }
+
   /** Address for clients of this broker. */
   address(nodeId: number): string {
-    return `127.0.0.1:${this.#options.port + nodeId - 1}`;
+    return `127.0.0.1:${this.port(nodeId)}`;
   }
 
   get addresses(): string {
@@ -61,7 +55,7 @@ export class Fleet {
   }
 
   get pids(): number[] {
-    return [...this.#processes.values()].flatMap(({ pid }) => pid ?? []);
+    return [...this.#processes.values()].flatMap(({ child }) => child.pid ?? []);
   }
 
   /** Resolves when their ports are open. Clients then wait until a broker has read its logs and has registered. */
@@ -70,8 +64,8 @@ export class Fleet {
   }
 
   async #start(nodeId: number): Promise<void> {
-    const { advertisedPort, folder, overrides, port, programOf, voterCount } = this.#options;
-    const clientPort = port + nodeId - 1;
+    const { advertisedPort, folder, overrides, programOf, voterCount } = this.#options;
+    const clientPort = this.port(nodeId);
     const voters = this.nodeIds.slice(0, voterCount).map((other) => {
       const at = other === nodeId ? this.wires.portOf(other) : this.wires.wirePort(nodeId, other);
       return `${other}@127.0.0.1:${at}`;
@@ -88,74 +82,60 @@ export class Fleet {
     };
     mkdirSync(folder, { recursive: true });
     await this.wires.open(nodeId);
-    const log = openSync(this.#logFile(nodeId), 'a');
-    this.#starting.set(nodeId, this.countOf(SERVES, nodeId));
-    const child = spawn(
-      process.execPath,
-      [
-        programOf?.(nodeId) ?? 'dist/pyralog.js',
-        'start',
+    const broker = new BrokerProcess({
+      name: `broker ${nodeId}`,
+      command: [process.execPath, programOf?.(nodeId) ?? 'dist/pyralog.js', 'start'],
+      args: [
         '--admin-port',
         '0',
         ...Object.entries(configuration).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
       ],
-      { stdio: ['ignore', log, log] },
-    );
-    closeSync(log);
-    this.#processes.set(nodeId, child);
-    await untilConnectable(clientPort, child, START_WITHIN_MS).catch((error: Error) => {
-      throw new Error(`${error.message}\n${this.logTail(nodeId, 10)}`);
+      logFile: this.#logFile(nodeId),
     });
+    this.#processes.set(nodeId, broker);
+    await broker.listening(clientPort);
   }
 
   /** Resolves when all that run have finished their start. @throws Error  when one takes a minute. */
   async serving(): Promise<void> {
-    const untilMs = performance.now() + START_WITHIN_MS;
-    for (const [nodeId, count] of this.#starting) {
-      while (this.#processes.has(nodeId) && this.countOf(SERVES, nodeId) === count) {
-        if (performance.now() > untilMs) throw new Error(`broker ${nodeId} does not finish its start`);
-        await delay(50);
-      }
-      this.#starting.delete(nodeId);
+    for (const [nodeId, broker] of this.#processes) {
+      const isRemoved = (): boolean => this.#processes.get(nodeId) !== broker;
+      await broker.waitUntil(
+        'the end of its start',
+        () => isRemoved() || broker.log().includes('serves Kafka on'),
+      );
     }
   }
 
   /** `kill -9`; resolves when they are gone. */
   async kill(nodeIds: readonly number[]): Promise<void> {
-    await this.#end(nodeIds, 'SIGKILL');
+    await this.#end(nodeIds, (broker) => broker.kill());
   }
 
   /** Stops them in order. @throws Error  when one exits with an error. */
   async stop(nodeIds: readonly number[]): Promise<void> {
-    const codes = await this.#end(nodeIds, 'SIGTERM');
-    if (codes.some((code) => code !== 0)) throw new Error(`a broker that was to stop ended with ${codes}`);
+    await this.#end(nodeIds, (broker) => broker.stop());
   }
 
-  async #end(nodeIds: readonly number[], signal: NodeJS.Signals): Promise<(number | null)[]> {
-    return Promise.all(
+  async #end(nodeIds: readonly number[], end: (broker: BrokerProcess) => Promise<unknown>): Promise<void> {
+    await Promise.all(
       nodeIds.map(async (nodeId) => {
-        const child = this.#processes.get(nodeId);
-        if (child === undefined) return 0;
+        const broker = this.#processes.get(nodeId);
+        if (broker === undefined) return;
         this.#processes.delete(nodeId);
-        if (child.exitCode !== null || child.signalCode !== null)
-          throw new Error(
-            `broker ${nodeId} had ended by itself: exit ${child.exitCode}, ${child.signalCode}`,
-          );
-        const ended = new Promise<void>((fulfil) => child.once('exit', () => fulfil()));
-        child.kill(signal);
-        await ended;
+        if (!broker.isRunning) throw new Error(`broker ${nodeId} had exited by itself\n${broker.describe()}`);
+        await end(broker);
         await this.wires.close(nodeId);
-        return child.exitCode;
       }),
     );
   }
 
   pause(nodeId: number): void {
-    this.#processes.get(nodeId)!.kill('SIGSTOP');
+    this.#processes.get(nodeId)!.child.kill('SIGSTOP');
   }
 
   resume(nodeId: number): void {
-    this.#processes.get(nodeId)!.kill('SIGCONT');
+    this.#processes.get(nodeId)!.child.kill('SIGCONT');
   }
 
   /** Deletes the data of a broker that is down. */
@@ -187,8 +167,9 @@ export class Fleet {
 
   /** Ends all processes and proxies; the folder remains. */
   async end(): Promise<void> {
-    for (const child of this.#processes.values()) child.kill('SIGKILL');
+    const brokers = [...this.#processes.values()];
     this.#processes.clear();
+    await Promise.all(brokers.map((broker) => broker.kill()));
     await Promise.all(this.nodeIds.map((nodeId) => this.wires.close(nodeId)));
   }
 

@@ -2,14 +2,14 @@
  * `npm run chaos -- fsync`: one acknowledged produce under strace, and the three lines that show receive →
  * completed sync → answer. Exits 1 when the trace does not show it.
  */
-import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { freePort, untilConnectable } from '../../compat-tests/broker';
 import { isInstalled } from '../../compat-tests/process';
+import { BrokerProcess } from '../support/broker-process';
+import { WAIT_TIMEOUT_MS } from '../support/wait';
 import { proveSync } from './sync-proof';
 
 const systemCalls = [
@@ -37,41 +37,34 @@ async function main(): Promise<number> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'pyralog-sync-')));
   const dataDirectory = join(folder, 'data');
   const traceFile = join(folder, 'trace');
-  const port = await freePort();
-  const broker = spawn(
-    'strace',
-    [
-      '-f',
-      '-tt',
-      '-yy',
-      '-s',
-      '16384',
-      '-o',
-      traceFile,
+  const strace = ['strace', '-f', '-tt', '-yy', '-s', '16384', '-o', traceFile];
+  const broker = new BrokerProcess({
+    command: [
+      ...strace,
       '-e',
       `trace=${systemCalls.join(',')}`,
       process.execPath,
       'dist/pyralog.js',
       'start',
-      '--port',
-      String(port),
-      '--data-dir',
-      dataDirectory,
     ],
+    args: ['--port', '0', '--admin-port', '-1', '--data-dir', dataDirectory],
     // File operations through io_uring would be invisible to strace.
-    { stdio: ['ignore', 'inherit', 'inherit'], env: { ...process.env, UV_USE_IO_URING: '0' } },
-  );
+    env: { UV_USE_IO_URING: '0' },
+  });
+  let isProven = false;
   try {
-    await untilConnectable(port, broker, 60_000);
+    await broker.serving();
     const marker = `prove-sync-${randomBytes(8).toString('hex')}`;
-    await produceOne(`127.0.0.1:${port}`, marker);
+    await produceOne(broker.address, marker);
     await stop(broker, traceFile);
     const { lines, problem } = proveSync(readFileSync(traceFile, 'utf8'), marker, dataDirectory);
     for (const line of lines) console.log(line);
     console.log(problem ?? 'The record was on stable storage before its acknowledgement left.');
-    return problem === null ? 0 : 1;
+    isProven = problem === null;
+    return isProven ? 0 : 1;
   } finally {
-    broker.kill('SIGKILL');
+    if (!isProven) console.error(broker.describe());
+    await broker.kill();
     rmSync(folder, { recursive: true, force: true });
   }
 }
@@ -93,12 +86,11 @@ async function produceOne(bootstrap: string, marker: string): Promise<void> {
 }
 
 /** Ends the traced process (its id opens the trace) in order, so that strace writes out what it has seen. */
-async function stop(broker: ReturnType<typeof spawn>, traceFile: string): Promise<void> {
-  const ended = new Promise<void>((resolve) => broker.once('exit', () => resolve()));
+async function stop(broker: BrokerProcess, traceFile: string): Promise<void> {
   const [first = ''] = readFileSync(traceFile, 'utf8').split(' ', 1);
   process.kill(Number(first), 'SIGTERM');
-  const late = setTimeout(() => process.kill(Number(first), 'SIGKILL'), 10_000);
-  await ended;
+  const late = setTimeout(() => process.kill(Number(first), 'SIGKILL'), WAIT_TIMEOUT_MS);
+  await broker.exited;
   clearTimeout(late);
 }
 
