@@ -280,3 +280,15 @@ export function checkWords(path: string, text: string): readonly Problem[] {
   });
   return problems;
 }
+
+/** A folder named `shared` above the current one, written as a path or as the arguments of `join`. */
+const outsideFolder = /\.\.(?:[/\\]+|['"],\s*['"])shared(?![\w-]|\.\w)/g;
+
+/** A clone must work with nothing beside it. */
+export function checkOutsideFolder(path: string, text: string): readonly Problem[] {
+  return [...text.matchAll(outsideFolder)].map((match) => ({
+    path,
+    line: lineAt(text, match.index),
+    words: 'refers to a folder outside the repository: move what is needed in, or generate it',
+  }));
+}

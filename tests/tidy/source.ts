@@ -56,6 +56,19 @@ export function listFiles(folders: readonly string[], endings: readonly string[]
   return found.sort();
 }
 
+/** Build output, installed packages and the default data directory, as in .gitignore. */
+const ignored = /^(?:\.git|data)$|(?:^|\/)(?:node_modules|dist|target|coverage)$/;
+
+/** Every file of the repository, test data and dotfiles included. Does not need git. */
+export function listAllFiles(folder = '.'): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (ignored.test(path)) return [];
+    if (entry.isDirectory()) return listAllFiles(path);
+    return entry.isFile() ? [path] : [];
+  });
+}
+
 export const readSource = (path: string): Source => sourceOf(path, readFileSync(path, 'utf8'));
 
 export function sourceOf(path: string, text: string): Source {

@@ -9,6 +9,7 @@ import {
   checkComments,
   checkModuleCollections,
   checkModuleMutations,
+  checkOutsideFolder,
   checkReferences,
   checkWords,
 } from './bans';
@@ -21,7 +22,15 @@ import {
 } from './families';
 import { checkLayers, roomOf, rooms } from './layers';
 import { checkCircles, checkFloors } from './rooms';
-import { listFiles, type Problem, readSource, renderProblems, type Source, sourceOf } from './source';
+import {
+  listAllFiles,
+  listFiles,
+  type Problem,
+  readSource,
+  renderProblems,
+  type Source,
+  sourceOf,
+} from './source';
 
 const folders = ['protocol', 'storage', 'raft', 'src', 'docker', 'tests', 'compat-tests'];
 
@@ -268,7 +277,7 @@ describe('comments and words', () => {
     [`see /${'work'}/main`, 1],
     [`"/${'root'}/.cache"`, 1],
     [`https://${'registry.npm'}js.org/x`, 1],
-    ['see ../shared/oracle and /tmp/x and a/work/b', 0],
+    ['see ../docs/x and /tmp/x and a/work/b', 0],
   ])('%s', (text, count) => {
     expect(checkWords('README.md', text)).toHaveLength(count);
   });
@@ -298,6 +307,32 @@ describe('comments and words', () => {
     ]);
     const words = texts.flatMap((path) => checkWords(path, readFileSync(path, 'utf8')));
     expect(renderProblems([...words, ...[...sources.values()].flatMap(checkComments)])).toBe('');
+  });
+});
+
+describe('the repository stands alone', () => {
+  // Interpolated, so that this file does not contain what the rule looks for.
+  const name = 'shared';
+
+  test.each([
+    [`the load generator is in \`../${name}\`.`, 1],
+    [`join(__dirname, '../../../${name}/oracle/data')`, 1],
+    [`join(root, '..', '${name}', 'peers')`, 1],
+    [`cd "$(dirname "$0")/../../${name}"`, 1],
+    [`/mnt/${name}/config/server.properties`, 0],
+    [`import { a } from '../${name}-state';`, 0],
+    [`const TOPIC = '${name}';`, 0],
+  ])('references to an outside folder in: %s', (text, count) => {
+    expect(checkOutsideFolder('README.md', text)).toHaveLength(count);
+  });
+
+  test('no file refers to an outside folder', () => {
+    const paths = listAllFiles();
+    expect(paths).toEqual(
+      expect.arrayContaining(['.ci/run', 'package.json', 'tests/fuzz/testdata/verdicts.txt']),
+    );
+    const problems = paths.flatMap((path) => checkOutsideFolder(path, readFileSync(path, 'latin1')));
+    expect(renderProblems(problems)).toBe('');
   });
 });
 
