@@ -9,7 +9,30 @@ const SALT_BYTES = 24;
 /** Their places are their numbers in Kafka's protocol, which begin with 1. */
 export const passwordMechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
+export const mechanismCode = (mechanism: ScramMechanism): number => passwordMechanisms.indexOf(mechanism) + 1;
+
 export const mechanismOf = (code: number): string => passwordMechanisms[code - 1] ?? `mechanism ${code}`;
+
+/** Loaded on first use, because `node:crypto` would slow the start of every command. */
+export const loadScram = () => import('../security/sasl/scram');
+
+export interface SaltedPassword {
+  readonly iterations: number;
+  readonly salt: Buffer;
+  readonly saltedPassword: Buffer;
+}
+
+/** Derives the SCRAM salted password, by default with the minimum iteration count and a random salt. */
+export async function saltPassword(
+  mechanism: ScramMechanism,
+  password: string,
+  iterations?: number,
+  salt = randomOctets(SALT_BYTES),
+): Promise<SaltedPassword> {
+  const { ITERATIONS_MIN, saltedPassword } = await loadScram();
+  const count = iterations ?? ITERATIONS_MIN;
+  return { iterations: count, salt, saltedPassword: saltedPassword(mechanism, password, salt, count) };
+}
 
 /** @throws RefusedError */
 export async function setPassword(
@@ -18,18 +41,10 @@ export async function setPassword(
   password: string,
   mechanisms: readonly ScramMechanism[],
 ): Promise<void> {
-  // Loaded here, since it would slow the start of all commands.
-  const { ITERATIONS_MIN, saltedPassword } = await import('../security/sasl/scram');
   // One request for each, since Kafka takes a user only once in a request.
   for (const mechanism of mechanisms) {
-    const salt = randomOctets(SALT_BYTES);
-    const credential = {
-      name: user,
-      mechanism: passwordMechanisms.indexOf(mechanism) + 1,
-      iterations: ITERATIONS_MIN,
-      salt,
-      saltedPassword: saltedPassword(mechanism, password, salt, ITERATIONS_MIN),
-    };
+    const salted = await saltPassword(mechanism, password);
+    const credential = { name: user, mechanism: mechanismCode(mechanism), ...salted };
     await alterCredentials(cluster, { deletions: [], upsertions: [credential] });
   }
 }

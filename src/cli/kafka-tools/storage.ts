@@ -1,13 +1,13 @@
 /** `kafka-storage`: the id of a new cluster, and the directories that belong to it. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { saltPassword } from '../../client/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
 import { JavaError, traceText } from './java/errors';
 import { readSettings, type Settings } from './shell/connect';
 import { flag, type Given, text } from './shell/options';
-import { ITERATIONS, saltedPassword } from './shell/scram';
 import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
@@ -149,9 +149,13 @@ async function usersText(words: readonly string[]): Promise<string> {
     const user = parseFirstUser(word);
     const { mechanism, password } = user;
     if (typeof password !== 'string') return firstUserText(user);
-    const iterations = user.iterations ?? ITERATIONS;
-    const salted = await saltedPassword(mechanism, password, iterations, user.salt ?? undefined);
-    return firstUserText({ ...user, iterations, salt: salted.salt, password: salted.saltedPassword });
+    const { iterations, salt, saltedPassword } = await saltPassword(
+      mechanism,
+      password,
+      user.iterations ?? undefined,
+      user.salt ?? undefined,
+    );
+    return firstUserText({ ...user, iterations, salt, password: saltedPassword });
   });
   return (await Promise.all(users)).join(';');
 }

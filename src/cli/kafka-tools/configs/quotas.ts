@@ -1,6 +1,7 @@
 /** Quotas and passwords, which `kafka-configs` treats as settings of users, clients and addresses. */
 import type { Cluster } from '../../../client/cluster';
 import type { ConfigChange } from '../../../client/configs';
+import { loadScram, mechanismCode, passwordMechanisms, saltPassword } from '../../../client/passwords';
 import {
   alterCredentials,
   alterQuotas,
@@ -11,7 +12,6 @@ import {
 } from '../../../client/quotas';
 import { doubleText } from '../java/deserializers';
 import { illegal, JavaError, sentenceOf, wrapped } from '../java/errors';
-import { ITERATIONS, mechanisms, saltedPassword } from '../shell/scram';
 import type { Terminal } from '../shell/terminal';
 import type { ConfigType, Entity } from './options';
 
@@ -31,16 +31,22 @@ const quotaKeys: Readonly<Record<EntityType, readonly string[]>> = {
 const entityOf = (entities: readonly Entity[]): readonly QuotaEntity[] =>
   entities.map(({ name, type }) => ({ type: entityTypes[type]!, name: name || null }));
 
+/** The key of a password is the name of its SCRAM mechanism. */
+type PasswordChange = ConfigChange & { readonly key: (typeof passwordMechanisms)[number] };
+
+const isPassword = (change: ConfigChange): change is PasswordChange =>
+  passwordMechanisms.some((mechanism) => mechanism === change.key);
+
 export async function alterClientConfigs(
   cluster: Cluster,
   entities: readonly Entity[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
   const isOnlyUser = entities.length === 1 && entities[0]!.type === 'users';
-  const passwords = changes.filter(({ key }) => Object.hasOwn(mechanisms, key));
+  const passwords = changes.filter(isPassword);
   const isQuota = ({ key }: ConfigChange): boolean =>
     quotaKeys[entityTypes[entities[0]!.type]!].includes(key);
-  const unknown = changes.filter((change) => !isQuota(change) && !(isOnlyUser && passwords.includes(change)));
+  const unknown = changes.filter((change) => !isQuota(change) && !(isOnlyUser && isPassword(change)));
   if (unknown.length > 0) throw unexpected(entities, unknown);
   if (passwords.length > 0) {
     if (passwords.length < changes.length)
@@ -98,22 +104,25 @@ function unexpected(entities: readonly Entity[], changes: readonly ConfigChange[
 async function alterPasswords(
   cluster: Cluster,
   user: string,
-  changes: readonly ConfigChange[],
+  changes: readonly PasswordChange[],
 ): Promise<void> {
+  const { ITERATIONS_MIN } = await loadScram();
   const set = changes
     .filter(({ operation }) => operation === 'set')
     .map(async ({ key, value }) => {
       const match = /^(?:iterations=(-?\d*),)?password=(.*)$/.exec(value ?? '');
       if (match === null) throw illegal(`Invalid credential property ${key}=${value}`);
-      const iterations = match[1] === undefined || match[1] === '-1' ? ITERATIONS : Number(match[1]);
-      if (iterations < ITERATIONS)
-        throw illegal(`Iterations ${iterations} is less than the minimum ${ITERATIONS} required for ${key}`);
-      const salted = await saltedPassword(key, match[2]!, iterations);
-      return { name: user, mechanism: mechanisms[key]!.code, iterations, ...salted };
+      const iterations = match[1] === undefined || match[1] === '-1' ? ITERATIONS_MIN : Number(match[1]);
+      if (iterations < ITERATIONS_MIN)
+        throw illegal(
+          `Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${key}`,
+        );
+      const salted = await saltPassword(key, match[2]!, iterations);
+      return { name: user, mechanism: mechanismCode(key), ...salted };
     });
   const deletions = changes
     .filter(({ operation }) => operation === 'delete')
-    .map(({ key }) => ({ name: user, mechanism: mechanisms[key]!.code }));
+    .map(({ key }) => ({ name: user, mechanism: mechanismCode(key) }));
   await waited(alterCredentials(cluster, { deletions, upsertions: await Promise.all(set) }));
 }
 
@@ -148,10 +157,9 @@ export async function describeClientConfigs(
       );
       continue;
     }
-    const infos = credentials.map(({ iterations, mechanism }) => {
-      const name = Object.keys(mechanisms).find((one) => mechanisms[one]!.code === mechanism);
-      return `${name}=iterations=${iterations}`;
-    });
+    const infos = credentials.map(
+      ({ iterations, mechanism }) => `${passwordMechanisms[mechanism - 1]}=iterations=${iterations}`,
+    );
     await terminal.print(`SCRAM credential configs for user-principal '${user}' are ${infos.join(', ')}\n`);
   }
 }
