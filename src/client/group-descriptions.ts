@@ -61,6 +61,16 @@ export const describeConsumerGroup = describing(describeNewer);
 /** Also a streams group or a share group. */
 export const describeAnyGroup = describing(describeNewer, describeStreams, describeShares);
 
+/** Like `describeAnyGroup`, but returns null if the coordinator does not know the group. */
+export async function findGroup(cluster: Cluster, group: string): Promise<GroupDescription | null> {
+  try {
+    return await describeAnyGroup(cluster, group);
+  } catch (error) {
+    if (error instanceof RefusedError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
+    throw error;
+  }
+}
+
 /** @throws RefusedError  for a group that does not exist or is of another kind, among others */
 export async function describeShareGroup(cluster: Cluster, group: string): Promise<GroupDescription> {
   const found = await cluster.retrying(async () => describeShares(await cluster.coordinator(group), group));

@@ -13,6 +13,7 @@ import {
 } from '../../protocol';
 import type { Cluster } from './cluster';
 import { check, RefusedError } from './errors';
+import { comparePartitions } from './offsets';
 import type { Result } from './topics';
 
 export interface ListedGroup {
@@ -102,9 +103,7 @@ export async function committedOffsets(cluster: Cluster, group: string): Promise
         });
       }
     }
-    return offsets.sort((left, right) =>
-      left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1,
-    );
+    return offsets.sort(comparePartitions);
   });
 }
 

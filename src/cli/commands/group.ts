@@ -1,19 +1,10 @@
 /** `pyralog group …` */
 import type { Argv } from 'yargs';
-import { ErrorCode } from '../../../protocol';
 import type { Cluster, Topic } from '../../client/cluster';
-import { RefusedError } from '../../client/errors';
-import { describeAnyGroup, type GroupDescription } from '../../client/group-descriptions';
-import {
-  type CommittedOffset,
-  commitOffsets,
-  committedOffsets,
-  deleteGroup,
-  type GroupMember,
-  listGroups,
-} from '../../client/groups';
-import { latestTimestamp, listOffsets } from '../../client/offsets';
-import { moveShareGroup, type ShareOffset, shareOffsets } from '../../client/share-groups';
+import { findGroup } from '../../client/group-descriptions';
+import { commitOffsets, deleteGroup, listGroups } from '../../client/groups';
+import { describeGroupLag, type GroupLag, groupOffsets } from '../../client/lag';
+import { moveShareGroup } from '../../client/share-groups';
 import { ArgumentError } from './output';
 import { offsetsAt, POINT_HELP, parsePoint } from './points';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
@@ -82,44 +73,20 @@ async function list(session: Session): Promise<void> {
   );
 }
 
-interface Place {
-  readonly topic: string;
-  readonly partition: number;
-  readonly committed: number | null;
-  readonly end: number | null;
-  readonly lag: number | null;
-  readonly member: string | null;
-  readonly clientId: string | null;
-  readonly host: string | null;
-}
-
 async function describe(session: Session, names: readonly string[]): Promise<void> {
-  const described: { group: string; state: string; protocol: string; members: number; places: Place[] }[] =
-    [];
+  const groups: GroupLag[] = [];
   for (const name of names) {
     try {
-      const group = await findGroup(session.cluster, name);
-      const offsets = await positionsOf(session.cluster, group, name);
-      const isUnknown = group === null || group.state === 'Dead';
-      // Groups that no API here describes: their positions and states are shown all the same.
-      const listed = isUnknown ? (await listGroups(session.cluster)).find((one) => one.group === name) : null;
-      if (isUnknown && listed === undefined && offsets.length === 0)
-        throw new RefusedError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${name}`, 'there is no such group');
-      described.push({
-        group: name,
-        state: (isUnknown ? listed?.state : group.state) ?? '',
-        protocol: group?.assignor ?? '',
-        members: group?.members.length ?? 0,
-        places: await placesOf(session.cluster, group, offsets),
-      });
+      groups.push(await describeGroupLag(session.cluster, name));
     } catch (error) {
       session.failed(error);
     }
   }
+  const described = groups.map(toOutput);
   await session.show(described, async () => {
     for (const [at, { group, state, protocol, members, places }] of described.entries()) {
       if (at > 0) await session.line('');
-      const lag = places.reduce((sum, place) => sum + (place.lag ?? 0), 0);
+      const lag = groups[at]!.totalLag;
       const assignor = protocol === '' ? '' : `  assignor ${protocol}`;
       await session.line(`${group}  state ${state}  members ${members}${assignor}  lag ${lag}`);
       if (places.length === 0) continue;
@@ -140,86 +107,26 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
   });
 }
 
-async function findGroup(cluster: Cluster, name: string): Promise<GroupDescription | null> {
-  try {
-    return await describeAnyGroup(cluster, name);
-  } catch (error) {
-    if (error instanceof RefusedError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
-    throw error;
-  }
-}
+/** The shape of the JSON output. */
+const toOutput = ({ assignor, group, members, partitions, state }: GroupLag) => ({
+  group,
+  state,
+  protocol: assignor,
+  members: members.length,
+  places: partitions.map(({ endOffset, lag, members, offset, partition, topic }) => ({
+    topic,
+    partition,
+    committed: offset,
+    end: endOffset,
+    lag,
+    member: joinDistinct(members.map(({ memberId }) => memberId)),
+    clientId: joinDistinct(members.map(({ clientId }) => clientId)),
+    host: joinDistinct(members.map(({ host }) => host.replace(/^\//, ''))),
+  })),
+});
 
-const positionsOf = (
-  cluster: Cluster,
-  group: GroupDescription | null,
-  name: string,
-): Promise<readonly (CommittedOffset | ShareOffset)[]> =>
-  (group?.type === 'share' ? shareOffsets : committedOffsets)(cluster, name);
-
-/** All partitions with a committed offset or an owner. */
-async function placesOf(
-  cluster: Cluster,
-  group: GroupDescription | null,
-  offsets: readonly (CommittedOffset | ShareOffset)[],
-): Promise<Place[]> {
-  const committed = new Map(offsets.map((one) => [`${one.topic} ${one.partition}`, one]));
-  /** Members of a share group have partitions in common. */
-  const holders = new Map<string, GroupMember[]>();
-  const places = new Map(
-    offsets.map(({ topic, partition }) => [`${topic} ${partition}`, { topic, partition }]),
-  );
-  for (const member of group?.members ?? []) {
-    for (const { topic, partitions } of member.assigned) {
-      for (const partition of partitions) {
-        const others = holders.get(`${topic} ${partition}`);
-        if (others === undefined) holders.set(`${topic} ${partition}`, [member]);
-        else others.push(member);
-        places.set(`${topic} ${partition}`, { topic, partition });
-      }
-    }
-  }
-  const ends = await endsOf(cluster, [...new Set([...places.values()].map(({ topic }) => topic))]);
-  return [...places]
-    .map(([key, { topic, partition }]) => {
-      const position = committed.get(key);
-      const offset = position?.offset ?? null;
-      const end = ends.get(key) ?? null;
-      const lag = offset === null || end === null ? null : Math.max(0, end - offset);
-      const members = holders.get(key) ?? [];
-      return {
-        topic,
-        partition,
-        committed: offset,
-        end,
-        lag: position !== undefined && 'lag' in position ? position.lag : lag,
-        member: allOf(members.map(({ memberId }) => memberId)),
-        clientId: allOf(members.map(({ clientId }) => clientId)),
-        host: allOf(members.map(({ host }) => host.replace(/^\//, ''))),
-      };
-    })
-    .sort((left, right) =>
-      left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1,
-    );
-}
-
-/** Each word once; null: there is none. */
-const allOf = (words: readonly string[]): string | null =>
-  words.length === 0 ? null : [...new Set(words)].join(', ');
-
-/** End offset by `topic partition`; deleted topics have none. */
-async function endsOf(cluster: Cluster, topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
-  const ends = new Map<string, number>();
-  if (topics.length === 0) return ends;
-  const view = await cluster.describe(topics);
-  for (const topic of view.topics) {
-    if (topic.errorCode !== ErrorCode.NONE) continue;
-    const led = topic.partitions.filter(({ leaderId }) => leaderId >= 0).map(({ index }) => index);
-    for (const [index, offset] of await listOffsets(cluster, topic, latestTimestamp, led)) {
-      ends.set(`${topic.name} ${index}`, offset);
-    }
-  }
-  return ends;
-}
+const joinDistinct = (values: readonly string[]): string | null =>
+  values.length === 0 ? null : [...new Set(values)].join(', ');
 
 async function remove(session: Session, names: readonly string[]): Promise<void> {
   const deleted: { group: string; result: string }[] = [];
@@ -253,11 +160,11 @@ async function seek(
   if (argv.to === undefined && argv.toGroup === undefined)
     throw new ArgumentError('Say where to: --to POINT or --to-group GROUP');
   const group = await findGroup(cluster, argv.name);
-  const known = await positionsOf(cluster, group, argv.name);
+  const known = await groupOffsets(cluster, argv.name, group);
   const source =
     argv.toGroup === undefined
       ? known
-      : await positionsOf(cluster, await findGroup(cluster, argv.toGroup), argv.toGroup);
+      : await groupOffsets(cluster, argv.toGroup, await findGroup(cluster, argv.toGroup));
   const chosen = await chosenTopics(cluster, argv.topic, source);
   if (chosen.length === 0)
     throw new ArgumentError(`Group ${argv.toGroup ?? argv.name} has no positions: name topics with --topic`);

@@ -5,11 +5,12 @@ import {
   type GroupDescription,
   type MemberDescription,
 } from '../../../client/group-descriptions';
-import { type CommittedOffset, committedOffsets } from '../../../client/groups';
+import { committedOffsets } from '../../../client/groups';
+import { partitionLags } from '../../../client/lag';
+import { comparePartitions, type TopicPartition } from '../../../client/offsets';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
-import { endOffsets } from './log-offsets';
-import { chosenGroups, type GroupsGiven, type Partition, printError } from './options';
+import { chosenGroups, type GroupsGiven, printError } from './options';
 
 export async function describeGroups(
   cluster: Cluster,
@@ -48,7 +49,7 @@ const widest = (least: number, words: readonly string[]): number =>
 
 const orDash = (value: string | number | null | undefined): string | number => value ?? '-';
 
-type Row = Partition & { readonly member: MemberDescription | null };
+type Row = TopicPartition & { readonly member: MemberDescription | null };
 
 async function printPositions(
   cluster: Cluster,
@@ -57,24 +58,19 @@ async function printPositions(
   terminal: Terminal,
 ): Promise<void> {
   const { group, members } = description;
-  const committed = new Map<string, CommittedOffset>(
-    (await committedOffsets(cluster, group)).map((one) => [`${one.topic} ${one.partition}`, one]),
-  );
-  const rows = rowsOf(members, [...committed.values()]);
+  const committed = await committedOffsets(cluster, group);
+  const rows = rowsOf(members, committed);
   if (!(await tellState(description, terminal)) || rows.length === 0) return;
-  const ends = await endOffsets(cluster, rows);
-  const cells = rows.map(({ member, partition, topic }) => {
-    const position = committed.get(`${topic} ${partition}`);
-    const end = ends.get(`${topic} ${partition}`);
-    const lag = position === undefined || end === undefined ? null : end - position.offset;
-    const epoch = position === undefined || position.leaderEpoch < 0 ? null : position.leaderEpoch;
+  const lags = await partitionLags(cluster, rows, committed);
+  const cells = lags.map(({ endOffset, lag, leaderEpoch, offset, partition, topic }, at) => {
+    const { member } = rows[at]!;
     return [
       group,
       topic,
       partition,
-      ...(isVerbose ? [orDash(epoch)] : []),
-      orDash(position?.offset),
-      orDash(end),
+      ...(isVerbose ? [orDash(leaderEpoch)] : []),
+      orDash(offset),
+      orDash(endOffset),
       orDash(lag),
       orDash(member?.memberId),
       orDash(member?.host),
@@ -118,21 +114,18 @@ async function printPositions(
 }
 
 /** Partitions of the members, the busiest first, then those that have a position and no member. */
-function rowsOf(members: readonly MemberDescription[], committed: readonly Partition[]): readonly Row[] {
+function rowsOf(members: readonly MemberDescription[], committed: readonly TopicPartition[]): readonly Row[] {
   const byCount = [...members].sort((left, right) => countOf(right) - countOf(left));
   const held = byCount.flatMap((member) =>
     member.assigned
       .flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition, member })))
-      .sort(inOrder),
+      .sort(comparePartitions),
   );
-  const isHeld = ({ partition, topic }: Partition): boolean =>
+  const isHeld = ({ partition, topic }: TopicPartition): boolean =>
     held.some((one) => one.topic === topic && one.partition === partition);
   const free = committed.filter((one) => !isHeld(one));
   return [...held, ...free.map(({ partition, topic }) => ({ topic, partition, member: null }))];
 }
-
-const inOrder = (left: Partition, right: Partition): number =>
-  left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1;
 
 const countOf = ({ assigned }: MemberDescription): number =>
   assigned.reduce((sum, { partitions }) => sum + partitions.length, 0);

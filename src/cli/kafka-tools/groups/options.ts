@@ -1,6 +1,7 @@
 /** The options of `kafka-consumer-groups`, and the groups and partitions that they name. */
 import type { Cluster } from '../../../client/cluster';
 import { type ListedGroup, listGroups } from '../../../client/groups';
+import type { TopicPartition } from '../../../client/offsets';
 import { exclude, flag, type Given, optional, text, UsageError, whole } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 
@@ -66,11 +67,6 @@ export function excludeScenarios(given: ScenarioGiven): void {
 export type GroupsOption = keyof typeof groupOptions;
 export type GroupsGiven = Given<GroupsOption>;
 
-export interface Partition {
-  readonly topic: string;
-  readonly partition: number;
-}
-
 /** Only groups of consumers, of both protocols. */
 export async function consumerGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
   const groups = await listGroups(cluster);
@@ -88,7 +84,7 @@ export async function chosenGroups(cluster: Cluster, given: GroupsGiven): Promis
 }
 
 /** `topic:0,1`. @throws UsageError */
-export function partitionsIn(word: string): readonly Partition[] {
+export function partitionsIn(word: string): readonly TopicPartition[] {
   const [topic, list, ...more] = word.split(':');
   if (list === undefined || list === '' || more.length > 0)
     throw new UsageError(`Invalid topic arg '${word}', expected topic name and partitions`);

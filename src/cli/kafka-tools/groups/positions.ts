@@ -3,12 +3,13 @@ import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
 import { RefusedError } from '../../../client/errors';
 import { deleteOffsets } from '../../../client/group-descriptions';
+import type { TopicPartition } from '../../../client/offsets';
 import { exceptionText, sentenceOf } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
-import { type Partition, partitionsIn, printError } from './options';
+import { partitionsIn, printError } from './options';
 
 interface Chosen {
-  readonly partitions?: readonly Partition[];
+  readonly partitions?: readonly TopicPartition[];
   /** Topics as they are written, also with partitions. */
   readonly words: readonly string[];
 }
@@ -19,7 +20,7 @@ export async function deletePositions(
   chosen: Chosen,
   terminal: Terminal,
 ): Promise<void> {
-  const rows: (Partition & { readonly error: unknown })[] = [];
+  const rows: (TopicPartition & { readonly error: unknown })[] = [];
   const partitions = [...(chosen.partitions ?? [])];
   for (const word of new Set(chosen.words)) {
     if (word.includes(':')) {

@@ -4,22 +4,28 @@ import type { Cluster } from '../../../client/cluster';
 import { RefusedError } from '../../../client/errors';
 import { describeConsumerGroup } from '../../../client/group-descriptions';
 import { commitOffsets, committedOffsets } from '../../../client/groups';
+import {
+  endOffsets,
+  type Offsets,
+  offsetsForTimestamp,
+  partitionKey,
+  startOffsets,
+  type TopicPartition,
+} from '../../../client/offsets';
 import { illegal, JavaError } from '../java/errors';
 import { durationOf, timeOf } from '../java/time';
 import { UsageError } from '../shell/options';
 import { logLine, padded, type Terminal } from '../shell/terminal';
-import { endsOf, keyOf, type Offsets, offsetsOf, startsOf } from './log-offsets';
 import {
   chosenGroups,
   type GroupsGiven,
-  type Partition,
   partitionsIn,
   printError,
   type ScenarioGiven,
   scenarios,
 } from './options';
 
-export interface Move extends Partition {
+export interface Move extends TopicPartition {
   readonly offset: number;
 }
 
@@ -86,13 +92,13 @@ const csvCell = (value: string | number): string => {
 export async function planOf(
   cluster: Cluster,
   group: string,
-  partitions: readonly Partition[],
+  partitions: readonly TopicPartition[],
   given: ScenarioGiven,
   terminal: Terminal,
   readPositions: (cluster: Cluster, group: string) => Promise<readonly Move[]> = committedOffsets,
 ): Promise<readonly Move[]> {
   const moves = (offsets: Offsets): readonly Move[] =>
-    partitions.map((partition) => ({ ...partition, offset: offsets.get(keyOf(partition))! }));
+    partitions.map((partition) => ({ ...partition, offset: offsets.get(partitionKey(partition))! }));
   if (given.has('to-offset')) {
     const offset = given.whole('to-offset', 64)!;
     return within(
@@ -101,12 +107,12 @@ export async function planOf(
       terminal,
     );
   }
-  if (given.has('to-earliest')) return moves(await startsOf(cluster, partitions));
-  if (given.has('to-latest')) return moves(await endsOf(cluster, partitions));
+  if (given.has('to-earliest')) return moves(await startOffsets(cluster, partitions));
+  if (given.has('to-latest')) return moves(await endOffsets(cluster, partitions));
   if (given.has('shift-by')) {
     const current = byKey(await readPositions(cluster, group));
     const shifted = partitions.map((partition) => {
-      const offset = current.get(keyOf(partition));
+      const offset = current.get(partitionKey(partition));
       if (offset === undefined)
         throw illegal(
           `Cannot shift offset for partition ${partition.topic}-${partition.partition} since there is no current committed offset`,
@@ -123,8 +129,8 @@ export async function planOf(
   if (given.has('from-file')) return fromFile(cluster, group, given, terminal);
   if (given.has('to-current')) {
     const current = byKey(await readPositions(cluster, group));
-    const without = partitions.filter((partition) => !current.has(keyOf(partition)));
-    return moves(new Map([...current, ...(await endsOf(cluster, without))]));
+    const without = partitions.filter((partition) => !current.has(partitionKey(partition)));
+    return moves(new Map([...current, ...(await endOffsets(cluster, without))]));
   }
   const all = Object.keys(scenarios).map((name) => `[${name}]`);
   throw new UsageError(
@@ -133,9 +139,13 @@ export async function planOf(
 }
 
 const byKey = (positions: readonly Move[]): Offsets =>
-  new Map(positions.map((one) => [keyOf(one), one.offset]));
+  new Map(positions.map((one) => [partitionKey(one), one.offset]));
 
-async function scopeOf(cluster: Cluster, group: string, given: GroupsGiven): Promise<readonly Partition[]> {
+async function scopeOf(
+  cluster: Cluster,
+  group: string,
+  given: GroupsGiven,
+): Promise<readonly TopicPartition[]> {
   if (given.has('all-topics'))
     return (await committedOffsets(cluster, group)).map(({ partition, topic }) => ({ topic, partition }));
   const words = given.texts('topic');
@@ -148,8 +158,8 @@ async function scopeOf(cluster: Cluster, group: string, given: GroupsGiven): Pro
 export async function partitionsNamed(
   cluster: Cluster,
   words: readonly string[],
-): Promise<readonly Partition[]> {
-  const partitions: Partition[] = words.filter((word) => word.includes(':')).flatMap(partitionsIn);
+): Promise<readonly TopicPartition[]> {
+  const partitions: TopicPartition[] = words.filter((word) => word.includes(':')).flatMap(partitionsIn);
   for (const word of words.filter((one) => !one.includes(':'))) {
     const topic = await cluster.topic(word);
     partitions.push(...topic.partitions.map(({ index }) => ({ topic: word, partition: index })));
@@ -163,9 +173,9 @@ async function within(
   moves: readonly Move[],
   terminal: Terminal,
 ): Promise<readonly Move[]> {
-  const [starts, ends] = [await startsOf(cluster, moves), await endsOf(cluster, moves)];
+  const [starts, ends] = [await startOffsets(cluster, moves), await endOffsets(cluster, moves)];
   return moves.map((move) => {
-    const [start, end] = [starts.get(keyOf(move))!, ends.get(keyOf(move))!];
+    const [start, end] = [starts.get(partitionKey(move))!, ends.get(partitionKey(move))!];
     const offset = Math.min(Math.max(move.offset, start), end);
     if (offset === move.offset) return move;
     const what = move.offset > end ? 'higher than latest' : 'lower than earliest';
@@ -178,17 +188,17 @@ async function within(
 /** Where no record is that late, the end. */
 async function offsetsAt(
   cluster: Cluster,
-  partitions: readonly Partition[],
+  partitions: readonly TopicPartition[],
   timestamp: number,
   terminal: Terminal,
 ): Promise<Offsets> {
-  const found = new Map(await offsetsOf(cluster, partitions, timestamp));
-  const late = partitions.filter((partition) => found.get(keyOf(partition))! < 0);
+  const found = new Map(await offsetsForTimestamp(cluster, partitions, timestamp));
+  const late = partitions.filter((partition) => found.get(partitionKey(partition))! < 0);
   for (const { partition, topic } of late)
     await terminal.print(
       `\nWarn: Partition ${partition} from topic ${topic} is empty. Falling back to latest known offset.\n`,
     );
-  for (const [key, offset] of await endsOf(cluster, late)) found.set(key, offset);
+  for (const [key, offset] of await endOffsets(cluster, late)) found.set(key, offset);
   return found;
 }
 

@@ -1,6 +1,7 @@
 /** `kafka-share-groups --describe`: start offsets with lag, members, or states. */
 import type { Cluster } from '../../../client/cluster';
 import { describeShareGroup, type GroupDescription } from '../../../client/group-descriptions';
+import { comparePartitions } from '../../../client/offsets';
 import { sharePartitions } from '../../../client/share-groups';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
@@ -82,9 +83,7 @@ async function stateText(cluster: Cluster, described: GroupDescription, isVerbos
 
 async function offsetsText(cluster: Cluster, group: string, isVerbose: boolean): Promise<string> {
   const rows = (await sharePartitions(cluster, group))
-    .toSorted((left, right) =>
-      left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1,
-    )
+    .toSorted(comparePartitions)
     .map(({ lag, leaderEpoch, offset, partition, topic }) => [
       group,
       topic,

@@ -1,8 +1,9 @@
 /** `kafka-streams-groups`: deletes groups, and topics that an application has for itself. */
 import type { Cluster } from '../../../client/cluster';
 import { committedOffsets, deleteGroup } from '../../../client/groups';
+import type { TopicPartition } from '../../../client/offsets';
 import { deleteTopics } from '../../../client/topics';
-import { type Partition, printError } from '../groups/options';
+import { printError } from '../groups/options';
 import { exceptionText, illegal, JavaError } from '../java/errors';
 import type { Terminal } from '../shell/terminal';
 import {
@@ -104,7 +105,7 @@ export async function deleteGroups(cluster: Cluster, given: StreamsGiven, termin
 }
 
 /** Partitions with a position, in topics that the application reads and others write. */
-export async function inputPartitions(cluster: Cluster, group: string): Promise<readonly Partition[]> {
+export async function inputPartitions(cluster: Cluster, group: string): Promise<readonly TopicPartition[]> {
   const inputs = inputTopics(await describedInside(cluster, group));
   return (await committedOffsets(cluster, group))
     .filter(({ topic }) => inputs.has(topic))

@@ -1,8 +1,8 @@
 /** `kafka-streams-groups --describe`: lag, members with their tasks, or states. */
 import type { Cluster } from '../../../client/cluster';
 import { committedOffsets } from '../../../client/groups';
+import { partitionLagsFromStart } from '../../../client/lag';
 import { partitionsOf, type StreamsDescription } from '../../../client/streams-groups';
-import { endsOf, keyOf, startsOf } from '../groups/log-offsets';
 import { printError } from '../groups/options';
 import { padded, type Terminal } from '../shell/terminal';
 import { chosenGroups, described, type StreamsGiven } from './options';
@@ -141,21 +141,14 @@ async function printPositions(
   const partitions = members
     .flatMap(({ assignment }) => partitionsOf(group, assignment.activeTasks))
     .flatMap(({ partitions, topic }) => partitions.map((partition) => ({ topic, partition })));
-  const committed = new Map((await committedOffsets(cluster, groupId)).map((one) => [keyOf(one), one]));
-  const [starts, ends] = [await startsOf(cluster, partitions), await endsOf(cluster, partitions)];
-  const rows = partitions.map((one) => {
-    const position = committed.get(keyOf(one));
-    const end = ends.get(keyOf(one))!;
-    const lag = end - (position?.offset ?? starts.get(keyOf(one))!);
-    const epoch = position === undefined || position.leaderEpoch < 0 ? '-' : position.leaderEpoch;
-    return [
-      groupId,
-      one.topic,
-      one.partition,
-      // Kafka pads the last column of this table alone.
-      ...(isVerbose ? [position?.offset ?? '-', epoch, end, String(lag).padEnd(15)] : [lag]),
-    ];
-  });
+  const lags = await partitionLagsFromStart(cluster, partitions, await committedOffsets(cluster, groupId));
+  const rows = lags.map(({ endOffset, lag, leaderEpoch, offset, partition, topic }) => [
+    groupId,
+    topic,
+    partition,
+    // Kafka pads the last column of this table alone.
+    ...(isVerbose ? [offset ?? '-', leaderEpoch ?? '-', endOffset!, String(lag).padEnd(15)] : [lag!]),
+  ]);
   const head = [
     'GROUP',
     'TOPIC',

@@ -3,9 +3,9 @@ import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
 import { RefusedError } from '../../../client/errors';
 import { commitOffsets, committedOffsets } from '../../../client/groups';
+import { partitionKey, type TopicPartition } from '../../../client/offsets';
 import { deleteTopics } from '../../../client/topics';
-import { keyOf } from '../groups/log-offsets';
-import { type Partition, partitionsIn, printError } from '../groups/options';
+import { partitionsIn, printError } from '../groups/options';
 import { csvOf, type Move, type Plans, planOf } from '../groups/reset';
 import { sentenceOf } from '../java/errors';
 import { UsageError } from '../shell/options';
@@ -49,12 +49,12 @@ async function scopeOf(
   group: string,
   given: StreamsGiven,
   terminal: Terminal,
-): Promise<readonly Partition[]> {
+): Promise<readonly TopicPartition[]> {
   if (given.has('all-input-topics')) return inputPartitions(cluster, group);
   const words = given.texts('input-topic');
   if (words.length === 0 && !given.has('from-file'))
     throw new UsageError('One of the reset scopes should be defined: --all-input-topics, --input-topic.');
-  const partitions: Partition[] = [];
+  const partitions: TopicPartition[] = [];
   for (const word of words) {
     if (word.includes(':')) partitions.push(...partitionsIn(word));
     else
@@ -62,8 +62,8 @@ async function scopeOf(
         ...(await cluster.topic(word)).partitions.map(({ index }) => ({ topic: word, partition: index })),
       );
   }
-  const known = new Set((await committedOffsets(cluster, group)).map(keyOf));
-  if (partitions.every((partition) => known.has(keyOf(partition)))) return partitions;
+  const known = new Set((await committedOffsets(cluster, group)).map(partitionKey));
+  if (partitions.every((partition) => known.has(partitionKey(partition)))) return partitions;
   await printError(terminal, `One or more topics are not part of the group '${group}'.`);
   return [];
 }
