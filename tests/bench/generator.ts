@@ -7,6 +7,8 @@ import type { Figures } from './turns';
 
 const program = join(cache, 'load');
 const TIMEOUT_MS = 120_000;
+/** A node accepts connections before its cluster has formed, which can take long on a busy machine. */
+const CONNECT_TIMEOUT = ['--connect-timeout', '60s'];
 
 /** Compiles the Go module in `source`. The first time, Go downloads its dependencies. */
 export async function buildGo(source: string, output: string): Promise<void> {
@@ -35,7 +37,7 @@ export async function report(
   timeoutMs = TIMEOUT_MS,
 ): Promise<Readonly<Record<string, unknown>>> {
   const watched = pids.length === 0 ? [] : ['--broker-pid', pids.join()];
-  const words = [...command, '--brokers', addresses, '--json', ...watched];
+  const words = [...command, '--brokers', addresses, '--json', ...CONNECT_TIMEOUT, ...watched];
   return JSON.parse(await runOk(program, words, { timeoutMs })) as Record<string, unknown>;
 }
 
