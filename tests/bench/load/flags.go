@@ -149,7 +149,8 @@ func (c *common) closeTopic(adm *kadm.Client) {
 func (c *common) offsets(ctx context.Context, adm *kadm.Client) (first, end map[int32]int64, err error) {
 	get := func(list func(context.Context, ...string) (kadm.ListedOffsets, error)) (map[int32]int64, error) {
 		var listed kadm.ListedOffsets
-		// A leader may need a moment before it knows that it leads.
+		// A leader may need a moment before it knows that it leads, or be missing
+		// from the list of brokers, which is not a retriable Kafka error.
 		for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 			var err error
 			if listed, err = list(ctx, c.topic); err == nil {
@@ -158,7 +159,7 @@ func (c *common) offsets(ctx context.Context, adm *kadm.Client) (first, end map[
 			if err == nil {
 				break
 			}
-			if !kerr.IsRetriable(err) || time.Now().After(deadline) {
+			if ctx.Err() != nil || time.Now().After(deadline) {
 				return nil, fmt.Errorf("list offsets of %s: %w", c.topic, err)
 			}
 		}
