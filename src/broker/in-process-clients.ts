@@ -1,8 +1,8 @@
 /**
  * Connects clients inside this process to any broker of the cluster, as a given caller. Connections to other brokers
  * are tunnelled over the links between brokers with the caller's identity, like Kafka's Envelope (KIP-590). The
- * receiving broker trusts that identity because only clients with ClusterAction can open a link, and authorizes each
- * request itself.
+ * receiving broker authorizes each request itself. It trusts the identity because a peer can already change all
+ * metadata, including ACLs; see "Links between brokers" in docs/security.md.
  */
 import { contactLimits } from '../cluster/contact';
 import { CHUNK_SIZE_BYTES_MAX, type Tunnel } from '../cluster/tunnel';
@@ -17,6 +17,13 @@ import type { BrokerCluster } from './cluster';
 const OPEN_TIMEOUT_MS = 5_000;
 const NOT_RUNNING = 'it is starting or stopping';
 const OVER_LIMIT = 'it has reached a connection limit';
+
+const IPV4 = /(?:\d{1,3}\.){3}\d{1,3}/.source;
+/** Checks the syntax only. Any other text, such as '' from a closed socket, would evade ACLs that deny a host. */
+const IP_ADDRESS = new RegExp(
+  `^(?:${IPV4}|(?:[\\da-f]{0,4}:){2,8}(?:[\\da-f]{0,4}|${IPV4})(?:%\\S{1,64})?)$`,
+  'i',
+);
 
 export class InProcessClients {
   readonly #services: BrokerServices;
@@ -56,6 +63,8 @@ export class InProcessClients {
     return new Promise((resolve, reject) => {
       const fail = (reason: string): void => reject(new TunnelError('UNAVAILABLE', reason));
       if (this.#server === null) fail('this broker is stopping');
+      else if (!IP_ADDRESS.test(caller.clientAddress))
+        fail(`the caller's address ${JSON.stringify(caller.clientAddress)} is not an IP address`);
       else if (nodeId === this.#services.nodeId) {
         const handler = this.#server.connect(stream, caller);
         if (handler === null) fail(OVER_LIMIT);
@@ -81,16 +90,17 @@ export class InProcessClients {
 }
 
 /** The broker's own principal is recognized by object identity, so it travels as a flag that no name can imitate. */
-function encodeCaller({ principal, clientAddress }: Caller): Buffer {
+export function encodeCaller({ principal, clientAddress }: Caller): Buffer {
   const { type, name } = principal;
   return Buffer.from(JSON.stringify({ type, name, clientAddress, isBroker: principal === thisBroker }));
 }
 
 /** null if the header is malformed. */
-function decodeCaller(header: Buffer): Caller | null {
+export function decodeCaller(header: Buffer): Caller | null {
   try {
     const { type, name, clientAddress, isBroker } = JSON.parse(header.toString());
     if (![type, name, clientAddress].every((field) => typeof field === 'string')) return null;
+    if (!IP_ADDRESS.test(clientAddress)) return null;
     return { principal: isBroker === true ? thisBroker : { type, name }, clientAddress };
   } catch {
     return null;

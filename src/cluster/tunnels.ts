@@ -14,6 +14,8 @@ const ID_BYTES = TUNNEL_HEADER_BYTES - 1;
 
 /** Tunnels that one broker may have open to another. */
 export const TUNNELS_PER_PEER_MAX = 1_000;
+/** The acceptor may keep a header for as long as its tunnel is open. */
+export const OPEN_HEADER_SIZE_BYTES_MAX = 16 * 1024;
 /** Chunks wait while more than this is unsent on the link, so that they do not delay replication for long. */
 const LINK_BACKLOG_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -78,8 +80,10 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     done: (result: Tunnel | TunnelError) => void,
   ): void {
     const { host, peers } = this.#options;
-    if (peers.peer(nodeId) === undefined) {
-      host.endOfTurn(() => done(new TunnelError('UNAVAILABLE', 'there is no link to it')));
+    // The size is checked here too, because a header is sent without waiting for room on the link.
+    const reason = peers.peer(nodeId) === undefined ? 'there is no link to it' : checkSize(header);
+    if (reason !== null) {
+      host.endOfTurn(() => done(new TunnelError('UNAVAILABLE', reason)));
       return;
     }
     const id = ++this.#lastId;
@@ -119,13 +123,16 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
 
   #accept(nodeId: number, request: Buffer): string | null {
     if (request.length < ID_BYTES) return 'the request is truncated';
+    const header = request.subarray(ID_BYTES);
+    const sizeError = checkSize(header);
+    if (sizeError !== null) return sizeError;
     const id = request.readUIntBE(0, ID_BYTES);
     const accepted = this.#byPeer.get(nodeId)?.accepted;
     if (accepted?.has(id)) return `tunnel ${id} is already open`;
     if (accepted?.size === TUNNELS_PER_PEER_MAX)
       return `it has reached the limit of ${TUNNELS_PER_PEER_MAX} forwarded connections from this broker`;
     const tunnel = this.#create(nodeId, 'accepted', id);
-    const rejection = this.#options.accept(tunnel, request.subarray(ID_BYTES));
+    const rejection = this.#options.accept(tunnel, header);
     if (rejection !== null) tunnel.abandon();
     return rejection;
   }
@@ -172,6 +179,12 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
       this.#sendWhenRoom(nodeId, state);
     });
   }
+}
+
+/** Returns the reason to reject the header, or null. */
+function checkSize({ length }: Buffer): string | null {
+  if (length <= OPEN_HEADER_SIZE_BYTES_MAX) return null;
+  return `the tunnel header has ${length} bytes; the limit is ${OPEN_HEADER_SIZE_BYTES_MAX}`;
 }
 
 /** Frames for unknown tunnels are ignored: they have crossed a close frame. */

@@ -2,7 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import { CHUNK_SIZE_BYTES_MAX, Tunnel, TunnelFrame } from '../../../src/cluster/tunnel';
 import { serve } from '../../../src/cluster/tunnel-streams';
-import { TUNNELS_PER_PEER_MAX, type TunnelError, Tunnels } from '../../../src/cluster/tunnels';
+import {
+  OPEN_HEADER_SIZE_BYTES_MAX,
+  TUNNELS_PER_PEER_MAX,
+  type TunnelError,
+  Tunnels,
+} from '../../../src/cluster/tunnels';
 import type { Stream } from '../../../src/host/host';
 import { Cluster, limits } from './rig';
 
@@ -151,6 +156,36 @@ test('a rejected tunnel reports the reason and leaves nothing open', () => {
   const { tunnels, open } = setUp();
   expect(open({ header: 'x' }).errors).toMatchObject([{ code: 'UNAVAILABLE', message: 'rejected: x' }]);
   expect(tunnels.get(2)!.count).toBe(0);
+});
+
+test('a header of the maximum size reaches the peer', () => {
+  const header = 'x'.repeat(OPEN_HEADER_SIZE_BYTES_MAX);
+  expect(setUp().open({ header }).errors).toMatchObject([{ message: `rejected: ${header}` }]);
+});
+
+test('an oversized header is not sent, so it cannot break the link', () => {
+  const { contactEvents, open } = setUp();
+  const { errors } = open({ header: 'x'.repeat(2 * unsentSizeBytesMax) });
+  expect(contactEvents).toEqual([]);
+  expect(errors).toMatchObject([{ message: 'the tunnel header has 2097152 bytes; the limit is 16384' }]);
+});
+
+test.each([
+  { name: 'a truncated', sizeBytes: 5, reason: 'the request is truncated' },
+  {
+    name: 'an oversized',
+    sizeBytes: 6 + 16_385,
+    reason: 'the tunnel header has 16385 bytes; the limit is 16384',
+  },
+])('a peer rejects $name open request and keeps the link', ({ sizeBytes, reason }) => {
+  const { cluster, contactEvents } = setUp();
+  const responses: string[] = [];
+  cluster.nodes[0]!.links.ask(2, 'tunnel-open', Buffer.alloc(sizeBytes), 1_000, (_error, response) => {
+    responses.push(String(response));
+  });
+  cluster.advance(100);
+  expect(responses).toEqual([reason]);
+  expect(contactEvents).toEqual([]);
 });
 
 test('a peer without tunnels keeps its link, and the opener gets UNSUPPORTED', () => {

@@ -170,6 +170,12 @@ test('closing a client releases its connection on another broker', async () => {
   expect(openConnections(3)).toBe(0);
 });
 
+test('a caller without an IP address is rejected, because no host ACL would match it', async () => {
+  await expect(user('alice', '').describe([])).rejects.toMatchObject({
+    message: 'Cannot reach broker 1: the caller\'s address "" is not an IP address',
+  });
+});
+
 test("connection limits apply to the caller's address", async () => {
   await expect(user('alice', '192.0.2.99').describe([])).rejects.toMatchObject({ code: 'CLOSED' });
   expect(logs[0]!.join('\n')).toContain('Refusing a connection from 192.0.2.99');
