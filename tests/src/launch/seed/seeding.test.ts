@@ -116,6 +116,24 @@ async function valuesOf(port: number, topic: string): Promise<readonly string[]>
   return values;
 }
 
+test('seeds are exempt from ACLs and connection limits', async () => {
+  const log: string[] = [];
+  const broker = await startBroker({
+    host: nodeHost(new MemoryDisk((run) => void setImmediate(run))),
+    logger: lineLogger(),
+    config: defaultBrokerConfig({
+      listeners: 'PLAINTEXT://127.0.0.1:0',
+      'journal.file.bytes': '1048576',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'max.connections': '0',
+      'max.connections.per.ip.overrides': '127.0.0.1:0',
+    }),
+    beforeClients: Seeding.of([{ topic: 'orders', value: 'one' }], lineLogger(log)).beforeClients,
+  });
+  await broker.stop();
+  expect(log.join('\n')).toContain('Seeds: new are 1 topic, 1 record');
+});
+
 test('a start that is interrupted among its records is continued by the next one', async () => {
   // Two batches for one partition, one for the other.
   const values = [0, 1, 2, 3].map(
