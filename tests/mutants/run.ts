@@ -119,6 +119,8 @@ function runTests(mutant: Mutant | null, file: string, secondsMax = SECONDS_MAX)
     jest,
     '--runTestsByPath',
     file,
+    // Lets it run a `*.slow.test.ts` too.
+    '--testPathIgnorePatterns=/node_modules/',
     '--runInBand',
     '--json',
     '--globals',

@@ -4,7 +4,7 @@ const { join } = require('node:path');
 const { default: JestSequencer } = require('@jest/test-sequencer');
 
 const SLOWEST = [
-  'differential/walk/walk',
+  'differential/walk/walk.slow',
   'src/cli/commands/commands',
   'src/main',
   'docs/embedding',
@@ -12,14 +12,14 @@ const SLOWEST = [
   'sim/brokers',
   'src/embedded',
   'src/broker/moves/throttle',
-  'src/partition/replicated/chaos',
+  'src/partition/replicated/chaos.slow',
   'src/broker/full-disk',
   'src/broker/full-disk-cluster',
   'src/broker/bootstrap-servers',
   'src/coordinator/transaction/chaos',
   'fuzz/fuzz',
   'fuzz/strangers',
-  'sim/storage/storage',
+  'sim/storage/storage.slow',
   'sim/inspect',
 ].map((name) => join(__dirname, '../..', `${name}.test.ts`));
 

@@ -1,15 +1,9 @@
 import { PartitionChaos } from '../../../sim/partition/chaos';
 
-// For more seeds: npm run sim -- partition --seeds 1000
+// A sample: chaos.slow.test.ts runs more seeds.
 test('after random faults every replica has each acknowledged record once', () => {
-  let acknowledged = 0;
-  let elections = 0;
-  for (let seed = 1; seed <= 25; seed++) {
-    const statistics = new PartitionChaos(seed).run(300);
-    acknowledged += statistics.acknowledged;
-    elections += statistics.elections;
-  }
+  const runs = [1, 2, 3].map((seed) => new PartitionChaos(seed).run(300));
   // The runs must have had faults.
-  expect(acknowledged).toBeGreaterThan(2000);
-  expect(elections).toBeGreaterThan(60);
+  expect(runs.reduce((sum, { acknowledged }) => sum + acknowledged, 0)).toBeGreaterThan(100);
+  expect(runs.reduce((sum, { elections }) => sum + elections, 0)).toBeGreaterThan(3);
 });
