@@ -275,6 +275,8 @@ function stopWhenAsked(
   if (isRunByNpm(process.env.npm_lifecycle_script)) {
     const parent = new ParentWatch(process.ppid);
     watch = setInterval(() => {
+      // Each further check would count as a second request, which aborts a graceful stop.
+      if (requests.isStopping) return;
       if (parent.hasEnded(process.ppid)) stop('npm has ended', 128 + constants.signals.SIGTERM);
     }, PARENT_WATCH_MS);
   }
