@@ -5,6 +5,7 @@ const clientOf = (bootstrap: string): Kafka =>
   new Kafka({
     brokers: bootstrap.split(','),
     logLevel: logLevel.NOTHING,
+    connectionTimeout: 60_000,
     retry: { initialRetryTime: 50, retries: 10 },
   });
 

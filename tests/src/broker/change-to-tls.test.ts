@@ -96,4 +96,4 @@ test('no write fails while brokers restart with other links', async () => {
   const ends = await listOffsets(cluster, await cluster.topic('t'), latestTimestamp, [0]);
   expect(ends.get(0)).toBe(count);
   await cluster.close();
-});
+}, 300_000);

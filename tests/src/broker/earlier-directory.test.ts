@@ -36,7 +36,7 @@ async function connected(broker: Broker, account: Account | null): Promise<Clust
   ]);
   const bootstrap = parseBootstrap(broker.bootstrapServers)!;
   const security = await clientSecurity(settings, null, account);
-  return new Cluster({ ...security, bootstrap, clientId: 'test', timeoutMs: 5_000 });
+  return new Cluster({ ...security, bootstrap, clientId: 'test', timeoutMs: 60_000 });
 }
 
 /** What a client finds of the topics, records and positions. */

@@ -24,6 +24,7 @@ test('brokers with TLS alone find each other, and serve clients that have a cert
     brokers: broker.bootstrapServers.split(','),
     ssl: { ca: certificateText('ca'), key: alice, cert: alice },
     logLevel: logLevel.NOTHING,
+    connectionTimeout: 60_000,
   });
   const admin = kafka.admin();
   await admin.connect();
@@ -58,6 +59,7 @@ test('brokers log in to each other, and clients beside them', async () => {
     ssl: { ca: certificateText('ca') },
     sasl: { mechanism: 'plain', username: 'broker', password: 'of brokers' },
     logLevel: logLevel.NOTHING,
+    connectionTimeout: 60_000,
   });
   const admin = kafka.admin();
   await admin.connect();

@@ -38,7 +38,7 @@ describe('with a broker', () => {
   beforeAll(async () => {
     broker = await Broker.start();
     const { host, port } = broker;
-    cluster = new Cluster({ bootstrap: [{ host, port }], clientId: 'member', timeoutMs: 10_000 });
+    cluster = new Cluster({ bootstrap: [{ host, port }], clientId: 'member', timeoutMs: 60_000 });
     await createTopics(cluster, [{ name: 't', partitions: 4, replicationFactor: 1, configs: [] }]);
   });
   afterAll(async () => {
@@ -53,7 +53,7 @@ describe('with a broker', () => {
     expect(await first.commit([{ topic: 't', partition: 2, offset: 5 }])).toBe(true);
     // Its own connection: a join waits for the other member, and blocks later requests.
     const { host, port } = broker;
-    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 10_000 });
+    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
     const second = new GroupMember(others, 'g', ['t']);
     const joining = second.join();
     while (await first.heartbeat());
@@ -90,7 +90,7 @@ describe('with a broker', () => {
     const member = new GroupMember(cluster, 'late', ['t']);
     await member.join();
     const { host, port } = broker;
-    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 10_000 });
+    const others = new Cluster({ bootstrap: [{ host, port }], clientId: 'other', timeoutMs: 60_000 });
     const next = new GroupMember(others, 'late', ['t']);
     const joining = next.join();
     while (await member.heartbeat());

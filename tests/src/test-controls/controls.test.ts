@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigResourceTypes, Kafka, logLevel, type Producer } from 'kafkajs';
-import { createAndWait, untilJoined } from '../../../compat-tests/topics';
+import { createAndWait, untilJoined, withAdmin } from '../../../compat-tests/topics';
 import { Cluster } from '../../../src/client/cluster';
 import { Reader } from '../../../src/client/reader';
 import { Broker } from '../../../src/embedded';
@@ -248,8 +248,10 @@ test('a full disk: appends are refused, reads go on, and room heals it', async (
 test('two brokers that do not hear each other: the third goes on with either', async () => {
   await broker.stop();
   broker = await Broker.start({ nodes: 3 });
+  // Each of the other two soon reports the partitions of its lost peer as leaderless.
+  const third = `127.0.0.1:${broker.nodes[2]!.port}`;
   kafka = new Kafka({
-    brokers: broker.nodes.map(({ port }) => `127.0.0.1:${port}`),
+    brokers: [third],
     ...CLIENT,
   });
   const admin = kafka.admin();
@@ -261,7 +263,9 @@ test('two brokers that do not hear each other: the third goes on with either', a
     producer.send({ topic: 't', messages: [0, 1, 2].map((partition) => ({ partition, value: 'x' })) }),
   );
   // The fault may cause an election.
-  const found = await waitUntil('leaders of all partitions', () => admin.fetchTopicOffsets('t'));
+  const found = await waitUntil('leaders of all partitions', () =>
+    withAdmin(third, (fresh) => fresh.fetchTopicOffsets('t')),
+  );
   expect(found.map(({ high }) => high)).toEqual(['1', '1', '1']);
   await admin.disconnect();
   await waitUntil('the fault to drop a message', () => broker.test.faults()[0]!.hits > 0);

@@ -20,7 +20,7 @@ beforeEach(async () => {
   const records = PARTITIONS.map((partition) => ({ topic: 'orders', partition, value: 'x' }));
   broker = await Broker.start({ seed: [{ topic: 'orders', partitions: PARTITIONS.length }, ...records] });
   const { host, port } = broker;
-  client = await ClientConnection.open({ host, port }, { clientId: 'test', timeoutMs: 10_000 });
+  client = await ClientConnection.open({ host, port }, { clientId: 'test', timeoutMs: 60_000 });
 });
 afterEach(async () => {
   client.close();

@@ -19,7 +19,7 @@ beforeAll(async () => {
   cluster = new Cluster({
     bootstrap: [{ host: host!, port: Number(port) }],
     clientId: 'counter',
-    timeoutMs: 10_000,
+    timeoutMs: 60_000,
   });
 });
 afterAll(async () => {

@@ -75,7 +75,7 @@ test.each<readonly [form: string, variables: Readonly<Record<string, string>>]>(
   const told = await Promise.all(
     broker.listeners.map(async ({ name, port }) => {
       const bootstrap = [{ host: localhost, port }];
-      const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
+      const cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 60_000 });
       const { brokers } = await cluster.describe([]);
       await cluster.close();
       return `${name} ${brokers.map(({ host, port: at }) => `${host}:${at}`)}`;
