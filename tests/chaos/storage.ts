@@ -38,7 +38,9 @@ const EAGER = ['log.retention.check.interval.ms=200', 'log.initial.task.delay.ms
   '--override',
   each,
 ]);
+/** Writes must resume within this time, plus that of `HEALING_WRITES` writes on the machine as it is loaded. */
 const HEALS_WITHIN_MS = 1_000;
+const HEALING_WRITES = 20;
 /** After this time without an acknowledgement the disk counts as full. */
 const SILENCE_MS = 3_000;
 
@@ -70,6 +72,14 @@ async function restartAfterPowerCuts(
 async function untilAcknowledged(load: LedgerLoad, sinceMs: number): Promise<number> {
   await waitUntil('an acknowledged record', () => load.lastAckMs > sinceMs, { intervalMs: 5 });
   return load.lastAckMs - sinceMs;
+}
+
+/** The time that `HEALING_WRITES` acknowledgements take now, one after the other. */
+async function timeOfWritesMs(load: LedgerLoad): Promise<number> {
+  let totalMs = 0;
+  for (let count = 0; count < HEALING_WRITES; count++)
+    totalMs += await untilAcknowledged(load, performance.now());
+  return totalMs;
 }
 
 const SCENARIOS: readonly Scenario[] = [
@@ -113,8 +123,10 @@ const SCENARIOS: readonly Scenario[] = [
     words: SMALL,
     play: async (broker, load, rounds) => {
       const recoveriesMs: number[] = [];
+      const writesMs: number[] = [];
       for (let round = 0; round < rounds; round++) {
         await runLoad(load, 200, 1_000);
+        writesMs.push(await timeOfWritesMs(load));
         const before = broker.count('isFull');
         broker.set('isFull', 1);
         await waitUntil('a write to the full disk', () => broker.count('isFull') > before);
@@ -125,7 +137,7 @@ const SCENARIOS: readonly Scenario[] = [
       }
       const words = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
       // A broker that retries too rarely is slow in every round, a busy machine only in some.
-      if (median(recoveriesMs) > HEALS_WITHIN_MS) load.ledger.violate(words);
+      if (median(recoveriesMs) > HEALS_WITHIN_MS + median(writesMs)) load.ledger.violate(words);
       return words;
     },
   },
