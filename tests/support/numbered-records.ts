@@ -1,5 +1,5 @@
 /** Writes and reads records whose values are numbers, with kafkajs. */
-import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { type EachMessagePayload, Kafka, logLevel, Partitioners } from 'kafkajs';
 
 const clientOf = (bootstrap: string): Kafka =>
   new Kafka({
@@ -37,19 +37,21 @@ export async function readNumbers(bootstrap: string, topic: string): Promise<num
   await admin.connect();
   const total = (await admin.fetchTopicOffsets(topic)).reduce((sum, { high }) => sum + Number(high), 0);
   await admin.disconnect();
-  const numbers: number[] = [];
-  if (total === 0) return numbers;
+  if (total === 0) return [];
+  // By position: a consumer that rejoins its group reads from the beginning again.
+  const numbers = new Map<string, number>();
   const consumer = client.consumer({ groupId: 'numbers', maxWaitTimeInMs: 50 });
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
   await new Promise<void>((fulfil, reject) => {
-    const eachMessage = async ({ message }: { message: { value: Buffer | null } }): Promise<void> => {
-      if (numbers.push(Number(message.value)) === total) fulfil();
+    const eachMessage = async ({ message, partition }: EachMessagePayload): Promise<void> => {
+      numbers.set(`${partition}/${message.offset}`, Number(message.value));
+      if (numbers.size === total) fulfil();
     };
     consumer.run({ autoCommit: false, eachMessage }).catch(reject);
   });
   await consumer.disconnect();
-  return numbers.sort((left, right) => left - right);
+  return [...numbers.values()].sort((left, right) => left - right);
 }
 
 export const numbersBelow = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
