@@ -1,4 +1,5 @@
 import { runBrokers } from './brokers/run';
+import { KNOWN_SEEDS } from './brokers/seeds';
 import { drawSharePlan } from './brokers/share-plan';
 
 /** Short storms, to notice a broken harness or broker early; CI runs whole ones (`npm run sim`). */
@@ -6,6 +7,10 @@ const short = { stormMs: 200, restMs: 10 };
 
 test('all invariants hold for whole brokers over some seeds of storms', async () => {
   let acknowledged = 0;
+  for (const seed of KNOWN_SEEDS) {
+    const { failure } = await runBrokers({ seed });
+    expect(`seed ${seed}: ${failure}`).toBe(`seed ${seed}: null`);
+  }
   for (let seed = 1; seed <= 2; seed++) {
     const { counts, failure } = await runBrokers({ seed, plan: short });
     expect(`seed ${seed}: ${failure}`).toBe(`seed ${seed}: null`);
