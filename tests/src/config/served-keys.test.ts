@@ -16,6 +16,9 @@ const onlyNamed = [
   'unclean.leader.election.enable',
 ];
 
+/** A setting of one group type, or of all types in the code that they share. */
+const groupSetting = /(?:'(consumer|share|streams)|`\$\{group\.type\})(\.[a-z0-9.]+)['`]/g;
+
 // The start of a broker reports the settings that have no effect, so the list must match the code.
 test('the list of served keys has those that the source reads', () => {
   const known = new Set<string>(brokerKeyRows.map(([name]) => name));
@@ -28,9 +31,11 @@ test('the list of served keys has those that the source reads', () => {
     const text = readFileSync(path, 'utf8');
     for (const [, name] of text.matchAll(/'([a-z][a-z0-9.]+)'/g)) add(name!);
     // The broker has the default and the bounds of what a group may set for itself.
-    for (const [, kind, name] of text.matchAll(/'(consumer|share|streams)(\.[a-z0-9.]+)'/g)) {
-      add(`group.${kind}${name}`);
-      for (const bound of ['min', 'max']) add(`group.${kind}.${bound}${name!.replace('.num.', '.')}`);
+    for (const [, type, name] of text.matchAll(groupSetting)) {
+      for (const kind of type === undefined ? ['consumer', 'share', 'streams'] : [type]) {
+        add(`group.${kind}${name}`);
+        for (const bound of ['min', 'max']) add(`group.${kind}.${bound}${name!.replace('.num.', '.')}`);
+      }
     }
   }
   const ofTopics = readFileSync('src/config/topic-config.ts', 'utf8');
