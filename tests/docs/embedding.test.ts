@@ -13,19 +13,6 @@ const examples = new Map(
 );
 let folder: PackageFolder;
 
-/**
- * Finds what `--detectOpenHandles` finds, after the same 30 ms. That option captures a stack for every timer,
- * which is slow when an example advances the clock by weeks.
- */
-const LIST_OPEN_HANDLES = `
-  const { setImmediate, setTimeout } = require('node:timers/promises');
-  module.exports = async () => {
-    await setTimeout(30);
-    await setImmediate();
-    const handles = process.getActiveResourcesInfo().filter((name) => !/^(Pipe|TTY)Wrap$/.test(name));
-    require('node:fs').writeFileSync('handles.json', JSON.stringify(handles));
-  };`;
-
 beforeAll(() => {
   folder = makePackageFolder({ types: true });
 });
@@ -41,20 +28,19 @@ test('they pass, leave no handle open, and jest ends by itself', () => {
       transform: { '\\.ts$': transform },
       testMatch: ['**/*.test.ts'],
       testTimeout: 120_000,
-      globalTeardown: folder.write('teardown.cjs', LIST_OPEN_HANDLES),
     }),
   );
   for (const [name, text] of examples) folder.write(name, text);
   const jest = join(__dirname, '../../node_modules/jest/bin/jest.js');
-  const words = [jest, '--config', 'jest.config.json', '--runInBand', '--json'];
+  const words = [jest, '--config', 'jest.config.json', '--runInBand', '--detectOpenHandles', '--json'];
   const options = ['--outputFile=result.json', '--testPathIgnorePatterns', '^$'];
   runIn(folder, process.execPath, ...words, ...options);
   const result = JSON.parse(readFileSync(join(folder.path, 'result.json'), 'utf8')) as {
     readonly numPassedTests: number;
     readonly numTotalTests: number;
+    readonly openHandles: readonly unknown[];
   };
-  expect(result).toMatchObject({ numPassedTests: 4, numTotalTests: 4 });
-  expect(JSON.parse(readFileSync(join(folder.path, 'handles.json'), 'utf8'))).toEqual([]);
+  expect(result).toMatchObject({ numPassedTests: 4, numTotalTests: 4, openHandles: [] });
 });
 
 test('their types hold', () => {
