@@ -256,8 +256,8 @@ function stopWhenAsked(
       },
     );
   };
-  const stop = (reason: string, code: number): void => {
-    const decision = requests.decide(performance.now());
+  const stop = (reason: string, code: number, source: 'signal' | 'event'): void => {
+    const decision = requests.decide(performance.now(), source);
     // Acknowledged data is on disk. (By default the first process of a container would ignore the signal.)
     if (decision === 'end') process.exit(code);
     if (decision === 'repeated') return;
@@ -266,18 +266,16 @@ function stopWhenAsked(
     // A start that is nearly done is stopped in order; one that has much to recover is ended, which loses nothing.
     else setTimeout(() => serving === null && process.exit(code), START_GRACE_MS);
   };
-  const onSignal = (signal: NodeJS.Signals): void => stop(signal, 128 + constants.signals[signal]);
+  const onSignal = (signal: NodeJS.Signals): void => stop(signal, 128 + constants.signals[signal], 'signal');
   process.on('SIGINT', onSignal);
   process.on('SIGTERM', onSignal);
   // A service manager signals all processes, which is no second request.
-  if (ownIndex() > 0) obeyFirst(() => requests.isStopping || stop('Asked by node 0', 1));
+  if (ownIndex() > 0) obeyFirst(() => stop('Asked by node 0', 1, 'event'));
   let watch: NodeJS.Timeout | undefined;
   if (isRunByNpm(process.env.npm_lifecycle_script)) {
     const parent = new ParentWatch(process.ppid);
     watch = setInterval(() => {
-      // Each further check would count as a second request, which aborts a graceful stop.
-      if (requests.isStopping) return;
-      if (parent.hasEnded(process.ppid)) stop('npm has ended', 128 + constants.signals.SIGTERM);
+      if (parent.hasEnded(process.ppid)) stop('npm has ended', 128 + constants.signals.SIGTERM, 'event');
     }, PARENT_WATCH_MS);
   }
   // After a hangup that is ignored, npm may end without the broker.

@@ -16,13 +16,16 @@ export class StopRequests {
   /**
    * `stop`: stop in order. `repeated`: the same request once more. `end`: the user asks again, so the process ends
    * at once.
+   *
+   * @param source  Only a signal can be the user's second request. An event, such as the exit of npm, may be
+   *   reported again and again, or follow from the first signal.
    */
-  decide(atMs: number): 'stop' | 'repeated' | 'end' {
+  decide(atMs: number, source: 'signal' | 'event' = 'signal'): 'stop' | 'repeated' | 'end' {
     if (this.#firstMs === null) {
       this.#firstMs = atMs;
       return 'stop';
     }
-    return atMs - this.#firstMs < SAME_REQUEST_MS ? 'repeated' : 'end';
+    return source === 'event' || atMs - this.#firstMs < SAME_REQUEST_MS ? 'repeated' : 'end';
   }
 }
 

@@ -15,6 +15,16 @@ test('a signal that comes twice at once is one request; a later one ends the pro
   expect(requests.decide(1_500)).toBe('end');
 });
 
+test.each(['signal', 'event'] as const)(
+  'a late event does not abort a graceful stop that a %s began',
+  (source) => {
+    const requests = new StopRequests();
+    expect(requests.decide(1_000, source)).toBe('stop');
+    expect(requests.decide(9_000, 'event')).toBe('repeated');
+    expect(requests.decide(9_001, 'signal')).toBe('end');
+  },
+);
+
 const launch = { program: '/usr/bin/node', parentStatus: '', standardInput: '' };
 
 test.each([
