@@ -41,6 +41,7 @@ const EAGER = ['log.retention.check.interval.ms=200', 'log.initial.task.delay.ms
 /** Writes must resume within this time, plus that of `HEALING_WRITES` writes on the machine as it is loaded. */
 const HEALS_WITHIN_MS = 1_000;
 const HEALING_WRITES = 20;
+const CONTROL_CUTS_MAX = 5;
 /** After this time without an acknowledgement the disk counts as full. */
 const SILENCE_MS = 3_000;
 
@@ -167,7 +168,17 @@ const SCENARIOS: readonly Scenario[] = [
       'write.caching.max.bytes': '100000000',
     },
     mustLose: true,
-    play: (broker, load) => restartAfterPowerCuts(broker, load, 2),
+    play: async (broker, load) => {
+      const hasLost = (): boolean => load.ledger.violations.length > 0;
+      let cuts = 0;
+      // A producer stops when it notices a loss, so there may be nothing left to wait for after one.
+      for (; cuts < CONTROL_CUTS_MAX && !hasLost(); cuts++) {
+        await restartAfterPowerCuts(broker, load, 1);
+        const restartedMs = performance.now();
+        await waitUntil('a response to a producer', () => hasLost() || load.lastAckMs > restartedMs);
+      }
+      return `${cuts} power cuts`;
+    },
   },
 ];
 
@@ -202,6 +213,7 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
   const load = new LedgerLoad(broker);
   forgetExitedBrokers();
   let words: string;
+  let isAborted = false;
   try {
     await broker.start();
     await load.createTopic(scenario.topic);
@@ -214,16 +226,21 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
     await broker.start();
     await load.verify();
   } catch (error) {
-    load.ledger.violate(String(error));
-    words = 'ended';
+    words = `aborted by ${error}`;
+    isAborted = true;
   } finally {
     await load.abandon();
     await broker.remove();
   }
   const { violations, total } = load.ledger;
-  const isGood = violations.length > 0 === (scenario.mustLose === true);
+  // An error of the harness must not pass for the loss that the control run needs.
+  const isGood = !isAborted && violations.length > 0 === (scenario.mustLose === true);
   const found = scenario.mustLose === true ? 'loss found' : '0 lost, doubled or reordered';
-  const verdict = isGood ? found : scenario.mustLose ? 'NO LOSS FOUND: the run is void' : 'FAILED';
+  const verdict = isGood
+    ? found
+    : scenario.mustLose && !isAborted
+      ? 'NO LOSS FOUND: the run is void'
+      : 'FAILED';
   console.log(`${scenario.name}: ${words}; ${total} records acknowledged, ${verdict}`);
   if (!isGood || scenario.mustLose) {
     for (const each of violations.slice(0, 5)) console.log(`  ${each}`);
