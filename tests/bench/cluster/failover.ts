@@ -78,7 +78,9 @@ export async function gapsAround(
   return { gaps: found.partitions as readonly Gap[], calmMs: found.longest_gap_before_kill_ms as number };
 }
 
-const highest = (values: readonly number[]): number => values.reduce((one, other) => Math.max(one, other), 0);
+/** NaN without values, which meets no bound. */
+const highest = (values: readonly number[]): number =>
+  values.length === 0 ? Number.NaN : values.reduce((one, other) => Math.max(one, other));
 
 /** The gaps after one kind of fault, over all rounds. */
 export class Gaps {
