@@ -127,7 +127,9 @@ export async function startOurs(
   nodeCount: number,
   program: string,
 ): Promise<Broker> {
-  const { files, addresses, dialect } = await prepare(join(folder, 'ours'), 1, config, nodeCount);
+  // As long as Kafka's session timeout, so that a broker that stalls on a loaded machine keeps its leaderships.
+  const own = nodeCount > 1 ? [...config, 'cluster.silence.limit.ms=3000'] : config;
+  const { files, addresses, dialect } = await prepare(join(folder, 'ours'), 1, own, nodeCount);
   const nodes = files.map(
     (file, at) => new PeerNode('Pyralog', [process.execPath, program, 'start'], file, addresses[at]!.port),
   );

@@ -46,22 +46,28 @@ test('equal contents iterate in the same order, whatever their history', () => {
   expect(build(names)).toEqual(build([...names].reverse()));
 });
 
+/** Unlike the wall clock, it does not count the time in which other processes run. */
+function cpuTimeMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 // For 4,000 topics, whole copies would take 8 million entries; sharing copies about 2 % of them.
 test('one change copies little of a large map', () => {
   const edit = PersistentMap.empty<object>().edit();
   for (let at = 0; at < 4000; at++) edit.set(`topic-${at}`, {});
   const before = edit.done();
-  const startMs = performance.now();
+  const startMs = cpuTimeMs();
   let map = before;
   for (let at = 0; at < 4000; at++) {
     const next = map.edit();
     next.set(`more-${at}`, {});
     map = next.done();
   }
-  const sharedMs = performance.now() - startMs;
-  const copyStartMs = performance.now();
+  const sharedMs = cpuTimeMs() - startMs;
+  const copyStartMs = cpuTimeMs();
   for (let at = 0; at < 40; at++) new Map(before);
-  const copyMs = (performance.now() - copyStartMs) * 100;
+  const copyMs = (cpuTimeMs() - copyStartMs) * 100;
   expect(map.size).toBe(8000);
   expect(sharedMs).toBeLessThan(copyMs / 2);
 });
