@@ -11,7 +11,7 @@ const VERSIONS = ['22', '24'];
 const WITHIN_MS = 1_200_000;
 const COMPUTING = [
   'tests/(differential|raft|sim)/',
-  'tests/src/(balance|cluster|coordinator|metadata|partition|replicated|share)/',
+  'tests/src/(cluster|coordinator|metadata|partition|replicated|share)/',
 ];
 
 interface JestResult {
@@ -37,7 +37,8 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
   const report = join(bin, 'jest.json');
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
   const words = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];
-  for (const pattern of skipped) words.push(`--testPathIgnorePatterns=${pattern}`);
+  // This replaces the configured patterns, so the slow tests run too.
+  for (const pattern of ['/node_modules/', ...skipped]) words.push(`--testPathIgnorePatterns=${pattern}`);
   const { stderr } = await run(join(bin, 'node'), words, { env, timeoutMs: WITHIN_MS });
   const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
   const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
