@@ -48,20 +48,19 @@ function readNotes(path: string): Note[] {
 }
 
 /**
- * Undoes unsynced operations, the newest first. Each survives with `survivalRate`, because a system
+ * Undoes unsynced operations, the newest first. Each is kept if `survives` says so, because a system
  * may write pages back at any time.
  */
 export function cutPower(
   { data, notes: path, backup }: { data: string; notes: string; backup: string },
-  survivalRate: number,
+  survives: () => boolean,
 ): PowerCut {
   const notes = readNotes(path);
   const files = pathsByInode([data, backup]);
   const covered = new Map<number, number>();
   const direct = new Map<number, Note[]>();
   const undone = { writes: 0, names: 0 };
-  const isLost = (inode: number, at: number): boolean =>
-    at >= (covered.get(inode) ?? 0) && Math.random() >= survivalRate;
+  const isLost = (inode: number, at: number): boolean => at >= (covered.get(inode) ?? 0) && !survives();
   const isNameLost = (name: string, at: number): boolean => {
     const folder = dirname(name);
     return existsSync(folder) && isLost(statSync(folder).ino, at);

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { SeededRandom } from '../sim/random';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { freePort } from '../support/ports';
 import { cutPower, type PowerCut } from './power-cut';
@@ -31,7 +32,11 @@ export class ShimmedBroker {
   #process: BrokerProcess | null = null;
 
   /** @param volume  Folder for the data, without the shim; null: the temporary folder, behind the shim. */
-  constructor(words: readonly string[], volume: string | null) {
+  constructor(
+    words: readonly string[],
+    volume: string | null,
+    readonly random: SeededRandom,
+  ) {
     this.#words = words;
     this.#hasShim = volume === null;
     this.folder = realpathSync(mkdtempSync(join(tmpdir(), 'pyralog-chaos-')));
@@ -88,7 +93,10 @@ export class ShimmedBroker {
     await this.end('SIGKILL');
     if (!this.#hasShim) return { writes: 0, names: 0 };
     for (const field of FIELDS) this.set(field, 0);
-    return cutPower(this.#places, Math.random() < 0.5 ? 0 : 0.5);
+    // A generator of its own: the number of unsynced writes depends on timing, and must not shift later choices.
+    const survival = new SeededRandom(this.random.below(2 ** 31));
+    const survivalRate = this.random.chance(0.5) ? 0 : 0.5;
+    return cutPower(this.#places, () => survival.chance(survivalRate));
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * `npm run chaos -- storage [--rounds N] [--only WORD]`: real brokers on a disk that loses unsynced data,
+ * `npm run chaos -- storage [--rounds N] [--only WORD] [--seed 1]`: real brokers on a disk that loses unsynced data,
  * fails syncs, interrupts writes and fills up, with producers that record every acknowledgement. Exits
  * with 1 when an acknowledged record is lost, duplicated or out of order, and also when the control run,
  * which must lose some, loses none.
@@ -9,9 +9,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pause } from '../../src/client/cluster';
+import { SeededRandom } from '../sim/random';
 import { brokerLogs, forgetExitedBrokers } from '../support/broker-process';
 import { median } from '../support/statistics';
-import { waitUntil } from '../support/wait';
+import { WAIT_TIMEOUT_MS, waitUntil } from '../support/wait';
 import { LedgerLoad } from './load';
 import { ShimmedBroker } from './shimmed-broker';
 
@@ -45,12 +46,10 @@ const CONTROL_CUTS_MAX = 5;
 /** After this time without an acknowledgement the disk counts as full. */
 const SILENCE_MS = 3_000;
 
-const between = (low: number, high: number): number => low + Math.random() * (high - low);
-
-/** Lets the load run for a random time, counted from an acknowledgement so that there is something to lose. */
-async function runLoad(load: LedgerLoad, lowMs: number, highMs: number): Promise<void> {
+/** Lets the load run for a time that is counted from an acknowledgement so that there is something to lose. */
+async function runLoad(load: LedgerLoad, durationMs: number): Promise<void> {
   await untilAcknowledged(load, performance.now());
-  await pause(between(lowMs, highMs));
+  await pause(durationMs);
 }
 
 async function restartAfterPowerCuts(
@@ -60,7 +59,7 @@ async function restartAfterPowerCuts(
 ): Promise<string> {
   let [writes, names] = [0, 0];
   for (let round = 0; round < rounds; round++) {
-    await runLoad(load, 0, 2_300);
+    await runLoad(load, broker.random.between(0, 2_300));
     const undone = await broker.cutPower();
     writes += undone.writes;
     names += undone.names;
@@ -70,8 +69,12 @@ async function restartAfterPowerCuts(
 }
 
 /** Time from `sinceMs` to the next acknowledgement. */
-async function untilAcknowledged(load: LedgerLoad, sinceMs: number): Promise<number> {
-  await waitUntil('an acknowledged record', () => load.lastAckMs > sinceMs, { intervalMs: 5 });
+async function untilAcknowledged(
+  load: LedgerLoad,
+  sinceMs: number,
+  timeoutMs = WAIT_TIMEOUT_MS,
+): Promise<number> {
+  await waitUntil('an acknowledged record', () => load.lastAckMs > sinceMs, { intervalMs: 5, timeoutMs });
   return load.lastAckMs - sinceMs;
 }
 
@@ -106,7 +109,7 @@ const SCENARIOS: readonly Scenario[] = [
     play: async (broker, load, rounds) => {
       let failed = 0;
       for (let round = 0; round < rounds; round++) {
-        await runLoad(load, 200, 1_000);
+        await runLoad(load, broker.random.between(200, 1_000));
         const before = broker.count('failingSyncs');
         broker.set('failingSyncs', 1);
         await waitUntil('a failed sync', () => broker.count('failingSyncs') > before);
@@ -126,7 +129,7 @@ const SCENARIOS: readonly Scenario[] = [
       const recoveriesMs: number[] = [];
       const writesMs: number[] = [];
       for (let round = 0; round < rounds; round++) {
-        await runLoad(load, 200, 1_000);
+        await runLoad(load, broker.random.between(200, 1_000));
         writesMs.push(await timeOfWritesMs(load));
         const before = broker.count('isFull');
         broker.set('isFull', 1);
@@ -134,11 +137,10 @@ const SCENARIOS: readonly Scenario[] = [
         await pause(1_000);
         const freedMs = performance.now();
         broker.set('isFull', 0);
-        recoveriesMs.push(await untilAcknowledged(load, freedMs));
+        recoveriesMs.push(await untilAcknowledged(load, freedMs, 10_000));
       }
       const words = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
-      // A broker that retries too rarely is slow in every round, a busy machine only in some.
-      if (median(recoveriesMs) > HEALS_WITHIN_MS + median(writesMs)) load.ledger.violate(words);
+      if (Math.max(...recoveriesMs) > HEALS_WITHIN_MS + median(writesMs)) load.ledger.violate(words);
       return words;
     },
   },
@@ -154,7 +156,7 @@ const SCENARIOS: readonly Scenario[] = [
         await untilAcknowledged(load, 0);
         await waitUntil('the volume to fill up', isFull, { timeoutMs: 300_000 });
         await load.deleteAll();
-        slowestMs = Math.max(slowestMs, await untilAcknowledged(load, performance.now()));
+        slowestMs = Math.max(slowestMs, await untilAcknowledged(load, performance.now(), 20_000));
       }
       return `filled twice, records taken ${slowestMs.toFixed(0)} ms after others were deleted at the latest`;
     },
@@ -196,14 +198,18 @@ function unmount(volume: string): void {
   rmSync(volume, { recursive: true });
 }
 
-async function run(scenario: Scenario, rounds: number): Promise<boolean> {
+async function run(scenario: Scenario, rounds: number, seed: number): Promise<boolean> {
   const volume = scenario.volumeMiB === undefined ? null : mountVolume(scenario.volumeMiB);
   if (volume === null && scenario.volumeMiB !== undefined) {
     console.log(`${scenario.name}: SKIPPED, only root may mount one`);
     return true;
   }
   try {
-    return await runOn(scenario, new ShimmedBroker(scenario.words ?? [], volume), rounds);
+    return await runOn(
+      scenario,
+      new ShimmedBroker(scenario.words ?? [], volume, new SeededRandom(seed)),
+      rounds,
+    );
   } finally {
     if (volume !== null) unmount(volume);
   }
@@ -254,9 +260,10 @@ async function main(): Promise<void> {
   const after = (flag: string): string | undefined =>
     words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
   const rounds = Number(after('--rounds') ?? 5);
+  const seed = Number(after('--seed') ?? 1);
   const chosen = SCENARIOS.filter(({ name }) => name.includes(after('--only') ?? ''));
   let failed = 0;
-  for (const scenario of chosen) if (!(await run(scenario, rounds))) failed++;
+  for (const scenario of chosen) if (!(await run(scenario, rounds, seed))) failed++;
   console.log(`chaos: ${chosen.length - failed} passed, ${failed} failed`);
   process.exitCode = failed === 0 && chosen.length > 0 ? 0 : 1;
 }
