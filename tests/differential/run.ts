@@ -6,7 +6,7 @@
  *
  * `npm run differential -- configs` compares properties files instead, see `configs/run.ts`.
  *
- * First the scenarios, then random walks (`--only walks` for them alone), by default with the date as seed.
+ * First the scenarios, then random walks (`--only walks` for them alone), by default with the seed of the CI gate.
  * With `--shares` the walks are those of a share group.
  *
  * Exits with 1 after a difference that is not in `allowed.txt`, an unused line there, a scenario with wrong
@@ -47,7 +47,7 @@ const WALK_CONFIG = [
   'log.roll.ms=9223372036854775807',
   'log.initial.task.delay.ms=86400000',
 ];
-const DAY_MS = 86_400_000;
+const DEFAULT_SEED = 2;
 
 interface Options {
   readonly only: readonly string[];
@@ -80,7 +80,7 @@ function parseArguments(words: readonly string[]): Options {
     isKafkaOnly: words.includes('--kafka-only'),
     withTriples: words.includes('--triples'),
     isShown: words.includes('--show'),
-    seed: Number(after('--seed') ?? Math.floor(Date.now() / DAY_MS)),
+    seed: Number(after('--seed') ?? DEFAULT_SEED),
     steps: Number(after('--steps') ?? WALK_STEPS),
     isOfShares: words.includes('--shares'),
     walk: after('--walk') === null ? null : Number(after('--walk')),

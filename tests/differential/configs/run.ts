@@ -3,7 +3,7 @@
  *
  *     npm run differential -- configs [--seed NUMBER --count NUMBER --sample]
  *
- * Each file has a seed of its own, and the first is that of the day unless one is given. `--sample` writes
+ * Each file has a seed of its own, and the first is 1 unless one is given. `--sample` writes
  * the files that `npm test` checks without Java: the shortest one for each verdict.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,6 @@ import { Sample } from './sample';
 const COUNT = 3_000;
 /** Files that are on their way to the judge at a time. */
 const AT_ONCE = 100;
-const DAY_MS = 86_400_000;
 /** Further differences are counted, but not printed. */
 const SHOWN_MAX = 30;
 const HERE = 'tests/differential/configs';
@@ -28,7 +27,7 @@ export async function compareConfigs(words: readonly string[]): Promise<number> 
     const at = words.indexOf(name);
     return at < 0 ? null : Number(words[at + 1]);
   };
-  const first = after('--seed') ?? Math.floor(Date.now() / DAY_MS) * 10_000;
+  const first = after('--seed') ?? 1;
   const count = after('--count') ?? COUNT;
   const allowed = parseAllowed(readFileSync(join(process.cwd(), HERE, 'allowed.txt'), 'utf8'));
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-configs-'));
