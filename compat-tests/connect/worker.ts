@@ -71,7 +71,7 @@ export class Worker {
       if (!answer.ok) return false;
       const { connector, tasks } = (await answer.json()) as Status;
       const failed = tasks.find(({ state }) => state === 'FAILED');
-      if (failed !== undefined) throw new Error(`${name} failed: ${failed.trace}`);
+      if (failed !== undefined) return new Error(`${name} failed: ${failed.trace}`);
       return [connector, ...tasks].every(({ state }) => state === 'RUNNING') && tasks.length > 0;
     });
   }
@@ -99,14 +99,13 @@ export class Worker {
     await ended;
   }
 
-  async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    const isThere = async () => {
-      if (this.#child?.exitCode !== null) throw new Error('the worker has ended');
-      return holds();
-    };
-    await waitUntil(what, isThere, { timeoutMs: CHANGE_WITHIN_MS, intervalMs: 50 }).catch((error: Error) => {
-      throw new Error(`${error.message}\n${readFileSync(this.#logFile, 'utf8').slice(-3_000)}`);
-    });
+  /** An error that `holds` throws is retried; one that it returns ends the wait. */
+  async #until(what: string, holds: () => Promise<boolean | Error>): Promise<void> {
+    const check = () => (this.#child?.exitCode === null ? holds() : new Error('the worker has ended'));
+    const options = { timeoutMs: CHANGE_WITHIN_MS, intervalMs: 50 };
+    const outcome = await waitUntil<boolean | Error>(what, check, options).catch((error: Error) => error);
+    if (outcome instanceof Error)
+      throw new Error(`${outcome.message}\n${readFileSync(this.#logFile, 'utf8').slice(-3_000)}`);
   }
 
   #properties(): Config {

@@ -164,7 +164,10 @@ export async function startProcesses(
   ];
   const broker = await startBrokerProcess({ command: startCommand(port, data), args: more, port });
   const pids = await broker.waitUntil(`${count} processes to serve clients`, () => {
-    const lines = broker.log().trimEnd().split('\n');
+    const lines = broker
+      .log()
+      .split('\n')
+      .filter((line) => line.startsWith('{'));
     const entries = lines.map((line) => JSON.parse(line) as { nodeId?: number; pid?: number });
     const all = [broker.child.pid!, ...entries.flatMap(({ pid }) => pid ?? [])];
     return all.length === count && entries.some(({ nodeId }) => nodeId === 0) && all;

@@ -3,7 +3,7 @@
  * differ: what node:zlib makes of a damaged batch, for one. The binaries come from the package registry.
  * `--of-node` leaves out the folders whose tests only compute, on simulated machines.
  */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { run, runOk } from '../../compat-tests/process';
 
@@ -39,12 +39,14 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
   const words = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];
   // This replaces the configured patterns, so the slow tests run too.
   for (const pattern of ['/node_modules/', ...skipped]) words.push(`--testPathIgnorePatterns=${pattern}`);
-  const { stderr } = await run(join(bin, 'node'), words, { env, timeoutMs: WITHIN_MS });
+  rmSync(report, { force: true });
+  const { code, stderr } = await run(join(bin, 'node'), words, { env, timeoutMs: WITHIN_MS });
+  if (!existsSync(report)) throw new Error(`jest wrote no report on Node ${version}:\n${stderr}`);
   const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
   const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
-  if (failed > 0) console.log(stderr);
+  if (code !== 0) console.log(stderr);
   console.log(`node-${version}: ${result.numPassedTests} passed, ${failed} failed`);
-  return failed === 0 && result.numPassedTests > 0;
+  return code === 0 && failed === 0 && result.numPassedTests > 0;
 }
 
 async function main(): Promise<void> {
