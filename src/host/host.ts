@@ -85,7 +85,7 @@ export interface StreamHandler {
   /**
    * Returns the buffer for the next read, at least one byte, so that frames need not be copied. It belongs to
    * the reader until the next `onData` or `onClose`. Several streams may get the same buffer: a stream that
-   * writes to it calls `onData` before any other writes.
+   * writes to it calls `onData` before any other writes. It is not called after `destroy`.
    */
   readBuffer(): Uint8Array;
   /** The first `sizeBytes` bytes of the last `readBuffer()` are filled. */

@@ -4,14 +4,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns';
-import { type AddressInfo, createServer, type Server, Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { nodeCodecs } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { connectSecurely, createSecureServer, type Handshake } from './secure-server';
-import { type Neighbours, NodeStream, readInto } from './stream';
+import { type Neighbours, NodeStream, socketReadingInto } from './stream';
 import { web } from './web';
 
 /** The longest delay of setTimeout. With a longer one Node calls back at once. */
@@ -137,7 +137,7 @@ function nodeNetwork(): Network {
       }, timeoutMs);
       const socket =
         tls === null
-          ? new Socket(readInto(handler, () => neighbours.smallReads++)).connect(options, connected)
+          ? socketReadingInto(handler, () => neighbours.smallReads++).connect(options, connected)
           : connectSecurely(tls, options, connected);
       socket.once('error', failed);
     },

@@ -4,18 +4,28 @@ import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
 import type { Handshake } from './secure-server';
 
-/** Options for a socket that reads into the handler's buffers. Node takes them only in the constructor. */
-export function readInto(handler: StreamHandler, heard: (sizeBytes: number) => void): SocketConstructorOpts {
-  return {
+/** Creates a socket that reads into the handler's buffers. Node takes them only in the constructor. */
+export function socketReadingInto(
+  handler: StreamHandler,
+  heard: (sizeBytes: number) => void,
+  handle?: unknown,
+): Socket {
+  let socket: Socket | undefined;
+  const options = {
+    handle,
     onread: {
-      buffer: () => handler.readBuffer(),
+      // Node requests a buffer after every read, even if the handler has just destroyed the stream and released its
+      // memory. It ignores null.
+      buffer: () => (socket?.destroyed ? null : handler.readBuffer()),
       callback: (sizeBytes: number): boolean => {
         heard(sizeBytes);
         handler.onData(sizeBytes);
         return true;
       },
     },
-  } as unknown as SocketConstructorOpts;
+  };
+  socket = new Socket(options as unknown as SocketConstructorOpts);
+  return socket;
 }
 
 /**
@@ -90,7 +100,7 @@ export class NodeStream implements Stream {
     // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
     // handle, the data is copied instead.
     if (handle !== undefined && handle !== null) {
-      this.#socket = new Socket({ handle, ...readInto(handler, this.#read) } as SocketConstructorOpts);
+      this.#socket = socketReadingInto(handler, this.#read, handle);
       this.#socket.setNoDelay(true);
     } else {
       const socket = this.#socket;

@@ -19,7 +19,11 @@ interface Accepted extends StreamHandler {
   isClosed: boolean;
 }
 
-async function listen(bufferSizeBytes = 1024): Promise<{ listener: Listener; accepted: Accepted[] }> {
+/** @param ownHandler  May return a handler to use instead of the recording one. */
+async function listen(
+  bufferSizeBytes = 1024,
+  ownHandler: (stream: Stream) => StreamHandler | null = () => null,
+): Promise<{ listener: Listener; accepted: Accepted[] }> {
   const accepted: Accepted[] = [];
   const memory = Buffer.alloc(bufferSizeBytes);
   const listener = await new Promise<Listener>((bound, failed) =>
@@ -39,7 +43,7 @@ async function listen(bufferSizeBytes = 1024): Promise<{ listener: Listener; acc
           },
         };
         accepted.push(handler);
-        return handler;
+        return ownHandler(stream) ?? handler;
       },
       (error, bind) => (bind === null ? failed(error) : bound(bind)),
     ),
@@ -119,6 +123,43 @@ test("data is read into the handler's buffer, even a small one, and writes keep 
   client.destroy();
   await eachTurnUntil('the close', () => accepted[0]!.isClosed);
 });
+
+test.each(['accepted', 'dialled'])(
+  'a handler that destroys its %s stream in onData is not asked for another buffer',
+  async (side) => {
+    const calls: string[] = [];
+    let own: Stream;
+    const destroying: StreamHandler = {
+      readBuffer() {
+        calls.push('readBuffer');
+        return Buffer.alloc(16);
+      },
+      onData() {
+        calls.push('destroy');
+        own.destroy();
+      },
+      onClose: () => calls.push('onClose'),
+    };
+    const { listener, accepted } = await listen(16, (stream) => {
+      own = stream;
+      return side === 'accepted' ? destroying : null;
+    });
+    if (side === 'accepted') (await dial(listener.port)).write('x');
+    else {
+      const address = { host: '127.0.0.1', port: listener.port, timeoutMs: 60_000 };
+      const dialled = await new Promise<Stream>((resolve, reject) =>
+        host.network.connect(address, destroying, (error, stream) =>
+          stream ? resolve(stream) : reject(error),
+        ),
+      );
+      const { stream } = await waitUntil('the connection to be accepted', () => accepted[0]);
+      own = dialled;
+      stream.write([Buffer.from('x')], () => {});
+    }
+    await waitUntil('the stream to close', () => calls.includes('onClose'));
+    expect(calls.slice(calls.indexOf('destroy'))).toEqual(['destroy', 'onClose']);
+  },
+);
 
 test('a paused stream is not read until it resumes', async () => {
   const { listener, accepted } = await listen();
