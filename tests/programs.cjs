@@ -1,8 +1,15 @@
 // The programs behind `npm run bench`, `sim`, `chaos`, `fuzz`, `soak` and `compat`. The first argument names one, as in
-// `npm run sim -- storage --seeds 100`; without a name the first of the list runs. `--list` prints the names.
+// `npm run sim -- storage --seeds 100`; without a name the first of the list runs. `--help` prints the names,
+// or the options of the named program.
 const { spawnSync } = require('node:child_process');
+const { readFileSync } = require('node:fs');
 
-/** `build`: needs the bundles in dist/. `args` go before the user's arguments. `flags` go to Node. */
+const SEEDS = '--seeds N --first N --seed N --seconds N --workers N --failures N --trace';
+
+/**
+ * `build`: needs the bundles in dist/. `args`: defaults that the user's arguments override. `flags` go to Node.
+ * `options`: all that the program takes, where it does not check them itself. `N` stands for a whole number.
+ */
 const COMMANDS = {
   bench: {
     broker: { file: 'tests/bench/bench.ts', about: 'throughput, latency, CPU time and memory of one broker' },
@@ -29,22 +36,41 @@ const COMMANDS = {
     validate: { file: 'tests/bench/validate.ts', about: 'validation of record batches' },
   },
   sim: {
-    brokers: { file: 'tests/sim/brokers-sim.ts', about: 'whole brokers with clients and faults' },
+    brokers: {
+      file: 'tests/sim/brokers-sim.ts',
+      options: SEEDS,
+      about: 'whole brokers with clients and faults',
+    },
     moves: {
       file: 'tests/sim/brokers-sim.ts',
       args: ['--first', '1000000000'],
+      options: SEEDS,
       about: 'the same while replicas move',
     },
-    shares: { file: 'tests/sim/shares-sim.ts', about: 'the same with share groups' },
+    shares: { file: 'tests/sim/shares-sim.ts', options: SEEDS, about: 'the same with share groups' },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
+      options: `${SEEDS} --damage`,
       about: 'the log store on a disk that loses unsynced data',
     },
-    raft: { file: 'tests/raft/raft-sim.ts', about: 'the Raft core' },
-    partition: { file: 'tests/sim/partition/partition-sim.ts', about: 'replicated partitions' },
-    links: { file: 'tests/src/cluster/links-sim.ts', about: 'the connections between brokers' },
+    raft: {
+      file: 'tests/raft/raft-sim.ts',
+      options: '--seeds N --seed N --events N',
+      about: 'the Raft core',
+    },
+    partition: {
+      file: 'tests/sim/partition/partition-sim.ts',
+      options: '--seeds N --seed N --steps N',
+      about: 'replicated partitions',
+    },
+    links: {
+      file: 'tests/src/cluster/links-sim.ts',
+      options: '--seeds N --seed N',
+      about: 'the connections between brokers',
+    },
     transactions: {
       file: 'tests/src/coordinator/transaction/chaos-sim.ts',
+      options: '--seeds N --seed N --lines N',
       about: 'the transaction coordinator',
     },
   },
@@ -77,9 +103,15 @@ const COMMANDS = {
     },
   },
   fuzz: {
-    frames: { file: 'tests/fuzz/fuzz.ts', about: 'malformed frames' },
+    frames: {
+      file: 'tests/fuzz/fuzz.ts',
+      options:
+        '--count N --first N --seed N --kinds KIND,KIND --problems N --hang-ms N --plant FAULT --oracle --verdicts FILE --write FILE',
+      about: 'malformed frames',
+    },
     unauthenticated: {
       file: 'tests/fuzz/strangers-run.ts',
+      options: '--frames N --seed N --oracle',
       about: 'frames from clients that never authenticate',
     },
   },
@@ -111,18 +143,47 @@ function runNode(args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+/** The comment at the top of the program's file, and its options. */
+function help({ file, options }) {
+  const [, header] = /^\/\*\*([\s\S]*?)\*\//.exec(readFileSync(file, 'utf8'));
+  return `${header.replace(/^ ?\*? ?/gm, '').trim()}${options ? `\n\nOptions: ${options}` : ''}`;
+}
+
+/** Returns a message about the first argument that does not fit `options`, or null. */
+function checkOptions(options, args) {
+  const values = new Map(
+    [...options.matchAll(/(--\S+)(?: ([A-Z,]+))?/g)].map(([, name, value]) => [name, value]),
+  );
+  for (let at = 0; at < args.length; at++) {
+    const name = args[at];
+    if (!values.has(name)) return `Unknown argument "${name}".`;
+    if (values.get(name) === undefined) continue;
+    const value = args[++at];
+    if (value === undefined) return `${name} needs a value.`;
+    if (values.get(name) === 'N' && !/^\d+$/.test(value))
+      return `${name} takes a whole number, not "${value}".`;
+  }
+  return null;
+}
+
+function fail(message) {
+  console.error(message);
+  process.exit(2);
+}
+
 function main([command, ...args]) {
   const programs = COMMANDS[command];
-  if (args[0] === '--list') return console.log(list(command));
   const isNamed = Object.hasOwn(programs, args[0]);
   const program = isNamed ? programs[args.shift()] : Object.values(programs)[0];
-  if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? '')) {
-    console.error(`Unknown name "${args[0]}".\n${list(command)}`);
-    process.exit(2);
-  }
+  if (args.includes('--help'))
+    return console.log(isNamed ? help(program) : `${list(command)}\n\n${help(program)}`);
+  if (!isNamed && !program.takesNames && /^[^-]/.test(args[0] ?? ''))
+    fail(`Unknown name "${args[0]}".\n${list(command)}`);
+  const problem = program.options === undefined ? null : checkOptions(program.options, args);
+  if (problem !== null) fail(`${problem}\nOptions: ${program.options}`);
   if (program.build) runNode(['docker/build.mjs', 'code']);
   const runner = require.resolve('./support/run.cjs');
-  const all = [runner, program.file, ...(program.args ?? []), ...args];
+  const all = [runner, program.file, ...args, ...(program.args ?? [])];
   if (program.flags) return runNode([...program.flags, ...all]);
   // In this process, so that signals reach the program and it can stop its brokers.
   process.argv = [process.argv[0], ...all];

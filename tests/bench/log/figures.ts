@@ -1,5 +1,6 @@
 /**
- * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N] [--alone] [--write]`.
+ * Measures the storage engine within a broker: `npm run bench -- log [--only batch] [--seconds N | --minutes N]
+ * [--gigabytes N] [--alone] [--write]`.
  *
  * Each part is a table with bounds; exits with 1 when one is broken. With `--write` a table replaces the text
  * between the marks `log-PART` in docs/performance.md. `--alone` measures compaction without Apache Kafka.

@@ -1,0 +1,26 @@
+import { spawnSync } from 'node:child_process';
+
+const run = (...args: readonly string[]) =>
+  spawnSync(process.execPath, ['tests/programs.cjs', ...args], { encoding: 'utf8' });
+
+test.each([
+  { args: ['sim', 'storge'], message: 'Unknown name "storge"' },
+  { args: ['sim', 'links', '--sedes', '2'], message: 'Unknown argument "--sedes"' },
+  { args: ['sim', '--seeds', '1', 'links'], message: 'Unknown argument "links"' },
+  { args: ['sim', '--seeds', 'abc'], message: '--seeds takes a whole number, not "abc"' },
+  { args: ['fuzz', '--count'], message: '--count needs a value' },
+])('$args is rejected before anything runs', ({ args, message }) => {
+  expect(run(...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining(message) });
+});
+
+test('--help prints the programs of a family, and the options of a named one', () => {
+  expect(run('sim', '--help').stdout).toMatch(/^ {2}storage +the log store/m);
+  expect(run('sim', 'storage', '--help').stdout).toMatch(/^Options: .*--damage$/m);
+});
+
+test('the named program runs with its options', () => {
+  expect(run('sim', 'links', '--seeds', '1')).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^1 seeds, /),
+  });
+});
