@@ -10,6 +10,12 @@ step setup install 600 one 'npm ci'
 
 step gate test 1200 jest 'npm test'
 step gate test-slow 900 jest 'npm run -s test:slow'
+# Also fetches Kafka's jars, before two steps that run side by side need them.
+step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
+
+# The clients mostly wait, so they run beside steps whose results do not depend on timing.
+step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java'
+overlap clients bench
 step gate package 300 one '.ci/package'
 step gate oracle 900 suites 'npm run -s oracle'
 step gate fuzz 300 one 'npm run -s fuzz -- frames --oracle --count 200000 --seed $SEED'
@@ -23,13 +29,12 @@ step gate sim-raft 300 seeds 'npm run -s sim -- raft --seeds 200'
 step gate sim-partition 300 seeds 'npm run -s sim -- partition --seeds 20'
 step gate sim-links 300 seeds 'npm run -s sim -- links --seeds 20'
 step gate sim-transactions 300 seeds 'npm run -s sim -- transactions --seeds 20'
+step gate bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
+
 step gate fsync 120 one 'npm run -s chaos -- fsync'
 step gate chaos-storage 600 suites 'npm run -s chaos -- storage --rounds 2 --seed 1'
 step gate upgrade 1500 suites 'npm run -s chaos -- upgrade'
-step gate bench 900 one '(cd tests/bench/load && go test ./...) && npm run -s bench -- --against kafka --only fetch-256k --rounds 1 --seconds 0.2'
 step gate differential 1800 suites 'npm run -s differential -- --seed 2'
-step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
-step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java'
 
 step all workflows 600 one 'go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 && shellcheck -x .ci/*'
 step all node-20 1800 suites 'npm run -s test:nodes -- 20'
