@@ -278,7 +278,7 @@ async function main(): Promise<number> {
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
-    otherBuild: isCommit ? await buildOf(against) : null,
+    otherBuild: isCommit ? await buildOf(against, 'build') : null,
     rival: against === 'kafka' ? await nameOfKafka() : against,
     hasCaching: has('--caching'),
     rounds: Number(after('--rounds', '3')),

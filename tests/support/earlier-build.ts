@@ -11,15 +11,21 @@ const BUILD_INPUTS = [
   'storage',
   'raft',
   'docker',
+  'tsconfig.types.json',
+  'tests/support/run.cjs',
 ] as const;
 
 export class MissingCommitError extends Error {}
 
 /**
  * Builds a commit of this repository with the packages that are installed now. Returns the path of its program.
+ * @param script  `build` also writes the code cache, without which a broker starts more slowly on Node 20.
  * @throws MissingCommitError
  */
-export async function buildOf(commit: string): Promise<string> {
+export async function buildOf(
+  commit: string,
+  script: 'build' | 'build:code' = 'build:code',
+): Promise<string> {
   const { code, stdout } = await run('git', ['rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
   if (code !== 0)
     throw new MissingCommitError(
@@ -33,6 +39,6 @@ export async function buildOf(commit: string): Promise<string> {
   const inputs = (await runOk('git', ['ls-tree', '--name-only', hash, ...BUILD_INPUTS])).trim().split('\n');
   await runOk('git', ['archive', '--output', archive, hash, ...inputs]);
   await runOk('tar', ['-xf', archive, '-C', folder]);
-  await runOk('npm', ['run', '--silent', '--prefix', folder, 'build:code'], { timeoutMs: 300_000 });
+  await runOk('npm', ['run', '--silent', '--prefix', folder, script], { timeoutMs: 300_000 });
   return join(folder, 'dist/pyralog.js');
 }
