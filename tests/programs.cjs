@@ -114,6 +114,11 @@ const COMMANDS = {
       options: '--frames N --seed N --oracle',
       about: 'frames from clients that never authenticate',
     },
+    contents: {
+      file: 'tests/fuzz/contents/run.ts',
+      options: '--only PARSER,PARSER --count N --first N --seed N',
+      about: 'the parsers of tokens, SASL messages and other contents of requests',
+    },
   },
   soak: {
     mixed: { file: 'tests/soak/soak.ts', about: 'an hour of mixed load; then counts every record' },
