@@ -4,6 +4,7 @@ import {
   type SaslAuthenticateRequest,
   type SaslAuthenticateResponse,
 } from '../../protocol';
+import type { TokenAnswer } from '../security/listeners/session';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof SaslAuthenticateResponse>;
@@ -22,17 +23,17 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     const { sasl } = connection.session;
     if (sasl?.isExchanging !== true)
       return { response: refused(ErrorCode.ILLEGAL_SASL_STATE, 'No authentication has begun.') };
-    const answer = sasl.authenticate(Buffer.from(authBytes));
-    const { errorCode, errorMessage, failure, lifetimeMs, token } = answer;
-    const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
-    if (failure === null) return { response };
-    broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);
-    return {
-      response: new Promise((fulfil) => {
-        broker.host.monotonic.after(sasl.failureDelayMs, () => fulfil(response));
-      }),
-      closes: true,
+    const respond = (answer: TokenAnswer): Response | Promise<Response> => {
+      const { errorCode, errorMessage, failure, lifetimeMs, token } = answer;
+      const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
+      if (failure === null) return response;
+      broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);
+      return new Promise((resolve) => {
+        broker.host.monotonic.after(sasl.failureDelayMs, () => resolve(response));
+      });
     };
+    const result = sasl.authenticate(Buffer.from(authBytes));
+    return { response: typeof result === 'function' ? new Promise(result).then(respond) : respond(result) };
   },
   refuse: (_request, errorCode) => refused(errorCode, null),
 };

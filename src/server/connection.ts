@@ -8,7 +8,7 @@ import { type Frame, FrameReader, FrameSizeError, peekApi } from '../../protocol
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import type { Stream, StreamHandler } from '../host/host';
-import type { SaslDialogue } from '../security/listeners/session';
+import type { SaslDialogue, TokenAnswer } from '../security/listeners/session';
 import type { ConnectionFacts, RequestStages } from '../telemetry/counters';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
@@ -311,10 +311,23 @@ export class Connection implements StreamHandler, ConnectionFacts {
 
   /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no answer. */
   #takeToken(slot: Slot, sasl: SaslDialogue): void {
-    const { failure, token } = sasl.authenticate(Buffer.from(slot.frame!.buffer));
+    const result = sasl.authenticate(Buffer.from(slot.frame!.buffer));
     this.#dropFrame(slot.frame!);
     slot.frame = null;
     this.#slots.push(slot);
+    if (typeof result !== 'function') {
+      this.#sendToken(slot, sasl, result);
+      return;
+    }
+    this.#isOrdering = true;
+    result((answer) => {
+      if (this.#isClosed) return;
+      this.#sendToken(slot, sasl, answer);
+      this.#onOrdered();
+    });
+  }
+
+  #sendToken(slot: Slot, sasl: SaslDialogue, { failure, token }: TokenAnswer): void {
     if (failure !== null) {
       this.#logEnd(failure);
       this.#cut(slot);
@@ -352,6 +365,7 @@ export class Connection implements StreamHandler, ConnectionFacts {
     const buffers = answer === null || answer === 'close' ? [] : this.#dispatcher.encode(request, answer);
     this.#dropFrame(slot.frame!);
     if (response === 'close' || buffers === null || request.closes === true) this.#cut(slot);
+    else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed) this.#cut(slot);
     slot.buffers = buffers ?? [];
     slot.readyUs = this.#sinceUs(slot);
     this.#context.counters.answersWaiting++;

@@ -5,7 +5,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { Host } from '../../host/host';
 import { anonymous, type Principal, principalText } from '../principal';
-import { type Exchange, nothing, type Step } from '../sasl/exchange';
+import { type Deferred, type Exchange, mapResult, nothing, type Step } from '../sasl/exchange';
 import { type Mechanism, OAUTHBEARER } from '../sasl/mechanisms';
 import type { ClientSession, HandshakeAnswer, SaslDialogue, TokenAnswer, Verdict } from './session';
 
@@ -29,9 +29,13 @@ const STRANGER_SIZE_BYTES_MAX = 64 * 1024;
 /** A client may authenticate again only after this time. */
 const AGAIN_MS = 1_000;
 
+/** A hundred years. Java's client converts the lifetime to nanoseconds, which must fit in 64 bits. */
+const LIFETIME_MS_MAX = 100 * 365 * 86_400_000;
+
 export class SaslSession implements ClientSession, SaslDialogue {
   principal: Principal = anonymous;
   isByToken = false;
+  hasFailed = false;
   readonly sasl = this;
   readonly #options: SaslSessionOptions;
   /** `asked`: it knows the versions, and has to choose a mechanism next. */
@@ -109,9 +113,12 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return { errorCode: ErrorCode.NONE, mechanisms: known, closes: false };
   }
 
-  authenticate(token: Buffer): TokenAnswer {
+  authenticate(token: Buffer): TokenAnswer | Deferred<TokenAnswer> {
     if (this.#doom !== null) return this.#fail({ kind: 'failed', message: null, reason: this.#doom });
-    const step = this.#exchange!.take(token);
+    return mapResult(this.#exchange!.take(token), (step: Step) => this.#apply(step));
+  }
+
+  #apply(step: Step): TokenAnswer {
     if (step.kind === 'failed') return this.#fail(step);
     const answer = { errorCode: ErrorCode.NONE, errorMessage: null, token: step.token, failure: null };
     if (step.kind === 'goes-on') return { ...answer, lifetimeMs: 0 };
@@ -136,13 +143,14 @@ export class SaslSession implements ClientSession, SaslDialogue {
       this.#endsMs = null;
       return 0;
     }
-    const allowedMs = sessionMsMax === 0 ? Number.POSITIVE_INFINITY : sessionMsMax;
+    const allowedMs = sessionMsMax === 0 ? LIFETIME_MS_MAX : Math.min(sessionMsMax, LIFETIME_MS_MAX);
     const lifetimeMs = Math.max(0, Math.min(leftMs ?? Number.POSITIVE_INFINITY, allowedMs));
     this.#endsMs = host.monotonic.nowMs() + lifetimeMs;
     return Math.floor(lifetimeMs);
   }
 
   #fail({ message, reason }: Extract<Step, { kind: 'failed' }>): TokenAnswer {
+    this.hasFailed = true;
     const again = this.principal === anonymous ? 'authentication' : 're-authentication';
     return {
       errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,

@@ -2,6 +2,7 @@
 import type { ErrorCode } from '../../../protocol';
 import type { Stream } from '../../host/host';
 import { anonymous, type Principal } from '../principal';
+import type { Deferred } from '../sasl/exchange';
 import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';
 
@@ -32,6 +33,8 @@ export interface TokenAnswer {
 /** How a client of a listener with SASL authenticates. */
 export interface SaslDialogue {
   readonly isExchanging: boolean;
+  /** The connection closes after the response to the last token. */
+  readonly hasFailed: boolean;
   /** The next frame is a token, and no request. */
   readonly takesBareTokens: boolean;
   /** Pause before the answer to a failed authentication. */
@@ -39,8 +42,8 @@ export interface SaslDialogue {
   /** The client knows which versions are served. */
   greeted(): void;
   handshake(mechanism: string, apiVersion: number): HandshakeAnswer;
-  /** Takes a token of the exchange that `handshake` has begun. */
-  authenticate(token: Buffer): TokenAnswer;
+  /** Takes a token of the exchange that `handshake` has begun. No request may start while the result is deferred. */
+  authenticate(token: Buffer): TokenAnswer | Deferred<TokenAnswer>;
 }
 
 export interface ClientSession {
@@ -111,6 +114,9 @@ export function brokersOnly(session: ClientSession, stream: Pick<Stream, 'hasTls
   return {
     get principal() {
       return session.principal;
+    },
+    get isByToken() {
+      return session.isByToken === true;
     },
     sasl: session.sasl,
     get requestSizeBytesMax() {

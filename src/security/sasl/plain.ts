@@ -1,15 +1,15 @@
 /** PLAIN (RFC 4616): name and password in one token. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { type Exchange, failed, nothing, type Step } from './exchange';
+import { failed, nothing, type Step, type SyncExchange, shown } from './exchange';
 
 /** @param passwords  By user. */
-export function plainExchange(passwords: ReadonlyMap<string, string>): Exchange {
+export function plainExchange(passwords: ReadonlyMap<string, string>): SyncExchange {
   return { take: (token) => check(token, passwords) };
 }
 
 function check(token: Buffer, passwords: ReadonlyMap<string, string>): Step {
   const parts = token.toString('utf8').split('\0');
-  const refused = (words: string): Step => failed(words, words);
+  const refused = (message: string): Step => failed(message, message);
   if (parts.length !== 3)
     return refused(`Invalid SASL/PLAIN response: expected 3 tokens, got ${Math.min(4, parts.length)}`);
   const [authorizationId, user, password] = parts as [string, string, string];
@@ -20,7 +20,7 @@ function check(token: Buffer, passwords: ReadonlyMap<string, string>): Step {
   const isRight = isEqual(password, known ?? '');
   if (known === undefined || !isRight)
     return failed(
-      `user ${user} or the password is wrong`,
+      `user ${shown(user)} or the password is wrong`,
       'Authentication failed: Invalid username or password',
     );
   if (authorizationId !== '' && authorizationId !== user) {

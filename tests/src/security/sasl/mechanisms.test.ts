@@ -102,7 +102,7 @@ test('unsecured tokens have to be asked for by name', () => {
   ]);
 });
 
-test('an audience that is set is demanded also where others are allowed', () => {
+test('an audience that is set is demanded also where others are allowed', async () => {
   const config = defaultBrokerConfig({
     listeners: 'SASL_SSL://:9092',
     ...bearer,
@@ -120,11 +120,11 @@ test('an audience that is set is demanded also where others are allowed', () => 
       .join('.');
     return `${text}.${sign(null, Buffer.from(text), signer.privateKey).toString('base64url')}`;
   };
-  const outcomeFor = (aud: string): string =>
-    byName
-      .get('OAUTHBEARER')!
-      .begin()
-      .take(Buffer.from(`n,,\x01auth=Bearer ${tokenFor(aud)}\x01\x01`)).kind;
-  expect([outcomeFor('kafka'), outcomeFor('other')]).toEqual(['done', 'goes-on']);
+  const outcomeFor = async (aud: string): Promise<string> => {
+    const message = Buffer.from(`n,,\x01auth=Bearer ${tokenFor(aud)}\x01\x01`);
+    const step = byName.get('OAUTHBEARER')!.begin().take(message);
+    return (typeof step === 'function' ? await new Promise(step) : step).kind;
+  };
+  expect([await outcomeFor('kafka'), await outcomeFor('other')]).toEqual(['done', 'goes-on']);
   close();
 });
