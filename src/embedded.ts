@@ -16,21 +16,21 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export interface LogEntry {
   readonly level: LogLevel;
   readonly message: string;
-  /** Further values by name; may be empty. */
+  /** Structured fields of the entry; may be empty. */
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
 /**
  * Where records are stored.
  *
- * `'memory'`: in this process, until the broker stops. No file is touched.
- * `{ memoryBytesMax }`: the same with another limit. At the limit, appends are refused (KAFKA_STORAGE_ERROR)
- * and reads go on, as on a full disk.
- * `{ directory }`: in that directory, created if missing; one broker at a time.
+ * - `'memory'`: in this process, until the broker stops. No file is written.
+ * - `{ memoryBytesMax }`: in memory, with a custom limit. At the limit, appends fail with KAFKA_STORAGE_ERROR
+ *   and reads still work, as on a full disk.
+ * - `{ directory }`: in that directory, which is created if missing. Only one broker can use it at a time.
  */
 export type BrokerStorage = 'memory' | { readonly memoryBytesMax: number } | { readonly directory: string };
 
-/** A topic, a record, or the next offset of a group. What is there stays as it is. */
+/** A topic, a record, or a group's committed offset. Existing data is never overwritten. */
 export type Seed = TopicSeed | RecordSeed | OffsetSeed;
 
 export interface TopicSeed {
@@ -40,15 +40,15 @@ export interface TopicSeed {
   readonly configs?: Readonly<Record<string, string | number | boolean>> | undefined;
 }
 
-/** Keys and values are texts or bytes; others are written as JSON. */
+/** Keys and values are strings or bytes; anything else is serialized as JSON. */
 export interface RecordSeed {
   readonly topic: string;
   readonly key?: unknown;
   readonly value: unknown;
   readonly headers?: readonly { readonly name: string; readonly value: string | null }[] | undefined;
-  /** By key, or in turns, without it. */
+  /** Defaults to the key's partition, or round-robin for records without a key. */
   readonly partition?: number | undefined;
-  /** Unix milliseconds; by default the time of the start. */
+  /** Unix milliseconds. Defaults to the broker's start time. */
   readonly timestamp?: number | undefined;
 }
 
@@ -56,46 +56,46 @@ export interface OffsetSeed {
   readonly group: string;
   readonly topic: string;
   readonly partition?: number | undefined;
-  /** Of the next record that the group reads. */
+  /** The offset of the next record that the group will read. */
   readonly offset: number;
 }
 
 export interface BrokerOptions {
   /**
-   * Number of brokers, all of one cluster; 1 by default. For tests of how a program takes the loss of a
-   * broker. With a `port`, each node has the next one; with a directory, each has a subdirectory.
+   * Number of brokers in the cluster; defaults to 1. Use several to test failover. With `port`, the brokers
+   * listen on consecutive ports; with a directory, each gets a subdirectory.
    */
   readonly nodes?: number | undefined;
-  /** Port for clients; 0, the default, takes a free one. */
+  /** Client port. The default, 0, picks a free one. */
   readonly port?: number | undefined;
-  /** Address to listen on; `'127.0.0.1'` by default. `''` listens on every address. */
+  /** Address to listen on; defaults to `'127.0.0.1'`. `''` listens on all interfaces. */
   readonly host?: string | undefined;
-  /** `'memory'` by default. */
+  /** Defaults to `'memory'`. */
   readonly storage?: BrokerStorage | undefined;
-  /** Any key of a `server.properties` file, for instance `{ 'auto.create.topics.enable': false }`. */
+  /** Any `server.properties` setting, for example `{ 'auto.create.topics.enable': false }`. */
   readonly config?: Readonly<Record<string, string | number | bigint | boolean>> | undefined;
   /**
-   * Least severe level that is written to standard error, a function that takes every entry, or
-   * `'silent'`. `'error'` by default.
+   * The minimum level to write to standard error, a callback that receives every entry, or `'silent'`.
+   * Defaults to `'error'`.
    */
   readonly log?: LogLevel | 'silent' | ((entry: LogEntry) => void) | undefined;
-  /** What is there when the first client comes; or a file with such objects, one a line, as for `--seed`. */
+  /** Data to load before the first client connects, or the path of a JSON Lines file as for `--seed`. */
   readonly seed?: string | readonly Seed[] | undefined;
-  /** Port for `/livez`, `/readyz`, `/metrics` and `/version`; 0 takes a free one. None by default. */
+  /** Port for `/livez`, `/readyz`, `/metrics` and `/version`; 0 picks a free one. Off by default. */
   readonly adminPort?: number | undefined;
-  /** `POST /test/…` on the admin port does what `test` does here, for programs of this machine. */
+  /** Exposes the methods of `test` as `POST /test/…` on the admin port, to localhost only. */
   readonly testControls?: boolean | undefined;
 }
 
-/** An invalid option or configuration key. The message has one line for each, with the allowed values. */
+/** Invalid options or settings. The message has one line for each, with the allowed values. */
 export class BrokerOptionsError extends Error {
   override readonly name = 'BrokerOptionsError';
   readonly code = 'BROKER_OPTIONS';
 }
 
-/** What is to go wrong. See docs/testing.md. */
+/** A fault to inject. See docs/testing.md. */
 export interface FaultRule {
-  /** Kafka's names, such as `Produce`; every API when left out. */
+  /** Kafka API names, such as `Produce`. Defaults to every API. */
   readonly api?: string | readonly string[];
   readonly topic?: string;
   readonly partition?: number;
@@ -103,32 +103,32 @@ export interface FaultRule {
   readonly transaction?: string;
   readonly clientId?: string;
   readonly connection?: number;
-  /** Only on this broker. */
+  /** Limits the fault to this broker. */
   readonly node?: number;
-  /** Not of requests: the disk has no free space, its operations fail, or they take `delay` longer. */
+  /** Disk fault: the disk is full, its operations fail, or each takes `delay` longer. */
   readonly disk?: 'full' | 'failing' | 'slow';
-  /** Not of requests: two of the `nodes` hear each other no more (`silence`) or later (`delay`). */
+  /** Network fault: drops (`silence`) or delays (`delay`) traffic between two brokers. */
   readonly link?: readonly [number, number];
   /**
-   * Name of an error that is answered, such as `NOT_LEADER_OR_FOLLOWER`; nothing is done. Of a Produce or Fetch, only
-   * `topic` and `partition` are refused, when given.
+   * Rejects the request with this error, such as `NOT_LEADER_OR_FOLLOWER`, without handling it. For Produce
+   * and Fetch, `topic` and `partition` limit the error to those partitions.
    */
   readonly error?: string;
-  /** The connection closes, and nothing is done. */
+  /** Closes the connection without handling the request. */
   readonly close?: boolean;
-  /** No answer ever comes, and nothing is done. */
+  /** Drops the request: it is not handled and gets no response. */
   readonly silence?: boolean;
-  /** The work is done, and the connection closes instead of the answer. */
+  /** Handles the request, then closes the connection instead of sending the response. */
   readonly loseAnswer?: boolean;
-  /** The request begins so much later: milliseconds, or such as `2s`. */
+  /** Waits before handling the request: milliseconds, or a duration such as `2s`. */
   readonly delay?: number | string;
-  /** The answer says that the client was throttled for this long. */
+  /** Sets `throttle_time_ms` in the response. */
   readonly throttle?: number | string;
-  /** The first so many requests pass. */
+  /** Number of matching requests to let through first. */
   readonly skip?: number;
-  /** So many requests are hit, then the rule is over; without it, all. */
+  /** Number of requests to affect before the rule expires. Unlimited by default. */
   readonly times?: number;
-  /** From 0 to 1, drawn from `seed`. */
+  /** Chance, from 0 to 1, that a matching request is affected. `seed` makes the choice repeatable. */
   readonly probability?: number;
   readonly seed?: number;
 }
@@ -136,57 +136,60 @@ export interface FaultRule {
 export interface OrderedFault {
   readonly id: number;
   readonly rule: FaultRule;
-  /** Requests, or operations of a disk, that the rule was for, hit or not. */
+  /** Number of requests or disk operations that matched the rule, affected or not. */
   readonly seen: number;
   readonly hits: number;
-  /** It was hit `times` times. */
+  /** The rule has expired: it affected `times` requests. */
   readonly isOver: boolean;
 }
 
-/** Time, faults and state of a broker, at the order of a test. See docs/testing.md. */
+/** Fake time, fault injection and snapshots for tests. See docs/testing.md. */
 export interface BrokerTest {
-  /** The time as the broker sees it, in Unix milliseconds. */
+  /** The broker's current time, in Unix milliseconds. */
   now(): number;
   /**
-   * Everything that is due within this time happens at once, in order: retention, compaction, timeouts of members and
-   * transactions, expiry of offsets. Milliseconds, or such as `30s`, `2h`, `7d`.
+   * Moves the clock forward and runs everything that becomes due, in order: retention, compaction, member and
+   * transaction timeouts, offset expiry. Takes milliseconds, or a duration such as `30s`, `2h` or `7d`.
    */
   advance(duration: number | string): Promise<void>;
-  /** Time stands still until `resume`; only `advance` moves it. */
+  /** Stops the clock until `resume`; only `advance` moves it. */
   freeze(): void;
   resume(): void;
-  /** Deletes what is too old or too much, of one topic or of all, without waiting for the next check. */
+  /** Applies retention to one topic, or to all, without waiting for the next check. */
   applyRetention(topic?: string): Promise<void>;
   /** Compacts a topic up to its last committed record. */
   compact(topic: string): Promise<void>;
-  /** Saves what all nodes have stored. Clients notice nothing. */
+  /** Saves the data of all nodes under a name. Clients are not affected. */
   snapshot(name: string): Promise<void>;
   snapshots(): Promise<readonly string[]>;
-  /** Puts it back, and how far time was moved. Clients see a broker that has started again. */
+  /** Restores a snapshot, including its clock offset. To clients this looks like a broker restart. */
   restore(name: string): Promise<void>;
-  /** As after the first start: no topics, no groups, no faults, the real time. A directory is emptied. */
+  /** Returns to the initial state: no topics, groups or faults, and real time. Deletes the stored data. */
   reset(): Promise<void>;
-  /** Writes down from now on what clients ask. */
+  /** Starts recording client requests. */
   record(): void;
-  /** Ends the recording, and returns it: values for JSON, which a test may keep in a file and change. */
+  /** Stops recording and returns the requests as JSON values, which a test can store and edit. */
   recorded(): readonly object[];
-  /** Asks the same again: each request at its time when `timed`, else as soon as those before it are answered. */
+  /**
+   * Sends recorded requests again: with their original timing if `timed`, otherwise each as soon as the
+   * previous ones have their responses.
+   */
   replay(
     recording: readonly object[],
     timed?: boolean,
   ): Promise<{ readonly requests: number; readonly differences: readonly string[] }>;
-  /** What it waits for and what happened to it, or what takes the disk: one line for each fact. */
+  /** Explains what the subject is waiting for and what happened to it, or what uses the disk; one line each. */
   explain(subject: {
     readonly group?: string;
     readonly topic?: string;
     readonly transaction?: string;
     readonly disk?: boolean;
   }): Promise<readonly string[]>;
-  /** Returns a number by which `removeFault` knows it. */
+  /** Injects a fault and returns its id for `removeFault`. */
   fault(rule: FaultRule): number;
-  /** With what they hit. */
+  /** Lists the injected faults with their counters. */
   faults(): readonly OrderedFault[];
-  /** Without a number, all of them. */
+  /** Removes one fault, or all of them if no id is passed. */
   removeFault(id?: number): void;
 }
 
@@ -195,13 +198,11 @@ export interface BrokerNode {
   readonly nodeId: number;
   readonly host: string;
   readonly port: number;
-  /** Stops this broker alone, in order; the others go on. */
+  /** Shuts this broker down gracefully; the others keep running. */
   stop(): Promise<void>;
 }
 
-/**
- * A running broker, or several of one cluster. A process may have any number of them; they share no state.
- */
+/** A running broker, or a cluster of several. A process can run any number of them; they share no state. */
 export class Broker {
   readonly #nodes: EmbeddedNodes;
   readonly #admin: AdminServer | null;
@@ -214,10 +215,10 @@ export class Broker {
   }
 
   /**
-   * Starts a broker; when this resolves, clients can connect.
+   * Starts a broker. When the promise resolves, clients can connect.
    *
-   * Rejects with an error whose `code` tells the cause: `BROKER_OPTIONS`, `EADDRINUSE` and other codes of the
-   * system, `DIRECTORY_LOCKED`, `DATA_DIRECTORY`, `SEED`. Everything is closed then.
+   * On failure it releases all resources and rejects with an error whose `code` names the cause:
+   * `BROKER_OPTIONS`, `DIRECTORY_LOCKED`, `DATA_DIRECTORY`, `SEED`, or a system code such as `EADDRINUSE`.
    */
   static async start(options: BrokerOptions = {}): Promise<Broker> {
     const controls = new TestControls();
@@ -241,7 +242,7 @@ export class Broker {
     return this.#nodes.brokers;
   }
 
-  /** Value for `bootstrap.servers`: `host:port`, with several listeners or nodes separated by commas. */
+  /** The value for `bootstrap.servers`: a comma-separated list of `host:port`. */
   get bootstrapServers(): string {
     const addresses = this.#running.flatMap(({ listeners }) => listeners.map(addressText));
     return addresses.join(',');
@@ -275,28 +276,28 @@ export class Broker {
     return this.#running[0]!.nodeId;
   }
 
-  /** null without an admin port. */
+  /** null if the admin port is off. */
   get adminPort(): number | null {
     return this.#admin?.port ?? null;
   }
 
   /**
-   * Gives pending answers a short time to leave, closes every connection and releases the storage.
-   * Further calls return the same result.
+   * Shuts down gracefully: waits briefly for pending responses, closes all connections and releases the
+   * storage. Safe to call more than once.
    */
   async stop(): Promise<void> {
     await this.#admin?.close();
     await this.#nodes.stop();
   }
 
-  /** `await using broker = await Broker.start()` stops it at the end of the block. */
+  /** `await using broker = await Broker.start()` stops the broker at the end of the block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }
 }
 
-// Node before 20.4 and test runners with their own globals lack the symbol. Compiled `await
-// using` then looks for this one.
+// Node before 20.4, and test runners with their own globals, lack the symbol. Transpiled `await using` then
+// falls back to this one.
 if ((Symbol.asyncDispose as symbol | undefined) === undefined) {
   Object.defineProperty(Broker.prototype, Symbol.for('Symbol.asyncDispose'), {
     value: Broker.prototype.stop,

@@ -21,15 +21,15 @@ enableCompileCache?.();
 /** Commands that connect to a broker or inspect a directory; their options are in commands/. */
 const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['topic', 'List, describe, create, delete, alter and trim topics'],
-  ['group', 'List, describe, delete groups and set their offsets'],
+  ['group', 'List, describe and delete groups, and reset their offsets'],
   ['cluster', 'Show, grow, drain, balance, back up and recover a cluster'],
   ['user', 'List, add and remove users, and change their passwords'],
   ['produce <topic>', 'Write lines from standard input to a topic'],
-  ['consume <topic...>', 'Print records of topics'],
-  ['health', 'Exit with 0 if a broker serves, else with 1'],
-  ['certificates [directory]', 'Make a test authority, and certificates for broker and clients'],
+  ['consume <topic...>', 'Print records from topics'],
+  ['health', 'Check a broker: exit with 0 if it is healthy, otherwise with 1'],
+  ['certificates [directory]', 'Create a test CA, and certificates for the broker and its clients'],
   ['log', 'Print or verify the data directory of a stopped broker'],
-  ['test', 'Move the time of a broker, order faults, save and restore its state'],
+  ['test', 'Advance time, inject faults, and save or restore state in tests'],
 ];
 
 const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
@@ -53,7 +53,7 @@ const declareStart = (command: Argv) =>
     .positional('config', { type: 'string', describe: "A properties file in Kafka's format" })
     .options(startOptions);
 
-const TOOLS_HELP = "Install links with the names of Kafka's own tools";
+const TOOLS_HELP = "Install drop-in replacements for Kafka's command-line tools";
 const declareTools = (command: Argv) =>
   command
     .positional('what', { choices: ['install', 'list'] as const, demandOption: true, describe: 'What to do' })
@@ -61,7 +61,7 @@ const declareTools = (command: Argv) =>
       type: 'string',
       array: true,
       default: [] as readonly string[],
-      describe: 'Where, for instance /opt/kafka/bin',
+      describe: 'Target directories, for example /opt/kafka/bin',
     });
 
 const declareCompletion = (command: Argv) =>
@@ -84,7 +84,7 @@ async function outline(name?: string): Promise<Outline> {
       );
     }
     all.command(TOOLS, TOOLS_HELP, declareTools);
-    all.command(COMPLETION, 'Print a script that completes commands', declareCompletion);
+    all.command(COMPLETION, 'Print a shell completion script', declareCompletion);
   });
 }
 
@@ -114,11 +114,11 @@ async function runCommandLine(words: readonly string[]): Promise<void> {
     )
     .command(
       COMPLETION,
-      'Print a script that completes commands',
+      'Print a shell completion script',
       declareCompletion,
       async ({ shell }) => void process.stdout.write(completionScript(shell, await outline())),
     )
-    .demandCommand(1, 'Name a command, for instance: pyralog start')
+    .demandCommand(1, 'Missing command, for example: pyralog start')
     .strict()
     .middleware(async (argv) => {
       const mistake = valueMistake(await outline(words[0]), words, argv);

@@ -11,7 +11,7 @@ import { authorizerOf } from '../security/authorizer/authorizer';
 import { ListenerSecurity } from '../security/listeners/listener-security';
 import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
-import { LogLevels } from '../telemetry/levels';
+import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import { DiskTrouble, failureNotice } from './disk-trouble';
 import { BrokerParts } from './parts';
@@ -25,6 +25,8 @@ export interface BrokerOptions {
   readonly host: Host;
   readonly config: BrokerConfig;
   readonly logger: Logger;
+  /** Initial level of the root logger; defaults to INFO. Clients can change it at run time. */
+  readonly logLevel?: LogLevel | undefined;
   /** Serves the clients. Left out: the real server. null: none, the broker is used through its services. */
   readonly server?: ((services: BrokerServices) => Server) | null;
   /**
@@ -102,7 +104,7 @@ const ANSWERS_GRACE_MS = 500;
 export async function startBroker(given: BrokerOptions): Promise<RunningBroker> {
   const live = new LiveBrokerConfig(given.config);
   const { controls } = given;
-  const levels = new LogLevels(controls?.logger(given.logger) ?? given.logger);
+  const levels = new LogLevels(controls?.logger(given.logger) ?? given.logger, given.logLevel);
   const options = {
     ...given,
     host: controls?.host(given.host, given.config.nodeId) ?? given.host,

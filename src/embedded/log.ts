@@ -57,7 +57,7 @@ function loggerTo(take: (entry: Entry) => void, least: number, bindings: object)
 
 function standardErrorLog(): (entry: Entry) => void {
   const output = new LogOutput(new StreamTarget(process.stderr), (lostLines) =>
-    entryLine({ level: 'warn', message: `${lostLines} lines of the log were lost here`, fields: {} }),
+    entryLine({ level: 'warn', message: `${lostLines} log lines were dropped here`, fields: {} }),
   );
   return (entry) => output.write(entryLine(entry));
 }

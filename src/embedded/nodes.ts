@@ -223,7 +223,7 @@ function configOf(options: NodesOptions): BrokerConfig {
   }
   if (overrides.has('listeners')) {
     if (options.port !== undefined || options.host !== undefined)
-      problems.push('config listeners: leave the options host and port out, the listeners say both');
+      problems.push('config listeners: cannot be combined with the options host and port');
   } else {
     const host = options.host ?? '127.0.0.1';
     const address = host.includes(':') ? `[${host}]` : host;

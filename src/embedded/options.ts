@@ -20,12 +20,12 @@ const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 const rules: Readonly<Record<string, Rule>> = {
   nodes: wholeNumber(1, LOCAL_NODES_MAX),
   port: wholeNumber(0, 65_535),
-  host: { expected: 'an address or a name', allows: (value) => typeof value === 'string' },
+  host: { expected: 'an address or a host name', allows: (value) => typeof value === 'string' },
   storage: {
-    expected: `'memory', { memoryBytesMax } from ${MEMORY_BYTES_MIN} on, or { directory }`,
+    expected: `'memory', { memoryBytesMax } of at least ${MEMORY_BYTES_MIN}, or { directory }`,
     allows: isStorage,
   },
-  config: { expected: "an object, as { 'num.partitions': 3 }", allows: isPlainObject },
+  config: { expected: "an object such as { 'num.partitions': 3 }", allows: isPlainObject },
   log: {
     expected: `${logLevels.map((level) => `'${level}'`).join(', ')}, or a function`,
     allows: (value) => typeof value === 'function' || (logLevels as readonly unknown[]).includes(value),
@@ -40,7 +40,8 @@ const rules: Readonly<Record<string, Rule>> = {
 
 /** One line for each problem. Options that are undefined are left out. */
 export function optionProblems(options: unknown): readonly string[] {
-  if (!isPlainObject(options)) return [`options: ${shown(options)}: expected an object, as { port: 9092 }`];
+  if (!isPlainObject(options))
+    return [`options: ${shown(options)}: expected an object such as { port: 9092 }`];
   const problems: string[] = [];
   for (const [name, value] of Object.entries(options)) {
     const rule = Object.hasOwn(rules, name) ? rules[name]! : null;
@@ -52,17 +53,16 @@ export function optionProblems(options: unknown): readonly string[] {
   if (!isPlainObject(config)) return problems;
   for (const [key, value] of Object.entries(config)) {
     if (['string', 'number', 'bigint', 'boolean'].includes(typeof value) || Array.isArray(value)) continue;
-    problems.push(`config ${key}: ${shown(value)}: expected text, a number or a boolean`);
+    problems.push(`config ${key}: ${shown(value)}: expected a string, a number or a boolean`);
   }
   return problems;
 }
 
 function unknownOption(name: string): string {
-  if (name.includes('.'))
-    return `option ${name}: keys of a properties file belong into config: { '${name}': … }`;
+  if (name.includes('.')) return `option ${name}: broker settings belong in config: { '${name}': … }`;
   const meant = nearest(name, Object.keys(rules));
-  const hint = meant === null ? `there are ${Object.keys(rules).join(', ')}` : `did you mean ${meant}?`;
-  return `option ${name}: there is no such option; ${hint}`;
+  const hint = meant === null ? `valid options: ${Object.keys(rules).join(', ')}` : `did you mean ${meant}?`;
+  return `option ${name}: unknown option; ${hint}`;
 }
 
 /** Objects of other realms count too: test runners have their own `Object`. */

@@ -34,7 +34,7 @@ export async function startInDirectory(
   });
   if (isOfKafka) {
     rest.logger.warn(
-      `Data directory ${directory} has data of Apache Kafka, which stays as it is and is not read: this broker begins empty. Remove its folder logs before Kafka starts there again.`,
+      `Data directory ${directory} contains Apache Kafka's data, which is neither read nor changed: this broker starts empty. Remove its logs folder before you start Kafka there again.`,
     );
   }
   let broker: RunningBroker;

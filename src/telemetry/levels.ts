@@ -7,16 +7,17 @@ export type LogLevel = (typeof logLevels)[number];
 /** Its level applies to all loggers without their own. */
 export const ROOT_LOGGER = 'root';
 
-const INITIAL: LogLevel = 'INFO';
-
 export class LogLevels {
   readonly #sink: Logger;
   /** Levels by logger; null uses the root's. */
-  readonly #levels = new Map<string, LogLevel | null>([[ROOT_LOGGER, INITIAL]]);
+  readonly #levels = new Map<string, LogLevel | null>();
+  readonly #initial: LogLevel;
 
   /** @param sink  Receives all lines that pass. If its own level is higher, it drops some of them. */
-  constructor(sink: Logger) {
+  constructor(sink: Logger, initial: LogLevel = 'INFO') {
     this.#sink = sink;
+    this.#initial = initial;
+    this.#levels.set(ROOT_LOGGER, initial);
   }
 
   get names(): readonly string[] {
@@ -29,7 +30,7 @@ export class LogLevels {
 
   /** Effective level of an existing logger. */
   level(name: string): LogLevel {
-    return this.#levels.get(name) ?? this.#levels.get(ROOT_LOGGER) ?? INITIAL;
+    return this.#levels.get(name) ?? this.#levels.get(ROOT_LOGGER) ?? this.#initial;
   }
 
   /** Sets the level of an existing logger; null uses the root's. The root itself needs a level. */

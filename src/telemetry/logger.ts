@@ -30,10 +30,7 @@ export function createLogger({ level, readable, target }: LoggerOptions): Logger
     },
   });
   const output = new LogOutput(target, (lostLines) => {
-    losses.warn(
-      { lostLines },
-      `${lostLines} lines of the log were lost here: they could not be written in time`,
-    );
+    losses.warn({ lostLines }, `${lostLines} log lines were dropped here: they could not be written in time`);
     return formatted;
   });
   return pino(options, { write: (line) => output.write(format(line)) });

@@ -91,6 +91,22 @@ test('start, stop in order, start again on the same directory: the same cluster'
   expect(identities[1]).toBe(identities[0]);
 });
 
+test('--log-level warn drops informational lines and keeps warnings', async () => {
+  const port = await freePort();
+  const options = ['--port', String(port), '--admin-port', '-1', '--data-dir', join(work, 'quiet')];
+  const broker = pyralog('start', ...options, '--log-level', 'warn', '--override', 'no.such.key=1');
+  await waitUntil('the broker to listen', () => canConnect(port));
+  broker.child.kill('SIGTERM');
+  await broker.exit;
+  expect(broker.lines).toEqual([expect.stringContaining('no.such.key')]);
+});
+
+test('--log-level rejects an unknown level', async () => {
+  expect(await failure('start', '--log-level', 'loud')).toBe(
+    'exit 1\n--log-level loud: expected trace, debug, info, warn or error',
+  );
+});
+
 test('the directory of a killed broker can be opened by the next one', async () => {
   const directory = join(work, 'killed');
   const first = startIn(directory);
@@ -125,7 +141,7 @@ test('a formatted directory belongs to its cluster from the first start on, with
   const asked = pyralog('kafka-cluster', 'cluster-id', '--bootstrap-server', server, '--config', user);
   expect(await asked.exit).toBe(0);
   expect(asked.lines).toEqual([`Cluster ID: ${id}`]);
-  expect(broker.lines.join('\n')).not.toContain('has data of Apache Kafka');
+  expect(broker.lines.join('\n')).not.toContain("Apache Kafka's data");
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
 });
@@ -144,7 +160,7 @@ test('--host limits the listener and the admin port to one address, and leaves o
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
   expect(await failure('start', '--nodes', '2', '--host', '192.0.2.1')).toBe(
-    'exit 1\n--host 192.0.2.1 --nodes: nodes find each other at 127.0.0.1',
+    'exit 1\n--host 192.0.2.1 --nodes: the nodes connect to each other at 127.0.0.1',
   );
 });
 
@@ -192,7 +208,7 @@ describe('--processes', () => {
 
     process.kill(pidsOf(first, 2)[0]!, 'SIGKILL');
     await first.waitUntil('node 2 to restart', () => pidsOf(first, 2).length === 2);
-    expect(first.lines).toContain('Node 2 has ended by SIGKILL, and starts again');
+    expect(first.lines).toContain('Node 2 exited on SIGKILL; restarting it');
     const ends = await withAdmin(address, async (admin) => {
       await untilServed(admin, 'spread');
       return admin.fetchTopicOffsets('spread');
@@ -222,7 +238,7 @@ describe('--processes', () => {
     expect(await first.exit).toBe(1);
     taken.close();
     expect(first.lines).toContain(`Port in use: cannot listen on *:${port + 2} (PLAINTEXT)`);
-    expect(first.lines).toContain('Node 2 has ended with exit code 1 before it served');
+    expect(first.lines).toContain('Node 2 exited with code 1 before it was ready');
   });
 
   test('the directory of a single broker is refused, and --nodes warns of it', async () => {
@@ -230,7 +246,7 @@ describe('--processes', () => {
     mkdirSync(data);
     writeFileSync(join(data, 'identity'), '');
     expect(await failure('start', '--processes', '2', '--data-dir', data)).toBe(
-      'exit 1\nWORK/single has the data of a single broker, which --processes does not take over: name another --data-dir',
+      'exit 1\nWORK/single contains the data of a single broker, which --processes does not use: choose another --data-dir',
     );
     const port = await firstOfSixPorts();
     const nodes = pyralog(
@@ -245,7 +261,7 @@ describe('--processes', () => {
       '-1',
     );
     await allServe(nodes, port);
-    expect(nodes.lines[0]).toContain('which --nodes does not take over');
+    expect(nodes.lines[0]).toContain('which --nodes does not use');
     nodes.child.kill('SIGTERM');
     expect(await nodes.exit).toBe(0);
   });
@@ -253,8 +269,8 @@ describe('--processes', () => {
   test('options for the brokers of one process are refused', async () => {
     const others = [['--nodes', '2'], ['--test-controls']];
     expect(await Promise.all(others.map((words) => failure('start', '--processes', '2', ...words)))).toEqual([
-      'exit 1\n--processes --nodes: give one of them',
-      'exit 1\n--processes --test-controls: tests control the brokers of one process; use --nodes',
+      'exit 1\n--processes and --nodes cannot be combined',
+      'exit 1\n--processes --test-controls: test controls need all brokers in one process; use --nodes',
     ]);
   });
 });
@@ -500,11 +516,11 @@ test('without a properties file the default admin port is used if it is free, wi
   const other = pyralog('start', '--port', '0', '--data-dir', join(work, 'admin4'));
   await Promise.all([plain.serving(), other.serving()]);
   const told = ({ lines }: Started) =>
-    lines.filter((line) => /^Health and metrics on|there is no admin port/.test(line));
+    lines.filter((line) => /^Health and metrics on|the admin port is off/.test(line));
   for (const each of [plain, other])
     await each.waitUntil('a line about the admin port', () => told(each).length > 0);
   expect(told(plain).concat(told(other)).sort().at(-1)).toBe(
-    'Port in use: cannot listen on *:9644 (admin); there is no admin port. --admin-port N takes another.',
+    'Port in use: cannot listen on *:9644 (admin); the admin port is off. Choose another with --admin-port N.',
   );
   for (const { child, exit } of [plain, other]) {
     child.kill('SIGTERM');

@@ -36,7 +36,7 @@ async function setDrained(session: Session, nodeId: number, isDrained: boolean):
 
 export async function add(session: Session, nodeId: number, isVoter: boolean): Promise<void> {
   if (!Number.isInteger(nodeId) || nodeId < 0)
-    throw new ArgumentError('A node is named by its node.id, a whole number');
+    throw new ArgumentError('Specify the node by its node.id, a whole number');
   const layout = await watch(session, ({ nodes }) =>
     nodes.some(({ directoryId, id, isAlive }) => id === nodeId && isAlive && directoryId !== null)
       ? null
@@ -69,18 +69,18 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
     const target = targetOf(partition);
     if (!isAlive && partition.replicas.length === 1)
       throw new ArgumentError(
-        `${name} has no replica but on broker ${nodeId}, which is down: start it, or delete the topic`,
+        `${name} has its only replica on broker ${nodeId}, which is down: start it, or delete the topic`,
       );
     if (target.includes(nodeId) && takers.every(({ id }) => target.includes(id)))
       throw new ArgumentError(
-        `No broker can take the replica of ${name} from broker ${nodeId}: start one more first`,
+        `No broker can take the replica of ${name} from broker ${nodeId}: start another one first`,
       );
   }
   await setDrained(session, nodeId, true);
   return watch(session, (now) => {
     const own = ownOf(now);
     const stuck = own.find(({ leaderId }) => leaderId < 0);
-    const why = stuck === undefined ? '' : `; ${stuck.name}-${stuck.index} waits for a leader`;
+    const why = stuck === undefined ? '' : `; ${stuck.name}-${stuck.index} is waiting for a leader`;
     return own.length === 0
       ? null
       : `${own.length} replicas with ${megabytesOf(own)} are left on broker ${nodeId}${why}`;
@@ -98,12 +98,12 @@ export async function remove(session: Session, nodeId: number, passesVote: boole
   );
   const heir = heirs.find(({ address }) => (address === null) === (node.address === null)) ?? heirs[0];
   if (passesVote && node.isVoter && heir === undefined)
-    throw new ArgumentError(`No node can take the vote of node ${nodeId}: start one more first`);
+    throw new ArgumentError(`No node can take the vote of node ${nodeId}: start another one first`);
   await evacuate(session, nodeId);
   if (passesVote && node.isVoter) await setVoter(cluster, heir!, true);
   if (node.isVoter) await setVoter(cluster, node, false);
   await watch(session, (layout) =>
-    nodeOf(layout, nodeId).isAlive ? `Node ${nodeId} has no replicas and no vote: stop it now` : null,
+    nodeOf(layout, nodeId).isAlive ? `Node ${nodeId} has no replicas and is not a voter: stop it now` : null,
   );
   await cluster.retrying(() => unregister(cluster, node));
   await setDrained(session, nodeId, false);
@@ -153,7 +153,7 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
     for (const { partition, replicas } of moves.slice(0, Math.max(0, MOVES_MAX - moving.length)))
       await cluster.retrying(() => reassign(cluster, partition.name, partition.index, replicas));
     if (moving.length + moves.length === 0) return null;
-    return `${moving.length} partitions with ${megabytesOf(moving)} are moving, ${moves.length} are to follow`;
+    return `${moving.length} partitions with ${megabytesOf(moving)} are moving, ${moves.length} are queued`;
   });
   await cluster.retrying(() => electPreferredLeaders(cluster));
   await session.show({ result: 'balanced' }, () => session.line('The cluster is balanced'));

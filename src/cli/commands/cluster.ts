@@ -16,17 +16,20 @@ const ofNode = (command: Argv) =>
 export function clusterCommand(command: Argv): Argv {
   return command
     .usage('$0 cluster <what>')
-    .command('status', 'Nodes with their replicas, and moves in progress', withSessionOptions, (argv) =>
-      inSession(argv, status),
+    .command(
+      'status',
+      'Show nodes, their replicas, and reassignments in progress',
+      withSessionOptions,
+      (argv) => inSession(argv, status),
     )
     .command(
       'add <node>',
-      'Wait for a new broker, or take back a drained one, and give it its share',
+      'Add a new or drained broker, and move its share of replicas to it',
       (own) =>
         ofNode(own).option('voter', {
           type: 'boolean',
           default: false,
-          describe: 'Let it vote on metadata too',
+          describe: 'Also make it a voter of the metadata quorum',
         }),
       (argv) => inSession(argv, (session) => add(session, argv.node, argv.voter)),
     )
@@ -35,16 +38,16 @@ export function clusterCommand(command: Argv): Argv {
     )
     .command(
       'remove <node>',
-      'Drain a node, take its vote, and forget it once it has stopped',
+      'Drain a node, remove it from the voters, and unregister it once it has stopped',
       ofNode,
       (argv) => inSession(argv, (session) => remove(session, argv.node, false)),
     )
-    .command('replace <node>', 'Remove a node, and give its vote to one that has none', ofNode, (argv) =>
+    .command('replace <node>', 'Remove a node, and promote a non-voting node to voter', ofNode, (argv) =>
       inSession(argv, (session) => remove(session, argv.node, true)),
     )
     .command(
       'balance',
-      'Even out replicas, bytes and leaders',
+      'Rebalance replicas, disk usage and leaders',
       (own) =>
         withSessionOptions(own).option('dry-run', {
           type: 'boolean',
@@ -55,13 +58,18 @@ export function clusterCommand(command: Argv): Argv {
     )
     .command(
       'upgrade',
-      'Turn on what this release serves; older releases cannot join afterwards',
+      'Enable the features of this release; older releases cannot join afterwards',
       withSessionOptions,
       (argv) => inSession(argv, upgrade),
     )
-    .command('backup <dir> <to>', 'Copy a data directory while its broker serves', backupCommand, runBackup)
-    .command('recover <dir>', 'Go on without a majority that is lost for good', recoverCommand, runRecover)
-    .demandCommand(1, 'Name what to do, for instance: pyralog cluster status') as Argv;
+    .command(
+      'backup <dir> <to>',
+      'Copy a data directory while its broker is running',
+      backupCommand,
+      runBackup,
+    )
+    .command('recover <dir>', 'Recover from the permanent loss of a majority', recoverCommand, runRecover)
+    .demandCommand(1, 'Missing subcommand, for example: pyralog cluster status') as Argv;
 }
 
 async function upgrade({ cluster, line, show }: Session): Promise<void> {

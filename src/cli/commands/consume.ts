@@ -27,25 +27,29 @@ export function consumeCommand(command: Argv): Argv {
       alias: 'o',
       type: 'string',
       default: 'start',
-      describe: `Where to begin, in a group where it has no position: ${POINT_HELP}`,
+      describe: `Start position (with --group, only if there is no committed offset): ${POINT_HELP}`,
     })
-    .option('from-beginning', { type: 'boolean', default: false, describe: 'The same as --offset start' })
-    .option('num', { alias: ['n', 'max-messages'], type: 'number', describe: 'End after so many records' })
+    .option('from-beginning', { type: 'boolean', default: false, describe: 'Same as --offset start' })
+    .option('num', { alias: ['n', 'max-messages'], type: 'number', describe: 'Exit after this many records' })
     .option('exit-at-end', {
       alias: 'e',
       type: 'boolean',
       default: false,
-      describe: 'End where the topics end now, instead of waiting for more',
+      describe: 'Exit at the current end of the topics instead of waiting for more records',
     })
-    .option('partitions', { alias: ['p', 'partition'], type: 'string', describe: 'Only these, as 0,2,5-7' })
-    .option('group', { alias: 'g', type: 'string', describe: 'Join this group and commit its positions' })
+    .option('partitions', {
+      alias: ['p', 'partition'],
+      type: 'string',
+      describe: 'Only these partitions, for example 0,2,5-7',
+    })
+    .option('group', { alias: 'g', type: 'string', describe: 'Join this consumer group and commit offsets' })
     .conflicts('group', 'partitions')
     .option('format', { alias: 'f', type: 'string', default: '%v\\n', describe: FORMAT_HELP })
     .option('isolation', {
       alias: 'isolation-level',
       choices: ['read_committed', 'read_uncommitted'] as const,
       default: 'read_committed' as const,
-      describe: 'Whether records of open transactions are shown',
+      describe: 'Isolation level: whether to show records of open and aborted transactions',
     }) as Argv;
 }
 
@@ -60,7 +64,7 @@ async function consume(session: Session, argv: ConsumeArguments): Promise<void> 
   const format = recordFormat(argv.format, process.stdout.isTTY === true);
   const print = (record: ReadRecord): Buffer | string => (argv.json ? recordJson(record) : format(record));
   if (argv.num !== undefined && !(Number.isInteger(argv.num) && argv.num >= 0))
-    throw new ArgumentError(`--num ${argv.num}: expected a number from 0 on`);
+    throw new ArgumentError(`--num ${argv.num}: expected a number of at least 0`);
   const ending = new Ending(argv.num);
   const { exitAtEnd: endsAtEnd, group = null, isolation, partitions, topic: topics } = argv;
   const what = { topics, partitions, point, endsAtEnd, isolation, group };

@@ -15,32 +15,32 @@ export function groupCommand(command: Argv): Argv {
     .usage('$0 group <what>')
     .command(
       'list',
-      'Groups with their states',
+      'List groups and their states',
       (own) => own,
       (argv) => inSession(argv, list),
     )
     .command(
       'describe <name...>',
-      'Members, positions and lag',
+      'Show members, committed offsets and lag',
       (own) =>
         own.positional('name', { type: 'string', array: true, demandOption: true, describe: 'Groups' }),
       (argv) => inSession(argv, (session) => describe(session, argv.name)),
     )
     .command(
       'delete <name...>',
-      'Delete empty groups with their positions',
+      'Delete empty groups and their offsets',
       (own) =>
         own.positional('name', { type: 'string', array: true, demandOption: true, describe: 'Groups' }),
       (argv) => inSession(argv, (session) => remove(session, argv.name)),
     )
     .command(
       'seek <name>',
-      'Set the positions of a group without members',
+      'Reset the offsets of a group that has no members',
       (own) =>
         own
           .positional('name', { type: 'string', demandOption: true, describe: 'Group' })
           .option('to', { alias: 'o', type: 'string', describe: POINT_HELP })
-          .option('to-group', { type: 'string', describe: 'Positions of another group' })
+          .option('to-group', { type: 'string', describe: 'Copy the offsets of another group' })
           .option('topic', {
             alias: 't',
             type: 'string',
@@ -48,13 +48,17 @@ export function groupCommand(command: Argv): Argv {
             nargs: 1,
             default: [] as string[],
             describe: 'TOPIC or TOPIC:0,2,5-7; may be repeated',
-            defaultDescription: 'what the group has positions in',
+            defaultDescription: 'every partition with a committed offset',
           })
-          .option('dry-run', { type: 'boolean', default: false, describe: 'Show, and change nothing' })
+          .option('dry-run', {
+            type: 'boolean',
+            default: false,
+            describe: 'Show the new offsets without committing them',
+          })
           .conflicts('to', 'to-group'),
       (argv) => inSession(argv, (session) => seek(session, argv)),
     )
-    .demandCommand(1, 'Name what to do, for instance: pyralog group list') as Argv;
+    .demandCommand(1, 'Missing subcommand, for example: pyralog group list') as Argv;
 }
 
 async function list(session: Session): Promise<void> {
@@ -158,7 +162,7 @@ async function seek(
 ): Promise<void> {
   const { cluster } = session;
   if (argv.to === undefined && argv.toGroup === undefined)
-    throw new ArgumentError('Say where to: --to POINT or --to-group GROUP');
+    throw new ArgumentError('Missing target: --to POINT or --to-group GROUP');
   const group = await findGroup(cluster, argv.name);
   const known = await groupOffsets(cluster, argv.name, group);
   const source =
@@ -167,7 +171,9 @@ async function seek(
       : await groupOffsets(cluster, argv.toGroup, await findGroup(cluster, argv.toGroup));
   const chosen = await chosenTopics(cluster, argv.topic, source);
   if (chosen.length === 0)
-    throw new ArgumentError(`Group ${argv.toGroup ?? argv.name} has no positions: name topics with --topic`);
+    throw new ArgumentError(
+      `Group ${argv.toGroup ?? argv.name} has no committed offsets: specify topics with --topic`,
+    );
   const moves: Move[] = [];
   for (const { topic, indexes } of chosen) {
     const offsets =

@@ -26,9 +26,9 @@ export function healthCommand(command: Argv): Argv {
       defaultDescription: `$${BOOTSTRAP_VARIABLE}`,
     })
     .option('host', { type: 'string', describe: 'Address of the broker', defaultDescription: 'localhost' })
-    .option('port', { type: 'number', describe: 'Its port for clients', defaultDescription: '9092' })
+    .option('port', { type: 'number', describe: 'Client port of the broker', defaultDescription: '9092' })
     .conflicts('bootstrap', ['host', 'port'])
-    .option('timeout', { type: 'number', default: 2_000, describe: 'Milliseconds to wait for an answer' })
+    .option('timeout', { type: 'number', default: 2_000, describe: 'Request timeout in milliseconds' })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as Argv;
 }
 
@@ -74,7 +74,7 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   }
   const answerMs = Math.round(performance.now() - startMs);
   if (json) await write(jsonText({ healthy: problem === null, host, port, answerMs, problem }));
-  else if (problem === null) await write(`${at} serves, answered in ${answerMs} ms\n`);
+  else if (problem === null) await write(`${at} is healthy, responded in ${answerMs} ms\n`);
   else tell(`pyralog: ${at}: ${problem}\n`);
   process.exitCode = problem === null ? 0 : 1;
 }

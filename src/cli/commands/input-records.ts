@@ -60,7 +60,7 @@ export class InputRecords {
       return { ...record, headers, timestamp: this.#options.timestamp ?? record.timestamp, line };
     } catch (error) {
       throw new ArgumentError(
-        `Line ${line} is no record as consume --json prints it: ${(error as Error).message}`,
+        `Line ${line} is not a record in the format of consume --json: ${(error as Error).message}`,
       );
     }
   }
@@ -79,9 +79,7 @@ export class InputRecords {
  */
 function plainLine(line: Buffer, isFirst: boolean): Buffer {
   if (isFirst && wideMarks.some((mark) => line.subarray(0, mark.length).equals(mark)))
-    throw new ArgumentError(
-      "The input is in UTF-16: save it as UTF-8, or take its bytes as they are with -D '\\n'",
-    );
+    throw new ArgumentError("The input is in UTF-16: save it as UTF-8, or send its raw bytes with -D '\\n'");
   const isMarked = isFirst && line.subarray(0, BYTE_ORDER_MARK.length).equals(BYTE_ORDER_MARK);
   const hasReturn = line[line.length - 1] === CARRIAGE_RETURN;
   if (!isMarked && !hasReturn) return line;

@@ -32,28 +32,32 @@ export function logCommand(command: Argv): Argv {
     .usage('$0 log <what>')
     .command(
       'verify <dir>',
-      'Read everything and report damage; exits with 0 if whole, 1 if damaged, 2 if it cannot be read',
+      'Check for corruption; exit with 0 if intact, 1 if corrupt, 2 if unreadable',
       (own) => inDirectory(own),
       (argv) => looking(() => verify(argv)),
     )
     .command(
       'dump <dir>',
-      'Print what logs hold, one line each',
+      'Print the contents of the logs, one item per line',
       (own) =>
         inDirectory(own)
           .option('topic', { alias: 't', type: 'string', describe: 'Only this topic, by name or id' })
           .option('partition', { alias: 'p', type: 'number', describe: 'Only this partition' })
-          .option('offset', { alias: 'o', type: 'number', describe: 'From this offset on' })
+          .option('offset', { alias: 'o', type: 'number', describe: 'Start at this offset' })
           .option('entries', {
             type: 'boolean',
             default: false,
-            describe: 'Entries of the log (the default)',
+            describe: 'Print Raft entries (the default)',
           })
           .option('batches', { type: 'boolean', default: false, describe: 'Record batches' })
-          .option('records', { type: 'boolean', default: false, describe: 'Records, internal ones decoded' }),
+          .option('records', {
+            type: 'boolean',
+            default: false,
+            describe: 'Print records, decoding those of internal topics',
+          }),
       (argv) => looking(() => runDump(argv)),
     )
-    .demandCommand(1, 'Name what to do: verify or dump') as Argv;
+    .demandCommand(1, 'Missing subcommand: verify or dump') as Argv;
 }
 
 async function looking(look: () => Promise<number>): Promise<void> {
@@ -93,7 +97,7 @@ async function verify({ dir, json }: DirectoryArguments): Promise<number> {
 async function runDump(argv: DumpArguments): Promise<number> {
   const { dir, json, topic } = argv;
   const units = (['entries', 'batches', 'records'] as const).filter((unit) => argv[unit]);
-  if (units.length > 1) throw new ArgumentError(`--${units.join(', --')}: only one of them`);
+  if (units.length > 1) throw new ArgumentError(`--${units.join(', --')}: use only one of these options`);
   const options: DumpOptions = {
     unit: units[0] ?? 'entries',
     isJson: json,

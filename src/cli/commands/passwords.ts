@@ -11,7 +11,7 @@ export function passwordIn(option: string, path: string): string {
     throw new ArgumentError(`${option} ${path}: ${(error as Error).message}`);
   }
   const password = text.replace(/\r?\n$/, '');
-  if (password === '') throw new ArgumentError(`${option} ${path}: there is no password in it`);
+  if (password === '') throw new ArgumentError(`${option} ${path}: the password is empty`);
   return password;
 }
 
@@ -42,6 +42,6 @@ export async function typedPassword(
   input.setRawMode(false);
   input.pause();
   tell('\n');
-  if (!typed) throw new ArgumentError('No password was typed');
+  if (!typed) throw new ArgumentError('No password was entered');
   return typed;
 }

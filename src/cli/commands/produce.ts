@@ -31,12 +31,12 @@ const BATCH_RECORDS_MAX = 10_000;
 export function produceCommand(command: Argv): Argv {
   return withSessionOptions(command)
     .usage('$0 produce <topic>  < lines')
-    .describe('json', 'Print JSON, and take the records that consume --json prints')
+    .describe('json', 'Print JSON, and read records in the format of consume --json')
     .positional('topic', { type: 'string', demandOption: true, describe: 'Topic' })
     .option('key-delimiter', {
       alias: 'K',
       type: 'string',
-      describe: 'Divides key and value of a line; a line without it has no key',
+      describe: 'Separator between key and value; a line without it has no key',
     })
     .option('key', { alias: 'k', type: 'string', describe: 'Key of every record' })
     .conflicts('key', 'key-delimiter')
@@ -52,14 +52,14 @@ export function produceCommand(command: Argv): Argv {
       alias: 'p',
       type: 'number',
       describe: 'Partition of every record',
-      defaultDescription: 'by key, in turns without one',
+      defaultDescription: 'by key, or round-robin without a key',
     })
     .option('acks', {
       alias: ['a', 'request-required-acks'],
       type: 'string',
       choices: ['all', '-1', '1', '0'],
       default: 'all',
-      describe: 'Copies to wait for',
+      describe: 'Acknowledgements to wait for',
     })
     .option('compression', {
       alias: ['z', 'compression-codec'],
@@ -77,13 +77,13 @@ export function produceCommand(command: Argv): Argv {
       alias: 'Z',
       type: 'boolean',
       default: false,
-      describe: 'An empty key or value is null: a tombstone',
+      describe: 'Send an empty key or value as null (a tombstone)',
     })
-    .option('timestamp', { type: 'number', describe: 'Unix milliseconds of every record' })
+    .option('timestamp', { type: 'number', describe: 'Timestamp of every record, in Unix milliseconds' })
     .option('auto-create', {
       type: 'boolean',
       default: true,
-      describe: 'Let the broker create a missing topic, if it does that',
+      describe: 'Allow the broker to auto-create a missing topic',
     }) as Argv;
 }
 
@@ -94,7 +94,7 @@ export function runProduce(argv: ProduceArguments): Promise<void> {
 async function produce(session: Session, argv: ProduceArguments): Promise<void> {
   const input = new InputRecords(argv);
   if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
-    throw new ArgumentError(`--partition ${argv.partition}: expected a number from 0 on`);
+    throw new ArgumentError(`--partition ${argv.partition}: expected a number of at least 0`);
   const producer = new Producer(session.cluster, {
     topic: argv.topic,
     acks: argv.acks === 'all' ? -1 : (Number(argv.acks) as -1 | 0 | 1),

@@ -26,25 +26,28 @@ export function withProtectionOptions<T>(command: Argv<T>): Argv<T & ProtectionA
   return command
     .option('command-config', {
       type: 'string',
-      describe: "Properties file of a client, as Kafka's tools take it",
+      describe: "Client properties file, as for Kafka's tools",
       defaultDescription: `$${CONFIG_VARIABLE}`,
     })
     .option('tls', { type: 'boolean', describe: 'Connect with TLS' })
     .option('ca', {
       type: 'string',
-      describe: 'TLS, and the authority of the broker: PEM, PKCS12 or JKS file',
+      describe: 'Connect with TLS and trust this CA: a PEM, PKCS12 or JKS file',
     })
-    .option('cert', { type: 'string', describe: 'TLS, and your own key and certificate: PEM file' })
-    .option('sasl', { type: 'string', describe: 'Log in as this user' })
+    .option('cert', {
+      type: 'string',
+      describe: 'Connect with TLS and present this client key and certificate: a PEM file',
+    })
+    .option('sasl', { type: 'string', describe: 'Authenticate with SASL as this user' })
     .option('sasl-mechanism', {
       choices: ['PLAIN', 'SCRAM-SHA-256', STRONGEST],
-      describe: 'How to log in',
+      describe: 'SASL mechanism',
       defaultDescription: STRONGEST,
     })
     .option('sasl-password-file', {
       type: 'string',
-      describe: 'File with the password of the user',
-      defaultDescription: `$${PASSWORD_VARIABLE}, or you are asked`,
+      describe: 'Read the SASL password from this file',
+      defaultDescription: `$${PASSWORD_VARIABLE}, or a prompt`,
     }) as Argv<unknown> as Argv<T & ProtectionArguments>;
 }
 

@@ -5,7 +5,7 @@ import { ArgumentError } from './output';
 
 export const FORMAT_HELP =
   '%v value, %k key, %t topic, %p partition, %o offset, %T timestamp in ms, %h headers, %V and %K their lengths ' +
-  '(-1 for null), %e leader epoch, %% a percent; \\n \\t \\r \\0 \\xHH';
+  '(-1 for null), %e leader epoch, %% a percent sign; \\n \\t \\r \\0 \\xHH';
 
 type Part = Buffer | ((record: ReadRecord) => Buffer | string);
 
@@ -53,7 +53,7 @@ export function recordFormat(format: string, isForTerminal = false): (record: Re
       continue;
     }
     const part = Object.hasOwn(words, word!) ? words[word!] : undefined;
-    if (part === undefined) throw new ArgumentError(`--format: %${word} is none of ${FORMAT_HELP}`);
+    if (part === undefined) throw new ArgumentError(`--format: %${word} is unknown; expected ${FORMAT_HELP}`);
     parts.push(isForTerminal ? (record) => printable(part(record).toString()) : part);
   }
   return (record) =>

@@ -23,9 +23,9 @@ export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArgumen
       type: 'string',
       default: process.env[BOOTSTRAP_VARIABLE] || DEFAULT_BOOTSTRAP,
       defaultDescription: `$${BOOTSTRAP_VARIABLE}, or ${DEFAULT_BOOTSTRAP}`,
-      describe: 'Brokers to begin with, host:port, separated by commas',
+      describe: 'Bootstrap servers: host:port, separated by commas',
     })
-    .option('timeout', { type: 'number', default: 10_000, describe: 'Milliseconds to wait for an answer' })
+    .option('timeout', { type: 'number', default: 10_000, describe: 'Request timeout in milliseconds' })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
 }
 
@@ -97,7 +97,7 @@ export function parsePartitions(option: string, text: string | undefined): reado
     const first = Number(match?.[1]);
     const last = Number(match?.[2] ?? match?.[1]);
     if (!(first <= last && last <= PARTITION_MAX))
-      throw new ArgumentError(`${option} ${text}: expected numbers, as 0,2,5-7`);
+      throw new ArgumentError(`${option} ${text}: expected numbers such as 0,2,5-7`);
     for (let index = first; index <= last; index++) partitions.add(index);
   }
   return [...partitions];

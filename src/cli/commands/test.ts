@@ -44,7 +44,7 @@ export function testCommand(command: Argv): Argv {
       (argv) => run(word, argv as unknown as TestArguments & Readonly<Record<string, unknown>>),
     );
   }
-  return own.demandCommand(1, 'Name what to do, for instance: pyralog test advance 7d');
+  return own.demandCommand(1, 'Missing subcommand, for example: pyralog test advance 7d');
 }
 
 function declare(command: Argv, { first, values }: Word): Argv {

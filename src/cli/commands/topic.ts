@@ -35,13 +35,14 @@ export function topicCommand(command: Argv): Argv {
     .usage('$0 topic <what>')
     .command(
       'list',
-      'Topics with their numbers of partitions and replicas',
-      (own) => own.option('internal', { type: 'boolean', default: false, describe: 'Internal topics too' }),
+      'List topics with their partition counts and replication factors',
+      (own) =>
+        own.option('internal', { type: 'boolean', default: false, describe: 'Include internal topics' }),
       (argv) => inSession(argv, (session) => list(session, argv.internal)),
     )
     .command(
       'describe <name...>',
-      'Partitions with leaders, replicas and offsets, and settings',
+      'Show partitions, leaders, replicas, offsets and settings',
       (own) =>
         names(own).option('all-configs', { type: 'boolean', default: false, describe: 'Defaults too' }),
       (argv) => inSession(argv, (session) => describe(session, argv.name, argv.allConfigs)),
@@ -62,7 +63,7 @@ export function topicCommand(command: Argv): Argv {
             alias: ['r', 'replication-factor'],
             type: 'number',
             default: -1,
-            describe: 'Replicas of each partition',
+            describe: 'Replication factor',
             defaultDescription: "the broker's",
           })
           .option('config', {
@@ -76,7 +77,7 @@ export function topicCommand(command: Argv): Argv {
           .option('if-not-exists', {
             type: 'boolean',
             default: false,
-            describe: 'A topic that exists is no error',
+            describe: 'Do not fail if the topic already exists',
           }),
       (argv) => inSession(argv, (session) => create(session, argv)),
     )
@@ -91,36 +92,44 @@ export function topicCommand(command: Argv): Argv {
     )
     .command(
       'alter <name...>',
-      'Change settings of topics',
+      'Change topic settings',
       (own) => withChanges(names(own)),
       (argv) => inSession(argv, (session) => alter(session, argv)),
     )
     .command(
       'add-partitions <name...>',
-      'Give topics more partitions; records stay where they are',
+      'Add partitions to topics; existing records are not moved',
       (own) =>
         names(own)
-          .option('num', { alias: 'n', type: 'number', describe: 'So many more' })
-          .option('total', { alias: 'partitions', type: 'number', describe: 'So many altogether' })
+          .option('num', { alias: 'n', type: 'number', describe: 'Number of partitions to add' })
+          .option('total', {
+            alias: 'partitions',
+            type: 'number',
+            describe: 'New total number of partitions',
+          })
           .conflicts('num', 'total'),
       (argv) => inSession(argv, (session) => addPartitions(session, argv)),
     )
     .command(
       'trim <name>',
-      'Delete the records before a point',
+      'Delete the records before an offset or a time',
       (own) =>
         own
           .positional('name', { type: 'string', demandOption: true, describe: 'Topic' })
           .option('to', { alias: 'o', type: 'string', demandOption: true, describe: POINT_HELP })
-          .option('partitions', { alias: 'p', type: 'string', describe: 'Only these, as 0,2,5-7' }),
+          .option('partitions', {
+            alias: 'p',
+            type: 'string',
+            describe: 'Only these partitions, for example 0,2,5-7',
+          }),
       (argv) => inSession(argv, (session) => trim(session, argv)),
     )
-    .demandCommand(1, 'Name what to do, for instance: pyralog topic list') as Argv;
+    .demandCommand(1, 'Missing subcommand, for example: pyralog topic list') as Argv;
 }
 
 const changeOptions = {
   set: 'key=value; may be repeated',
-  delete: 'key, back to its default; may be repeated',
+  delete: 'key to reset to its default; may be repeated',
   append: 'key=value, for lists; may be repeated',
   subtract: 'key=value, for lists; may be repeated',
 } as const;
@@ -268,7 +277,7 @@ async function alter(
   const deletions = argv.delete.map((key): ConfigChange => ({ operation: 'delete', key, value: null }));
   const changes = [...pairs('set'), ...deletions, ...pairs('append'), ...pairs('subtract')];
   if (changes.length === 0)
-    throw new ArgumentError('Nothing to change: name --set, --delete, --append or --subtract');
+    throw new ArgumentError('Nothing to change: use --set, --delete, --append or --subtract');
   await eachTopic(session, argv.name, 'altered', (name) => alterTopic(session.cluster, name, changes));
 }
 
@@ -278,7 +287,7 @@ async function addPartitions(
 ): Promise<void> {
   const { num, total } = argv;
   if (num === undefined && total === undefined)
-    throw new ArgumentError('Say how many: --num, so many more, or --total, so many altogether');
+    throw new ArgumentError('Missing count: --num (partitions to add) or --total (the new total)');
   await eachTopic(session, argv.name, 'altered', async (name) => {
     const { partitions } = await session.cluster.topic(name);
     await createPartitions(session.cluster, name, total ?? partitions.length + num!);

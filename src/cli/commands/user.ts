@@ -18,36 +18,36 @@ export function userCommand(command: Argv): Argv {
     .usage('$0 user <what>')
     .command(
       'list',
-      'Users with a password',
+      'List SCRAM users',
       (own) => own,
       (argv) => inSession(argv, list),
     )
     .command(
       'add <name>',
-      'Add a user, who can log in from now on',
+      'Add a SCRAM user',
       (own) =>
         withPassword(own).option('mechanism', {
           choices: passwordMechanisms,
           array: true,
           nargs: 1,
-          describe: 'How the user may log in; may be repeated',
+          describe: 'SCRAM mechanism; may be repeated',
           defaultDescription: passwordMechanisms.join(' and '),
         }),
       (argv) => inSession(argv, (session) => add(session, argv)),
     )
     .command(
       'password <name>',
-      'Give a user another password',
+      'Change the password of a user',
       (own) => withPassword(own),
       (argv) => inSession(argv, (session) => change(session, argv)),
     )
     .command(
       'remove <name...>',
-      'Remove users; open connections stay',
+      'Remove users; their open connections are not closed',
       (own) => own.positional('name', { type: 'string', array: true, demandOption: true, describe: 'Users' }),
       (argv) => inSession(argv, (session) => remove(session, argv.name)),
     )
-    .demandCommand(1, 'Name what to do, for instance: pyralog user list') as Argv;
+    .demandCommand(1, 'Missing subcommand, for example: pyralog user list') as Argv;
 }
 
 const withPassword = <T>(command: Argv<T>) =>
@@ -55,12 +55,12 @@ const withPassword = <T>(command: Argv<T>) =>
     .positional('name', { type: 'string', demandOption: true, describe: 'User' })
     .option('password-file', {
       type: 'string',
-      describe: 'File with the password, - for standard input',
-      defaultDescription: 'you are asked',
+      describe: 'Read the password from this file; - is standard input',
+      defaultDescription: 'a prompt',
     })
     .option('password', {
       type: 'string',
-      describe: 'The password itself, which all users of this machine see',
+      describe: 'The password (visible to other users of this machine in the process list)',
     })
     .conflicts('password', 'password-file');
 
@@ -95,7 +95,7 @@ async function add(
   const { cluster } = session;
   if ((await known(cluster, argv.name)) !== null)
     throw new ArgumentError(
-      `User ${argv.name} exists: pyralog user password ${argv.name} gives another password`,
+      `User ${argv.name} already exists; change its password with pyralog user password ${argv.name}`,
     );
   await setPassword(cluster, argv.name, await newPassword(argv), argv.mechanism ?? passwordMechanisms);
   await tellResult(session, [argv.name], 'added');
@@ -139,12 +139,12 @@ async function tellResult(session: Session, users: readonly string[], result: st
 
 /** @throws ArgumentError */
 async function newPassword({ name, password, passwordFile }: OfUser): Promise<string> {
-  if (password === '') throw new ArgumentError('--password: there is no password in it');
+  if (password === '') throw new ArgumentError('--password: the password is empty');
   if (password !== undefined) return password;
   if (passwordFile !== undefined) return passwordIn('--password-file', passwordFile);
   if (process.stdin.isTTY !== true) return passwordIn('--password-file', '-');
   const typed = await typedPassword(`New password of ${name}: `, process.stdin);
-  if ((await typedPassword('The same again: ', process.stdin)) !== typed)
-    throw new ArgumentError('The passwords differ');
+  if ((await typedPassword('Repeat the password: ', process.stdin)) !== typed)
+    throw new ArgumentError('The passwords do not match');
   return typed;
 }

@@ -29,7 +29,7 @@ export function valueMistake(
     if (written === null || option.type === 'boolean') continue;
     if (text === null && !option.needsValue) continue;
     if (text === null) return `${written} needs a value`;
-    if (Array.isArray(value) && !option.isList) return `${written} is given more than once`;
+    if (Array.isArray(value) && !option.isList) return `${written} is specified more than once`;
     if (option.type !== 'number') continue;
     const numbers: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (fractions.includes(option.name)) {
@@ -53,10 +53,7 @@ export function explained(message: string, outline: Outline, words: readonly str
   };
   const rules: readonly (readonly [RegExp, (...parts: string[]) => string])[] = [
     [/^Unknown arguments?: (.*)$/, (names) => unknown(names!.split(', '), command, words)],
-    [
-      /^Not enough non-option/,
-      () => `something is missing: ${[...path.slice(0, -1), command.usage].join(' ')}`,
-    ],
+    [/^Not enough non-option/, () => `missing argument: ${[...path.slice(0, -1), command.usage].join(' ')}`],
     [/^Not enough arguments following: (.*)$/, (name) => `${written(name!)} needs a value`],
     [
       /^Missing required arguments?: (.*)$/,
@@ -64,7 +61,7 @@ export function explained(message: string, outline: Outline, words: readonly str
     ],
     [
       /^Arguments (\S+) and (\S+) are/,
-      (one, other) => `${written(one!)} and ${written(other!)} exclude each other`,
+      (one, other) => `${written(one!)} and ${written(other!)} cannot be combined`,
     ],
     [
       /^Invalid values:\s+Argument: (\S+), Given: (.*), Choices: (.*)/s,

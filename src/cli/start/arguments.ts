@@ -17,6 +17,7 @@ export interface StartArguments {
   readonly processes?: number | undefined;
   /** Serve `/test/…` on the admin port: '' for programs of this machine, `all` for others too. */
   readonly testControls?: string | undefined;
+  readonly logLevel?: string | undefined;
   /** Sets `as.version`. */
   readonly asVersion?: string | undefined;
   /** Path of a list of faults. */
@@ -33,61 +34,67 @@ export const startOptions = {
     type: 'string',
     array: true,
     nargs: 1,
-    describe: 'key=value, wins over the file; may be repeated',
+    describe: 'key=value; overrides the properties file; may be repeated',
   },
   host: {
     type: 'string',
-    describe: 'Address to listen on, for clients and for health checks',
-    defaultDescription: 'all addresses',
+    describe: 'Address to listen on, for clients and the admin port',
+    defaultDescription: 'all interfaces',
   },
   port: {
     type: 'number',
-    describe: 'Port for clients; 0 takes a free one',
+    describe: 'Client port; 0 picks a free one',
     defaultDescription: '9092',
   },
   'data-dir': {
     type: 'string',
-    describe: 'Directory of the data (log.dirs)',
-    defaultDescription: './data',
+    describe: 'Data directory (log.dirs)',
+    defaultDescription: './data; with a properties file, its log.dirs or /tmp/kafka-logs',
   },
   'admin-port': {
     type: 'number',
-    describe: 'Port for /livez, /readyz, /metrics and /version; 0 takes a free one, -1 none',
-    defaultDescription: '9644 without a properties file, none with one',
+    describe: 'Port for /livez, /readyz, /metrics and /version; 0 picks a free one, -1 turns it off',
+    defaultDescription: '9644; off with a properties file',
+  },
+  'log-level': {
+    type: 'string',
+    describe: 'Minimum level of log lines: debug, info, warn or error',
+    defaultDescription: '$PYRALOG_LOG_LEVEL, or info',
   },
   nodes: {
     type: 'number',
-    describe:
-      'So many brokers of one cluster in this process; node 0 has the port and DIR/0, each next one the next',
+    describe: 'Run N brokers in this process, on consecutive ports, with data in DIR/0, DIR/1, …',
   },
   processes: {
     type: 'number',
-    describe: 'As --nodes, but with a process for each broker and one copy of each record: to use more cores',
+    describe:
+      'Like --nodes, but with one process per broker and one replica per partition, to use more cores',
   },
   env: {
     type: 'string',
     // The option may stand alone.
     requiresArg: false,
-    describe: 'Take the variables of an image of Kafka: apache, confluent, bitnami or wurstmeister',
-    defaultDescription: 'found out from the variables',
+    describe:
+      'Read settings from the environment variables of a Kafka image: apache, confluent, bitnami or wurstmeister',
+    defaultDescription: 'off; without a value, the image is detected',
   },
   seed: {
     type: 'string',
     array: true,
     nargs: 1,
-    describe: 'File with topics, records and offsets of groups that are to be there; may be repeated',
+    describe: 'Load topics, records and group offsets from a JSON Lines file; may be repeated',
   },
   'test-controls': {
     type: 'string',
     requiresArg: false,
-    describe: 'Obey `pyralog test` on the admin port, from this machine or from all',
-    defaultDescription: 'from this machine',
+    describe: 'Accept `pyralog test` commands on the admin port, from loopback or from all addresses',
+    defaultDescription: 'off; without a value, loopback',
   },
   'as-version': {
     type: 'string',
-    describe: 'Serve the API versions and features of an older Kafka: 2.8, 3.9, 4.1 or 4.3',
+    describe: 'Offer only the API versions and features of an older Kafka: 2.8, 3.9, 4.1 or 4.3',
   },
-  faults: { type: 'string', describe: 'A YAML file of faults that clients are to meet, for tests' },
+  faults: { type: 'string', describe: 'Inject the faults in this YAML file, for tests' },
 } as const;
 
 const mayStandAlone: ReadonlySet<string> = new Set(['--env', '--test-controls']);
@@ -131,6 +138,7 @@ export function readPlainStart(words: readonly string[]): StartArguments | null 
     seed: lists.seed,
     testControls: given.get('test-controls'),
     faults: given.get('faults'),
+    logLevel: given.get('log-level'),
     asVersion: given.get('as-version'),
   };
 }

@@ -40,14 +40,15 @@ export function readConfigs(
   const host = options.host ?? /:\/\/\[?(.*?)\]?:-?\d+$/.exec(listener ?? '')?.[1] ?? '';
   if (!servesLoopback.test(host)) {
     const at = options.host === undefined ? `listeners=${listener}` : `--host ${host}`;
-    throw new UsageError(`${at} ${option}: nodes find each other at 127.0.0.1`);
+    throw new UsageError(`${at} ${option}: the nodes connect to each other at 127.0.0.1`);
   }
-  if (port === 0) throw new UsageError(`--port 0 ${option}: nodes find each other by ports that are known`);
+  if (port === 0)
+    throw new UsageError(`--port 0 ${option}: the nodes need fixed ports to connect to each other`);
   if (existsSync(join(dataDir, 'identity'))) {
-    const words = `${dataDir} has the data of a single broker, which ${option} does not take over`;
+    const words = `${dataDir} contains the data of a single broker, which ${option} does not use`;
     // Commands with --nodes have always started there.
-    if (processes !== undefined) throw new UsageError(`${words}: name another --data-dir`);
-    logger?.warn(`${words}: the nodes have their own in ${join(dataDir, '0')} and beside it`);
+    if (processes !== undefined) throw new UsageError(`${words}: choose another --data-dir`);
+    logger?.warn(`${words}: the nodes store theirs in ${join(dataDir, '0')} and its siblings`);
   }
   const ports = Array.from({ length: nodes }, (_, index) => port + index);
   const shared = file === null ? null : forLocalNodes(file, listener);
@@ -63,10 +64,10 @@ export function readConfigs(
 }
 
 function checkProcesses({ faults, nodes, testControls }: StartArguments): void {
-  if (nodes !== undefined) throw new UsageError('--processes --nodes: give one of them');
+  if (nodes !== undefined) throw new UsageError('--processes and --nodes cannot be combined');
   if (testControls === undefined && faults === undefined) return;
   const other = testControls === undefined ? '--faults' : '--test-controls';
-  throw new UsageError(`--processes ${other}: tests control the brokers of one process; use --nodes`);
+  throw new UsageError(`--processes ${other}: test controls need all brokers in one process; use --nodes`);
 }
 
 /** @param logger  null if another broker of this process logs the same. */
@@ -117,7 +118,7 @@ function readConfig(
   for (const warning of warnings) logger?.warn(named(warning));
   if (config === null) throw new UsageError(errors.map(named).join('\n'));
   if (withoutEffect.length > 0) {
-    logger?.info(`Settings of Kafka that have no effect here: ${withoutEffect.map(named).join(', ')}`);
+    logger?.info(`Kafka settings that have no effect in Pyralog: ${withoutEffect.map(named).join(', ')}`);
   }
   return { config, needsAdmin, named };
 }

@@ -14,18 +14,18 @@ export function containerSettings(
 ): Environment | null {
   if (name === undefined) return null;
   if (name !== '' && !isDialect(name))
-    throw new UsageError(`--env ${name}: expected ${Object.keys(dialects).join(', ')}, or nothing`);
+    throw new UsageError(`--env ${name}: expected ${Object.keys(dialects).join(', ')}, or no value`);
   if (config !== undefined)
-    throw new UsageError(`${config} beside --env: expected a properties file or the environment`);
+    throw new UsageError(`${config} cannot be combined with --env: use a properties file or the environment`);
   const variables = Object.entries(env).filter((pair): pair is [string, string] => pair[1] !== undefined);
   const environment = readEnvironment(
     { variables: new Map(variables), file: fileOrNull, isVolume, run: outputOf },
     name === '' ? null : name,
   );
   const { dialect, problems, unknown, warnings } = environment;
-  logger.info(`Settings come from the environment, as for the image of ${dialect}`);
+  logger.info(`Reading settings from the environment, with the conventions of the ${dialect} image`);
   for (const warning of warnings) logger.warn(warning);
-  if (unknown.length > 0) logger.warn(`Variables that name no setting are ignored: ${unknown.join(', ')}`);
+  if (unknown.length > 0) logger.warn(`Ignoring variables that match no setting: ${unknown.join(', ')}`);
   if (problems.length > 0) throw new UsageError(problems.join('\n'));
   const settings = new Map(environment.settings);
   const key = 'advertised.listeners';
@@ -69,7 +69,7 @@ const COMMAND_MS_MAX = 10_000;
 /** Scripts and test containers wait until one of these words of Kafka is in the log. */
 export const wordsOfStart = (nodeId: number): string =>
   [
-    `In the words of Kafka: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
+    `Kafka-compatible startup messages: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
     'Kafka Server started (kafka.server.KafkaRaftServer)',
     'Transitioning from RECOVERY to RUNNING',
   ].join('; ');

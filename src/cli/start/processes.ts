@@ -31,13 +31,18 @@ export const reportServing = (): void => void process.send!('serving', () => {})
 
 export class OtherProcesses {
   readonly #logger: Logger;
+  readonly #sink: Logger;
   readonly #failed: (error: Error) => void;
   readonly #running = new Set<ChildProcess>();
   #isStopping = false;
 
-  /** @param failed  A broker has ended before it served, so that another start would end in the same way. */
-  constructor(logger: Logger, failed: (error: Error) => void) {
+  /**
+   * @param sink    Receives the log lines of the other processes, which have applied their own log levels.
+   * @param failed  Called when a broker exits before it is ready; restarting it would fail in the same way.
+   */
+  constructor(logger: Logger, sink: Logger, failed: (error: Error) => void) {
     this.#logger = logger;
+    this.#sink = sink;
     this.#failed = failed;
   }
 
@@ -57,12 +62,13 @@ export class OtherProcesses {
         child.send('stop', () => {});
       });
     const codes = await Promise.all([...this.#running].map(stop));
-    if (codes.some((code) => code !== 0)) throw new Error('not every process has stopped in order');
+    if (codes.some((code) => code !== 0)) throw new Error('not every process shut down gracefully');
   }
 
   #start(index: number, serving: () => void): void {
     if (this.#isStopping) return;
     const logger = this.#logger.child({ node: index });
+    const sink = this.#sink.child({ node: index });
     const child = spawn(process.execPath, ownWords(), {
       argv0: process.argv0,
       env: { ...process.env, [INDEX_VARIABLE]: String(index) },
@@ -79,7 +85,7 @@ export class OtherProcesses {
     // A single broker starts without this module.
     const { createInterface } = require('node:readline') as typeof import('node:readline');
     for (const input of [child.stdout, child.stderr])
-      if (input) createInterface({ input }).on('line', (line) => passOn(line, logger));
+      if (input) createInterface({ input }).on('line', (line) => passOn(line, sink));
     child.once('message', () => {
       hasServed = true;
       logger.info({ pid: child.pid }, `Node ${index} is process ${child.pid}`);
@@ -88,9 +94,9 @@ export class OtherProcesses {
     child.once('close', (code, signal) => {
       this.#running.delete(child);
       if (this.#isStopping) return;
-      const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
-      if (!hasServed) return this.#failed(new UsageError(`Node ${index} has ended ${how} before it served`));
-      logger.warn(`Node ${index} has ended ${how}, and starts again`);
+      const how = signal === null ? `with code ${code}` : `on ${signal}`;
+      if (!hasServed) return this.#failed(new UsageError(`Node ${index} exited ${how} before it was ready`));
+      logger.warn(`Node ${index} exited ${how}; restarting it`);
       setTimeout(() => this.#start(index, serving), RESTART_MS);
     });
   }

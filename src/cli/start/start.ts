@@ -11,6 +11,7 @@ import { type AdminServer, startAdmin } from '../../http/server';
 import type { TestEndpoint } from '../../http/test-controls';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
 import type { Seeding } from '../../launch/seed/seeding';
+import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
 import { createLogger, type Logger } from '../../telemetry/logger';
 import { type LineTarget, standardOutput } from '../../telemetry/output';
 import { TestControls } from '../../test-controls/controls';
@@ -22,6 +23,7 @@ import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
 import { containerSettings, wordsOfStart } from './container-env';
 import { afterEachCollection, HeapGrowth } from './heap-growth';
+import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
@@ -52,13 +54,17 @@ export async function start(options: StartArguments): Promise<void> {
   tuneCollector();
   // The broker's own log levels, which clients may change, decide what is written.
   const output = standardOutput();
-  const logger = createLogger({ level: 'debug', readable: process.stdout.isTTY === true, target: output });
+  const sink = createLogger({ level: 'debug', readable: process.stdout.isTTY === true, target: output });
+  const levels = new LogLevels(sink);
+  const logger = levels.named(ROOT_LOGGER);
   const exit = exitAfter(output);
   let named = (message: string): string => message;
   const index = ownIndex();
-  const others = new OtherProcesses(logger, (error) => fail(error, logger, exit));
+  const others = new OtherProcesses(logger, sink, (error) => fail(error, logger, exit));
   const serving = stopWhenAsked(logger, exit, others);
   try {
+    const logLevel = logLevelOf(options.logLevel, process.env);
+    levels.setLevel(ROOT_LOGGER, logLevel);
     const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
     if (problem !== null) throw new UsageError(problem);
     const all = readConfigs(
@@ -80,9 +86,10 @@ export async function start(options: StartArguments): Promise<void> {
     const startAll = (seeds: Seeding | null, known: Partial<BrokerConfig> = {}): Promise<DirectoryBroker[]> =>
       Promise.all(
         configs.map(async ({ config }) => {
-          const own = configs.length === 1 ? logger : logger.child({ node: config.nodeId });
+          const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
           const options = {
             logger: own,
+            logLevel,
             beforeClients: seeds?.beforeClients,
             controls: controls ?? undefined,
           };
@@ -153,7 +160,7 @@ async function seedingOf(
 function controlsOf({ faults, testControls }: StartArguments, config: BrokerConfig): TestControls | null {
   if (testControls === undefined && faults === undefined) return null;
   if (!['', 'loopback', 'all', undefined].includes(testControls))
-    throw new UsageError(`--test-controls ${testControls}: expected nothing, loopback or all`);
+    throw new UsageError(`--test-controls ${testControls}: expected no value, loopback or all`);
   if (testControls !== undefined && config.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
   const controls = new TestControls();
@@ -221,7 +228,10 @@ function adminOf(
       logger.info(`Health and metrics on ${addressText(admin)}`);
     } catch (error) {
       if (isNeeded) fail(error, logger, exit);
-      else logger.info(`${(error as Error).message}; there is no admin port. --admin-port N takes another.`);
+      else
+        logger.info(
+          `${(error as Error).message}; the admin port is off. Choose another with --admin-port N.`,
+        );
     }
   };
   let opening: Promise<void> | null = null;
@@ -270,7 +280,7 @@ function stopWhenAsked(
   process.on('SIGINT', onSignal);
   process.on('SIGTERM', onSignal);
   // A service manager signals all processes, which is no second request.
-  if (ownIndex() > 0) obeyFirst(() => stop('Asked by node 0', 1, 'event'));
+  if (ownIndex() > 0) obeyFirst(() => stop('Requested by node 0', 1, 'event'));
   let watch: NodeJS.Timeout | undefined;
   if (isRunByNpm(process.env.npm_lifecycle_script)) {
     const parent = new ParentWatch(process.ppid);

@@ -36,7 +36,7 @@ function openListener(config: ListenerChoice, bound: readonly BoundListener[]): 
   const name = open.find((one) => one === config.interBrokerListenerName) ?? open[0];
   const found = bound.find((one) => one.name === name);
   if (found !== undefined) return found;
-  throw new SeedError('Seeds are left out: in a cluster they need a listener with the protocol PLAINTEXT');
+  throw new SeedError('Seed data was not loaded: in a cluster it needs a PLAINTEXT listener');
 }
 
 export class Seeding {
@@ -64,7 +64,7 @@ export class Seeding {
           : new SeedError(`Cannot read ${file}: ${(error as Error).message}`);
       }
       if (sizeBytes > SIZE_BYTES_MAX) {
-        const limit = `${SIZE_BYTES_MAX / 1024 / 1024} MiB in all, as seeds are read into memory`;
+        const limit = `${SIZE_BYTES_MAX / 1024 / 1024} MiB in total, because seed files are read into memory`;
         throw new SeedError(`${file}: expected ${limit}. Write larger amounts with pyralog produce`);
       }
     }
@@ -100,18 +100,20 @@ export class Seeding {
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
       const planted = await plant(cluster, this.#seeds, hasClients);
       this.#isDone = !hasClients;
-      this.#logger.info(`Seeds: ${wordsOf(planted)}`);
+      this.#logger.info(summaryOf(planted));
     } finally {
       await cluster.close();
     }
   }
 }
 
-/** `new are 3 topics, 1 offset`. */
-function wordsOf({ offsets, records, topics }: Planted): string {
+/** For example `Seeded 3 topics and 1 offset`. */
+function summaryOf({ offsets, records, topics }: Planted): string {
   const counts = Object.entries({ topic: topics, record: records, offset: offsets }).filter(
     ([, count]) => count > 0,
   );
-  const words = counts.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`);
-  return words.length === 0 ? 'all are there' : `new are ${words.join(', ')}`;
+  const parts = counts.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`);
+  const last = parts.pop();
+  if (last === undefined) return 'Seeded nothing: the data is already there';
+  return `Seeded ${parts.length === 0 ? last : `${parts.join(', ')} and ${last}`}`;
 }

@@ -116,7 +116,7 @@ function add(seeds: Seeds, words: string, bytes: Buffer, where: string, nowMs: n
     list.checksum = (Math.imul(list.checksum, 31) + murmur2(bytes)) >>> 0;
   } else {
     const other = seeds.topics.get(topic);
-    if (other !== undefined) throw new Error(`topic: ${topic} stands at ${other.where} too`);
+    if (other !== undefined) throw new Error(`topic: ${topic} is already defined at ${other.where}`);
     seeds.topics.set(topic, { ...topicOf(object), name: topic, where });
   }
 }
@@ -129,13 +129,13 @@ function topicOf(object: Readonly<Record<string, unknown>>): Omit<NewTopic, 'nam
   expectFields(object, ['topic', 'partitions', 'replicas', 'configs']);
   const { configs = {} } = object;
   if (typeof configs !== 'object' || configs === null || Array.isArray(configs))
-    throw new Error('configs: expected an object, as {"cleanup.policy":"compact"}');
+    throw new Error('configs: expected an object such as {"cleanup.policy":"compact"}');
   return {
     partitions: 'partitions' in object ? countIn(object, 'partitions', 1) : -1,
     replicationFactor: 'replicas' in object ? countIn(object, 'replicas', 1) : -1,
     configs: Object.entries(configs).map(([key, value]) => {
       if (!['string', 'number', 'boolean'].includes(typeof value))
-        throw new Error(`configs: ${key}: expected text, a number or a boolean`);
+        throw new Error(`configs: ${key}: expected a string, a number or a boolean`);
       return [key, String(value)] as const;
     }),
   };
@@ -160,12 +160,12 @@ function countIn(object: Readonly<Record<string, unknown>>, field: string, least
   const value = object[field];
   if (Number.isSafeInteger(value) && (value as number) >= least) return value as number;
   const found = value === undefined ? '' : `, not ${JSON.stringify(value)}`;
-  throw new Error(`${field}: expected a whole number from ${least} on${found}`);
+  throw new Error(`${field}: expected a whole number of at least ${least}${found}`);
 }
 
 function expectFields(object: Readonly<Record<string, unknown>>, known: readonly string[]): void {
   const unknown = Object.keys(object).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`${unknown}: there is no such field, only ${known.join(', ')}`);
+  if (unknown !== undefined) throw new Error(`${unknown}: unknown field; expected ${known.join(', ')}`);
 }
 
 /**
@@ -187,7 +187,9 @@ export function readTopicWords(seeds: Seeds, variable: string, text: string, sep
     const count = (field: string, value: string): number => {
       if (value === '') return -1;
       if (/^[1-9]\d{0,8}$/.test(value)) return Number(value);
-      throw new SeedError(`${variable}: ${word}: ${field}: expected a whole number from 1 on, not ${value}`);
+      throw new SeedError(
+        `${variable}: ${word}: ${field}: expected a whole number of at least 1, not ${value}`,
+      );
     };
     if (seeds.topics.has(name)) continue;
     seeds.topics.set(name, {

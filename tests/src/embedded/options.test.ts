@@ -11,31 +11,31 @@ test.each<[unknown]>([
 });
 
 test.each<[string, unknown, string | RegExp]>([
-  ['a mistyped name', { prot: 1 }, 'option prot: there is no such option; did you mean port?'],
+  ['a mistyped name', { prot: 1 }, 'option prot: unknown option; did you mean port?'],
   [
     'an unknown name',
     { partitions: 1 },
-    'option partitions: there is no such option; there are nodes, port, host, storage, config, log, seed, adminPort, testControls',
+    'option partitions: unknown option; valid options: nodes, port, host, storage, config, log, seed, adminPort, testControls',
   ],
   [
     'a key of the configuration',
     { 'num.partitions': 3 },
-    "option num.partitions: keys of a properties file belong into config: { 'num.partitions': … }",
+    "option num.partitions: broker settings belong in config: { 'num.partitions': … }",
   ],
   ['a port as text', { port: '9092' }, 'option port: "9092": expected a whole number from 0 to 65535'],
-  ['null', { host: null }, 'option host: null: expected an address or a name'],
+  ['null', { host: null }, 'option host: null: expected an address or a host name'],
   ['too many nodes', { nodes: 10 }, 'option nodes: 10: expected a whole number from 1 to 9'],
   ['an unknown level', { log: 'verbose' }, /^option log: "verbose": expected 'debug', .*, or a function$/],
   ['a list as configuration', { config: ['a=b'] }, /^option config: \["a=b"\]: expected an object/],
   [
     'a value that is missing',
     { config: { a: undefined } },
-    'config a: undefined: expected text, a number or a boolean',
+    'config a: undefined: expected a string, a number or a boolean',
   ],
   ['a size as text', { storage: { memoryBytesMax: '99999999' } }, /^option storage: /],
   ['a surplus field', { storage: { directory: 'data', sync: true } }, /^option storage: /],
-  ['a port alone', 9092, 'options: 9092: expected an object, as { port: 9092 }'],
-  ['null alone', null, 'options: null: expected an object, as { port: 9092 }'],
+  ['a port alone', 9092, 'options: 9092: expected an object such as { port: 9092 }'],
+  ['null alone', null, 'options: null: expected an object such as { port: 9092 }'],
 ])('%s is told', (_, options, problem) => {
   const problems = optionProblems(options);
   expect(problems).toHaveLength(1);

@@ -51,7 +51,7 @@ test('data of Kafka in the directory is named once, and stays', async () => {
   }
   expect(log.filter((line) => line.includes('Apache Kafka'))).toEqual([
     expect.stringContaining(
-      `warn Data directory ${directory} has data of Apache Kafka, which stays as it is`,
+      `warn Data directory ${directory} contains Apache Kafka's data, which is neither read nor changed`,
     ),
   ]);
   expect(readFileSync(join(directory, 'meta.properties'), 'utf8')).toBe('version=1');

@@ -42,7 +42,7 @@ test.each([false, true])('a loss is reported in the form of the other lines; rea
     () => room-- > 0,
   );
   expect(lines).toHaveLength(2);
-  expect(lines[0]).toContain('2 lines of the log were lost here');
+  expect(lines[0]).toContain('2 log lines were dropped here');
   expect(lines[1]).toContain('written');
   if (!readable) expect(JSON.parse(lines[0]!)).toMatchObject({ level: 40, lostLines: 2 });
 });

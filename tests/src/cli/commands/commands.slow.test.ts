@@ -99,7 +99,7 @@ test('a session: what each command prints and how it ends', async () => {
 test('a variable of the environment names the brokers of commands without -b', async () => {
   const child = startWith({ PYRALOG_BOOTSTRAP: broker.bootstrapServers }, 'health');
   const { code, stdout } = await finished(child);
-  expect([code, stdout]).toEqual([0, expect.stringContaining(`${broker.bootstrapServers} serves`)]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining(`${broker.bootstrapServers} is healthy`)]);
 });
 
 test('commands reach a broker that wants TLS and a login', async () => {

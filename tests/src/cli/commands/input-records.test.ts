@@ -90,6 +90,6 @@ test.each([
   ['{"value":"v","headers":[null]}', 'a header has no name'],
 ])('among records %s is refused with its line', (line, reason) => {
   expect(() => read(['{"value":"v"}', line], { json: true })).toThrow(
-    new RegExp(`^Line 2 is no record as consume --json prints it: .*${reason}`),
+    new RegExp(`^Line 2 is not a record in the format of consume --json: .*${reason}`),
   );
 });

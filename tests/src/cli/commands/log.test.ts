@@ -80,7 +80,7 @@ exit 2
 "
 `);
   expect(run('dump', directory, '--records', '--batches')).toMatchInlineSnapshot(`
-"pyralog: --batches, --records: only one of them
+"pyralog: --batches, --records: use only one of these options
 exit 2
 "
 `);

@@ -42,9 +42,7 @@ test('a password in a file ends before the end of its line', () => {
   writeFileSync(file, ' my secret \r\n');
   expect(passwordIn('--password-file', file)).toBe(' my secret ');
   writeFileSync(file, '\n');
-  expect(() => passwordIn('--password-file', file)).toThrow(
-    `--password-file ${file}: there is no password in it`,
-  );
+  expect(() => passwordIn('--password-file', file)).toThrow(`--password-file ${file}: the password is empty`);
   rmSync(folder, { recursive: true });
   expect(() => passwordIn('--password-file', file)).toThrow('ENOENT');
 });

@@ -67,7 +67,7 @@ test('formats: all words, escapes, and other text', () => {
   expect(recordFormat('%v')(record)).toEqual(record.value);
   expect(recordFormat('%K:%V;')({ ...record, key: null, value: null }).toString()).toBe('-1:-1;');
   for (const wrong of ['%x', 'a%', '%constructor'])
-    expect(() => recordFormat(wrong)).toThrow(/^--format: %.? is none of %v value/);
+    expect(() => recordFormat(wrong)).toThrow(/^--format: %.? is unknown; expected %v value/);
 });
 
 test('on a terminal values are text, and the format may have colours', () => {
@@ -146,7 +146,7 @@ test('pairs and partitions', () => {
   expect(parsePartitions('-p', '0, 2,5-7,2')).toEqual([0, 2, 5, 6, 7]);
   expect(parsePartitions('-p', undefined)).toBe(null);
   for (const wrong of ['1,x', '5-1', '0-99999999999'])
-    expect(() => parsePartitions('-p', wrong)).toThrow(`-p ${wrong}: expected numbers, as 0,2,5-7`);
+    expect(() => parsePartitions('-p', wrong)).toThrow(`-p ${wrong}: expected numbers such as 0,2,5-7`);
 });
 
 test('errors: one line for those with a code, the stack for others', () => {

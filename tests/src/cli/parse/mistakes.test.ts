@@ -36,7 +36,7 @@ test.each<[string, Record<string, unknown>, string | null]>([
   ['-p -1', { partitions: -1 }, null],
   ['-p', { partitions: -1 }, '-p needs a value'],
   ['-p --json', { partitions: -1, json: true }, '-p needs a value'],
-  ['-b a -b b', { bootstrap: ['a', 'b'] }, '-b is given more than once'],
+  ['-b a -b b', { bootstrap: ['a', 'b'] }, '-b is specified more than once'],
   ['--config a=b --config c=d', { config: ['a=b', 'c=d'] }, null],
 ])('%s', (line, argv, mistake) => {
   expect(valueMistake(outline, create(line), argv)).toBe(mistake);
@@ -55,14 +55,14 @@ test.each([
   [
     'Not enough non-option arguments: got 0, need at least 1',
     ['topic', 'create'],
-    'something is missing: pyralog topic create <name...>',
+    'missing argument: pyralog topic create <name...>',
   ],
   ['Not enough arguments following: config', create('--config'), '--config needs a value'],
   ['Missing required argument: to', create(''), '--to is missing'],
   [
     'Arguments config and json are mutually exclusive',
     create('--config a --json'),
-    '--config and --json exclude each other',
+    '--config and --json cannot be combined',
   ],
   [
     'Invalid values:\n  Argument: partitions, Given: "c", Choices: "a", "b"',

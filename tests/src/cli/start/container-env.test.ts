@@ -17,9 +17,9 @@ test('the commands of variables run, and one that fails is named without its wor
   const read = containerSettings({ override: [], env: '' }, env, lineLogger(lines));
   expect(read!.settings.get('advertised.listeners')).toBe('PLAINTEXT://queue-7:9092');
   expect(lines).toEqual([
-    'info Settings come from the environment, as for the image of wurstmeister',
+    'info Reading settings from the environment, with the conventions of the wurstmeister image',
     'warn RACK_COMMAND fails: exit code 3',
-    'warn Variables that name no setting are ignored: KAFKA_NUM_PARTITON',
+    'warn Ignoring variables that match no setting: KAFKA_NUM_PARTITON',
   ]);
 });
 
@@ -27,9 +27,9 @@ test('without --env the environment says nothing; an unknown dialect and a file 
   const read = (options: object) => () => containerSettings({ override: [], ...options }, {}, lineLogger());
   expect(read({})()).toBeNull();
   expect(read({ env: 'redhat' })).toThrow(
-    '--env redhat: expected apache, confluent, bitnami, wurstmeister, or nothing',
+    '--env redhat: expected apache, confluent, bitnami, wurstmeister, or no value',
   );
-  expect(read({ env: '', config: 'a.properties' })).toThrow('a.properties beside --env');
+  expect(read({ env: '', config: 'a.properties' })).toThrow('a.properties cannot be combined with --env');
 });
 
 test('the address of an image is for its own port', () => {

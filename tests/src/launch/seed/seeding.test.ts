@@ -90,13 +90,13 @@ test('seeds are there when the first client comes, and a second start changes no
   });
   expect(first.ends.reduce((sum, end) => sum + end, 0)).toBe(50);
   expect(Math.min(...first.ends)).toBeGreaterThan(0);
-  expect(log).toBe('info Seeds: new are 4 topics, 52 records, 1 offset');
+  expect(log).toBe('info Seeded 4 topics, 52 records and 1 offset');
   const [second, secondLog] = await withSeeds(lines, async (cluster) => ({
     ends: await endsOf(cluster, 'orders'),
     offsets: await offsetsOf(cluster),
   }));
   expect(second).toEqual({ ends: first.ends, offsets: [6] });
-  expect(secondLog).toBe('info Seeds: new are 1 topic');
+  expect(secondLog).toBe('info Seeded 1 topic');
 });
 
 /** The first character of each value, by partition. */
@@ -131,7 +131,7 @@ test('seeds are exempt from ACLs and connection limits', async () => {
     beforeClients: Seeding.of([{ topic: 'orders', value: 'one' }], lineLogger(log)).beforeClients,
   });
   await broker.stop();
-  expect(log.join('\n')).toContain('Seeds: new are 1 topic, 1 record');
+  expect(log.join('\n')).toContain('Seeded 1 topic and 1 record');
 });
 
 test('a start that is interrupted among its records is continued by the next one', async () => {
@@ -195,14 +195,14 @@ test('the brokers of a cluster have the same seeds, and they come once', async (
   const values = await valuesOf(cluster.port, 'a');
   await cluster.stop();
   expect(values).toEqual(['02468'.repeat(30), '13579'.repeat(30)]);
-  expect(log.filter((line) => !line.startsWith('info Seeds: '))).toEqual([]);
+  expect(log.filter((line) => !line.startsWith('info Seeded '))).toEqual([]);
 });
 
 test('seeds of a cluster that takes no client without certificate are left out', async () => {
   const protectedOnes = { ...plain, listeners: [{ name: 'PLAINTEXT', securityProtocol: 'SSL' }] };
   const address = { name: 'PLAINTEXT', host: '127.0.0.1', port: 1 };
   await expect(Seeding.of([], lineLogger()).afterStart(protectedOnes, [address])).rejects.toThrow(
-    'Seeds are left out: in a cluster they need a listener with the protocol PLAINTEXT',
+    'Seed data was not loaded: in a cluster it needs a PLAINTEXT listener',
   );
 });
 
@@ -222,9 +222,9 @@ test.each([1, 3])('a program gives seeds to its %d brokers', async (nodes) => {
   const wrong = [{ topic: 'a', partition: 3, value: '1' }, { topic: 'a' }];
   await expect(
     Broker.start({ nodes, seed: [wrong[1]!, { topic: 'b', offset: 1 } as never] }),
-  ).rejects.toThrow(/^seed\[1\]: offset: there is no such field/);
+  ).rejects.toThrow(/^seed\[1\]: offset: unknown field/);
   await expect(Broker.start({ nodes, seed: [...wrong, { topic: 'a', partitions: 1 }] })).rejects.toThrow(
-    /^seed\[2\]: topic: a stands at seed\[1\] too$/,
+    /^seed\[2\]: topic: a is already defined at seed\[1\]$/,
   );
   await expect(
     Broker.start({ nodes, seed: [{ topic: 'a', partitions: 1 }, wrong[0]!] }),

@@ -66,12 +66,12 @@ test('broken lines are named with file, line and field', () => {
     'a.jsonl:3: expected an object',
     'a.jsonl:4: topic: expected a name, not ""',
     'a.jsonl:5: topic: expected a name',
-    'a.jsonl:6: partitions: expected a whole number from 1 on, not 0',
-    'a.jsonl:7: partition_count: there is no such field, only topic, partitions, replicas, configs',
-    'a.jsonl:8: configs: cleanup.policy: expected text, a number or a boolean',
+    'a.jsonl:6: partitions: expected a whole number of at least 1, not 0',
+    'a.jsonl:7: partition_count: unknown field; expected topic, partitions, replicas, configs',
+    'a.jsonl:8: configs: cleanup.policy: expected a string, a number or a boolean',
     'a.jsonl:9: partition is no whole number',
-    'a.jsonl:10: offset: expected a whole number from 0 on',
-    'a.jsonl:11: topic: a stands at a.jsonl:1 too',
+    'a.jsonl:10: offset: expected a whole number of at least 0',
+    'a.jsonl:11: topic: a is already defined at a.jsonl:1',
   ]);
 });
 
@@ -102,6 +102,6 @@ test('topics of a variable', () => {
     ]);
   }
   expect(() => topicsIn('a:one:1')).toThrow(
-    'KAFKA_CREATE_TOPICS: a:one:1: partitions: expected a whole number from 1 on, not one',
+    'KAFKA_CREATE_TOPICS: a:one:1: partitions: expected a whole number of at least 1, not one',
   );
 });
