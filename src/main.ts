@@ -24,6 +24,7 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['group', 'List, describe and delete groups, and reset their offsets'],
   ['cluster', 'Show, grow, drain, balance, back up and recover a cluster'],
   ['user', 'List, add and remove users, and change their passwords'],
+  ['acl', 'List, add and remove ACLs'],
   ['produce <topic>', 'Write lines from standard input to a topic'],
   ['consume <topic...>', 'Print records from topics'],
   ['health', 'Check a broker: exit with 0 if it is healthy, otherwise with 1'],

@@ -1,5 +1,7 @@
 /** The brokers of one cluster: found through the bootstrap servers, connected on demand. */
 import {
+  DescribeClusterRequest,
+  DescribeClusterResponse,
   ErrorCode,
   FindCoordinatorRequest,
   FindCoordinatorResponse,
@@ -39,6 +41,8 @@ export interface ClusterView {
 
 export interface ClusterOptions extends ConnectionOptions {
   readonly bootstrap: readonly Address[];
+  /** The addresses are controller listeners (KIP-919). Controllers then stand in for brokers, and have no topics. */
+  readonly usesControllers?: boolean;
 }
 
 /** The first pause is short, since most causes are over at once. Each one is twice as long as the last. */
@@ -46,6 +50,7 @@ const RETRY_PAUSE_MS_MIN = 5;
 const RETRY_PAUSE_MS_MAX = 100;
 
 const metadataExchange = { request: MetadataRequest, response: MetadataResponse };
+const clusterExchange = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 const coordinatorExchange = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 
 export class Cluster {
@@ -72,11 +77,40 @@ export class Cluster {
     return this.#options.timeoutMs;
   }
 
+  get usesControllers(): boolean {
+    return this.#options.usesControllers === true;
+  }
+
+  /** A connection to any broker, or to the active controller. @throws BrokerConnectionError */
+  async any(): Promise<ClientConnection> {
+    if (!this.usesControllers) return this.#reachable();
+    const { brokers, controllerId } = await this.describeOnce([]);
+    const active = brokers.find(({ id }) => id === controllerId);
+    // Its advertised address may be unreachable from here; another controller forwards or rejects the request.
+    return active === undefined ? this.#reachable() : this.#connect(active).catch(() => this.#reachable());
+  }
+
+  /** The registered brokers, or the controllers. @throws RefusedError */
+  async endpoints(includeFencedBrokers = false) {
+    const response = await (await this.#reachable()).send(clusterExchange, {
+      includeClusterAuthorizedOperations: false,
+      endpointType: this.usesControllers ? 2 : 1,
+      includeFencedBrokers,
+    });
+    check(response.errorCode, 'Cluster', response.errorMessage);
+    const { brokers, clusterId, controllerId } = response;
+    return {
+      clusterId,
+      controllerId,
+      brokers: brokers.map(({ brokerId, ...rest }) => ({ id: brokerId, ...rest })),
+    };
+  }
+
   /**
    * A connection to the first bootstrap server that answers, or to another broker seen since; those that
    * failed before come last. @throws BrokerConnectionError of an attempt
    */
-  async any(): Promise<ClientConnection> {
+  async #reachable(): Promise<ClientConnection> {
     const failures = ({ host, port }: Address): number => this.#failures.get(`${host}:${port}`) ?? 0;
     const all = [...this.#options.bootstrap, ...this.#brokers];
     const first = this.#refusals % all.length;
@@ -101,6 +135,7 @@ export class Cluster {
    * @param topics  null: all topics.
    */
   async describe(topics: readonly string[] | null, allowAutoTopicCreation = false): Promise<ClusterView> {
+    if (this.usesControllers) return this.#describeControllers(topics);
     const connection = await this.any();
     const answer = await connection.send(metadataExchange, {
       topics: topics === null ? null : topics.map((name) => ({ name })),
@@ -112,7 +147,7 @@ export class Cluster {
       brokers: answer.brokers.map(({ nodeId, host, port, rack }) => ({ id: nodeId, host, port, rack })),
       topics: answer.topics.map((topic) => ({
         name: topic.name ?? '',
-        id: topicIdText(topic.topicId),
+        id: uuidText(topic.topicId),
         isInternal: topic.isInternal,
         errorCode: topic.errorCode,
         partitions: topic.partitions
@@ -127,6 +162,18 @@ export class Cluster {
           .sort((left, right) => left.index - right.index),
       })),
     };
+    this.#brokers = this.#view.brokers;
+    return this.#view;
+  }
+
+  async #describeControllers(topics: readonly string[] | null): Promise<ClusterView> {
+    if (topics?.length !== 0)
+      check(
+        ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
+        'Topics',
+        'Controllers do not describe topics; connect to a broker',
+      );
+    this.#view = { ...(await this.endpoints()), topics: [] };
     this.#brokers = this.#view.brokers;
     return this.#view;
   }
@@ -214,7 +261,7 @@ export class Cluster {
       try {
         return await operation();
       } catch (error) {
-        if (error instanceof BrokerConnectionError) this.forget();
+        if (error instanceof BrokerConnectionError || this.usesControllers) this.forget();
         const mayHelp =
           this.isReplaceable(error) ||
           (error instanceof RefusedError &&
@@ -265,7 +312,8 @@ export class Cluster {
   }
 }
 
-function topicIdText(uuid: string): string {
+/** A UUID in the 22 characters that Kafka's tools print. */
+export function uuidText(uuid: string): string {
   return Buffer.from(uuid.replaceAll('-', ''), 'hex').toString('base64url');
 }
 

@@ -9,3 +9,9 @@ export const securedListener: Readonly<Record<string, string>> = {
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
   'listener.name.sasl_ssl.plain.sasl.jaas.config': `${PLAIN} user_alice="secret";`,
 };
+
+/** An authorizer that lets unauthenticated clients do everything, so that they can manage ACLs. */
+export const authorizerSettings: Readonly<Record<string, string>> = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};

@@ -198,6 +198,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     'shares',
     'streams',
     'configs',
+    'admin',
     '.',
   ],
 };

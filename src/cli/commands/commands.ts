@@ -1,5 +1,6 @@
 /** All commands except `start`, by name. Loaded on demand, to keep `start` fast. */
 import type { Argv } from 'yargs';
+import { aclCommand } from './acl';
 import { certificatesCommand, runCertificates } from './certificates';
 import { clusterCommand } from './cluster';
 import { consumeCommand, runConsume } from './consume';
@@ -22,6 +23,7 @@ const commands: Readonly<Record<string, Command>> = {
   group: { declare: groupCommand, run: null },
   cluster: { declare: clusterCommand, run: null },
   user: { declare: userCommand, run: null },
+  acl: { declare: aclCommand, run: null },
   produce: { declare: produceCommand, run: runProduce },
   consume: { declare: consumeCommand, run: runConsume },
   certificates: { declare: certificatesCommand, run: runCertificates },

@@ -1,4 +1,5 @@
 /** Kafka's command line tools by name, each over the client of this project. Loaded on demand. */
+import { aclsTool } from './admin/acls';
 import { allGroupsTool } from './all-groups';
 import { brokerApiVersionsTool } from './broker-api-versions';
 import { clusterTool } from './cluster';
@@ -23,6 +24,7 @@ import { streamsGroupsTool } from './streams/streams-groups';
 import { topicsTool } from './topics/topics';
 
 const tools: Readonly<Record<string, Tool>> = {
+  'kafka-acls': aclsTool,
   'kafka-topics': topicsTool,
   'kafka-console-producer': consoleProducerTool,
   'kafka-console-consumer': consoleConsumerTool,

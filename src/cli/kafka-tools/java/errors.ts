@@ -54,6 +54,11 @@ export class JavaError extends Error {
   }
 }
 
+/** An error that Kafka's tools print as its message alone. */
+export class TerseError extends Error {
+  override readonly name = 'TerseError';
+}
+
 export const illegal = (message: string): JavaError =>
   new JavaError('java.lang.IllegalArgumentException', message);
 

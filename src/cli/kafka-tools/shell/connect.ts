@@ -80,16 +80,18 @@ export interface Connecting {
   readonly clientId: string;
   /** How long to wait for an answer. */
   readonly timeoutMs: number;
+  readonly usesControllers?: boolean;
 }
 
 /** @throws JavaError */
 export async function clusterOf(connecting: Connecting): Promise<Cluster> {
-  const { clientId, servers, settings, timeoutMs } = connecting;
+  const { clientId, servers, settings, timeoutMs, usesControllers = false } = connecting;
   return new Cluster({
     ...(await securityOf(settings)),
     bootstrap: parseServers(servers),
     clientId: settings.get('client.id') ?? clientId,
     timeoutMs,
+    usesControllers,
   });
 }
 
@@ -128,10 +130,14 @@ export async function awaitBroker(
 const ADMIN = 'org.apache.kafka.clients.NetworkClient';
 
 /** A cluster for administration, which is not asked yet. @throws JavaError */
-export async function adminOf(servers: string, settings: Settings): Promise<Cluster> {
+export async function adminOf(
+  servers: string,
+  settings: Settings,
+  usesControllers = false,
+): Promise<Cluster> {
   try {
     const timeoutMs = durationOf(settings, 'request.timeout.ms', 30_000);
-    return await clusterOf({ servers, settings, clientId: 'adminclient-1', timeoutMs });
+    return await clusterOf({ servers, settings, clientId: 'adminclient-1', timeoutMs, usesControllers });
   } catch (error) {
     throw new JavaError(
       'org.apache.kafka.common.KafkaException',

@@ -1,4 +1,5 @@
 /** Where a tool reads and writes. */
+import { LineSplitter } from '../../commands/lines';
 import { tell, write } from '../../commands/output';
 
 export interface Terminal {
@@ -35,4 +36,12 @@ export function logLine(level: 'WARN' | 'ERROR', text: string, source: string): 
 /** Cells as `%-10s` pads them, with one blank between. The last cell stays as it is, unless `width` has it. */
 export function padded(cells: readonly (string | number)[], widths: readonly number[]): string {
   return cells.map((cell, at) => String(cell).padEnd(widths[at] ?? 0)).join(' ');
+}
+
+/** The lines of standard input, read on demand. */
+export async function* inputLines(terminal: Terminal): AsyncGenerator<string, void> {
+  const splitter = new LineSplitter(Buffer.from('\n'));
+  const texts = (lines: readonly Uint8Array[]): string[] => lines.map((line) => Buffer.from(line).toString());
+  for await (const chunk of terminal.input) yield* texts(splitter.add(Buffer.from(chunk)));
+  yield* texts(splitter.end());
 }
