@@ -213,7 +213,7 @@ function sync(table: GroupTable, request: SyncGroup, answer: (synced: SyncedGrou
     return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   }
   // A member that has yet to give up partitions joins again by itself.
-  if (group.epoch > member.memberEpoch && member.state !== 'unrevoked') {
+  if (group.assignmentEpoch > member.memberEpoch && member.state !== 'unrevoked') {
     limitJoin(table, group, member);
     return refuse(ErrorCode.REBALANCE_IN_PROGRESS);
   }
@@ -240,7 +240,7 @@ function heartbeat(table: GroupTable, request: GroupHeartbeat): ErrorCode {
   if (typeof member === 'number') return member;
   timeouts.renewSession(table, group, member);
   const isBehind =
-    member.memberEpoch < group.epoch ||
+    member.memberEpoch < group.assignmentEpoch ||
     member.state === 'unrevoked' ||
     (member.state === 'unreleased' && !isWaiting(group, member));
   if (!isBehind) return ErrorCode.NONE;
