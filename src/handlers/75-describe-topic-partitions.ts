@@ -40,8 +40,9 @@ export const describeTopicPartitions: Handler<DescribeTopicPartitionsRequest, Re
     const seen = names.filter(isSeen);
     const response = page(seen, request, context);
     if (all || seen.length === names.length) return { response };
+    const allowed = new Set(seen);
     const refused = names
-      .filter((name) => !seen.includes(name))
+      .filter((name) => !allowed.has(name))
       .map((name) => failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     return { response: { ...response, topics: [...response.topics, ...refused] } };
   },

@@ -48,8 +48,9 @@ function split(topics: AskedTopics, context: RequestContext): Split {
     return needed === null || context.rights.may(...needed);
   };
   const allowed = topics.filter(isAllowed);
+  const allowedSet = new Set(allowed);
   const refused = topics
-    .filter((topic) => !allowed.includes(topic))
+    .filter((topic) => !allowedSet.has(topic))
     .map(({ name, partitionIndexes, topicId }) => ({
       name,
       topicId,
