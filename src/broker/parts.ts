@@ -33,8 +33,7 @@ import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { Scrubber } from '../partition/upkeep/scrubber';
 import { LogRuntime } from '../replicated/runtime';
-import type { Authorizer } from '../security/authorizer/authorizer';
-import type { AclRule } from '../security/authorizer/rules';
+import type { AclSet, Authorizer } from '../security/authorizer/authorizer';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { DelegationTokens } from '../security/sasl/delegation-tokens';
@@ -80,7 +79,7 @@ export class RegistrationError extends Error {
 const REGISTRATION_PAUSE_MS = 1_000;
 
 /** Until the metadata log is read, only super users may do anything. */
-const NO_ACLS: ReadonlyMap<string, AclRule> = new Map();
+const NO_ACLS: ReadonlyMap<string, never> = new Map();
 const NO_TOKENS: ReadonlyMap<string, DelegationToken> = new Map();
 
 export class BrokerParts {
@@ -217,7 +216,7 @@ export class BrokerParts {
     return this.#machine?.committedImage.users.get(user)?.credentials.get(mechanism);
   }
 
-  get acls(): ReadonlyMap<string, AclRule> {
+  get acls(): AclSet {
     return this.#machine?.committedImage.acls ?? NO_ACLS;
   }
 

@@ -1,5 +1,5 @@
 /** Finds rules of the authorizer as DescribeAcls and DeleteAcls describe them. */
-import type { AclFilter, AclImage } from './types';
+import type { AclFilter, AclImage, NewAcl } from './types';
 
 export const AclCode = {
   unknown: 0,
@@ -14,10 +14,24 @@ export const AclCode = {
 
 /** Highest codes that this version of Kafka knows. */
 const RESOURCE_TYPE_MAX = 7;
-const OPERATION_MAX = 14;
+const OPERATION_MAX = 15;
 
 export const isResourceType = (code: number): boolean => code > AclCode.any && code <= RESOURCE_TYPE_MAX;
 export const isOperation = (code: number): boolean => code > AclCode.any && code <= OPERATION_MAX;
+
+/** Equal for ACLs that differ only in their id. */
+export function aclKey(acl: NewAcl): string {
+  const { host, operation, patternType, permissionType, principal, resourceName, resourceType } = acl;
+  return JSON.stringify([
+    resourceType,
+    resourceName,
+    patternType,
+    principal,
+    host,
+    operation,
+    permissionType,
+  ]);
+}
 
 const isAny = (code: number): boolean => code === AclCode.any;
 

@@ -19,6 +19,12 @@ export const FIRST_RELEASE_LEVEL = 30;
 export const servesMoves = (features: ReadonlyMap<string, number>): boolean =>
   (features.get(METADATA_VERSION) ?? 0) >= METADATA_VERSION_LEVEL;
 
+/** Level of 4.4-IV1, which Kafka requires for CIDR ranges in ACLs. */
+const ACL_RANGES_LEVEL = 32;
+
+export const supportsAclRanges = (features: ReadonlyMap<string, number>): boolean =>
+  (features.get(METADATA_VERSION) ?? METADATA_VERSION_LEVEL) >= ACL_RANGES_LEVEL;
+
 export const UPGRADE_ADVICE =
   'The cluster still has the metadata.version of an older release. When all brokers run this one: pyralog cluster upgrade';
 

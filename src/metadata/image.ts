@@ -4,6 +4,7 @@ import { ResourceType } from '../config/config-entry';
 import { entityKey, type QuotaEntity, type QuotaImage } from '../quotas/entity';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
+import { aclKey } from './acl-filter';
 import { MetadataLogError } from './errors';
 import { PersistentMap } from './persistent-map';
 import type { MetadataRecord } from './records';
@@ -25,6 +26,8 @@ export interface ClusterImage extends MetadataImage {
   readonly resources: PersistentMap<ResourceImage>;
   readonly users: PersistentMap<UserImage>;
   readonly acls: PersistentMap<AclImage>;
+  /** The same ACLs by `aclKey`. */
+  readonly aclsByKey: PersistentMap<AclImage>;
   readonly quotas: PersistentMap<QuotaImage>;
   readonly tokens: PersistentMap<DelegationToken>;
 }
@@ -48,6 +51,7 @@ export function emptyImage(clusterId: string): ClusterImage {
     resources: PersistentMap.empty(),
     users: PersistentMap.empty(),
     acls: PersistentMap.empty(),
+    aclsByKey: PersistentMap.empty(),
     quotas: PersistentMap.empty(),
     tokens: PersistentMap.empty(),
     brokers: new Map(),
@@ -202,6 +206,7 @@ export class ImageEdit {
       resources: this.#doneResources(),
       users: this.#doneUsers(),
       acls: changed(this.#base.acls, this.#acls),
+      aclsByKey: this.#doneAclsByKey(),
       quotas: this.#doneQuotas(),
       tokens: changed(this.#base.tokens, this.#tokens),
     };
@@ -231,6 +236,16 @@ export class ImageEdit {
       else resources.set(key, resource);
     }
     return resources.done();
+  }
+
+  #doneAclsByKey(): ClusterImage['aclsByKey'] {
+    const changes = new Map<string, AclImage | null>();
+    for (const [id, acl] of this.#acls) {
+      const before = this.#base.acls.get(id);
+      if (before !== undefined && !changes.has(aclKey(before))) changes.set(aclKey(before), null);
+      if (acl !== null) changes.set(aclKey(acl), acl);
+    }
+    return changed(this.#base.aclsByKey, changes);
   }
 
   #doneUsers(): ClusterImage['users'] {

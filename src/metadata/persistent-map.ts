@@ -36,6 +36,15 @@ export class PersistentMap<V> implements ReadonlyMap<string, V> {
     return new MapEdit(this.#buckets, this.size, (buckets, size) => new PersistentMap(buckets, size));
   }
 
+  /** The entries that differ from `older`. Buckets that two versions share are skipped. */
+  *changesSince(older: ReadonlyMap<string, V>): Generator<[before: V | undefined, after: V | undefined]> {
+    if (!(older instanceof PersistentMap)) return yield* differences(older, this);
+    for (let at = 0; at < BUCKET_COUNT; at++) {
+      const [before, after] = [older.#buckets[at], this.#buckets[at]];
+      if (before !== after) yield* differences<V>(before, after);
+    }
+  }
+
   forEach(visit: (value: V, key: string, map: ReadonlyMap<string, V>) => void): void {
     for (const [key, value] of this) visit(value, key, this);
   }
@@ -108,6 +117,17 @@ export class MapEdit<V> {
       this.#buckets[at] = bucket;
     }
     return bucket;
+  }
+}
+
+function* differences<V>(
+  older: ReadonlyMap<string, V> | undefined,
+  newer: ReadonlyMap<string, V> | undefined,
+): Generator<[V | undefined, V | undefined]> {
+  for (const [key, before] of older ?? []) if (newer?.has(key) !== true) yield [before, undefined];
+  for (const [key, after] of newer ?? []) {
+    const before = older?.get(key);
+    if (before !== after) yield [before, after];
   }
 }
 

@@ -102,7 +102,7 @@ export interface AclImage {
   readonly patternType: number;
   /** `User:alice`, or `User:*` for all. */
   readonly principal: string;
-  /** An address, or `*`. */
+  /** An address, a CIDR range, or `*`. */
   readonly host: string;
   readonly operation: number;
   /** 2 deny, 3 allow. */

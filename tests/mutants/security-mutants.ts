@@ -102,8 +102,8 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     name: 'a rule that allows wins over one that denies',
     rule: 'rights are asked first',
     file: 'src/security/authorizer/rules.ts',
-    find: 'if (rule.permissionType === DENY) return { isAllowed: false, rule };',
-    replace: 'if (rule.permissionType === DENY) continue;',
+    find: 'if (denial !== null) return { isAllowed: false, rule: denial };',
+    replace: '',
     simulation: rules,
   },
   {

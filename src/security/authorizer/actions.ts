@@ -23,6 +23,7 @@ export const Operation = {
   idempotentWrite: 12,
   createTokens: 13,
   describeTokens: 14,
+  twoPhaseCommit: 15,
 } as const;
 
 /** The only name of a cluster. */
@@ -51,6 +52,7 @@ export const operationNames: Readonly<Record<number, string>> = {
   12: 'IDEMPOTENT_WRITE',
   13: 'CREATE_TOKENS',
   14: 'DESCRIBE_TOKENS',
+  15: 'TWO_PHASE_COMMIT',
 };
 
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs } = Operation;

@@ -5,8 +5,9 @@ import { type Principal, principalText, thisBroker } from '../principal';
 import { RefusedSettingError } from '../refused-setting';
 import { operationNames, Resource, resourceNames } from './actions';
 import { AllowedTopics } from './allowed-topics';
+import { hostOf } from './hosts';
 import { everyRight, type Rights } from './rights';
-import { type AclRule, type Client, hostOf, RuleBook } from './rules';
+import { type AclRule, type Client, RuleBook } from './rules';
 
 export interface Asker {
   readonly principal: Principal;
@@ -15,22 +16,30 @@ export interface Asker {
   readonly request: string;
 }
 
-export interface AuthorizerOptions {
-  readonly config: BrokerConfig;
-  /** Each line says who was refused what. */
-  readonly logger: Logger;
-  /** The rules at present. The same object stands for the same rules. */
-  rules(): ReadonlyMap<string, AclRule>;
+/** An immutable set of ACLs, by id. */
+export interface AclSet extends ReadonlyMap<string, AclRule> {
+  /** Without it, every change rebuilds the index. */
+  changesSince?(
+    older: ReadonlyMap<string, AclRule>,
+  ): Iterable<readonly [before: AclRule | undefined, after: AclRule | undefined]>;
 }
 
-const SERVED_CLASS = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+export interface AuthorizerOptions {
+  readonly config: BrokerConfig;
+  /** Gets one line for each denial. */
+  readonly logger: Logger;
+  /** The current ACLs; the same object as long as they do not change. */
+  rules(): AclSet;
+}
+
+const SUPPORTED_CLASS = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
 /** null: the settings name no authorizer, and every client may do everything. @throws RefusedSettingError */
 export function authorizerOf(options: AuthorizerOptions): Authorizer | null {
   const name = options.config.value('authorizer.class.name')?.trim() ?? '';
   if (name === '') return null;
-  if (name !== SERVED_CLASS)
-    throw new RefusedSettingError(`authorizer.class.name=${name}: only ${SERVED_CLASS} is served`);
+  if (name !== SUPPORTED_CLASS)
+    throw new RefusedSettingError(`authorizer.class.name=${name}: only ${SUPPORTED_CLASS} is supported`);
   return new Authorizer(options);
 }
 
@@ -38,9 +47,9 @@ export class Authorizer {
   readonly #options: AuthorizerOptions;
   readonly #superUsers: ReadonlySet<string>;
   readonly #isOpenWithoutRule: boolean;
-  #rules: ReadonlyMap<string, AclRule> | null = null;
+  #rules: AclSet = new Map();
   #book = new RuleBook([]);
-  /** Counts the books. */
+  /** Incremented when the ACLs change. */
   #edition = 0;
 
   constructor(options: AuthorizerOptions) {
@@ -50,7 +59,7 @@ export class Authorizer {
     this.#isOpenWithoutRule = config.bool('allow.everyone.if.no.acl.found');
   }
 
-  /** They follow changes of the rules, and may be kept. */
+  /** The result may be cached: it follows changes of the ACLs. */
   rightsOf(asker: Asker): Rights {
     if (asker.principal === thisBroker) return everyRight;
     const client: Client = {
@@ -78,18 +87,22 @@ export class Authorizer {
     };
   }
 
-  /** The rules are put in order when they are asked for the first time after a change. */
+  /** The first check after a change updates the index. */
   #currentBook(): RuleBook {
     const rules = this.#options.rules();
     if (rules !== this.#rules) {
-      this.#book = new RuleBook(rules.values());
+      if (rules.changesSince === undefined) this.#book = new RuleBook(rules.values());
+      for (const [before, after] of rules.changesSince?.(this.#rules) ?? []) {
+        if (before !== undefined) this.#book.remove(before);
+        if (after !== undefined) this.#book.add(after);
+      }
       this.#rules = rules;
       this.#edition++;
     }
     return this.#book;
   }
 
-  /** In Kafka's words, which programs look for. */
+  /** Kafka's format, which log parsers expect. */
   #log(
     { request }: Asker,
     { host, principal }: Client,

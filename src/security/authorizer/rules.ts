@@ -1,5 +1,9 @@
-/** The rules of an authorizer, and which of them decides. */
+/**
+ * An index of ACLs. The cost of adding one, removing one and deciding a request does not depend on how many there
+ * are: only the distinct lengths of name prefixes and of address ranges are iterated.
+ */
 import { Operation } from './actions';
+import { isRange, networkKey, parseAddress, parseRange } from './hosts';
 
 export interface AclRule {
   readonly resourceType: number;
@@ -23,117 +27,168 @@ export const ANY_PRINCIPAL = 'User:*';
 export interface Client {
   /** `User:alice` */
   readonly principal: string;
-  /** In the form that rules have, see `hostOf`. */
+  /** As `hostOf` returns it. */
   readonly host: string;
 }
 
 /** `null`: no rule names the resource. */
 export type Finding = { readonly isAllowed: boolean; readonly rule: AclRule | null } | null;
 
-interface OfType {
-  readonly literal: Map<string, AclRule[]>;
-  readonly prefixed: Map<string, AclRule[]>;
-  /** Different lengths of the prefixes: a name is looked up once for each. */
-  readonly prefixLengths: Set<number>;
+/** Rules that differ only in their resource pattern, by `patternKey`. Equivalent ranges share an entry. */
+type Patterns = Map<string, readonly AclRule[]>;
+
+/** The rules that apply to one client, operation and resource type. */
+interface Applicable {
+  readonly denying: readonly Patterns[];
+  readonly allowing: readonly Patterns[];
 }
-
-export class RuleBook {
-  readonly #types = new Map<number, OfType>();
-
-  constructor(rules: Iterable<AclRule>) {
-    for (const rule of rules) this.#add(rule);
-  }
-
-  /** As in Kafka one rule that denies wins, and rules for other clients deny too. */
-  decide(client: Client, operation: number, resourceType: number, name: string): Finding {
-    const ofType = this.#types.get(resourceType);
-    if (ofType === undefined) return null;
-    let isNamed = false;
-    let allowing: AclRule | null = null;
-    for (const rule of rulesFor(ofType, name)) {
-      isNamed = true;
-      if (!isOf(rule, client) || !covers(rule, operation)) continue;
-      if (rule.permissionType === DENY) return { isAllowed: false, rule };
-      allowing ??= rule;
-    }
-    return isNamed ? { isAllowed: allowing !== null, rule: allowing } : null;
-  }
-
-  /** May the client do this to any resource of the type, whether or not it exists? */
-  allowsAny(client: Client, operation: number, resourceType: number): boolean {
-    const ofType = this.#types.get(resourceType);
-    if (ofType === undefined) return false;
-    const names = (patterns: ReadonlyMap<string, readonly AclRule[]>, permission: number): string[] =>
-      [...patterns]
-        .filter(([, rules]) =>
-          rules.some(
-            (rule) =>
-              rule.permissionType === permission &&
-              isOf(rule, client) &&
-              (rule.operation === operation || rule.operation === Operation.all),
-          ),
-        )
-        .map(([name]) => name);
-    const denied = new Set(names(ofType.literal, DENY));
-    const deniedPrefixes = names(ofType.prefixed, DENY);
-    if (denied.has(ANY_NAME)) return false;
-    const isOpen = (name: string): boolean => !deniedPrefixes.some((prefix) => name.startsWith(prefix));
-    const allowed = names(ofType.literal, ALLOW);
-    if (allowed.includes(ANY_NAME)) return true;
-    return (
-      allowed.some((name) => !denied.has(name) && isOpen(name)) ||
-      names(ofType.prefixed, ALLOW).some((prefix) => isOpen(prefix))
-    );
-  }
-
-  #add(rule: AclRule): void {
-    const { patternType, resourceName, resourceType } = rule;
-    let ofType = this.#types.get(resourceType);
-    if (ofType === undefined) {
-      ofType = { literal: new Map(), prefixed: new Map(), prefixLengths: new Set() };
-      this.#types.set(resourceType, ofType);
-    }
-    if (patternType === PREFIXED) ofType.prefixLengths.add(resourceName.length);
-    const patterns = patternType === PREFIXED ? ofType.prefixed : ofType.literal;
-    const rules = patterns.get(resourceName);
-    if (rules === undefined) patterns.set(resourceName, [rule]);
-    else rules.push(rule);
-  }
-}
-
-function* rulesFor({ literal, prefixed, prefixLengths }: OfType, name: string): Iterable<AclRule> {
-  yield* literal.get(name) ?? [];
-  if (name !== ANY_NAME) yield* literal.get(ANY_NAME) ?? [];
-  for (const length of prefixLengths)
-    if (length <= name.length) yield* prefixed.get(name.slice(0, length)) ?? [];
-}
-
-const isOf = ({ host, principal }: AclRule, client: Client): boolean =>
-  (principal === client.principal || principal === ANY_PRINCIPAL) &&
-  (host === ANY_NAME || host === client.host);
 
 const { read, write, alter, alterConfigs, describe, describeConfigs } = Operation;
-/** Rights that include another one. A rule that denies them does not deny the other. */
+/** Operations whose ALLOW includes another one. A DENY for them does not deny the other. */
 const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
   [describe, [read, write, Operation.delete, alter]],
   [describeConfigs, [alterConfigs]],
 ]);
 
-const covers = (rule: AclRule, operation: number): boolean =>
-  rule.operation === Operation.all ||
-  rule.operation === operation ||
-  (rule.permissionType === ALLOW && impliedBy.get(operation)?.includes(rule.operation) === true);
+export class RuleBook {
+  /** By `subjectKey`. */
+  readonly #subjects = new Map<string, Patterns>();
+  /** These three count the rules that use each key. */
+  readonly #patterns = new Map<string, number>();
+  readonly #namePrefixLengths = new Map<number, number>();
+  readonly #rangePrefixLengths = new Map<number, number>();
+  /** By client, then by resource type and operation. Replaced after each change. */
+  #applicable: WeakMap<Client, Map<number, Applicable>> | null = null;
 
-/** An address in the form of Java, which rules have: IPv6 with all its eight numbers. */
-export function hostOf(address: string): string {
-  if (!address.includes(':')) return address;
-  const [plain = ''] = address.split('%');
-  const [head = '', tail] = plain.split('::');
-  const numbers = (part: string): string[] => (part === '' ? [] : part.split(':'));
-  const left = numbers(head);
-  const right = numbers(tail ?? '');
-  const zeros = tail === undefined ? 0 : Math.max(0, 8 - left.length - right.length);
-  return [...left, ...new Array<string>(zeros).fill('0'), ...right]
-    .map((number) => (number.includes('.') ? number : Number.parseInt(number, 16).toString(16)))
-    .join(':');
+  constructor(rules: Iterable<AclRule>) {
+    for (const rule of rules) this.add(rule);
+  }
+
+  add(rule: AclRule): void {
+    const [subject, pattern] = this.#count(rule, 1);
+    const patterns: Patterns = this.#subjects.get(subject) ?? new Map();
+    this.#subjects.set(subject, patterns.set(pattern, patterns.get(pattern)?.concat(rule) ?? [rule]));
+  }
+
+  /** @param rule  The object that was added. */
+  remove(rule: AclRule): void {
+    const [subject, pattern] = this.#count(rule, -1);
+    const patterns = this.#subjects.get(subject)!;
+    const others = patterns.get(pattern)!.filter((other) => other !== rule);
+    if (others.length > 0) patterns.set(pattern, others);
+    else patterns.delete(pattern);
+    if (patterns.size === 0) this.#subjects.delete(subject);
+  }
+
+  /** As in Kafka, a DENY wins, and a resource with rules only for other clients is denied too. */
+  decide(client: Client, operation: number, resourceType: number, name: string): Finding {
+    const keys = [
+      patternKey(resourceType, LITERAL, name),
+      patternKey(resourceType, LITERAL, ANY_NAME),
+      ...this.#prefixKeys(resourceType, name),
+    ].filter((key) => this.#patterns.has(key));
+    if (keys.length === 0) return null;
+    const { allowing, denying } = this.#applicableTo(client, operation, resourceType);
+    const denial = findRule(denying, keys);
+    if (denial !== null) return { isAllowed: false, rule: denial };
+    const rule = findRule(allowing, keys);
+    return { isAllowed: rule !== null, rule };
+  }
+
+  /** May the client do this to any resource of the type, whether or not it exists? Implied operations do not count. */
+  allowsAny(client: Client, operation: number, resourceType: number): boolean {
+    const { allowing, denying } = this.#applicableTo(client, operation, resourceType);
+    const wildcard = [patternKey(resourceType, LITERAL, ANY_NAME)];
+    if (findRule(denying, wildcard) !== null) return false;
+    for (const patterns of allowing) {
+      for (const [key, [rule]] of patterns) {
+        if (rule!.operation !== operation && rule!.operation !== Operation.all) break;
+        if (key === wildcard[0]) return true;
+        if (findRule(denying, [key, ...this.#prefixKeys(resourceType, rule!.resourceName)]) === null)
+          return true;
+      }
+    }
+    return false;
+  }
+
+  /** Updates the counts, and returns the rule's subject key and pattern key. */
+  #count(rule: AclRule, change: 1 | -1): readonly [string, string] {
+    const { host, operation, patternType, permissionType, principal, resourceName, resourceType } = rule;
+    this.#applicable = null;
+    const pattern = patternKey(resourceType, patternType, resourceName);
+    addCount(this.#patterns, pattern, change);
+    if (patternType === PREFIXED) addCount(this.#namePrefixLengths, resourceName.length, change);
+    // Earlier releases stored any host. An invalid range stays text, which equals no client's address.
+    const range = isRange(host) ? parseRange(host) : host;
+    if (typeof range !== 'string') addCount(this.#rangePrefixLengths, range.prefixLength, change);
+    const hostKey = typeof range === 'string' ? `=${host}` : networkKey(range, range.prefixLength);
+    return [subjectKey(resourceType, operation, permissionType, principal, hostKey), pattern];
+  }
+
+  #prefixKeys(resourceType: number, name: string): string[] {
+    const keys: string[] = [];
+    for (const length of this.#namePrefixLengths.keys())
+      if (length <= name.length) keys.push(patternKey(resourceType, PREFIXED, name.slice(0, length)));
+    return keys;
+  }
+
+  #applicableTo(client: Client, operation: number, resourceType: number): Applicable {
+    this.#applicable ??= new WeakMap();
+    const ofClient = this.#applicable.get(client) ?? new Map<number, Applicable>();
+    const cacheKey = resourceType * 256 + operation;
+    const cached = ofClient.get(cacheKey);
+    if (cached !== undefined) return cached;
+    const hostKeys = this.#hostKeysOf(client.host);
+    const lookUp = (permission: number, operations: readonly number[]): Patterns[] =>
+      operations.flatMap((one) =>
+        [client.principal, ANY_PRINCIPAL].flatMap((principal) =>
+          hostKeys.flatMap(
+            (hostKey) =>
+              this.#subjects.get(subjectKey(resourceType, one, permission, principal, hostKey)) ?? [],
+          ),
+        ),
+      );
+    const applicable = {
+      denying: lookUp(DENY, [operation, Operation.all]),
+      allowing: lookUp(ALLOW, [operation, Operation.all, ...(impliedBy.get(operation) ?? [])]),
+    };
+    this.#applicable.set(client, ofClient.set(cacheKey, applicable));
+    return applicable;
+  }
+
+  #hostKeysOf(host: string): string[] {
+    const keys = [`=${ANY_NAME}`, `=${host}`];
+    const address = parseAddress(host);
+    for (const length of this.#rangePrefixLengths.keys())
+      if (address !== null && length <= address.bits) keys.push(networkKey(address, length));
+    return keys;
+  }
+}
+
+const patternKey = (resourceType: number, patternType: number, name: string): string =>
+  `${resourceType} ${patternType} ${name}`;
+
+/** The length separates principal and host, which may both contain any character. */
+const subjectKey = (
+  type: number,
+  operation: number,
+  permission: number,
+  principal: string,
+  hostKey: string,
+) => [type, operation, permission, principal.length, principal, hostKey].join(' ');
+
+function addCount<Key>(counts: Map<Key, number>, key: Key, change: number): void {
+  const count = (counts.get(key) ?? 0) + change;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}
+
+function findRule(subjects: readonly Patterns[], keys: readonly string[]): AclRule | null {
+  for (const patterns of subjects) {
+    for (const key of keys) {
+      const rules = patterns.get(key);
+      if (rules !== undefined) return rules[0]!;
+    }
+  }
+  return null;
 }

@@ -55,3 +55,22 @@ test('with one, each rule succeeds or fails by itself, and counts at once', asyn
   expect(broker.broker.services.metadata.image.acls.size).toBe(1);
   expect(await asAlice(19, 7, { topics: [newTopic('a')] })).toMatchObject({ topics: [{ errorCode: 0 }] });
 });
+
+test('hosts are validated, and a range is enforced from its creation to its deletion', async () => {
+  const { asAlice, asBob } = await startWithAuthorizer();
+  const allow = ruleOf('allow alice create topic *');
+  const deny = { ...ruleOf('deny alice create topic *'), host: '0.0.0.0/0' };
+  const twoPhaseCommit = { ...ruleOf('allow alice write transactionalId x'), operation: 15 };
+  const creations = [allow, deny, twoPhaseCommit, { ...allow, host: '' }, { ...allow, host: 'a/99' }];
+  const { results } = (await asBob(30, 3, { creations })) as CreateAclsResponse;
+  expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0, 42, 42]);
+  const createTopic = (name: string) => asAlice(19, 7, { topics: [newTopic(name)] });
+  expect(await createTopic('a')).toMatchObject({ topics: [{ errorCode: 29 }] });
+  const filter = { resourceTypeFilter: 2, resourceNameFilter: '*', patternTypeFilter: 3, operation: 5 };
+  await asBob(31, 3, {
+    filters: [{ ...filter, principalFilter: 'User:alice', hostFilter: deny.host, permissionType: 2 }],
+  });
+  expect(await createTopic('a')).toMatchObject({ topics: [{ errorCode: 0 }] });
+  await asBob(30, 3, { creations: [deny] });
+  expect(await createTopic('b')).toMatchObject({ topics: [{ errorCode: 29 }] });
+});

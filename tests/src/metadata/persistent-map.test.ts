@@ -71,3 +71,16 @@ test('one change copies little of a large map', () => {
   expect(map.size).toBe(8000);
   expect(sharedMs).toBeLessThan(copyMs / 2);
 });
+
+test('changesSince yields exactly the added, replaced and removed values', () => {
+  const first = PersistentMap.empty<number>().edit();
+  for (let at = 0; at < 1_000; at++) first.set(`key-${at}`, at);
+  const older = first.done();
+  const second = older.edit();
+  second.set('new', -1);
+  second.set('key-1', -2);
+  second.delete('key-2');
+  const newer = second.done();
+  for (const base of [older, new Map(older)])
+    expect([...newer.changesSince(base)].map(String).sort()).toEqual([',-1', '1,-2', '2,']);
+});

@@ -1,4 +1,5 @@
-import { hostOf, RuleBook } from '../../../../src/security/authorizer/rules';
+import { hostOf } from '../../../../src/security/authorizer/hosts';
+import { RuleBook } from '../../../../src/security/authorizer/rules';
 import { ruleOf } from '../../../support/acls';
 
 const codes: Readonly<Record<string, number>> = { read: 3, write: 4, describe: 8 };
@@ -57,4 +58,49 @@ test('a rule for one address', () => {
     '0:0:0:0:0:0:0:1',
     'fe80:0:0:0:0:0:a:1',
   ]);
+});
+
+const withHost = (text: string, host: string) => {
+  const { resourcePatternType: patternType, ...rule } = ruleOf(text);
+  return { ...rule, patternType, host };
+};
+const aliceAt = (address: string) => ({ principal: 'User:alice', host: hostOf(address) });
+
+test.each([
+  [
+    '10.0.0.0/8',
+    ['10.0.0.0', '10.255.255.255', '::ffff:10.1.2.3'],
+    ['9.255.255.255', '11.0.0.0', '::10.0.0.1'],
+  ],
+  ['200.1.2.77/31', ['200.1.2.76', '200.1.2.77'], ['200.1.2.78']],
+  ['0.0.0.0/0', ['255.255.255.255', '::ffff:7f00:1'], ['::1']],
+  ['::/0', ['::1', 'fe80::1%eth0'], ['127.0.0.1', '::ffff:127.0.0.1']],
+  ['2001:DB8::5/33', ['2001:db8:7fff::1'], ['2001:db8:8000::']],
+  ['10.0.0.0/99', [], ['10.0.0.0']],
+  ['', [], ['10.0.0.0']],
+])('ALLOW and DENY for the host "%s" apply to %j and not to %j', (host, inside, outside) => {
+  const allowing = new RuleBook([withHost('allow alice write topic a', host)]);
+  const denying = new RuleBook([
+    withHost('allow * write topic a', '*'),
+    withHost('deny * all topic a*', host),
+  ]);
+  for (const address of [...inside, ...outside]) {
+    const [client, isInside] = [aliceAt(address), inside.includes(address)];
+    const results = [allowing, denying].flatMap((book) => [
+      book.decide(client, 4, 2, 'a')!.isAllowed,
+      book.allowsAny(client, 4, 2),
+    ]);
+    expect([address, ...results]).toEqual([address, isInside, isInside, !isInside, !isInside]);
+  }
+});
+
+test('removing a rule keeps an equivalent one, and removing the last leaves the resource without rules', () => {
+  const rules = ['10.0.0.0/8', '10.9.9.9/8'].map((host) => withHost('allow alice read topic a*', host));
+  const book = new RuleBook(rules);
+  const client = aliceAt('10.0.0.1');
+  expect(book.decide(client, 3, 2, 'ab')?.rule).toBe(rules[0]);
+  book.remove(rules[0]!);
+  expect(book.decide(client, 3, 2, 'ab')?.rule).toBe(rules[1]);
+  book.remove(rules[1]!);
+  expect([book.decide(client, 3, 2, 'ab'), book.allowsAny(client, 3, 2)]).toEqual([null, false]);
 });
