@@ -58,6 +58,39 @@ const linkBundles = {
   },
 };
 
+/** Makes the other bundles load `jose` from the one that `bundleJose` writes. */
+const linkJose = {
+  name: 'link-jose',
+  setup({ onResolve }) {
+    onResolve({ filter: /^jose$/ }, () => ({ path: './jose.js', external: true }));
+  },
+};
+
+/**
+ * jose is an ES module, which neither Jest nor Node before 20.19 can `require`, so the package has a CommonJS copy.
+ * The banner supplies the globals that test environments such as jsdom lack.
+ */
+function bundleJose(outdir) {
+  const license = readFileSync(join(dirname(require.resolve('jose/package.json')), 'LICENSE.md'), 'utf8');
+  const banner = `/*! jose\n${license}*/
+'use strict';
+const { atob } = require('node:buffer');
+const { webcrypto: crypto } = require('node:crypto');
+const { TextDecoder, TextEncoder } = require('node:util');`;
+  return build({
+    ...common,
+    packages: 'bundle',
+    write: false,
+    stdin: {
+      contents: "export { decodeProtectedHeader, errors, jwtVerify, UnsecuredJWT } from 'jose';",
+      resolveDir: root,
+    },
+    outfile: join(outdir, 'jose.js'),
+    inject: ['src/host/node/globals.ts'],
+    banner: { js: banner },
+  });
+}
+
 function writeIfChanged(path, contents) {
   if (existsSync(path) && readFileSync(path).equals(contents)) return;
   mkdirSync(dirname(path), { recursive: true });
@@ -90,8 +123,9 @@ async function buildCode(outdir) {
     supported: { 'dynamic-import': false },
     sourcemap: true,
     sourcesContent: false,
-    plugins: [linkBundles],
+    plugins: [linkJose, linkBundles],
   });
+  outputFiles.push(...(await bundleJose(outdir)).outputFiles);
   for (const { path, contents } of outputFiles) writeIfChanged(path, Buffer.from(contents));
 }
 

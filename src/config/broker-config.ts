@@ -2,6 +2,7 @@
 import type { JournalConfig } from '../../storage';
 import { addressCounts, checkBrokerTogether } from './broker-checks';
 import { brokerKeyRows } from './broker-keys';
+import { javaProperty } from './java-options';
 import {
   booleanValue,
   type ConfigKey,
@@ -12,7 +13,7 @@ import {
 } from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
 import { type ListenerConfig, parseListeners } from './listeners';
-import { ownKeys } from './own-keys';
+import { ALLOWED_URLS, ownKeys } from './own-keys';
 import { unservedProtections } from './protections';
 import { type ClusterConfig, parseCluster } from './quorum';
 import { sampleValues } from './sample-values';
@@ -146,6 +147,8 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   const layersGiven = [file ?? shipped, overrides];
   const layers = layersGiven.map((layer) => withNodeId(layer, errors));
   const merged = new Map(layers.flatMap((layer) => [...layer]));
+  const allowedUrls = javaProperty(sources?.variable('KAFKA_OPTS'), ALLOWED_URLS);
+  if (allowedUrls !== '' && !merged.has(ALLOWED_URLS)) merged.set(ALLOWED_URLS, allowedUrls);
   const { settings, problems } =
     sources === undefined ? { settings: merged, problems: [] } : fillVariables(merged, sources);
   errors.push(...problems);

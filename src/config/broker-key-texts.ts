@@ -223,6 +223,7 @@ offsets.topic.compression.codec Codec of the records of committed offsets.
 offsets.topic.num.partitions Partitions of the topic of committed offsets when it is created.
 offsets.topic.replication.factor Replicas of the topic of committed offsets, or as many as there are brokers.
 offsets.topic.segment.bytes Segment size of the topic of committed offsets.
+org.apache.kafka.sasl.oauthbearer.allowed.urls The JWKS URLs that may be used. If it is empty, all but http: URLs of other hosts are allowed.
 principal.builder.class Class that tells who a connection belongs to.
 process.roles Roles of this node: broker, controller, or both.
 producer.id.expiration.check.interval.ms Pause between searches for producers that may be forgotten.

@@ -3,6 +3,8 @@ import { type BrokerKeyRow, listElements } from './keys';
 
 export const DRAINED_BROKERS = 'cluster.drained.brokers';
 
+export const ALLOWED_URLS = 'org.apache.kafka.sasl.oauthbearer.allowed.urls';
+
 export const drainedBrokers = (value: string | null): readonly number[] =>
   listElements(value ?? '').map(Number);
 
@@ -15,6 +17,8 @@ export const ownKeys = [
   ['initial.scram.users', 'PASSWORD', null, '', 'read-only'],
   // A file with the users of SASL. Java's property of the same name; in KAFKA_OPTS it counts too.
   ['java.security.auth.login.config', 'STRING', null, '', 'read-only'],
+  // The JWKS URLs that may be used. In Kafka it is a Java system property; in KAFKA_OPTS it counts too.
+  [ALLOWED_URLS, 'LIST', '', '', 'read-only'],
   // Kafka's authorizer reads these two, which its own list of keys lacks.
   ['super.users', 'STRING', '', '', 'read-only'],
   ['allow.everyone.if.no.acl.found', 'BOOLEAN', 'false', '', 'read-only'],

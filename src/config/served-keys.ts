@@ -159,6 +159,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms',
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms',
   'sasl.oauthbearer.jwks.endpoint.url',
+  'sasl.oauthbearer.jwt.validator.class',
   'sasl.oauthbearer.sub.claim.name',
   'sasl.server.callback.handler.class',
   'sasl.server.max.receive.size',

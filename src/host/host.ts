@@ -147,8 +147,15 @@ export interface OwnersFiles {
 
 /** Requests of the broker to other services over HTTP. */
 export interface Web {
-  /** Calls `done` with the text of the page, or with an error, also for any status but 200. */
-  get(url: string, timeoutMs: number, done: (error: Error | null, text: string | null) => void): void;
+  /** Follows redirects. Calls `done` once, later, with the body or with an error, also for any status but 200. */
+  get(url: string, options: WebOptions, done: (error: Error | null, text: string | null) => void): void;
+}
+
+export interface WebOptions {
+  /** For the whole request, including redirects. */
+  readonly timeoutMs: number;
+  /** For `https:`. null: Node's defaults. */
+  readonly tls: TlsSettings | null;
 }
 
 export interface Host {

@@ -101,7 +101,7 @@ export class SimulatedMachine {
         watch: () => () => {},
       },
       web: {
-        get: (url, _timeoutMs, done) =>
+        get: (url, _options, done) =>
           void scheduler.after(1, lifetime, () => done(new Error(`no answer from ${url}`), null)),
       },
       codecs: codecsInTurns((run) => void scheduler.after(1, lifetime, run), {

@@ -33,13 +33,13 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   host: ['protocol/batch', 'storage'],
   // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.
   'host/node': ['protocol/batch', 'host', 'storage'],
-  config: ['protocol', 'protocol/batch', 'storage', 'host'],
+  config: ['protocol', 'protocol/batch', 'storage', 'host', 'text'],
   // Logs, counters, and the metrics that clients push.
   telemetry: ['protocol', 'protocol/batch', 'host', 'config', 'text'],
   // Client quotas and usage; the caller passes the time.
   quotas: [],
   // TLS, SASL and ACLs, for brokers and clients.
-  security: ground,
+  security: [...ground, 'text'],
   cluster: ground,
   partition: [...ground, 'cluster'],
   replicated: [...ground, 'partition'],
@@ -297,6 +297,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // Key stores of Java, and names in certificates.
   'jks-js': ['src/security/tls/'],
   'node-forge': ['src/security/tls/'],
+  jose: ['src/security/sasl/jwt.ts'],
   pino: ['src/telemetry/logger.ts'],
   'pino-pretty': ['src/telemetry/logger.ts'],
   re2js: ['src/coordinator/pattern.ts'],

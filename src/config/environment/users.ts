@@ -1,5 +1,6 @@
 /** Users with passwords: what images take from variables and mounted files for listeners with SASL. */
 import { firstUserText } from '../first-users';
+import { javaProperty } from '../java-options';
 import { listElements } from '../keys';
 import { IMAGE_FOLDER, listenersWith, valueOrFile } from './secrets';
 import { addSetting, type ContainerSources, type NamedSettings } from './variables';
@@ -8,9 +9,7 @@ export const LOGIN_FILE = 'java.security.auth.login.config';
 
 /** The file with users that Java is told of; '' without one. */
 export function loginFileOf({ variables }: ContainerSources): string {
-  const [, path = ''] =
-    /-Djava\.security\.auth\.login\.config=("[^"]*"|\S+)/.exec(variables.get('KAFKA_OPTS') ?? '') ?? [];
-  return path.replaceAll('"', '');
+  return javaProperty(variables.get('KAFKA_OPTS'), LOGIN_FILE);
 }
 
 interface User {

@@ -92,6 +92,12 @@ export function connectSecurely(
   return tls().connect(options, done);
 }
 
+/** For clients that connect by themselves, such as Node's HTTPS client. */
+export const clientOptions = (settings: TlsSettings): ConnectionOptions => ({
+  ...contextOptions(settings),
+  ...(settings.checksHostName ? {} : { checkServerIdentity: () => undefined }),
+});
+
 function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): SecureContextOptions {
   const [minVersion, highest] = versions;
   // Node leaves the suites of TLS 1.3 on if the list has none of them.

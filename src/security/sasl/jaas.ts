@@ -6,6 +6,7 @@ export interface LoginModule {
 }
 
 export const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
+export const OAUTH_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
 
 type Token = { readonly text: string; readonly isSign: boolean };
 

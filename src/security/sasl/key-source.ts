@@ -1,10 +1,13 @@
-/** The keys of an identity provider, from a file or an address, read again from time to time. */
-import type { Host, Timer } from '../../host/host';
+/** The key set of an identity provider, from a file or a URL, kept up to date. */
+import type { Host, Timer, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import { parseKeySet, type SigningKey } from './json-web-token';
+import { withoutUserInfo } from '../../text/url';
+import { parseKeySet, type SigningKey } from './key-set';
 
 export interface KeySourceOptions {
-  readonly url: string;
+  readonly url: URL;
+  /** For `https:`. null: Node's defaults. */
+  readonly tls: TlsSettings | null;
   readonly refreshMs: number;
   readonly retryMs: number;
   readonly retryMsMax: number;
@@ -13,42 +16,47 @@ export interface KeySourceOptions {
 }
 
 const TIMEOUT_MS = 10_000;
-/** A token with an unknown key may be signed by a new one; such tokens must not cause a request each. */
+/** A token with an unknown key triggers a refresh, but at most this often. */
 const EARLY_REFRESH_MS = 10_000;
+const SKIPPED_SHOWN_MAX = 5;
 
 export class KeySource {
   keys: readonly SigningKey[] = [];
   readonly #options: KeySourceOptions;
+  /** For the log. */
+  readonly #name: string;
   #timer: Timer | null = null;
   #unwatch: (() => void) | null = null;
   #isClosed = false;
   #failures = 0;
-  #askedMs = Number.NEGATIVE_INFINITY;
+  #requestedMs = Number.NEGATIVE_INFINITY;
+  #lastWarning = '';
 
   constructor(options: KeySourceOptions) {
     this.#options = options;
+    this.#name = withoutUserInfo(options.url.href);
   }
 
-  /** Until the first answer no key is known, and no token is accepted. @throws if a file cannot be read. */
+  /** No token is accepted until the first response arrives. @throws if a file cannot be read. */
   start(): void {
     const { host, url } = this.#options;
-    if (!url.startsWith('file:')) return this.#ask();
-    const path = decodeURIComponent(new URL(url).pathname);
-    this.keys = parseKeySet(host.files.read(path).toString());
+    if (url.protocol !== 'file:') return this.#fetch();
+    const path = decodeURIComponent(url.pathname);
+    this.#use(host.files.read(path).toString());
     this.#unwatch = host.files.watch(path, () => {
       try {
-        this.#take(host.files.read(path).toString());
+        this.#use(host.files.read(path).toString());
       } catch (error) {
-        this.#keep(error as Error);
+        this.#logFailure(error as Error);
       }
     });
   }
 
-  /** A token names a key that is not here. */
+  /** Call it when a token names a key that is not in the set. */
   missed(): void {
     const { host, url } = this.#options;
-    if (url.startsWith('file:') || host.monotonic.nowMs() - this.#askedMs < EARLY_REFRESH_MS) return;
-    this.#ask();
+    if (this.#isClosed || url.protocol === 'file:') return;
+    if (host.monotonic.nowMs() - this.#requestedMs >= EARLY_REFRESH_MS) this.#fetch();
   }
 
   close(): void {
@@ -57,32 +65,38 @@ export class KeySource {
     this.#unwatch?.();
   }
 
-  #ask(): void {
-    const { host, refreshMs, retryMs, retryMsMax, url } = this.#options;
+  #fetch(): void {
+    const { host, refreshMs, retryMs, retryMsMax, tls, url } = this.#options;
     this.#timer?.cancel();
-    this.#askedMs = host.monotonic.nowMs();
-    host.web.get(url, TIMEOUT_MS, (error, text) => {
+    this.#requestedMs = host.monotonic.nowMs();
+    host.web.get(url.href, { timeoutMs: TIMEOUT_MS, tls }, (error, text) => {
       if (this.#isClosed) return;
       try {
         if (error !== null) throw error;
-        this.#take(text!);
+        this.#use(text!);
         this.#failures = 0;
       } catch (problem) {
-        this.#keep(problem as Error);
+        if (this.#failures === 0) this.#logFailure(problem as Error);
         this.#failures++;
       }
       const pauseMs = this.#failures === 0 ? refreshMs : Math.min(retryMsMax, retryMs * 2 ** this.#failures);
       this.#timer?.cancel();
-      this.#timer = host.monotonic.after(pauseMs, () => this.#ask());
+      this.#timer = host.monotonic.after(pauseMs, () => this.#fetch());
     });
   }
 
-  #take(text: string): void {
-    this.keys = parseKeySet(text);
+  #use(text: string): void {
+    const { keys, skipped } = parseKeySet(text);
+    this.keys = keys;
+    const warning = skipped.slice(0, SKIPPED_SHOWN_MAX).join('; ');
+    if (warning !== '' && warning !== this.#lastWarning)
+      this.#options.logger.warn(`Some keys at ${this.#name} are not used: ${warning}`);
+    this.#lastWarning = warning;
   }
 
-  #keep({ message }: Error): void {
-    const { logger, url } = this.#options;
-    if (this.#failures === 0) logger.error(`The keys at ${url} cannot be read, those known stay: ${message}`);
+  #logFailure({ message }: Error): void {
+    this.#options.logger.error(
+      `The keys at ${this.#name} cannot be read; known keys stay in use: ${message}`,
+    );
   }
 }

@@ -1,19 +1,25 @@
 /** The SASL mechanisms of one listener, from the `sasl.*` keys and JAAS, as Kafka reads them. */
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue, integerValue, listElements } from '../../config/keys';
+import { integerValue, listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { Host } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { RefusedSettingError } from '../refused-setting';
 import type { TokenLogin } from './delegation-tokens';
 import type { Exchange } from './exchange';
-import { type LoginModule, optionsOf, PLAIN_MODULE, parseJaasFile, parseJaasLine } from './jaas';
-import { KeySource } from './key-source';
-import { OAuthBearerExchange, type TokenVerdict } from './oauth-bearer';
+import {
+  type LoginModule,
+  OAUTH_MODULE,
+  optionsOf,
+  PLAIN_MODULE,
+  parseJaasFile,
+  parseJaasLine,
+} from './jaas';
+import { OAuthBearerExchange } from './oauth-bearer';
+import { type OAuthValidator, oauthValidator } from './oauth-settings';
 import { plainExchange } from './plain';
 import { isScram, type ScramCredential, type ScramMechanism, scramMechanisms } from './scram';
 import { ScramExchange } from './scram-exchange';
-import { judgeToken, judgeUnsecuredToken, type TokenRules } from './token-rules';
 
 export interface Mechanism {
   begin(): Exchange;
@@ -52,21 +58,24 @@ export function mechanismsOf(listenerName: string, options: MechanismOptions): M
       `Listener ${listenerName}: ${what}; set sasl.enabled.mechanisms to some of ${servedMechanisms.join(', ')}`,
     );
   }
-  const sources: KeySource[] = [];
-  const byName = new Map<string, Mechanism>();
-  for (const name of new Set(names)) {
-    const value = settingOf(config, listenerName, name);
-    byName.set(name, {
-      begin: beginnerOf({ listenerName, name, value, sources }, options),
-      sessionMsMax: Math.max(0, integerValue(value('connections.max.reauth.ms') ?? '0')),
-    });
-  }
-  return {
-    byName,
-    close: () => {
-      for (const source of sources) source.close();
-    },
+  const validators: OAuthValidator[] = [];
+  const close = (): void => {
+    for (const validator of validators) validator.close();
   };
+  const byName = new Map<string, Mechanism>();
+  try {
+    for (const name of new Set(names)) {
+      const value = settingOf(config, listenerName, name);
+      byName.set(name, {
+        begin: beginnerOf({ listenerName, name, value, validators }, options),
+        sessionMsMax: Math.max(0, integerValue(value('connections.max.reauth.ms') ?? '0')),
+      });
+    }
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return { byName, close };
 }
 
 type Value = (key: string) => string | null;
@@ -82,16 +91,23 @@ interface Place {
   readonly listenerName: string;
   readonly name: string;
   readonly value: Value;
-  /** Gets what has to be closed. */
-  readonly sources: KeySource[];
+  /** Collects what has to be closed. */
+  readonly validators: OAuthValidator[];
 }
 
 function beginnerOf(place: Place, options: MechanismOptions): () => Exchange {
-  const { name, value } = place;
+  const { listenerName, name, value } = place;
+  if (name === OAUTHBEARER) {
+    const jaasOptions = oauthJaasOptions(place, options);
+    const validator = oauthValidator({ ...options, listenerName, value, jaasOptions });
+    place.validators.push(validator);
+    return () => new OAuthBearerExchange(validator.validate);
+  }
   const handler = value('sasl.server.callback.handler.class')?.trim() ?? '';
-  if (name === OAUTHBEARER) return bearerBeginner(place, handler, options);
   if (handler !== '')
-    throw new RefusedSettingError(`sasl.server.callback.handler.class=${handler}: classes are not loaded`);
+    throw new RefusedSettingError(
+      `sasl.server.callback.handler.class=${handler}: Java classes cannot be loaded`,
+    );
   if (isScram(name)) {
     const { credentialOf, host, tokenOf } = options;
     const secret = host.random.bytes(SECRET_BYTES);
@@ -130,103 +146,31 @@ export function loginModules(
       `Listener ${listenerName}: ${name} has no users; set ${key}, or java.security.auth.login.config to a JAAS file`,
     );
   }
-  const file = `java.security.auth.login.config=${path}`;
-  const sections = explained(file, () => parseJaasFile(host.files.read(path).toString()));
-  const own = `${listenerName.toLowerCase()}.KafkaServer`;
-  const found = sections.get(own) ?? sections.get('KafkaServer');
-  if (found === undefined) throw new RefusedSettingError(`${file}: it has neither ${own} nor KafkaServer`);
-  return found;
+  const found = sectionOfFile(listenerName, { config, host });
+  if (found !== undefined) return found;
+  throw new RefusedSettingError(
+    `java.security.auth.login.config=${path}: it has neither ${listenerName.toLowerCase()}.KafkaServer nor KafkaServer`,
+  );
 }
 
-const UNSECURED_CLASS =
-  'org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler';
-const SECURED_CLASSES: readonly string[] = [
-  'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler',
-  'org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler',
-];
-
-function bearerBeginner(place: Place, handler: string, options: MechanismOptions): () => Exchange {
-  const { brokerTime } = options.host;
-  const begin = (judge: (token: string, nowMs: number) => TokenVerdict) => () =>
-    new OAuthBearerExchange((token) => judge(token, brokerTime.nowMs()));
-  if (handler === UNSECURED_CLASS) {
-    const rules = unsecuredRules(loginModules(place, options)[0]!.options);
-    options.logger.warn(
-      `Listener ${place.listenerName}: OAUTHBEARER accepts unsecured tokens, with which a client may take any name`,
-    );
-    return begin((token, nowMs) => judgeUnsecuredToken(token, rules, nowMs));
-  }
-  if (handler !== '' && !SECURED_CLASSES.includes(handler))
-    throw new RefusedSettingError(`sasl.server.callback.handler.class=${handler}: classes are not loaded`);
-  const rules = tokenRules(place.value);
-  const source = keySource(place, options);
-  return begin((token, nowMs) => {
-    const verdict = judgeToken(token, source.keys, rules, nowMs);
-    if ('isKeyMissing' in verdict) source.missed();
-    return verdict;
-  });
+function sectionOfFile(
+  listenerName: string,
+  { config, host }: Pick<MechanismOptions, 'config' | 'host'>,
+): readonly LoginModule[] | undefined {
+  const path = config.value('java.security.auth.login.config')!.trim();
+  const read = () => parseJaasFile(host.files.read(path).toString());
+  const sections = explained(`java.security.auth.login.config=${path}`, read);
+  return sections.get(`${listenerName.toLowerCase()}.KafkaServer`) ?? sections.get('KafkaServer');
 }
 
-function keySource({ sources, value }: Place, { host, logger }: MechanismOptions): KeySource {
-  const key = 'sasl.oauthbearer.jwks.endpoint.url';
-  const url = value(key)?.trim() ?? '';
-  if (!/^(https?|file):/.test(url) || !URL.canParse(url)) {
-    throw new RefusedSettingError(
-      `${key}=${url}: OAUTHBEARER needs the keys that sign its tokens, at an address that begins with https: or file:`,
-    );
-  }
-  const numberOf = (name: string): number => integerValue(value(name)!);
-  const source = new KeySource({
-    url,
-    host,
-    logger,
-    refreshMs: numberOf('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
-    retryMs: numberOf('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
-    retryMsMax: numberOf('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
-  });
-  explained(`${key}=${url}`, () => source.start());
-  sources.push(source);
-  return source;
-}
-
-/** As in Kafka, tokens with any audience or issuer have to be allowed by name; one that is set counts in any case. */
-function tokenRules(value: Value): TokenRules {
-  const isAllowed = (key: string): boolean => booleanValue(value(key)!);
-  const audiences = listElements(value('sasl.oauthbearer.expected.audience') ?? '');
-  const issuer = value('sasl.oauthbearer.expected.issuer')?.trim() ?? '';
-  const takesAnyAudience = isAllowed('sasl.oauthbearer.allow.unverified.audience');
-  const takesAnyIssuer = isAllowed('sasl.oauthbearer.allow.unverified.issuer');
-  const missing = [
-    ...(audiences.length === 0 && !takesAnyAudience ? ['audience'] : []),
-    ...(issuer === '' && !takesAnyIssuer ? ['issuer'] : []),
-  ];
-  if (missing.length > 0) {
-    const keys = missing.map(
-      (what) => `sasl.oauthbearer.expected.${what}, or sasl.oauthbearer.allow.unverified.${what}=true`,
-    );
-    throw new RefusedSettingError(
-      `OAUTHBEARER does not know whose tokens to accept: set ${keys.join('; and ')}`,
-    );
-  }
-  return {
-    subjectClaim: value('sasl.oauthbearer.sub.claim.name')!,
-    audiences: audiences.length === 0 ? null : audiences,
-    issuer: issuer === '' ? null : issuer,
-    clockSkewMs: 1_000 * integerValue(value('sasl.oauthbearer.clock.skew.seconds')!),
-  };
-}
-
-function unsecuredRules(options: ReadonlyMap<string, string>) {
-  const option = (name: string, otherwise: string): string =>
-    options.get(`unsecuredValidator${name}`)?.trim() || otherwise;
-  return {
-    subjectClaim: option('PrincipalClaimName', 'sub'),
-    scopeClaim: option('ScopeClaimName', 'scope'),
-    requiredScopes: option('RequiredScope', '')
-      .split(/\s+/)
-      .filter((scope) => scope !== ''),
-    clockSkewMs: Number(option('AllowableClockSkewMs', '0')),
-  };
+/** OAUTHBEARER needs no login module. If the listener has one, its options configure the validator. */
+function oauthJaasOptions(place: Place, options: MechanismOptions): ReadonlyMap<string, string> {
+  const { config } = options;
+  const isSet = (key: string): boolean => (config.value(key)?.trim() ?? '') !== '';
+  if (isSet(listenerKey(place.listenerName, 'oauthbearer.sasl.jaas.config')))
+    return loginModules(place, options)[0]!.options;
+  if (!isSet('java.security.auth.login.config')) return new Map();
+  return optionsOf(sectionOfFile(place.listenerName, options) ?? [], OAUTH_MODULE);
 }
 
 function explained<T>(what: string, read: () => T): T {

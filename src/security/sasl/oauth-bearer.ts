@@ -1,57 +1,62 @@
-/** OAUTHBEARER (RFC 7628): the client shows a token of an identity provider. */
+/** OAUTHBEARER (RFC 7628): the client presents a token of an identity provider. */
 
-import { type Exchange, failed, nothing, type Step } from './exchange';
+import { type Deferred, type Exchange, failed, mapResult, nothing, type Step, shown } from './exchange';
 import { plainName } from './scram';
 
-/** Who the token is for and until when, or why it is not accepted. */
-export type TokenVerdict =
+/** Whom the token authenticates and until when, or why it is rejected. */
+export type TokenResult =
   | { readonly user: string; readonly endsMs: number }
   | {
       readonly reason: string;
       readonly missingScope?: string;
-      /** The key that signs the token may be a new one. */
+      /** The token may be signed with a key that the broker has not fetched yet. */
       readonly isKeyMissing?: true;
+      /** The validator itself failed. */
+      readonly isUnexpected?: true;
     };
+
+export type TokenValidator = (token: string) => TokenResult | Deferred<TokenResult>;
 
 const SEPARATOR = '\x01';
 const headerPattern = /^n,(?:a=((?:[^=,]|=2C|=3D)+))?,$/;
 const fieldPattern = /^([A-Za-z]+)=([\x20-\x7e\t\r\n]+)$/;
 const bearerPattern = /^bearer +([-_~+/.a-zA-Z0-9]+=*)$/i;
-/** With it the client says that it has read why its token was refused. */
-const acknowledged = 1;
 
 export class OAuthBearerExchange implements Exchange {
-  readonly #judge: (token: string) => TokenVerdict;
-  #refusal: Extract<Step, { kind: 'failed' }> | null = null;
+  readonly #validate: TokenValidator;
+  #failure: Step | null = null;
 
-  constructor(judge: (token: string) => TokenVerdict) {
-    this.#judge = judge;
+  constructor(validate: TokenValidator) {
+    this.#validate = validate;
   }
 
-  take(token: Buffer): Step {
-    if (this.#refusal !== null && token.length === 1 && token[0] === acknowledged) return this.#refusal;
-    const first = parseFirst(token.toString('utf8'));
+  take(message: Buffer): Step | Deferred<Step> {
+    // The client can only acknowledge an error (section 3.2.3). It gets no second attempt on this connection.
+    if (this.#failure !== null) return this.#failure;
+    const first = parseFirst(message.toString('utf8'));
     if (first === null) return failed('its first message is malformed');
     const bearer = bearerPattern.exec(first.fields.get('auth') ?? '');
     if (bearer === null) return failed('its first message has no token');
-    const verdict = this.#judge(bearer[1]!);
-    if ('reason' in verdict) return this.#refuse(verdict);
-    const { endsMs, user } = verdict;
-    const { authorizationId } = first;
+    return mapResult(this.#validate(bearer[1]!), (result: TokenResult) => this.#stepAfter(result, first));
+  }
+
+  #stepAfter(result: TokenResult, { authorizationId }: FirstMessage): Step {
+    if ('reason' in result) return this.#reject(result);
+    const { endsMs, user } = result;
     if (authorizationId !== '' && authorizationId !== user) {
-      const words = `Authentication failed: Client requested an authorization id (${authorizationId}) that is different from the token's principal name (${user})`;
-      return failed(words, words);
+      const message = `Authentication failed: Client requested an authorization id (${shown(authorizationId)}) that is different from the token's principal name (${shown(user)})`;
+      return failed(message, message);
     }
     return { kind: 'done', token: nothing, user, endsMs };
   }
 
-  /** The client is told why, answers that, and only then fails. */
-  #refuse({ missingScope, reason }: Extract<TokenVerdict, { reason: string }>): Step {
+  /** The client is sent the error, acknowledges it, and only then fails. */
+  #reject({ missingScope, reason }: Extract<TokenResult, { reason: string }>): Step {
     const message =
       missingScope === undefined
         ? '{"status":"invalid_token"}'
         : `{"status":"insufficient_scope", "scope":"${missingScope}"}`;
-    this.#refusal = { kind: 'failed', message, reason };
+    this.#failure = failed(reason, message);
     return { kind: 'goes-on', token: Buffer.from(message) };
   }
 }

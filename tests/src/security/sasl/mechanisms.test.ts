@@ -81,10 +81,10 @@ test('refuses what it would not protect', () => {
   "java.security.auth.login.config=/missing: no such file",
   "java.security.auth.login.config=/keys: expected the name of a section at the beginning",
   "listener.name.sasl_ssl.plain.sasl.jaas.config: expected ; at the end of m",
-  "sasl.server.callback.handler.class=com.example.Ldap: classes are not loaded",
+  "sasl.server.callback.handler.class=com.example.Ldap: Java classes cannot be loaded",
   "OAUTHBEARER does not know whose tokens to accept: set sasl.oauthbearer.expected.audience, or sasl.oauthbearer.allow.unverified.audience=true; and sasl.oauthbearer.expected.issuer, or sasl.oauthbearer.allow.unverified.issuer=true",
-  "sasl.oauthbearer.jwks.endpoint.url=: OAUTHBEARER needs the keys that sign its tokens, at an address that begins with https: or file:",
-  "sasl.server.callback.handler.class=com.example.Tokens: classes are not loaded",
+  "sasl.oauthbearer.jwks.endpoint.url=: OAUTHBEARER needs the https: or file: URL of the keys that sign its tokens",
+  "sasl.server.callback.handler.class=com.example.Tokens: Java classes cannot be loaded",
   "sasl.oauthbearer.jwks.endpoint.url=file:///missing: no such file",
 ]
 `);
@@ -128,3 +128,42 @@ test('an audience that is set is demanded also where others are allowed', async 
   expect([await outcomeFor('kafka'), await outcomeFor('other')]).toEqual(['done', 'goes-on']);
   close();
 });
+
+const URL_KEY = 'sasl.oauthbearer.jwks.endpoint.url';
+const ALLOWED = 'org.apache.kafka.sasl.oauthbearer.allowed.urls';
+const jwks = { ...bearer, ...known, [URL_KEY]: 'file:///keys' };
+
+test.each(['', own(''), own('oauthbearer.')])(
+  'a custom %ssasl.oauthbearer.jwt.validator.class is refused',
+  (prefix) => {
+    const key = `${prefix}sasl.oauthbearer.jwt.validator.class`;
+    expect(enabled({ ...jwks, [key]: 'com.example.Stricter' })).toMatch(
+      /Stricter: Java classes cannot be loaded/,
+    );
+    const builtIn = 'org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator';
+    expect(enabled({ ...jwks, [key]: builtIn })).toBe('OAUTHBEARER 0');
+  },
+);
+
+test.each([
+  ['http://idp.test/keys', '', /without TLS.*list the URL in/, 0],
+  ['http://127.0.0.1.test/keys', '', /without TLS/, 0],
+  ['http://idp.test/keys', 'file:///a,http://idp.test/keys', /^OAUTHBEARER 0$/, 1],
+  ['http://localhost:8080/keys', '', /^OAUTHBEARER 0$/, 1],
+  ['https://idp.test/keys', '', /^OAUTHBEARER 0$/, 0],
+  ['https://idp.test/keys', 'https://other.test/keys', /it is not listed in/, 0],
+])('the JWKS URL %s with the allow list %j', (url, allowed, expected, warnings) => {
+  const lines: string[] = [];
+  expect(enabled({ ...jwks, [URL_KEY]: url, [ALLOWED]: allowed }, lines)).toMatch(expected);
+  expect(lines.filter((line) => /^warn .* has no TLS/.test(line))).toHaveLength(warnings);
+});
+
+test.each(['http://me:SECRET@idp.test', 'http://me:SECRET@localhost', 'https://me:a/SECRET@idp.test'])(
+  'messages about the JWKS URL %s hide its password',
+  (url) => {
+    const lines: string[] = [];
+    const text = [enabled({ ...jwks, [URL_KEY]: url }, lines), ...lines].join();
+    expect(text).toContain('://[hidden]@');
+    expect(text).not.toContain('SECRET');
+  },
+);
