@@ -93,6 +93,11 @@ export class FrameReader {
     return this.filled - this.start;
   }
 
+  /** Size of the buffer that the reader holds, which it may share with other readers. */
+  get memorySizeBytes(): number {
+    return this.memory?.bytes.length ?? 0;
+  }
+
   readBuffer(): Uint8Array {
     assert(!this.closed);
     const pending = this.filled - this.start;

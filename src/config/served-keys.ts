@@ -119,6 +119,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'log.roll.ms',
   'log.segment.bytes',
   'log.segment.delete.delay.ms',
+  'max.connection.creation.rate',
   'max.connections',
   'max.connections.per.ip',
   'max.connections.per.ip.overrides',
@@ -199,7 +200,8 @@ export const servedKeys: ReadonlySet<string> = new Set([
 ]);
 
 /** Beginnings of the keys that one listener may have for itself. */
-const ofOneListener = /^(?:ssl\.|sasl\.|connections\.max\.reauth\.ms|connection\.failed\.authentication)/;
+const ofOneListener =
+  /^(?:ssl\.|sasl\.|connections\.max\.reauth\.ms|connection\.failed\.authentication|max\.connections$|max\.connection\.creation\.rate$)/;
 
 const known: ReadonlySet<string> = new Set(brokerKeyRows.map(([name]) => name));
 

@@ -2,10 +2,16 @@ import type { ApiVersionsRequest } from '../../protocol';
 import type { ConnectionFacts } from '../telemetry/counters';
 import type { StartedRequest } from './dispatch';
 
+const LENGTH_MAX = 128;
+
+/** Copied, because a slice would keep the whole string in memory. Valid names are ASCII. */
+const shortened = (text: string): string =>
+  text.length <= LENGTH_MAX ? text : Buffer.from(text.slice(0, LENGTH_MAX)).toString();
+
 /** How a client names itself in ApiVersions (KIP-511). null: not at all, or in a way that was refused. */
 export function softwareOf({ body, response }: StartedRequest): ConnectionFacts['software'] {
   const request = body as ApiVersionsRequest | null;
   const { errorCode } = response as { readonly errorCode: number };
   if (request === null || errorCode !== 0 || request.clientSoftwareName === '') return null;
-  return { name: request.clientSoftwareName, version: request.clientSoftwareVersion };
+  return { name: shortened(request.clientSoftwareName), version: shortened(request.clientSoftwareVersion) };
 }

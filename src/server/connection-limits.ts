@@ -1,23 +1,24 @@
-/** Counts connections and compares them with `max.connections`, `max.connections.per.ip` and its overrides. */
+/** Counts connections and compares them with the limits of their address, their listener and the broker. */
 import type { BrokerConfig } from '../config/broker-config';
-import type { BrokerServices } from '../handlers/handler';
+import { integerValue } from '../config/keys';
+import { listenerKey } from '../config/listener-keys';
+import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Network } from '../host/host';
+import { Rate } from '../quotas/rate';
 import type { Logger } from '../telemetry/logger';
 
-export interface ExceededLimit {
-  /** The limit with its key, as a line of the log ends. */
-  readonly text: string;
-  /** Of one address; otherwise of all connections. */
-  readonly isOfAddress: boolean;
-  /** Left out: as soon as it is certain that the client is no broker. */
-  readonly closesAfterMs?: number;
-}
+const RATE_KEY = 'max.connection.creation.rate';
+/** The default of the limits. */
+const UNLIMITED = 2 ** 31 - 1;
 
 export class ConnectionLimits {
   readonly #config: BrokerConfig;
   readonly #network: Network;
   readonly #logger: Logger;
   readonly #counts = new Map<string, number>();
+  readonly #listenerCounts = new Map<string, number>();
+  /** By the key of their limit. */
+  readonly #rates = new Map<string, Rate>();
   #total = 0;
   /** The overrides that `#byAddress` was made of. */
   #overrides: ReadonlyMap<string, number> | null = null;
@@ -30,32 +31,58 @@ export class ConnectionLimits {
     this.#resolveOverrides();
   }
 
-  get total(): number {
-    return this.#total;
-  }
-
-  /** The limit that one more connection from `address` would exceed, or null. */
-  exceededBy(address: string): ExceededLimit | null {
-    const { connectionsMax, connectionsPerAddressMax, connectionsPerAddressOverrides } = this.#config;
+  /** Describes the limit that one more connection from `address` would exceed; null if there is none. */
+  exceededByAddress(address: string): string | null {
+    const { connectionsPerAddressMax, connectionsPerAddressOverrides } = this.#config;
     // The overrides may change while the broker runs.
     if (connectionsPerAddressOverrides !== this.#overrides) this.#resolveOverrides();
-    const ofAddressMax = this.#byAddress.get(address) ?? connectionsPerAddressMax;
-    if ((this.#counts.get(address) ?? 0) >= ofAddressMax)
-      return { text: `max.connections.per.ip=${ofAddressMax} are open`, isOfAddress: true };
-    if (this.#total < connectionsMax) return null;
-    return { text: `max.connections=${connectionsMax} are open`, isOfAddress: false };
+    const countMax = this.#byAddress.get(address) ?? connectionsPerAddressMax;
+    return (this.#counts.get(address) ?? 0) < countMax ? null : `max.connections.per.ip=${countMax} are open`;
   }
 
-  add(address: string): void {
+  /** Describes the limit of the listener or the broker that one more connection would exceed; null if there is none. */
+  exceededByListener(listenerName: string): string | null {
+    const key = listenerKey(listenerName, 'max.connections');
+    const countMax = this.#limitOf(key);
+    if ((this.#listenerCounts.get(listenerName) ?? 0) >= countMax) return `${key}=${countMax} are open`;
+    const { connectionsMax } = this.#config;
+    return this.#total < connectionsMax ? null : `max.connections=${connectionsMax} are open`;
+  }
+
+  /** Counts a new connection towards the creation rates (KIP-612), and returns how long it must wait. */
+  creationDelayMs(listenerName: string, nowMs: number): number {
+    return Math.max(
+      this.#delayMs(RATE_KEY, nowMs),
+      this.#delayMs(listenerKey(listenerName, RATE_KEY), nowMs),
+    );
+  }
+
+  add({ listenerName, remoteAddress }: ConnectionInfo): void {
     this.#total++;
-    this.#counts.set(address, (this.#counts.get(address) ?? 0) + 1);
+    count(this.#counts, remoteAddress, 1);
+    count(this.#listenerCounts, listenerName, 1);
   }
 
-  remove(address: string): void {
+  remove({ listenerName, remoteAddress }: ConnectionInfo): void {
     this.#total--;
-    const left = this.#counts.get(address)! - 1;
-    if (left === 0) this.#counts.delete(address);
-    else this.#counts.set(address, left);
+    count(this.#counts, remoteAddress, -1);
+    count(this.#listenerCounts, listenerName, -1);
+  }
+
+  #limitOf(key: string): number {
+    const text = this.#config.value(key);
+    return text === null ? UNLIMITED : integerValue(text);
+  }
+
+  /** As in Kafka, a connection waits for at most one quota window. */
+  #delayMs(key: string, nowMs: number): number {
+    const limit = this.#limitOf(key);
+    if (limit === UNLIMITED) return 0;
+    const lengthMs = 1_000 * this.#config.int('quota.window.size.seconds');
+    const rate = this.#rates.get(key) ?? new Rate({ count: this.#config.int('quota.window.num'), lengthMs });
+    this.#rates.set(key, rate);
+    rate.add(1, nowMs);
+    return Math.min(lengthMs, rate.excessMs(limit, nowMs));
   }
 
   /** A host name stands for all its addresses. */
@@ -74,4 +101,10 @@ export class ConnectionLimits {
       });
     }
   }
+}
+
+function count(counts: Map<string, number>, key: string, change: number): void {
+  const changed = (counts.get(key) ?? 0) + change;
+  if (changed === 0) counts.delete(key);
+  else counts.set(key, changed);
 }

@@ -1,81 +1,53 @@
 /**
  * One client connection. Requests start in the order of their arrival, each when the ordered stage of the
- * previous one is over, and are answered in that order. Answers that are ready together are sent in one
+ * previous one is over, and their responses keep that order. Responses that are ready together are sent in one
  * write, right after the current callback: waiting for another turn of the event loop would add a tenth to
  * the time of a small request.
+ *
+ * Every method that the event loop calls catches its exceptions, and closes this connection only.
  */
-import { type Frame, FrameReader, FrameSizeError, peekApi } from '../../protocol';
+import { type Frame, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import type { Stream, StreamHandler } from '../host/host';
-import type { SaslDialogue, TokenAnswer } from '../security/listeners/session';
-import type { ConnectionFacts, RequestStages } from '../telemetry/counters';
+import { isAuthenticated, type SaslDialogue, type TokenAnswer } from '../security/listeners/session';
+import type { ConnectionFacts } from '../telemetry/counters';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
 import type { ServerContext } from './context';
-import { API_VERSIONS_KEY, type Dispatcher, RefusedRequestError, type StartedRequest } from './dispatch';
-import { describeInvalidFrame } from './foreign-protocol';
+import { API_VERSIONS_KEY, RefusedRequestError } from './dispatch';
+import { Inbox } from './inbox';
+import { errorText, logText } from './log-text';
+import { Outbox, type OutboxOwner } from './outbox';
 import { Pause } from './pause';
+import { elapsedUs, type Slot, slotOf } from './slot';
+import { TurnBudget } from './turn-budget';
+import type { PendingConnection } from './unauthenticated';
 
 export interface ConnectionContext extends ServerContext {
   /** Called once: the stream has ended, or belongs to another broker now. */
   connectionClosed(connection: Connection): void;
 }
 
-/** One request, from its frame until its answer is handed to the stream. */
-interface Slot extends RequestStages {
-  /** null for the slot that closes the connection, and once the answer is on its way. */
-  frame: Frame | null;
-  readonly arrivedMs: number;
-  /** -1 until the request has started. */
-  apiKey: number;
-  /** null until the request has started. */
-  request: StartedRequest | null;
-  /** null until the answer is ready; empty if none is sent (acks 0). */
-  buffers: readonly Uint8Array[] | null;
-  closesAfter: boolean;
-  startedUs: number;
-  handledUs: number;
-  readyUs: number;
-  sentUs: number;
-}
-
-/**
- * Limit on the bytes of answers that the socket has not taken yet. Above it no further request starts, so
- * that a slow reader uses little memory.
- */
-const unsentSizeBytesMax = 8 * 1024 * 1024;
+/** Limits on the memory of responses that the socket has not taken yet. Above them no further request starts. */
+const UNSENT_SIZE_BYTES_MAX = 8 * 1024 * 1024;
+const UNAUTHENTICATED_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
 
 /** A held connection that has sent more is no other broker, and is not read until it is admitted. */
-const helloSizeBytesMax = 4096;
+const HELLO_SIZE_BYTES_MAX = 4096;
 
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
 
-/** Grows when the client has logged in. A class, because V8 is slow to read an object literal with a getter. */
-class FrameLimit {
-  constructor(
-    private readonly context: ServerContext,
-    private readonly session: ConnectionInfo['session'],
-  ) {}
-
-  get frameSizeBytesMax(): number {
-    return Math.min(this.context.requestSizeBytesMax, this.session.requestSizeBytesMax);
-  }
-}
-
-export class Connection implements StreamHandler, ConnectionFacts {
+export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, PendingConnection {
   readonly info: ConnectionInfo;
   software: ConnectionFacts['software'] = null;
   lastActiveMs: number;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;
-  readonly #dispatcher: Dispatcher;
-  readonly #reader: FrameReader;
-  /** Requests that have not started. */
-  readonly #waiting: Slot[] = [];
-  /** Started requests, oldest first: the order of the answers. */
-  readonly #slots: Slot[] = [];
+  readonly #inbox: Inbox;
+  readonly #budget: TurnBudget;
+  readonly #outbox: Outbox;
   /** The last started request is still in its ordered stage. */
   #isOrdering = false;
   #isPaused = false;
@@ -83,19 +55,14 @@ export class Connection implements StreamHandler, ConnectionFacts {
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
   #isFlushPlanned = false;
-  /** `stream.end` was called: no more writes. */
-  #isEnded = false;
   #isClosed = false;
   #isEnding = false;
   /** A failed acks-0 produce or an invalid request closed the connection: later requests are dropped. */
   #isCut = false;
-  /**
-   * Why the data behind the waiting frames is not a frame. The waiting requests are served before the
-   * connection closes.
-   */
-  #invalidFrame: string | null = null;
-  #unsentSizeBytes = 0;
-  /** Nothing but a login has arrived: the next frame may be a hello. */
+  #isCloseLogged = false;
+  /** Counts towards the limits of unauthenticated connections. */
+  #isPending: boolean;
+  /** Only authentication requests have arrived: the next frame may be a hello. */
   #mayBeBroker = true;
   /** Takes over the stream if the client is another broker of the cluster. */
   #successor: StreamHandler | null = null;
@@ -112,17 +79,34 @@ export class Connection implements StreamHandler, ConnectionFacts {
     this.#stream = stream;
     this.info = info;
     this.#context = context;
-    this.#dispatcher = context.dispatcher;
-    this.#reader = new FrameReader(context.framePool, new FrameLimit(context, info.session));
+    this.#inbox = new Inbox(context, info.session, (frame) => this.#divert(frame));
+    this.#outbox = new Outbox(stream, context.counters, this);
+    this.#budget = new TurnBudget(context.host, () => this.begin());
+    this.#isPending = !this.isAuthenticated;
     this.lastActiveMs = context.host.monotonic.nowMs();
   }
 
+  /** The broker waits for the client, either to send a request or to read a response. */
   get isIdle(): boolean {
-    return this.#slots.length === 0 && this.#waiting.length === 0 && this.#unsentSizeBytes === 0;
+    return this.#outbox.count === 0 && (this.#inbox.count === 0 || this.#outbox.unsentSizeBytes > 0);
+  }
+
+  get isAuthenticated(): boolean {
+    return isAuthenticated(this.info.session);
+  }
+
+  get memorySizeBytes(): number {
+    return this.#inbox.memorySizeBytes + this.#outbox.unsentSizeBytes;
   }
 
   readBuffer(): Uint8Array {
-    return this.#successor === null ? this.#reader.readBuffer() : this.#successor.readBuffer();
+    if (this.#successor !== null) return this.#successor.readBuffer();
+    try {
+      return this.#inbox.readBuffer();
+    } catch (error) {
+      this.#fail(error);
+      return this.#context.framePool.landing;
+    }
   }
 
   onData(sizeBytes: number): void {
@@ -130,24 +114,28 @@ export class Connection implements StreamHandler, ConnectionFacts {
       this.#successor.onData(sizeBytes);
       return;
     }
-    if (this.#isClosed || this.#isCut || this.#invalidFrame !== null) return;
-    this.#lookAtClock();
+    if (this.#isClosed || this.#isCut || this.#inbox.invalidFrame !== null) return;
     try {
-      this.#reader.advance(sizeBytes);
-      for (let frame = this.#reader.next(); frame !== null; frame = this.#reader.next()) {
-        if (this.#mayBeBroker && this.#handOver(frame)) return;
-        this.#mayBeBroker &&= this.#isOfLogin(frame);
-        this.#context.inFlight.add(frame.buffer.length);
-        this.#waiting.push(slotOf(frame, this.lastActiveMs));
-        this.#context.counters.requestsWaiting++;
-      }
+      this.touch();
+      this.#inbox.advance(sizeBytes);
+      this.#fillInbox();
+      this.#startRequests();
+      this.#pauseIfFull();
     } catch (error) {
-      if (!(error instanceof FrameSizeError)) throw error;
-      this.#invalidFrame = describeInvalidFrame(error);
-      this.#stream.pauseReading();
+      this.#fail(error);
     }
-    this.#startRequests();
-    this.#pauseIfFull();
+  }
+
+  #fillInbox(): void {
+    this.#inbox.fill(this.lastActiveMs);
+    if (this.#inbox.invalidFrame !== null) this.#stream.pauseReading();
+  }
+
+  #divert(frame: Frame): boolean {
+    if (!this.#mayBeBroker) return false;
+    if (this.#handOver(frame)) return true;
+    this.#mayBeBroker = this.#isOfLogin(frame);
+    return false;
   }
 
   /**
@@ -157,22 +145,22 @@ export class Connection implements StreamHandler, ConnectionFacts {
   #handOver(frame: Frame): boolean {
     const { acceptPeer } = this.#context;
     if (!isHello(frame) || !acceptPeer || this.info.session.judge(HELLO_API_KEY) !== null) return false;
-    // A broker sends its hello when its login is answered, and nothing after it until that is answered.
-    if (this.#slots.length + this.#waiting.length + this.#reader.pendingSizeBytes > 0) return false;
+    // A broker sends its hello once it has authenticated, and then waits for the response.
+    if (this.#outbox.count + this.#inbox.count + this.#inbox.pendingSizeBytes > 0) return false;
     const hello = Buffer.from(frame.buffer);
     frame.release();
     if (!this.#context.isBroker(this.info)) {
       this.destroy();
       return true;
     }
-    this.#reader.close();
+    this.#inbox.close();
     this.#isClosed = true;
     this.#context.connectionClosed(this);
     this.#successor = acceptPeer(this.#stream, hello);
     return true;
   }
 
-  /** Other brokers log in before this one is open to clients, and without a place among them. */
+  /** Other brokers authenticate before this one is open to clients, and regardless of connection limits. */
   #isOfLogin({ buffer }: Frame): boolean {
     const { sasl } = this.info.session;
     if (sasl === null || sasl.takesBareTokens || !this.#context.acceptPeer || buffer.length < 4) return false;
@@ -183,45 +171,40 @@ export class Connection implements StreamHandler, ConnectionFacts {
   onClose(error: Error | null): void {
     this.#successor?.onClose(error);
     if (this.#isClosed) return;
-    if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE') this.#logEnd(error!.message);
+    if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
+      this.#logClose(error!.message);
     this.#isClosed = true;
     this.#pause?.cancel();
-    this.#reader.close();
-    this.#dropWaiting();
-    // Running requests keep their frames until they finish; their answers are dropped.
-    for (const { buffers, request } of this.#slots) {
-      if (buffers === null || request === null) continue;
-      this.#context.counters.answersWaiting--;
-      request.sent?.();
-    }
-    this.#slots.splice(0, this.#slots.length, ...this.#slots.filter((slot) => slot.buffers === null));
-    for (const slot of [...this.#slots]) slot.request?.cancelled?.();
-    this.#context.connectionClosed(this);
+    this.#inbox.close();
+    // Running requests keep their frames until they finish.
+    this.#outbox.close();
+    this.notify(() => this.#context.connectionClosed(this));
   }
 
-  /** There is a place for this connection: its requests may start. */
+  /** The connection is within the limits: its requests may start. */
   admit(): void {
     this.isHeld = false;
     this.begin();
   }
 
-  /** Called when the server opens: starts the requests that waited for it. */
+  /** Starts the requests that waited for the server to open, for a quota or for their turn. */
   begin(): void {
-    this.#lookAtClock();
-    this.#startRequests();
-    this.#resumeIfRoom();
+    this.touch();
+    this.proceed();
   }
 
-  /** Closes the connection after the requests that were read are answered. */
+  /** Closes the connection after the responses to the requests that were read. */
   end(): void {
     if (this.#isClosed || this.#isEnding) return;
     this.#isEnding = true;
     this.#stream.pauseReading();
-    if (this.#pause?.isOn) {
-      this.#pause.cancel();
-      this.begin();
-    }
-    this.#endIfDone();
+    this.#pause?.cancel();
+    this.begin();
+  }
+
+  abort(reason: string): void {
+    this.#logClose(reason);
+    this.destroy();
   }
 
   destroy(): void {
@@ -229,162 +212,163 @@ export class Connection implements StreamHandler, ConnectionFacts {
     this.onClose(null);
   }
 
-  #dropWaiting(): void {
-    this.#context.counters.requestsWaiting -= this.#waiting.length;
-    for (const { frame } of this.#waiting.splice(0)) this.#dropFrame(frame!);
-  }
-
-  #dropFrame(frame: Frame): void {
-    this.#context.inFlight.remove(frame.buffer.length);
-    frame.release();
+  proceed(): void {
+    if (this.#isClosed) return;
+    try {
+      this.#startRequests();
+      this.#resumeIfRoom();
+      if (this.#isEnding) this.#endIfDone();
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #startRequests(): void {
+    const inbox = this.#inbox;
     const isServed = this.#context.isOpen && !this.isHeld;
     while (
-      // A request that is answered at once may be the one that exceeds a quota.
+      inbox.count > 0 &&
       !this.#pause?.isOn &&
       !this.#isOrdering &&
-      !this.#isClosed &&
-      !this.#isCut &&
-      this.#waiting.length > 0 &&
-      (isServed || (this.#mayBeBroker && this.#isOfLogin(this.#waiting[0]!.frame!))) &&
-      this.#slots.length < this.#context.requestsPerConnectionMax &&
-      this.#unsentSizeBytes < unsentSizeBytesMax
+      !this.#budget.isSpent &&
+      (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
+      this.#outbox.count < this.#context.requestsPerConnectionMax &&
+      this.#outbox.unsentSizeBytes <
+        (this.#isPending ? UNAUTHENTICATED_UNSENT_SIZE_BYTES_MAX : UNSENT_SIZE_BYTES_MAX)
     ) {
-      this.#start(this.#waiting.shift()!);
+      this.#start(inbox.take());
+      if (inbox.count === 0 && inbox.hasBacklog) this.#fillInbox();
     }
-    if (
-      !isServed ||
-      this.#pause?.isOn ||
-      this.#invalidFrame === null ||
-      this.#isOrdering ||
-      this.#isCut ||
-      this.#waiting.length > 0
-    )
-      return;
-    this.#refuse(this.#invalidFrame, null);
+    if (this.#isPending) {
+      this.#isPending = !this.isAuthenticated;
+      this.#context.unauthenticated.update(this);
+    }
+    if (inbox.invalidFrame === null || inbox.count > 0 || this.#isCut || this.#isClosed) return;
+    if (!isServed || this.#pause?.isOn || this.#isOrdering) return;
+    this.#logClose(inbox.invalidFrame);
+    this.#reject(slotOf(null, 0));
   }
 
   #start(slot: Slot): void {
-    const frame = slot.frame!;
-    let request: StartedRequest;
-    this.#context.counters.requestsWaiting--;
-    slot.startedUs = this.#sinceUs(slot);
+    slot.startedUs = elapsedUs(slot, this.lastActiveMs);
     const { sasl } = this.info.session;
-    if (sasl?.takesBareTokens === true) {
-      this.#takeToken(slot, sasl);
-      return;
-    }
     try {
-      request = this.#dispatcher.start(frame, this.info);
+      if (sasl?.takesBareTokens === true) return this.#takeToken(slot, sasl);
+      slot.request = this.#context.dispatcher.start(slot.frame!, this.info);
     } catch (error) {
-      if (!(error instanceof RefusedRequestError)) throw error;
-      this.#refuse(error.message, frame);
-      return;
+      if (error instanceof RefusedRequestError) this.#logClose(error.message);
+      else this.#logError(error);
+      return this.#reject(slot);
     }
-    slot.request = request;
-    slot.apiKey = request.api.key;
-    this.#lookAtClock();
-    slot.handledUs = this.#sinceUs(slot);
-    if (slot.apiKey === API_VERSIONS_KEY) this.software = softwareOf(request) ?? this.software;
-    this.#slots.push(slot);
+    const { request } = slot;
     const { response, ordered } = request;
-    if (!(response instanceof Promise)) {
-      this.#finish(slot, response);
-      return;
-    }
-    const answered = response.then(
+    slot.apiKey = request.api.key;
+    this.touch();
+    slot.handledUs = elapsedUs(slot, this.lastActiveMs);
+    this.#budget.spend(slot.handledUs - slot.startedUs);
+    this.#outbox.add(slot);
+    const throttleTimeMs = this.#context.quotas.isActive && !this.#isPending ? this.#charge(slot) : 0;
+    if (!(response instanceof Promise)) return this.#finish(slot, response, throttleTimeMs);
+    const finished = response.then(
       (value) => {
-        this.#lookAtClock();
-        this.#finish(slot, value);
+        this.touch();
+        this.#finish(slot, value, throttleTimeMs);
       },
       (error: unknown) => {
-        this.#lookAtClock();
-        this.#finish(slot, this.#dispatcher.failed(request, error));
+        this.touch();
+        this.#finish(slot, this.#context.dispatcher.failed(request, error), throttleTimeMs);
       },
     );
     if (ordered === 'now') return;
     this.#isOrdering = true;
-    (ordered ?? answered).then(this.#onOrdered, this.#onOrdered);
+    (ordered ?? finished).then(this.#onOrdered, this.#onOrdered);
   }
 
-  /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no answer. */
+  /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no response. */
   #takeToken(slot: Slot, sasl: SaslDialogue): void {
-    const result = sasl.authenticate(Buffer.from(slot.frame!.buffer));
-    this.#dropFrame(slot.frame!);
-    slot.frame = null;
-    this.#slots.push(slot);
-    if (typeof result !== 'function') {
-      this.#sendToken(slot, sasl, result);
-      return;
-    }
+    const step = sasl.authenticate(Buffer.from(slot.frame!.buffer));
+    this.#inbox.release(slot);
+    this.#outbox.add(slot);
+    this.#budget.spend(0);
+    if (typeof step !== 'function') return this.#finishToken(slot, step, sasl.failureDelayMs);
     this.#isOrdering = true;
-    result((answer) => {
-      if (this.#isClosed) return;
-      this.#sendToken(slot, sasl, answer);
-      this.#onOrdered();
-    });
+    this.notify(() =>
+      step((result) => {
+        this.notify(() => this.#finishToken(slot, result, sasl.failureDelayMs));
+        this.#onOrdered();
+      }),
+    );
   }
 
-  #sendToken(slot: Slot, sasl: SaslDialogue, { failure, token }: TokenAnswer): void {
-    if (failure !== null) {
-      this.#logEnd(failure);
-      this.#cut(slot);
-      this.#context.host.monotonic.after(sasl.failureDelayMs, () => {
-        slot.buffers = [];
-        this.#planFlush();
-      });
-      return;
+  #finishToken(slot: Slot, { failure, token }: TokenAnswer, failureDelayMs: number): void {
+    if (this.#isClosed) return;
+    if (failure === null) {
+      const size = Buffer.alloc(4);
+      size.writeInt32BE(token.length);
+      return this.#queueResponse(slot, [size, token]);
     }
-    const size = Buffer.alloc(4);
-    size.writeInt32BE(token.length);
-    slot.buffers = [size, token];
-    this.#unsentSizeBytes += size.length + token.length;
-    this.#planFlush();
+    this.#logClose(failure);
+    this.#cut(slot);
+    this.#context.host.monotonic.after(failureDelayMs, () => this.#queueResponse(slot, []));
   }
 
   readonly #onOrdered = (): void => {
     this.#isOrdering = false;
-    if (this.#waiting.length > 0) this.#lookAtClock();
-    this.#startRequests();
-    this.#resumeIfRoom();
+    if (this.#inbox.count > 0) this.touch();
+    this.proceed();
   };
 
-  /** Must not throw: an error in these promise callbacks would be unhandled. */
-  #finish(slot: Slot, response: unknown): void {
+  /** Must not throw: an error in the callbacks of a response would be unhandled. */
+  #finish(slot: Slot, response: unknown, throttleTimeMs: number): void {
     const request = slot.request!;
     if (this.#isClosed) {
-      this.#dropFrame(slot.frame!);
-      request.sent?.();
-      const at = this.#slots.indexOf(slot);
-      if (at >= 0) this.#slots.splice(at, 1);
-      return;
+      this.#inbox.release(slot);
+      return this.notify(request.sent);
     }
-    const answer = this.#context.quotas.isActive ? this.#charge(slot, response) : response;
-    const buffers = answer === null || answer === 'close' ? [] : this.#dispatcher.encode(request, answer);
-    this.#dropFrame(slot.frame!);
-    if (response === 'close' || buffers === null || request.closes === true) this.#cut(slot);
+    let buffers: readonly Uint8Array[] | null = null;
+    try {
+      if (slot.apiKey === API_VERSIONS_KEY) this.software = softwareOf(request) ?? this.software;
+      if (response === null) buffers = [];
+      else if (response !== 'close') {
+        const isMetered = throttleTimeMs > 0 || this.#context.quotas.isActive;
+        const body = isMetered ? this.#withThrottleTime(response as object, throttleTimeMs) : response;
+        buffers = this.#context.dispatcher.encode(request, body);
+      }
+    } catch (error) {
+      this.#logError(error);
+    }
+    this.#inbox.release(slot);
+    if (buffers === null || request.closes === true) this.#cut(slot);
     else if (slot.apiKey === SASL_AUTHENTICATE_KEY && this.info.session.sasl?.hasFailed) this.#cut(slot);
-    slot.buffers = buffers ?? [];
-    slot.readyUs = this.#sinceUs(slot);
-    this.#context.counters.answersWaiting++;
-    for (const buffer of slot.buffers) this.#unsentSizeBytes += buffer.length;
-    this.#planFlush();
+    slot.readyUs = elapsedUs(slot, this.lastActiveMs);
+    this.#queueResponse(slot, buffers ?? []);
   }
 
-  /** The answer says how long the client is to wait, and is sent at once (KIP-219). */
-  #charge(slot: Slot, response: unknown): unknown {
-    const { host, quotas } = this.#context;
-    const throttleTimeMs = charge(quotas, slot, response, this.lastActiveMs);
-    if (throttleTimeMs === 0) return response;
-    if (!this.#isEnding) {
-      this.#pause ??= new Pause(host.monotonic, () => this.begin());
-      this.#pause.extend(throttleTimeMs, this.lastActiveMs);
-      if (!this.#isPaused) this.#stream.pauseReading();
-      this.#isPaused = true;
+  /** Must not throw: the request is running, and has to reach `#finish`. */
+  #charge(slot: Slot): number {
+    try {
+      const throttleTimeMs = charge(this.#context.quotas, slot, this.lastActiveMs);
+      this.#throttle(throttleTimeMs);
+      return throttleTimeMs;
+    } catch (error) {
+      this.#fail(error);
+      return 0;
     }
-    return response === null ? null : { ...(response as object), throttleTimeMs };
+  }
+
+  /** The response says how long the client is to wait, and is sent at once (KIP-219). */
+  #withThrottleTime(response: { readonly throttleTimeMs?: number }, throttleTimeMs: number): object {
+    const ofHandlerMs = response.throttleTimeMs ?? 0;
+    this.#throttle(ofHandlerMs);
+    return throttleTimeMs > ofHandlerMs ? { ...response, throttleTimeMs } : response;
+  }
+
+  #throttle(throttleTimeMs: number): void {
+    if (throttleTimeMs === 0 || this.#isEnding || this.#isClosed) return;
+    this.#pause ??= new Pause(this.#context.host.monotonic, () => this.begin());
+    this.#pause.extend(throttleTimeMs, this.lastActiveMs);
+    if (!this.#isPaused) this.#stream.pauseReading();
+    this.#isPaused = true;
   }
 
   /** Closes the connection after this slot. Waiting requests are dropped, and nothing more is read. */
@@ -392,99 +376,39 @@ export class Connection implements StreamHandler, ConnectionFacts {
     slot.closesAfter = true;
     this.#isCut = true;
     this.#stream.pauseReading();
-    this.#dropWaiting();
+    this.#inbox.clear();
   }
 
-  #planFlush(): void {
+  #queueResponse(slot: Slot, buffers: readonly Uint8Array[]): void {
+    this.#outbox.complete(slot, buffers);
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
     this.#context.host.afterCall(this.#flush);
   }
 
-  /** Sends the answers that are ready, in order, up to the first one that is not. */
   readonly #flush = (): void => {
     this.#isFlushPlanned = false;
-    if (this.#isClosed || this.#isEnded) return;
-    const slots = this.#slots;
-    const buffers: Uint8Array[] = [];
-    const sent: (() => void)[] = [];
-    let sizeBytes = 0;
-    let taken = 0;
-    let closes = false;
-    while (taken < slots.length && !closes) {
-      const slot = slots[taken]!;
-      if (slot.buffers === null) break;
-      for (const buffer of slot.buffers) {
-        buffers.push(buffer);
-        sizeBytes += buffer.length;
-      }
-      if (slot.request?.sent !== undefined) sent.push(slot.request.sent);
-      closes = slot.closesAfter;
-      taken++;
+    if (this.#outbox.isEnded) return;
+    try {
+      // The clock was read a moment ago, when the last response became ready.
+      this.#outbox.flush(this.lastActiveMs);
+    } catch (error) {
+      this.#fail(error);
     }
-    const answered = slots.splice(0, taken);
-    this.#countAnswers(answered);
-    if (buffers.length > 0) {
-      this.#stream.write(buffers, () => this.#written(sizeBytes, sent, answered));
-    } else {
-      for (const done of sent) done();
-    }
-    if (closes) {
-      this.#isEnded = true;
-      this.#stream.end();
-      return;
-    }
-    this.#startRequests();
-    this.#resumeIfRoom();
-    this.#endIfDone();
+    if (!this.#outbox.isEnded) this.proceed();
   };
 
-  /** The clock was read a moment ago, when the last answer became ready. */
-  #countAnswers(slots: readonly Slot[]): void {
-    const { counters } = this.#context;
-    for (const slot of slots) {
-      if (slot.apiKey < 0) continue;
-      slot.sentUs = this.#sinceUs(slot);
-      counters.answersWaiting--;
-      counters.answered(slot.apiKey, slot);
-      // The slot stays until the socket has taken the answer. The memory of the request need not.
-      slot.frame = null;
-      slot.request = null;
-      slot.buffers = null;
-    }
-  }
-
-  #written(sizeBytes: number, sent: readonly (() => void)[], answered: readonly Slot[]): void {
-    this.#unsentSizeBytes -= sizeBytes;
-    for (const done of sent) done();
-    this.#lookAtClock();
-    for (const slot of answered) {
-      if (slot.apiKey >= 0) this.#context.counters.sent(slot.apiKey, this.#sinceUs(slot) - slot.sentUs);
-    }
-    if (this.#isClosed) return;
-    this.#startRequests();
-    this.#resumeIfRoom();
-    this.#endIfDone();
-  }
-
-  /**
-   * Done at the beginning of callbacks and after a handler, not for each stage: with many small requests it counts.
-   */
-  #lookAtClock(): void {
+  /** Called at the beginning of callbacks and after a handler, not for each stage: with many small requests it counts. */
+  touch(): number {
     this.lastActiveMs = this.#context.host.monotonic.nowMs();
-  }
-
-  /** An integer, for which V8 makes no object. It overflows after half an hour. */
-  #sinceUs({ arrivedMs }: Slot): number {
-    return ((this.lastActiveMs - arrivedMs) * 1000) | 0;
+    return this.lastActiveMs;
   }
 
   #pauseIfFull(): void {
     if (this.#isPaused || this.#isClosed) return;
     const isFull = this.#context.inFlight.isFull;
-    const isCrowded = this.#waiting.length >= this.#context.requestsPerConnectionMax;
-    const isNoHello = this.#waiting.length > 0 || this.#reader.pendingSizeBytes > helloSizeBytesMax;
-    if (!isFull && !isCrowded && !(this.isHeld && isNoHello)) return;
+    const isNoHello = this.#inbox.count > 0 || this.#inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX;
+    if (!isFull && !this.#inbox.isFull && !(this.isHeld && isNoHello)) return;
     this.#isPaused = true;
     this.#stream.pauseReading();
     if (isFull) this.#waitForRoom();
@@ -500,10 +424,9 @@ export class Connection implements StreamHandler, ConnectionFacts {
   }
 
   #resumeIfRoom(): void {
-    if (!this.#isPaused || this.#isClosed || this.#isEnding || this.#isCut || this.#invalidFrame !== null)
+    if (!this.#isPaused || this.#isClosed || this.#isEnding || this.#isCut) return;
+    if (this.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
       return;
-    if (this.isHeld || this.#pause?.isOn) return;
-    if (this.#waiting.length >= this.#context.requestsPerConnectionMax / 2) return;
     if (this.#context.inFlight.isFull) {
       this.#waitForRoom();
       return;
@@ -513,37 +436,42 @@ export class Connection implements StreamHandler, ConnectionFacts {
   }
 
   #endIfDone(): void {
-    if (this.#isEnding && !this.#isClosed && this.isIdle) this.#stream.end();
+    if (!this.#isClosed && this.isIdle && this.#outbox.unsentSizeBytes === 0) this.#stream.end();
   }
 
-  /** Logs one line for invalid data and closes the connection after the earlier requests are answered. */
-  #refuse(reason: string, frame: Frame | null): void {
-    this.#logEnd(reason);
-    if (frame !== null) this.#dropFrame(frame);
-    const end: Slot = { ...slotOf(null, 0), buffers: [] };
-    this.#cut(end);
-    this.#slots.push(end);
-    this.#planFlush();
+  /** Closes the connection in place of this request, after the responses to the earlier ones. */
+  #reject(slot: Slot): void {
+    this.#inbox.release(slot);
+    this.#cut(slot);
+    this.#outbox.add(slot);
+    this.#queueResponse(slot, []);
   }
 
-  #logEnd(reason: string): void {
+  notify(callback: (() => void) | undefined): void {
+    try {
+      callback?.();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.#logError(error);
+    this.destroy();
+  }
+
+  #logError(error: unknown): void {
+    this.#logClose(`unexpected error: ${errorText(error)}`, 'error');
+  }
+
+  /** Only the first reason is logged. */
+  #logClose(reason: string, level: 'warn' | 'error' = 'warn'): void {
+    if (this.#isCloseLogged) return;
+    this.#isCloseLogged = true;
     const { id, listenerName, remoteAddress, remotePort } = this.info;
-    this.#context.logger.warn(
+    this.#context.logger[level](
       { connection: id, listener: listenerName },
-      `Closing the connection from ${remoteAddress}:${remotePort}: ${reason}`,
+      `Closing the connection from ${remoteAddress}:${remotePort}: ${logText(reason)}`,
     );
   }
 }
-
-const slotOf = (frame: Frame | null, arrivedMs: number): Slot => ({
-  frame,
-  arrivedMs,
-  apiKey: -1,
-  request: null,
-  buffers: null,
-  closesAfter: false,
-  startedUs: 0,
-  handledUs: 0,
-  readyUs: 0,
-  sentUs: 0,
-});

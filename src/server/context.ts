@@ -6,6 +6,7 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import type { Dispatcher } from './dispatch';
 import type { FramesInFlight } from './frames-in-flight';
+import type { UnauthenticatedConnections } from './unauthenticated';
 
 /** Shared by all connections of a server. */
 export interface ServerContext {
@@ -16,6 +17,7 @@ export interface ServerContext {
   readonly framePool: FramePool;
   readonly inFlight: FramesInFlight;
   readonly quotas: ClientQuotas;
+  readonly unauthenticated: UnauthenticatedConnections;
   readonly requestSizeBytesMax: number;
   /** Limit on the unanswered requests of one connection. Above it the socket is not read. */
   readonly requestsPerConnectionMax: number;

@@ -19,9 +19,10 @@ import { guarded } from '../handlers/access/table';
 import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext } from '../handlers/handler';
 import { releaseOf } from '../handlers/releases';
 import { errorCounter } from './answer-errors';
+import { errorText, logText } from './log-text';
 import { rightsAt } from './rights';
 
-/** A request that gets no answer: the connection is closed. The message has the reason. */
+/** A request that gets no response: the connection is closed. The message has the reason. */
 export class RefusedRequestError extends Error {
   override readonly name = 'RefusedRequestError';
   readonly code = 'REFUSED_REQUEST';
@@ -74,7 +75,7 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
     const { context, handler, body } = request;
     const { apiVersion } = context.header;
     services.logger.error(
-      { error: error instanceof Error ? error.stack : String(error), client: context.header.clientId ?? '' },
+      { error: errorText(error), client: logText(context.header.clientId ?? '') },
       `${request.api.name} version ${apiVersion} failed`,
     );
     try {
@@ -120,7 +121,9 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
     const body = decode(api.request, apiVersion, frame.buffer, header.bodyOffset);
     const responseVersion = apiVersion;
     if (verdict !== null) {
-      services.logger.warn(`Closing a connection from ${connection.remoteAddress}: ${verdict.reason}`);
+      services.logger.warn(
+        `Closing a connection from ${connection.remoteAddress}: ${logText(verdict.reason)}`,
+      );
       const response = handler.refuse(body, verdict.errorCode!, context);
       return { api, handler, body, context, responseVersion, response, closes: true };
     }

@@ -16,7 +16,7 @@ export class Pause {
     return this.#timer !== null;
   }
 
-  /** Answers to requests that came together may each ask for a pause: the longest counts. */
+  /** Responses to requests that came together may each ask for a pause: the longest counts. */
   extend(waitMs: number, nowMs: number): void {
     if (nowMs + waitMs <= this.#untilMs) return;
     this.#untilMs = nowMs + waitMs;

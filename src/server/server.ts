@@ -8,11 +8,13 @@ import type { BrokerServices, ConnectionInfo, Handler } from '../handlers/handle
 import type { Listener, Stream, StreamHandler, Timer } from '../host/host';
 import { type ClientSession, inProcessSession } from '../security/listeners/session';
 import { type Caller, thisBroker } from '../security/principal';
+import { Admission } from './admission';
 import { Connection, type ConnectionContext } from './connection';
-import { ConnectionLimits, type ExceededLimit } from './connection-limits';
 import { dispatcher } from './dispatch';
 import { framesInFlight } from './frames-in-flight';
+import { errorText } from './log-text';
 import { brokerCheck } from './rights';
+import { UnauthenticatedConnections } from './unauthenticated';
 
 export interface BoundListener {
   readonly name: string;
@@ -36,7 +38,7 @@ export interface Server {
    */
   connect(stream: Stream, caller: Caller): StreamHandler | null;
   /**
-   * Stops accepting connections, answers the requests that were read, and closes. After `graceMs` all
+   * Stops accepting connections, responds to the requests that were read, and closes. After `graceMs` all
    * remaining connections are closed.
    */
   stop(graceMs: number): Promise<void>;
@@ -61,10 +63,6 @@ export class ListenError extends Error {
 
 /** Limit on free read buffers that are kept for later requests. */
 const pooledSizeBytesMax = 32 * 1024 * 1024;
-/** Limit on connections that wait for a place. */
-const heldCountMax = 1_000;
-/** Time in which a connection above the limit of its address may turn out to be from another broker. */
-const trialMs = 500;
 /** Interval of the sweep without an idle timeout. */
 const sweepMs = 150_000;
 
@@ -80,9 +78,7 @@ class RunningServer implements Server {
   readonly #config: BrokerConfig;
   readonly #security: BrokerServices['security'];
   readonly #connections = new Set<Connection>();
-  readonly #limits: ConnectionLimits;
-  /** Connections above a limit, oldest first, with that limit. */
-  readonly #held = new Map<Connection, ExceededLimit>();
+  readonly #admission: Admission;
   /** In-process connections of the broker's own principal. */
   readonly #own = new Set<Connection>();
   #inProcessCount = 0;
@@ -96,7 +92,7 @@ class RunningServer implements Server {
     this.#config = config;
     this.#security = security;
     counters.connections = this.#connections;
-    this.#limits = new ConnectionLimits(services);
+    this.#admission = new Admission(services, (connection) => this.#admit(connection));
     this.#context = {
       host,
       logger,
@@ -105,6 +101,7 @@ class RunningServer implements Server {
       dispatcher: dispatcher(handlers, services),
       framePool: new FramePool({ pooledSizeBytesMax }),
       inFlight: framesInFlight(config.queuedRequestSizeBytesMax),
+      unauthenticated: new UnauthenticatedConnections(services),
       requestSizeBytesMax: config.requestSizeBytesMax,
       requestsPerConnectionMax: config.int('queued.max.requests'),
       isOpen: false,
@@ -136,6 +133,7 @@ class RunningServer implements Server {
 
   open(): void {
     this.#context.isOpen = true;
+    this.#context.unauthenticated.open();
     for (const connection of this.#connections) connection.begin();
   }
 
@@ -155,11 +153,19 @@ class RunningServer implements Server {
   #bind(config: ListenerConfig, isForPeers: boolean): Promise<BoundListener> {
     const { tls } = this.#security;
     const name = isForPeers ? PEER_LISTENER : config.name;
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const sessionOf = this.#security.sessionsOf(config);
       this.#context.host.network.listen(
         { ...config, tls: tls.settingsOf(config), isTlsOptional: tls.isOptional(config) },
-        (stream) => this.#accept(stream, infoOf(stream, { ...config, name }, sessionOf(stream))),
+        (stream) => {
+          try {
+            return this.#accept(stream, infoOf(stream, { ...config, name }, sessionOf(stream)));
+          } catch (error) {
+            const reason = errorText(error);
+            this.#context.logger.error(`Refusing a connection from ${stream.remoteAddress}: ${reason}`);
+            return null;
+          }
+        },
         (error, listener) => {
           if (listener === null) {
             const code = (error as { code?: string } | null)?.code ?? 'UNKNOWN';
@@ -168,7 +174,7 @@ class RunningServer implements Server {
           }
           this.#listeners.push(listener);
           tls.onBound(config, listener);
-          fulfil({
+          resolve({
             name,
             isForPeers,
             host: config.host === '' ? 'localhost' : config.host,
@@ -181,80 +187,22 @@ class RunningServer implements Server {
 
   #accept(stream: Stream, info: ConnectionInfo): StreamHandler | null {
     if (this.#isStopping) return null;
-    const { remoteAddress } = info;
-    const limit = this.#limits.exceededBy(remoteAddress) ?? this.#tooFast(remoteAddress);
-    const mayWait =
-      limit?.closesAfterMs !== undefined || !limit?.isOfAddress || this.#context.acceptPeer !== null;
-    if (limit !== null && (this.#held.size === heldCountMax || !mayWait)) {
-      this.#noteRefused(info, limit);
-      return null;
-    }
-    const connection = new Connection(stream, info, this.#context, limit !== null);
-    if (limit === null) this.#admit(connection);
-    else this.#hold(connection, limit);
-    return connection;
-  }
-
-  /** Closed at once, the client would try again at once. */
-  #tooFast(address: string): ExceededLimit | null {
-    const { host, quotas } = this.#context;
-    if (!quotas.isActive) return null;
-    const closesAfterMs = quotas.addresses.connect(address, host.monotonic.nowMs());
-    if (closesAfterMs === 0) return null;
-    return { text: 'more than its quota connection_creation_rate', isOfAddress: true, closesAfterMs };
+    return this.#admission.accept(info, (isHeld) => new Connection(stream, info, this.#context, isHeld));
   }
 
   #admit(connection: Connection): void {
     this.#connections.add(connection);
     this.#context.counters.opened(connection.info.listenerName);
-    this.#limits.add(connection.info.remoteAddress);
+    this.#context.unauthenticated.add(connection);
     this.#planIdleSweep();
   }
 
-  #noteRefused({ remoteAddress }: ConnectionInfo, { text }: ExceededLimit): void {
-    this.#context.counters.connectionsRefused++;
-    this.#context.logger.warn(`Refusing a connection from ${remoteAddress}: ${text}`);
-  }
-
-  /**
-   * As in Kafka, a client waits for a place among all connections, and is refused above the limit of its
-   * address. Connections of other brokers need no place: they are known by their first bytes.
-   */
-  #hold(connection: Connection, limit: ExceededLimit): void {
-    this.#held.set(connection, limit);
-    if (!limit.isOfAddress) {
-      if (this.#held.size === 1) this.#context.logger.warn(`Clients wait for a place: ${limit.text}`);
-      return;
-    }
-    this.#context.host.monotonic.after(limit.closesAfterMs ?? trialMs, () => {
-      if (!this.#held.has(connection)) return;
-      this.#noteRefused(connection.info, limit);
-      connection.destroy();
-    });
-  }
-
-  #admitHeld(): void {
-    for (const [connection, { isOfAddress }] of this.#held) {
-      if (isOfAddress) continue;
-      const limit = this.#limits.exceededBy(connection.info.remoteAddress);
-      if (limit !== null && !limit.isOfAddress) return;
-      if (limit !== null) {
-        this.#noteRefused(connection.info, limit);
-        connection.destroy();
-        continue;
-      }
-      this.#held.delete(connection);
-      this.#admit(connection);
-      connection.admit();
-    }
-  }
-
   #forget(connection: Connection): void {
-    if (this.#held.delete(connection) || !this.#connections.delete(connection)) return;
+    if (!this.#connections.delete(connection)) return this.#admission.withdraw(connection);
     this.#context.counters.closed(connection.info.listenerName);
+    this.#context.unauthenticated.remove(connection);
     this.#context.connectionEnded(connection.info);
-    this.#limits.remove(connection.info.remoteAddress);
-    if (!this.#isStopping) this.#admitHeld();
+    this.#admission.release(connection);
     if (this.#connections.size > 0) return;
     this.#idleSweep?.cancel();
     this.#idleSweep = null;
@@ -284,15 +232,16 @@ class RunningServer implements Server {
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     for (const listener of this.#listeners.splice(0)) listener.close(() => {});
-    for (const connection of [...this.#held.keys(), ...this.#own]) connection.destroy();
+    this.#admission.stop();
+    for (const connection of [...this.#own]) connection.destroy();
     if (this.#connections.size === 0) return;
-    await new Promise<void>((fulfil) => {
+    await new Promise<void>((resolve) => {
       const late = this.#context.host.monotonic.after(graceMs, () => {
         for (const connection of this.#connections) connection.destroy();
       });
       this.#drained = () => {
         late.cancel();
-        fulfil();
+        resolve();
       };
       for (const connection of this.#connections) connection.end();
     });

@@ -2,7 +2,7 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
-import type { Handshake } from './secure-server';
+import { type Handshake, TlsHandshakeError } from './secure-server';
 
 /** Creates a socket that reads into the handler's buffers. Node takes them only in the constructor. */
 export function socketReadingInto(
@@ -115,7 +115,13 @@ export class NodeStream implements Stream {
       done: (socket) => {
         const isRead = this.#readsAfterHandshake;
         this.#readsAfterHandshake = null;
-        this.startSecured(socket, handler);
+        try {
+          this.startSecured(socket, handler);
+        } catch (error) {
+          socket.destroy();
+          handler.onClose(new TlsHandshakeError(`its certificate cannot be read: ${error}`));
+          return;
+        }
         if (isRead === false) socket.pause();
       },
       failed: (error) => handler.onClose(error),

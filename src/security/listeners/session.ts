@@ -58,6 +58,10 @@ export interface ClientSession {
   judge(apiKey: number): Verdict | null;
 }
 
+/** False until the first SASL exchange has succeeded; always true on a listener without SASL. */
+export const isAuthenticated = (session: ClientSession): boolean =>
+  session.sasl === null || session.principal !== anonymous;
+
 /** Of a listener without SASL and client certificates. */
 export const openSession: ClientSession = {
   principal: anonymous,

@@ -126,11 +126,12 @@ test('says what has no effect', () => {
     'num.partitions': '3',
     'zookeeper.connect': 'zoo1:2181,zoo2:2181',
     'listener.name.plaintext.max.connections': '10',
+    'listener.name.plaintext.num.network.threads': '2',
   });
   expect(withoutEffect).toEqual([
     'num.io.threads',
     'zookeeper.connect',
-    'listener.name.plaintext.max.connections',
+    'listener.name.plaintext.num.network.threads',
   ]);
   expect(warnings).toEqual([
     'zookeeper.connect=zoo1:2181,zoo2:2181 is ignored: this broker is a cluster of its own. Brokers of one cluster name each other in controller.quorum.voters.',

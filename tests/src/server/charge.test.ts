@@ -72,6 +72,21 @@ test.each([1, 0])(
   },
 );
 
+test.each([-1, 0])('pipelined requests with acks %i are not stored beyond the quota', async (acks) => {
+  const broker = await startWith({ producer_byte_rate: 1_000 });
+  const client = await broker.connect();
+  const partitionData = [{ index: 0, records: batch(['x'.repeat(4_000)]) }];
+  const body = { acks, timeoutMs: 1_000, topicData: [{ name: 't', partitionData }] };
+  const request = encodeRequest(ProduceRequest, 9, { correlationId: 1, clientId: 'memory' }, body);
+  const before = broker.broker.services.counters.requests[0]!;
+  client.sendBytes(Buffer.concat(Array(12).fill(request).flat()));
+  await elapse(broker.world, 1_000, 10);
+  // Ten windows allow 10,000 bytes, and the request that exceeds them is stored too.
+  expect(broker.broker.services.counters.requests[0]! - before).toBe(3);
+  const throttled = client.frames.map((frame) => decodeAnswer(ProduceResponse, 9, frame).throttleTimeMs > 0);
+  expect(throttled).toEqual(acks === 0 ? [] : [false, false, true]);
+});
+
 test('a consumer above its quota gets nothing, and all of it later', async () => {
   const broker = await startWith({ consumer_byte_rate: 1_000 });
   for (const text of ['a', 'b']) await produceTo(broker, 't', batch([text.repeat(7_000)]));

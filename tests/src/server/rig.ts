@@ -1,9 +1,11 @@
 /** A server with handlers that the test finishes itself. */
 import { clientQuotas } from '../../../src/broker/quotas';
-import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { defaultBrokerConfig, LiveBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices, Handled, Handler } from '../../../src/handlers/handler';
+import type { Host, Network, Stream, StreamHandler } from '../../../src/host/host';
 import type { ClientQuotas } from '../../../src/quotas/client-quotas';
 import { ListenerSecurity } from '../../../src/security/listeners/listener-security';
+import type { ClientSession } from '../../../src/security/listeners/session';
 import { createServer, type Server } from '../../../src/server/server';
 import { BrokerCounters } from '../../../src/telemetry/counters';
 import type { Logger } from '../../../src/telemetry/logger';
@@ -43,7 +45,55 @@ export const producerId = (errorCode: number) => ({
 export const cluster = { includeClusterAuthorizedOperations: false };
 export const idempotent = { transactionalId: null, transactionTimeoutMs: 1 };
 
+/** A connection whose client never reads. */
+export class UnreadStream implements Stream {
+  readonly id = 0;
+  readonly remoteAddress = '192.0.2.1';
+  readonly remotePort = 1;
+  readonly localAddress = '192.0.2.2';
+  readonly localPort = port;
+  readonly peerCertificate = null;
+  isDestroyed = false;
+  #isPaused = false;
+  readonly #handler: StreamHandler;
+
+  constructor(accept: (stream: Stream) => StreamHandler | null) {
+    this.#handler = accept(this)!;
+  }
+
+  /** Returns how many bytes were left when the server stopped reading. */
+  deliver(bytes: Buffer): number {
+    let at = 0;
+    while (at < bytes.length && !this.#isPaused && !this.isDestroyed) {
+      const sizeBytes = bytes.copy(this.#handler.readBuffer(), 0, at);
+      at += sizeBytes;
+      this.#handler.onData(sizeBytes);
+    }
+    return bytes.length - at;
+  }
+
+  write(): void {}
+
+  pauseReading(): void {
+    this.#isPaused = true;
+  }
+
+  resumeReading(): void {
+    this.#isPaused = false;
+  }
+
+  end(): void {}
+
+  destroy(): void {
+    this.isDestroyed = true;
+  }
+}
+
 export interface Rig {
+  readonly host: Host;
+  readonly address: string;
+  readonly config: LiveBrokerConfig;
+  accept(): UnreadStream;
   readonly world: World;
   readonly server: Server;
   readonly lines: string[];
@@ -55,6 +105,7 @@ export interface Rig {
 export async function startServer(
   handlers: readonly Handler[],
   overrides: Record<string, string> = {},
+  sessionOf?: () => ClientSession,
 ): Promise<Rig> {
   const world = createWorld(1);
   const machine = new SimulatedMachine(world);
@@ -67,10 +118,17 @@ export async function startServer(
     error: collect,
     child: () => logger,
   };
-  const config = defaultBrokerConfig(overrides);
+  const live = new LiveBrokerConfig(defaultBrokerConfig(overrides));
+  const { config } = live;
   const counters = new BrokerCounters();
-  const { host } = machine;
+  let accept: (stream: Stream) => StreamHandler | null;
+  const listen: Network['listen'] = (at, accepting, done) => {
+    accept = accepting;
+    machine.host.network.listen(at, accepting, done);
+  };
+  const host = { ...machine.host, network: { ...machine.host.network, listen } };
   const security = new ListenerSecurity({ config, host, logger, credentialOf: () => undefined });
+  if (sessionOf !== undefined) security.sessionsOf = () => sessionOf;
   const quotas = clientQuotas(config, host);
   const services = { config, host, logger, counters, quotas, security, shares: noShares() } as BrokerServices;
   const server = createServer(services, handlers);
@@ -79,6 +137,10 @@ export async function startServer(
   await listening;
   server.open();
   return {
+    host,
+    address: machine.address,
+    config: live,
+    accept: () => new UnreadStream(accept),
     world,
     server,
     lines,

@@ -1,0 +1,131 @@
+/** The bytes and requests that a connection has received and not started. */
+import { type Frame, FrameReader, FrameSizeError } from '../../protocol';
+import { type ClientSession, isAuthenticated } from '../security/listeners/session';
+import type { ServerContext } from './context';
+import { describeInvalidFrame } from './foreign-protocol';
+import { type Slot, slotOf } from './slot';
+
+/** Further frames stay in the read buffer, where they need no objects. */
+const WAITING_COUNT_MAX = 512;
+/** Above this the socket is not read, so that one blocked connection cannot use up `queued.max.request.bytes`. */
+const WAITING_SIZE_BYTES_MAX = 8 * 1024 * 1024;
+/** Short reads keep the reader on its smallest buffers. */
+const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
+
+export class Inbox {
+  /** Why the data behind the waiting requests is not a frame; null while all data is valid. */
+  invalidFrame: string | null = null;
+  /** The reader may hold more complete frames. True only while requests are waiting. */
+  hasBacklog = false;
+  readonly #reader: FrameReader;
+  readonly #waiting: Slot[] = [];
+  #waitingSizeBytes = 0;
+
+  /** @param divert  Sees each frame first. true: it has taken the frame and closed the inbox. */
+  constructor(
+    private readonly context: ServerContext,
+    private readonly session: ClientSession,
+    private readonly divert: (frame: Frame) => boolean,
+  ) {
+    this.#reader = new FrameReader(context.framePool, this);
+  }
+
+  /** Grows when the client has authenticated. */
+  get frameSizeBytesMax(): number {
+    return Math.min(this.context.requestSizeBytesMax, this.session.requestSizeBytesMax);
+  }
+
+  /** Number of waiting requests. */
+  get count(): number {
+    return this.#waiting.length;
+  }
+
+  get first(): Slot | undefined {
+    return this.#waiting[0];
+  }
+
+  /** Bytes behind the waiting requests. */
+  get pendingSizeBytes(): number {
+    return this.#reader.pendingSizeBytes;
+  }
+
+  get memorySizeBytes(): number {
+    return this.#reader.memorySizeBytes + this.#waitingSizeBytes;
+  }
+
+  /** The socket should not be read. */
+  get isFull(): boolean {
+    return this.#exceeds(1);
+  }
+
+  get isHalfFull(): boolean {
+    return this.#exceeds(0.5);
+  }
+
+  readBuffer(): Uint8Array {
+    const buffer = this.#reader.readBuffer();
+    return isAuthenticated(this.session) ? buffer : buffer.subarray(0, UNAUTHENTICATED_READ_SIZE_BYTES);
+  }
+
+  /** The first `sizeBytes` of the last `readBuffer()` are filled. */
+  advance(sizeBytes: number): void {
+    this.#reader.advance(sizeBytes);
+  }
+
+  /** Turns received bytes into waiting requests. */
+  fill(nowMs: number): void {
+    const countMax = isAuthenticated(this.session) ? WAITING_COUNT_MAX : 1;
+    this.hasBacklog = false;
+    try {
+      while (this.#waiting.length < countMax) {
+        const frame = this.#reader.next();
+        if (frame === null || this.divert(frame)) return;
+        this.context.inFlight.add(frame.buffer.length);
+        this.#waitingSizeBytes += frame.buffer.length;
+        this.#waiting.push(slotOf(frame, nowMs));
+        this.context.counters.requestsWaiting++;
+      }
+      this.hasBacklog = true;
+    } catch (error) {
+      if (!(error instanceof FrameSizeError)) throw error;
+      this.invalidFrame = describeInvalidFrame(error);
+    }
+  }
+
+  /** Removes the first request. The caller must `release` its frame. */
+  take(): Slot {
+    const slot = this.#waiting.shift()!;
+    this.#waitingSizeBytes -= slot.frame!.buffer.length;
+    this.context.counters.requestsWaiting--;
+    return slot;
+  }
+
+  /** Releases the frame of a request. May be repeated. */
+  release(slot: Slot): void {
+    const { frame } = slot;
+    if (frame === null) return;
+    slot.frame = null;
+    this.context.inFlight.remove(frame.buffer.length);
+    frame.release();
+  }
+
+  /** Drops the waiting requests. */
+  clear(): void {
+    this.hasBacklog = false;
+    while (this.#waiting.length > 0) this.release(this.take());
+  }
+
+  /** Call this when the stream no longer uses the last `readBuffer()`. */
+  close(): void {
+    this.#reader.close();
+    this.clear();
+  }
+
+  #exceeds(fraction: number): boolean {
+    return (
+      this.hasBacklog ||
+      this.#waiting.length >= fraction * this.context.requestsPerConnectionMax ||
+      this.#waitingSizeBytes >= fraction * WAITING_SIZE_BYTES_MAX
+    );
+  }
+}

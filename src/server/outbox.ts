@@ -1,0 +1,109 @@
+/** The started requests of a connection, from their handlers until the socket has taken their responses. */
+import type { Stream } from '../host/host';
+import type { BrokerCounters } from '../telemetry/counters';
+import { elapsedUs, type Slot } from './slot';
+
+/** The objects that stay in memory with a response until the socket has taken it. */
+const RESPONSE_OVERHEAD_BYTES = 1024;
+
+export interface OutboxOwner {
+  /** Runs a callback of a handler. Never throws. */
+  notify(callback: (() => void) | undefined): void;
+  /** Notes that the connection is active, and returns the time. */
+  touch(): number;
+  /** There may be room for more requests. */
+  proceed(): void;
+}
+
+export class Outbox {
+  /** Approximate memory of the responses that are ready or being written. */
+  unsentSizeBytes = 0;
+  /** `stream.end` was called: no more writes. */
+  isEnded = false;
+  /** Oldest first: the order of the responses. */
+  readonly #slots: Slot[] = [];
+
+  constructor(
+    private readonly stream: Stream,
+    private readonly counters: BrokerCounters,
+    private readonly owner: OutboxOwner,
+  ) {}
+
+  /** Requests whose responses were not handed to the stream yet. */
+  get count(): number {
+    return this.#slots.length;
+  }
+
+  add(slot: Slot): void {
+    this.#slots.push(slot);
+  }
+
+  /** @param buffers  Empty if no response is sent. */
+  complete(slot: Slot, buffers: readonly Uint8Array[]): void {
+    slot.buffers = buffers;
+    this.unsentSizeBytes += memoryOf(buffers);
+    if (slot.request !== null) this.counters.answersWaiting++;
+  }
+
+  /** Sends the responses that are ready, in order, up to the first one that is not. */
+  flush(nowMs: number): void {
+    const slots = this.#slots;
+    const buffers: Uint8Array[] = [];
+    const sent: (() => void)[] = [];
+    let sizeBytes = 0;
+    let taken = 0;
+    while (taken < slots.length && !this.isEnded) {
+      const slot = slots[taken]!;
+      if (slot.buffers === null) break;
+      for (const buffer of slot.buffers) buffers.push(buffer);
+      sizeBytes += memoryOf(slot.buffers);
+      if (slot.request?.sent !== undefined) sent.push(slot.request.sent);
+      this.isEnded = slot.closesAfter;
+      taken++;
+    }
+    const finished = slots.splice(0, taken);
+    for (const slot of finished) this.#count(slot, nowMs);
+    if (buffers.length > 0) this.stream.write(buffers, () => this.#written(sizeBytes, sent, finished));
+    else for (const done of sent) this.owner.notify(done);
+    if (this.isEnded) this.stream.end();
+  }
+
+  /** Drops the responses that are ready, and cancels the running requests. */
+  close(): void {
+    this.isEnded = true;
+    const slots = this.#slots.splice(0);
+    for (const { buffers, request } of slots) {
+      if (buffers === null || request === null) continue;
+      this.counters.answersWaiting--;
+      this.owner.notify(request.sent);
+    }
+    for (const { buffers, request } of slots) if (buffers === null) this.owner.notify(request?.cancelled);
+  }
+
+  #count(slot: Slot, nowMs: number): void {
+    if (slot.apiKey < 0) return;
+    slot.sentUs = elapsedUs(slot, nowMs);
+    this.counters.answersWaiting--;
+    this.counters.answered(slot.apiKey, slot);
+    // The slot stays until the socket has taken the response. The memory of the request need not.
+    slot.request = null;
+    slot.buffers = null;
+  }
+
+  #written(sizeBytes: number, sent: readonly (() => void)[], finished: readonly Slot[]): void {
+    this.unsentSizeBytes -= sizeBytes;
+    for (const done of sent) this.owner.notify(done);
+    const nowMs = this.owner.touch();
+    for (const slot of finished) {
+      if (slot.apiKey >= 0) this.counters.sent(slot.apiKey, elapsedUs(slot, nowMs) - slot.sentUs);
+    }
+    this.owner.proceed();
+  }
+}
+
+function memoryOf(buffers: readonly Uint8Array[]): number {
+  if (buffers.length === 0) return 0;
+  let sizeBytes = RESPONSE_OVERHEAD_BYTES;
+  for (const buffer of buffers) sizeBytes += buffer.length;
+  return sizeBytes;
+}
