@@ -79,7 +79,7 @@ export class RegistrationError extends Error {
 const REGISTRATION_PAUSE_MS = 1_000;
 
 /** Until the metadata log is read, only super users may do anything. */
-const NO_ACLS: ReadonlyMap<string, never> = new Map();
+const NO_ACLS: ReadonlyMap<string, never> = new Map<string, never>();
 const NO_TOKENS: ReadonlyMap<string, DelegationToken> = new Map();
 
 export class BrokerParts {
