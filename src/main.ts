@@ -30,6 +30,7 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['health', 'Check a broker: exit with 0 if it is healthy, otherwise with 1'],
   ['certificates [directory]', 'Create a test CA, and certificates for the broker and its clients'],
   ['log', 'Print or verify the data directory of a stopped broker'],
+  ['stray', 'List, restore or drop the logs that a broker has set aside'],
   ['test', 'Advance time, inject faults, and save or restore state in tests'],
 ];
 

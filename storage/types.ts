@@ -429,6 +429,8 @@ export interface LogStore {
   flushAll(): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
+  /** `close` was called. */
+  readonly isClosing: boolean;
   /** Makes everything durable in the segments, and says so in a mark. No call is allowed afterwards. */
   close(done: (error: Error | null) => void): void;
 }

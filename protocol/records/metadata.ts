@@ -103,6 +103,7 @@ export const PartitionRecord = message({
     floorIndex: tagged(1002, withDefault(int64, -1)),
     permitHolder: tagged(1003, withDefault(int32, -1)), // the one of two replicas that may go on alone
     permitTerm: tagged(1004, withDefault(int32, -1)),
+    restarted: tagged(1005, since(0, bool)), // by an unclean election: logs up to leaderEpoch are of another group
   },
 });
 export type PartitionRecord = ValueOf<typeof PartitionRecord>;
@@ -316,6 +317,7 @@ export const NoOpRecord = message({
   fields: {
     deletedTopics: tagged(1000, since(0, array(struct({ name: string, leaderEpoch: int32 })))),
     voters: tagged(1001, since(0, array(int32))), // of the metadata log, in place of the configured ones
+    deletedTopicIds: tagged(1002, since(0, array(uuid))), // of a snapshot; oldest deletion first
   },
 });
 export type NoOpRecord = ValueOf<typeof NoOpRecord>;

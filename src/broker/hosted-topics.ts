@@ -2,10 +2,11 @@
 import type { BrokerConfig } from '../config/broker-config';
 import { resolveTopicConfig, type TopicConfig, topicConfigResolver } from '../config/topic-config';
 import type { Host } from '../host/host';
+import type { PartitionName } from '../metadata/controller/changes';
 import type { ClusterImage } from '../metadata/image';
 import type { LeaderTable } from '../metadata/leaders';
 import type { ImageDelta } from '../metadata/log/machine';
-import { METADATA_TOPIC_ID } from '../metadata/topic-names';
+import { isSuperseded } from '../metadata/strays';
 import { hostsOf, originOf, targetOf } from '../metadata/transitions';
 import type { PartitionImage, TopicImage } from '../metadata/types';
 import type { Assignment } from '../partition/context';
@@ -15,6 +16,7 @@ import type { PartitionReplica } from '../partition/replica/partition';
 import type { PartitionTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import type { Coordinators } from './coordinators';
+import type { StrayLogs } from './stray-logs';
 
 export interface HostedTopicsOptions {
   readonly config: BrokerConfig;
@@ -24,6 +26,9 @@ export interface HostedTopicsOptions {
   readonly coordinators: Coordinators;
   readonly leaders: LeaderTable;
   readonly image: () => ClusterImage;
+  /** Whether the metadata has a record of the deletion of this topic. */
+  readonly isDeleted: (topicId: string) => boolean;
+  readonly strays: StrayLogs;
   /** Takes the traffic of replicas that are deleted. */
   readonly deletedTraffic: () => PartitionTraffic;
   /** The replica was opened, or its assignment may have changed. */
@@ -31,6 +36,22 @@ export interface HostedTopicsOptions {
   /** Limit on replicated partitions that are opened in one turn of the event loop. Default: 32. */
   readonly replicasPerTurn?: number | undefined;
 }
+
+/** A node that still has replicas was started without the broker role. */
+export class ReplicasOnControllerError extends Error {
+  override readonly name = 'ReplicasOnControllerError';
+  readonly code = 'REPLICAS_ON_CONTROLLER';
+
+  constructor(nodeId: number, names: readonly string[]) {
+    const more = names.length > NAMES_SHOWN_MAX ? ` and ${names.length - NAMES_SHOWN_MAX} more` : '';
+    super(
+      `Node ${nodeId} has process.roles=controller, but is a replica of ${names.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}. ` +
+        `Start it with the broker role, run pyralog cluster drain ${nodeId}, and change the role then.`,
+    );
+  }
+}
+
+const NAMES_SHOWN_MAX = 3;
 
 /**
  * Clients are admitted when all partitions have leaders, so that they need not retry. When no further leader
@@ -62,16 +83,27 @@ export class HostedTopics {
   }
 
   /**
-   * Opens the partitions of the image and deletes those that it does not have.
+   * Clients cannot reach a node without the broker role, so a partition that it led would take no writes.
+   *
+   * @throws ReplicasOnControllerError
+   */
+  checkRole(): void {
+    const { config, image } = this.#options;
+    if (config.listeners.length > 0) return;
+    const names = [...image().topicsById.values()].flatMap((topic) =>
+      this.#localPartitions(topic).map(({ index }) => `${topic.name}-${index}`),
+    );
+    if (names.length > 0) throw new ReplicasOnControllerError(config.nodeId, names);
+  }
+
+  /**
+   * Opens the partitions of the image; other logs are deleted or set aside.
    * `done` when clients can be admitted.
    */
   openAll(done: () => void): void {
-    const { config, host, image, registry } = this.#options;
+    const { config, host, image, strays } = this.#options;
     const { topicsById } = image();
-    registry.deleteUnknown(
-      (topicId, index) =>
-        topicId === METADATA_TOPIC_ID || this.#isLocal(topicsById.get(topicId)?.partitions[index]),
-    );
+    strays.reviewAll();
     const waitMs = config.cluster === null ? LEADERS_WAIT_ALONE_MS_MAX : LEADERS_WAIT_MS_MAX;
     let missing = 1;
     let isOver = false;
@@ -102,12 +134,17 @@ export class HostedTopics {
   }
 
   onImage({ changed, removed }: ImageDelta): void {
-    const { config, coordinators, deletedTraffic, leaders, registry } = this.#options;
+    const { config, coordinators, deletedTraffic, isDeleted, leaders, registry, strays } = this.#options;
     coordinators.topicsRemoved(removed);
     for (const topic of removed) {
       for (const { index } of topic.partitions) {
         const replica = registry.get(topic.id, index);
-        if (replica !== undefined) deletedTraffic().add(replica.traffic);
+        if (replica === undefined) continue;
+        deletedTraffic().add(replica.traffic);
+        if (isDeleted(topic.id)) continue;
+        // A snapshot lacks the topic, and does not say that it was deleted.
+        registry.release(replica);
+        strays.review(replica.log);
       }
       registry.delete(topic.id);
       leaders.forget(topic.id);
@@ -115,7 +152,11 @@ export class HostedTopics {
     const resolve = topicConfigResolver(config);
     for (const topic of changed) {
       const topicConfig = resolve(topic.configs);
-      for (const partition of topic.partitions) this.#retarget(topic, partition);
+      for (const partition of topic.partitions) {
+        const replica = registry.get(topic.id, partition.index);
+        if (replica !== undefined && isSuperseded(replica.log, partition)) this.#release(replica);
+        else this.#retarget(topic, partition);
+      }
       registry.configure(topic.id, topicConfig);
       this.#open(topic, topicConfig, () => {});
     }
@@ -123,11 +164,28 @@ export class HostedTopics {
 
   /** The replica has moved to another broker. */
   remove(replica: PartitionReplica): void {
-    const { coordinators, deletedTraffic, registry } = this.#options;
+    this.#close(replica, () => this.#options.registry.remove(replica.topicId, replica.index));
+  }
+
+  /** An unclean election has restarted the partition without the log of this replica. */
+  #release(replica: PartitionReplica): void {
+    const { registry, strays } = this.#options;
+    this.#close(replica, () => registry.release(replica));
+    strays.review(replica.log);
+  }
+
+  #close(replica: PartitionReplica, close: () => void): void {
+    const { coordinators, deletedTraffic } = this.#options;
     coordinators.detach(replica.topicName, replica.index);
     deletedTraffic().add(replica.traffic);
-    registry.remove(replica.topicId, replica.index);
+    close();
     coordinators.shares.onLeadershipChanged(replica);
+  }
+
+  /** See `MetadataOptions`. */
+  epochIfLost({ topicId, index }: PartitionName): number | null {
+    const node = this.#options.registry.get(topicId, index)?.membership.node;
+    return node?.lastIndex === 0 && node.leader === null ? node.term : null;
   }
 
   /** Brokers have registered with new disks: their replicas are lost and must be replaced. */
@@ -175,13 +233,13 @@ export class HostedTopics {
 
   /** Opens partitions as in the present image, which may have changed since they were queued. */
   readonly #openSome = (): void => {
-    const { config, host, image, replicasPerTurn = OPENED_PER_TURN } = this.#options;
+    const { config, host, image, registry, replicasPerTurn = OPENED_PER_TURN } = this.#options;
     const { topicsById } = image();
     const settings = new Map<TopicImage, TopicConfig>();
     for (const { topicId, index, opened } of this.#openings.splice(0, replicasPerTurn)) {
       const topic = topicsById.get(topicId);
       const partition = topic?.partitions[index];
-      if (topic === undefined || !this.#isLocal(partition)) {
+      if (topic === undefined || !this.#isLocal(partition) || registry.get(topicId, index) !== undefined) {
         opened();
         continue;
       }
@@ -193,8 +251,15 @@ export class HostedTopics {
   };
 
   #openOne(topic: TopicImage, partition: PartitionImage, config: TopicConfig, opened: () => void): void {
-    const { coordinators, image, logger, registry } = this.#options;
+    const { coordinators, image, logger, registry, strays } = this.#options;
     const { index, voters } = partition;
+    const name = `${topic.name}-${index}`;
+    const isVacant = strays.vacate({ topicId: topic.id, partition: index }, (error) => {
+      if (error === null) return this.#openLater({ topicId: topic.id, index, opened });
+      logger.error(`${name} is not served: a stray log in its place cannot be moved: ${error.message}`);
+      opened();
+    });
+    if (!isVacant) return;
     const assignment = assignmentOf(partition);
     const { floor, replicas } = assignment;
     // A replica that was here before has forgotten the terms that it knew.
@@ -204,12 +269,24 @@ export class HostedTopics {
     registry.create({ ...spec, assignment, fullDiskUse }, (error) => {
       // The replica may have been deleted meanwhile: then the error does not matter.
       if (error !== null && this.#isLocal(image().topicsById.get(topic.id)?.partitions[index]))
-        logger.error(`${topic.name}-${index} is not served: ${error.message}`);
+        logger.error(`${name} is not served: ${error.message}`);
       opened();
     });
     this.#retarget(topic, partition);
     const replica = registry.get(topic.id, index);
     if (replica !== undefined) coordinators.attach(topic, index, replica);
+    if (
+      originOf(partition).join() === String(this.#options.config.nodeId) &&
+      this.epochIfLost(spec) !== null
+    ) {
+      logger.warn(
+        `${name} has no leader: its only replica was on an earlier disk of this broker. Start the broker on that disk, or give the records up with: pyralog cluster abandon ${topic.name} --partitions ${index}`,
+      );
+    }
+  }
+
+  #openLater(opening: Opening): void {
+    if (this.#openings.push(opening) === 1) this.#options.host.endOfTurn(this.#openSome);
   }
 
   /** Sets a target only where replicas have moved or a disk was replaced: most partitions keep their first voters. */

@@ -118,6 +118,7 @@ export class Neighbours {
       leaders,
       transfer: (request, done) => this.transfer(request, done),
       quorum: options.quorum,
+      epochIfLost: (partition) => options.topics.epochIfLost(partition),
       leadersPerMessage: options.replicasPerTurn,
     });
     cluster.listen({

@@ -51,6 +51,7 @@ import { Neighbours } from './neighbours';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteEnds } from './remote-ends';
 import { ServedPartitions } from './served-partitions';
+import { StrayLogs } from './stray-logs';
 import { TokenSweep } from './token-sweep';
 import { Upkeep } from './upkeep';
 
@@ -184,7 +185,19 @@ export class BrokerParts {
       services: () => this.services,
       peers: this.#cluster?.links ?? null,
     });
+    const strays = new StrayLogs({
+      store,
+      host,
+      logger: levels.named('broker'),
+      metadata: () => {
+        const { committedImage: image, deletedTopics } = this.#machine!;
+        return { nodeId: config.nodeId, image, deletedTopics };
+      },
+      schedule: () => driver.schedule(),
+    });
     this.#topics = new HostedTopics({
+      strays,
+      isDeleted: (topicId) => this.#machine!.deletedTopics.has(topicId),
       config,
       host,
       logger: levels.named('broker'),
@@ -197,6 +210,7 @@ export class BrokerParts {
       replicasPerTurn,
     });
     this.services = this.#newServices();
+    this.services.counters.strayLogs = strays.all;
     this.inProcessClients = new InProcessClients(this.services, this.#cluster);
     this.remoteEnds =
       this.#cluster === null
@@ -235,6 +249,7 @@ export class BrokerParts {
     await this.#loadMetadata(voters);
     this.#applyBrokerSettings();
     await this.#register(listeners);
+    this.#topics.checkRole();
     await this.#neighbours?.whenFounded();
     // In a cluster, the image is complete only now.
     if (this.#neighbours !== null) this.#applyChangedBrokerSettings();
@@ -338,6 +353,7 @@ export class BrokerParts {
         quorum: () => this.#quorum(),
         transfer: (request, done) =>
           this.#neighbours === null ? done(false) : this.#neighbours.transfer(request, done),
+        epochIfLost: (partition) => this.#topics.epochIfLost(partition),
         whenLeaderStands: (topicId, index, done) => this.#topics.whenLeaderStands(topicId, index, done),
       });
       // A log that was still in memory has been replayed before there was a listener.

@@ -4,7 +4,10 @@ import { decodeMetadataRecord } from '../../protocol';
 import { batchPositions, recordsOf } from '../../protocol/batch';
 import { EntryKind, type Inspection, inspectDirectory, LogWalk, nodeDisk, type Walked } from '../../storage';
 import { lockDirectory } from '../host/node/directory-lock';
+import { monotonicMs, nodeHost } from '../host/node/host';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
+
+import type { OfflineHost } from './offline-store';
 
 export type InspectedLog = Inspection['logs'][number];
 
@@ -49,6 +52,9 @@ export async function withDirectory<T>(
     lock.release();
   }
 }
+
+/** For changes to a directory whose lock the caller holds. */
+export const offlineHost = (directory: string): OfflineHost => nodeHost(nodeDisk(directory, monotonicMs));
 
 /** Entries and damage of one log in order, a few hundred at a time. */
 export async function* walked(

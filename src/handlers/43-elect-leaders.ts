@@ -1,5 +1,5 @@
 import { type ElectLeadersRequest, type ElectLeadersResponse, ErrorCode, type InputOf } from '../../protocol';
-import type { TopicImage } from '../metadata/types';
+import type { TopicImage, Verdict } from '../metadata/types';
 import type { Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -16,8 +16,8 @@ const unclean = 1;
  * Behaviour: a preferred election moves the leadership to the first replica if that is in sync. A partition
  * that needs no election gets ELECTION_NOT_NEEDED, or is left out if all partitions were asked for. A few
  * partitions move at a time, those with recent writes first; the ones still waiting after the timeout get
- * REQUEST_TIMED_OUT, and may still move. There are no unclean elections: a partition without a leader elects
- * one as soon as enough replicas are back.
+ * REQUEST_TIMED_OUT, and may still move. An unclean election restarts a partition, empty, if all its replicas
+ * are running and have lost their disks. Any other elects a leader as soon as enough replicas are back.
  * Versions: v1 election type, top-level error.
  */
 export const electLeaders: Handler<ElectLeadersRequest, Response> = {
@@ -94,8 +94,13 @@ async function electOne(
   const name = `${topic.name}-${index}`;
   if (electionType === preferred ? leaderId === nodeId : leaderId >= 0)
     return result(index, ErrorCode.ELECTION_NOT_NEEDED, `${name} has the leader that it should have.`);
+  if (electionType === unclean) {
+    const { errorCode, errorMessage } = await new Promise<Verdict>((resolve) => {
+      broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, resolve);
+    });
+    return result(index, errorCode, errorMessage);
+  }
   const noneAble = `No replica of ${name} can be made its leader now.`;
-  if (electionType === unclean) return result(index, ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, noneAble);
   const errorCode = await new Promise<ErrorCode>((fulfil) => {
     broker.metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs }, fulfil);
   });

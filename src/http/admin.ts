@@ -13,6 +13,7 @@ import type { ProcessWatch } from './metrics/process-metrics';
 import { quotaFamilies } from './metrics/quota-metrics';
 import { replicaFamilies } from './metrics/replica-metrics';
 import { requestFamilies } from './metrics/request-metrics';
+import { strayFamilies } from './metrics/stray-metrics';
 import { Survey } from './metrics/survey';
 import { topicFamilies } from './metrics/topic-metrics';
 import { trafficFamilies } from './metrics/traffic-metrics';
@@ -80,6 +81,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* quotaFamilies(broker.services);
     yield* clientMetricFamilies(brokers.map(({ services }) => services));
     yield* metadataLogFamilies(broker.services);
+    yield* strayFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }
   yield* source.process.families();

@@ -123,6 +123,7 @@ export class ImageEdit {
             }))
             .filter(({ incarnation }) => incarnation !== zeroUuid),
           epochFloor: record.epochFloor ?? 0,
+          isRestarted: record.isRestarted,
           transition: record.transition,
         };
         return;

@@ -30,6 +30,7 @@ export type MetadataRecord =
       readonly directories?: readonly string[] | undefined;
       /** The first leader has a higher epoch; absent: 0. */
       readonly epochFloor?: number | undefined;
+      readonly isRestarted?: boolean | undefined;
       readonly transition?: Transition | undefined;
     }
   | {
@@ -79,7 +80,11 @@ export type MetadataRecord =
   | { readonly kind: 'token'; readonly token: DelegationToken }
   | { readonly kind: 'remove-token'; readonly id: string }
   /** First record of a batch that repeats the whole state: readers of all earlier records can skip it. */
-  | { readonly kind: 'snapshot'; readonly deletedEpochs?: readonly DeletedEpoch[] };
+  | {
+      readonly kind: 'snapshot';
+      readonly deletedEpochs?: readonly DeletedEpoch[];
+      readonly deletedTopicIds?: readonly string[];
+    };
 
 /** Except topics. */
 const configuredTypes: readonly number[] = [
@@ -123,6 +128,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
           floorIndex: transition?.floor?.index ?? -1,
           permitHolder: transition?.permit?.nodeId ?? -1,
           permitTerm: transition?.permit?.term ?? -1,
+          restarted: record.isRestarted === true,
           ...(directories === undefined ? {} : { directories }),
         },
         directories === undefined ? 0 : 1,
@@ -176,7 +182,11 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
     case 'remove-token':
       return encodeKafkaRecord('RemoveDelegationTokenRecord', { tokenId: record.id }, 0);
     case 'snapshot':
-      return encodeKafkaRecord('NoOpRecord', { deletedTopics: record.deletedEpochs ?? [] }, 0);
+      return encodeKafkaRecord(
+        'NoOpRecord',
+        { deletedTopics: record.deletedEpochs ?? [], deletedTopicIds: record.deletedTopicIds ?? [] },
+        0,
+      );
   }
 }
 
@@ -241,6 +251,7 @@ export function decodeMetadataRecord(value: Buffer | null, offset: number): Meta
         replicas,
         directories: known,
         epochFloor,
+        isRestarted: record.value.restarted || undefined,
         transition,
       };
     }
@@ -308,7 +319,11 @@ export function decodeMetadataRecord(value: Buffer | null, offset: number): Meta
       return { kind: 'remove-token', id: record.value.tokenId };
     case 'NoOpRecord':
       if (record.value.voters.length > 0) return { kind: 'voters', nodeIds: record.value.voters };
-      return { kind: 'snapshot', deletedEpochs: record.value.deletedTopics };
+      return {
+        kind: 'snapshot',
+        deletedEpochs: record.value.deletedTopics,
+        deletedTopicIds: record.value.deletedTopicIds,
+      };
     default:
       throw new MetadataLogError(`${record.name} is not served`, offset);
   }

@@ -64,6 +64,8 @@ export interface PartitionImage {
   readonly voters: readonly ReplicaId[];
   /** The first leader of its Raft group has a higher epoch. */
   readonly epochFloor: number;
+  /** An unclean election has started the Raft group again: logs up to `epochFloor` belong to the lost one. */
+  readonly isRestarted?: boolean | undefined;
   /** Absent: the partition is as it was created. */
   readonly transition?: Transition | undefined;
 }
@@ -391,6 +393,11 @@ export interface Metadata {
       readonly timeoutMs: number;
     },
     done: (errorCode: ErrorCode) => void,
+  ): void;
+  /** Starts a partition again, empty, if all its replicas are alive and have lost their logs. */
+  electUnclean(
+    request: { readonly topicId: string; readonly index: number; readonly timeoutMs: number },
+    done: (verdict: Verdict) => void,
   ): void;
   /** null: the controller is unknown or does not respond. */
   describeQuorum(done: (quorum: QuorumImage | null) => void): void;

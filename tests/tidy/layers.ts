@@ -109,6 +109,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'storage',
     'raft',
     'config',
+    'host',
     'host/node',
     'metadata',
     'partition',

@@ -1,6 +1,7 @@
 /** `pyralog cluster …`: brokers that come and go, and where replicas are. */
 import type { Argv } from 'yargs';
 import { upgradeFeatures } from '../../client/membership';
+import { abandon, abandonCommand } from './cluster-abandon';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
 import { backupCommand, recoverCommand, runBackup, runRecover } from './rescue';
@@ -61,6 +62,12 @@ export function clusterCommand(command: Argv): Argv {
       'Enable the features of this release; older releases cannot join afterwards',
       withSessionOptions,
       (argv) => inSession(argv, upgrade),
+    )
+    .command(
+      'abandon <topic>',
+      'Restart, empty, the partitions whose disks are all lost',
+      abandonCommand,
+      (argv) => inSession(argv, (session) => abandon(session, argv.topic, argv.partitions)),
     )
     .command(
       'backup <dir> <to>',

@@ -8,6 +8,7 @@ import { groupCommand } from './group';
 import { healthCommand, runHealth } from './health';
 import { logCommand } from './log';
 import { produceCommand, runProduce } from './produce';
+import { strayCommand } from './stray';
 import { testCommand } from './test';
 import { topicCommand } from './topic';
 import { userCommand } from './user';
@@ -29,6 +30,7 @@ const commands: Readonly<Record<string, Command>> = {
   certificates: { declare: certificatesCommand, run: runCertificates },
   health: { declare: healthCommand, run: runHealth },
   log: { declare: logCommand, run: null },
+  stray: { declare: strayCommand, run: null },
   test: { declare: testCommand, run: null },
 };
 

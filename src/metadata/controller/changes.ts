@@ -28,6 +28,7 @@ import { reassign, takeReports } from './reassignments';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 import { alterTokens } from './tokens';
 import { type CreateTopicsResponse, createTopics } from './topics';
+import { type PartitionRestart, restartPartition } from './unclean-election';
 import { alterCredentials, firstCredentials } from './users';
 import { changeVoter, unregisterController } from './voters';
 
@@ -189,6 +190,11 @@ export const reassignment: Change<RequestOf<'reassign'>, readonly Verdict[]> = {
   isRepeatable: ({ partitions }) => partitions.every(({ replicas }) => replicas !== null),
 };
 
+export const partitionRestart: Change<PartitionRestart, Verdict> = {
+  ...judged('restart-partition', restartPartition),
+  created: ({ topicId, index }, { errorCode }) => (errorCode === ErrorCode.NONE ? [{ topicId, index }] : []),
+};
+
 export const voterChange = judged('change-voter', changeVoter);
 
 export const controllerRemoval = judged('unregister-controller', unregisterController);
@@ -251,6 +257,7 @@ export const changes: ReadonlyMap<string, Change<unknown, unknown>> = new Map(
       brokerFencing,
       reassignment,
       replicaReports,
+      partitionRestart,
       voterChange,
       controllerRemoval,
     ] as unknown as readonly Change<unknown, unknown>[]

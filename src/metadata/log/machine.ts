@@ -5,6 +5,7 @@
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { ControllerState } from '../controller/state';
 import { DeletedEpochs } from '../deleted-epochs';
+import { DeletedTopics } from '../deleted-topics';
 import { type ClusterImage, emptyImage, ImageEdit } from '../image';
 import { decodeMetadataRecord, type MetadataRecord } from '../records';
 import { collisionKey } from '../topic-names';
@@ -33,6 +34,10 @@ export class MetadataMachine implements Machine, ControllerState {
   nextProducerId = 0;
   readonly namesByCollisionKey = new Map<string, Set<string>>();
   readonly deletedEpochs: DeletedEpochs;
+  /** A replay that a snapshot overtakes must begin again: it would skip that snapshot as a repetition. */
+  readonly prunesItsLog = true;
+  /** Outlasts `reset`, as `committedImage` does. */
+  readonly deletedTopics = new DeletedTopics();
   /** The newest committed image. Never goes back, even while the log is replayed again. */
   committedImage: ClusterImage;
   readonly #clusterId: string;
@@ -70,12 +75,14 @@ export class MetadataMachine implements Machine, ControllerState {
     if (decoded.kind === 'snapshot') {
       this.#isRepeated = this.image.endOffset > 0;
       if (!this.#isRepeated) this.#restore(decoded.deletedEpochs ?? []);
+      for (const topicId of decoded.deletedTopicIds ?? []) this.deletedTopics.add(topicId);
     }
     this.#edit ??= new ImageEdit(this.image);
     this.#edit.apply(decoded);
     switch (decoded.kind) {
       case 'topic':
         this.#touched.add(decoded.topicId);
+        this.deletedTopics.forget(decoded.topicId);
         this.#rememberName(decoded.name);
         return;
       case 'partition':
@@ -89,6 +96,7 @@ export class MetadataMachine implements Machine, ControllerState {
         return;
       case 'remove-topic':
         this.#touched.add(decoded.topicId);
+        this.deletedTopics.add(decoded.topicId);
         this.#forgetTopic(decoded);
         return;
       case 'producer-ids':

@@ -23,6 +23,7 @@ import {
   featureUpdate,
   type PartitionName,
   partitionCreation,
+  partitionRestart,
   producerIdAllocation,
   quotaChange,
   reassignment,
@@ -39,7 +40,9 @@ import type { ControllerContext } from '../controller/state';
 import type { ClusterImage } from '../image';
 import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
+import { refused } from '../refused';
 import { newTopicId } from '../topic-id';
+import { originOf } from '../transitions';
 import type {
   AlteredCredentials,
   AlteredTokens,
@@ -74,6 +77,8 @@ export interface MetadataPeers {
   isAlive(nodeId: number): boolean;
   /** Asks a partition's leader to transfer leadership. False if it will not, or if the outcome is unknown. */
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void;
+  /** `MetadataOptions.epochIfLost` of another broker; null too without a response. */
+  epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void;
   /** The controller's view of its quorum; null without a response. */
   describeQuorum(done: (quorum: QuorumImage | null) => void): void;
 }
@@ -111,6 +116,8 @@ export interface MetadataOptions {
   readonly quorum: () => QuorumImage | null;
   /** Transfers a partition that this broker leads. `done` when the new leader leads, or after a failure. */
   readonly transfer: (request: Transfer, done: (isMoved: boolean) => void) => void;
+  /** The leader epoch of the local replica if that has neither an entry nor a leader, else null. */
+  readonly epochIfLost: (partition: PartitionName) => number | null;
   /** Calls `done` when this broker knows a leader of the partition. */
   whenLeaderStands(topicId: string, partitionIndex: number, done: () => void): void;
 }
@@ -337,6 +344,26 @@ export class BrokerMetadata implements Metadata {
     if (leaderId === self || peers === null) transfer(request, goOn);
     else if (leaderId < 0) goOn(false);
     else peers.transfer(leaderId, request, goOn);
+  }
+
+  electUnclean(request: Parameters<Metadata['electUnclean']>[0], done: (verdict: Verdict) => void): void {
+    const { epochIfLost, nodeId: self, peers } = this.#options;
+    const { topicId, index, timeoutMs } = request;
+    const partition = this.image.topicsById.get(topicId)!.partitions[index]!;
+    const restart = { topicId, index, epoch: partition.transition?.epoch ?? 0 };
+    const check = ([nodeId, ...rest]: readonly number[], leaderEpoch: number): void => {
+      if (nodeId === undefined)
+        return this.#change(partitionRestart, { ...restart, leaderEpoch }, timeoutMs, done);
+      const next = (epoch: number | null): void => {
+        if (epoch !== null) return check(rest, Math.max(epoch, leaderEpoch));
+        const message = `Broker ${nodeId} is down or still has its log. Only a partition whose replicas are all running and empty can be restarted.`;
+        done(refused(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message));
+      };
+      if (nodeId === self) next(epochIfLost(restart));
+      else if (peers === null) next(null);
+      else peers.epochIfLost(nodeId, restart, next);
+    };
+    check(originOf(partition), 0);
   }
 
   describeQuorum(done: (quorum: QuorumImage | null) => void): void {

@@ -12,6 +12,7 @@ const HAS = 'metadata.has';
 const LEADERS = 'metadata.leaders';
 const LEADERS_WANTED = 'metadata.leaders-wanted';
 const TRANSFER = 'metadata.transfer';
+const LOST = 'metadata.lost';
 const QUORUM = 'metadata.quorum';
 
 interface Decision {
@@ -51,6 +52,8 @@ export interface MetadataLinkOptions {
   /** Transfers leadership of a partition that this broker leads. */
   readonly transfer: (request: Transfer, done: (isMoved: boolean) => void) => void;
   readonly quorum: () => QuorumImage | null;
+  /** See `MetadataOptions`. */
+  readonly epochIfLost: (partition: PartitionName) => number | null;
   /** Limit of leaders per message. Default: 2,000. */
   readonly leadersPerMessage?: number | undefined;
 }
@@ -83,6 +86,9 @@ export class MetadataLink implements MetadataPeers {
     peers.onAsked(HAS, (_from, body, answer) => this.#onHas(decode(body) as Has, answer));
     peers.onAsked(TRANSFER, (_from, body, answer) =>
       transfer(decode(body) as Transfer, (isMoved) => answer(encode(isMoved))),
+    );
+    peers.onAsked(LOST, (_from, body, answer) =>
+      answer(encode(options.epochIfLost(decode(body) as PartitionName))),
     );
     peers.onAsked(QUORUM, (_from, _body, answer) => answer(encode(quorum())));
     peers.onTold(LEADERS, (_from, body) => leaders.note(decodeLeaders(body)));
@@ -117,6 +123,12 @@ export class MetadataLink implements MetadataPeers {
     const patienceMs = request.timeoutMs + ANSWER_GRACE_MS;
     this.#peers.ask(leaderId, TRANSFER, encode(request), patienceMs, (error, answer) =>
       done(error === null && (decode(answer!) as boolean)),
+    );
+  }
+
+  epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void {
+    this.#peers.ask(nodeId, LOST, encode(partition), ANSWER_MS, (error, answer) =>
+      done(error === null ? (decode(answer!) as number | null) : null),
     );
   }
 

@@ -14,10 +14,13 @@ import type { MetadataMachine } from './machine';
 /** The whole state as records, in an order in which records refer only to earlier ones. */
 export function* snapshotRecords({
   deletedEpochs,
+  deletedTopics = [],
   image,
   nextProducerId,
-}: Pick<ControllerState, 'deletedEpochs' | 'image' | 'nextProducerId'>): Generator<MetadataRecord> {
-  yield { kind: 'snapshot', deletedEpochs: deletedEpochs.entries() };
+}: Pick<ControllerState, 'deletedEpochs' | 'image' | 'nextProducerId'> & {
+  readonly deletedTopics?: Iterable<string>;
+}): Generator<MetadataRecord> {
+  yield { kind: 'snapshot', deletedEpochs: deletedEpochs.entries(), deletedTopicIds: [...deletedTopics] };
   for (const [name, level] of image.features) yield { kind: 'feature-level', name, level };
   for (const broker of image.nodes.values()) yield { kind: 'register-broker', broker };
   if (image.voterIds !== null) yield { kind: 'voters', nodeIds: image.voterIds };

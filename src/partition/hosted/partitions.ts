@@ -263,22 +263,22 @@ export class PartitionRegistry implements Partitions {
     this.#topics.get(topicId)![index] = undefined;
   }
 
+  /** Closes one replica and leaves its log in the store. */
+  release(replica: PartitionReplica): void {
+    this.#close(replica);
+    this.#topics.get(replica.topicId)![replica.index] = undefined;
+  }
+
   #remove(replica: PartitionReplica): void {
-    replica.close();
-    this.#rebuilt?.forget(replica);
-    this.#context.driver.remove(replica);
+    this.#close(replica);
     this.#context.store.delete(replica.log.key);
     this.#context.driver.schedule();
   }
 
-  /** Deletes the logs that this broker should not have: their deletion was not finished before the last stop. */
-  deleteUnknown(isKnown: (topicId: string, index: number) => boolean): void {
-    for (const log of [...this.#context.store.logs()]) {
-      const { topicId, partition } = log.key;
-      if (isKnown(topicId, partition) || this.get(topicId, partition) !== undefined) continue;
-      this.#context.store.delete(log.key);
-    }
-    this.#context.driver.schedule();
+  #close(replica: PartitionReplica): void {
+    replica.close();
+    this.#rebuilt?.forget(replica);
+    this.#context.driver.remove(replica);
   }
 
   /** New settings of a topic. They apply from the next append on. */
@@ -300,7 +300,7 @@ export class PartitionRegistry implements Partitions {
 
   /** Stops everything. Waiting clients get no answer. The owner of the store closes it afterwards. */
   close(): void {
-    // The next start deletes the logs of topics that the metadata does not know.
+    // The next start deletes the logs of these deleted topics.
     this.#leaving = [];
     this.#liveness.close();
     this.#context.driver.close();

@@ -47,7 +47,7 @@ test('the name determines the type of the value', () => {
   expect(decodeMetadataRecord(encodeMetadataRecord('NoOpRecord', {}))).toEqual({
     name: 'NoOpRecord',
     version: 0,
-    value: { deletedTopics: [], voters: [] },
+    value: { deletedTopicIds: [], deletedTopics: [], voters: [] },
   });
 });
 

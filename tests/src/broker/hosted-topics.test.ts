@@ -1,6 +1,7 @@
 import { zeroUuid } from '../../../protocol';
 import { BrokerWorld } from '../../support/broker-world';
 import { ClusterWorld } from '../../support/cluster-world';
+import { MovingCluster } from '../../support/moving-cluster';
 
 // Clients remember epochs by the name of a topic, and librdkafka's consumers accept none below it.
 describe('a topic with the name of a deleted one begins above its leader epoch', () => {
@@ -51,4 +52,17 @@ describe('a topic with the name of a deleted one begins above its leader epoch',
     await create([1, 5]);
     expect(epoch()).toBeGreaterThan(before);
   });
+});
+
+test('a node that still has replicas does not start as a controller only', async () => {
+  const cluster = await MovingCluster.with([[3, 1]], { nodeIds: [1, 2, 3] });
+  await cluster.stop(3);
+  const start = cluster.launch(3, {
+    'process.roles': 'controller',
+    listeners: 'CONTROLLER://:9093',
+    'controller.listener.names': 'CONTROLLER',
+  });
+  await expect(cluster.until(start)).rejects.toThrow('is a replica of t-0. Start it with the broker role');
+  await cluster.pass(1_000);
+  expect(await cluster.write('a=1')).toBe('NONE');
 });

@@ -14,6 +14,7 @@ function linkOf({ links }: LinkedNode, leaders: LeaderTable): MetadataLink {
     metadata: unasked,
     transfer: unasked,
     quorum: unasked,
+    epochIfLost: unasked,
     leadersPerMessage: 3,
   });
 }

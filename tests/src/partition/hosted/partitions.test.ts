@@ -90,13 +90,14 @@ test.each([1, 2, 3, 4, 5])(
   },
 );
 
-test('logs of topics that the metadata does not know are deleted', () => {
+test('a released replica is closed and keeps its log', () => {
   const world = new PartitionWorld();
-  world.create();
-  world.create(0, topicConfig(), OTHER_TOPIC_ID);
+  const partition = world.create();
+  world.append(partition, textBatch('a=1'));
+  world.partitions.release(partition);
+  expect([...world.partitions.all()]).toEqual([]);
   world.restart();
-  world.partitions.deleteUnknown((topicId) => topicId === OTHER_TOPIC_ID);
-  expect([...world.store.logs()].map((log) => log.key.topicId)).toEqual([OTHER_TOPIC_ID]);
+  expect(world.records(world.create())).toBe('0:a=1');
 });
 
 test('an opened partition keeps its records, their epochs, and the next offset', () => {

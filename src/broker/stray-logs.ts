@@ -1,0 +1,111 @@
+/**
+ * The logs of this broker that the metadata does not assign to it. They stay in the store, closed, until
+ * `pyralog stray` restores or drops them.
+ */
+import type { LogKey, LogStore, StoredLog } from '../../storage';
+import type { Host } from '../host/host';
+import { type LocalMetadata, markedName, statusOf, strayMark, withoutMark } from '../metadata/strays';
+import { randomUuid } from '../metadata/topic-id';
+import { copyLog } from '../partition/copies/local-copy';
+import type { Logger } from '../telemetry/logger';
+
+export interface StrayLogsOptions {
+  readonly store: LogStore;
+  readonly host: Pick<Host, 'random'>;
+  readonly logger: Logger;
+  readonly metadata: () => LocalMetadata;
+  /** Has the store flushed at the end of the turn. */
+  readonly schedule: () => void;
+}
+
+export class StrayLogs {
+  readonly #options: StrayLogsOptions;
+  readonly #logs = new Set<StoredLog>();
+  /** Displaced logs that are being copied, and who waits for their keys. */
+  readonly #vacating = new Map<StoredLog, ((error: Error | null) => void)[]>();
+
+  constructor(options: StrayLogsOptions) {
+    this.#options = options;
+  }
+
+  get all(): ReadonlySet<StoredLog> {
+    return this.#logs;
+  }
+
+  /** Deletes the obsolete logs and sets the strays aside. No replica but the metadata log may be open. */
+  reviewAll(): void {
+    for (const log of [...this.#options.store.logs()]) this.review(log);
+  }
+
+  /** The same for one log that is not open. */
+  review(log: StoredLog): void {
+    const { metadata, schedule, store } = this.#options;
+    const status = statusOf(log, metadata());
+    if (status === 'assigned') return;
+    if (status === 'obsolete') store.delete(log.key);
+    else if (status === 'stray') this.#setAside(log, this.#topicName(log));
+    schedule();
+  }
+
+  /**
+   * Prepares the key of a replica that is about to be opened. Returns false if a stray has to be moved first:
+   * then `done` is called when the key is free, or with the reason why it stays taken.
+   */
+  vacate(key: LogKey, done: (error: Error | null) => void): boolean {
+    const { logger, metadata, store } = this.#options;
+    const log = store.log(key);
+    if (log === undefined) return true;
+    const waiting = this.#vacating.get(log);
+    waiting?.push(done);
+    if (waiting !== undefined) return false;
+    const status = statusOf(log, metadata());
+    if (status === 'displaced') {
+      this.#vacating.set(log, [done]);
+      this.#move(log);
+      return false;
+    }
+    if (status === 'obsolete') store.delete(key);
+    else if (markedName(log.hardState) !== null) {
+      log.saveHardState(withoutMark(log.hardState));
+      logger.info(`The stray log ${idOf(log)} is a replica of ${this.#topicName(log)} again`);
+    }
+    this.#logs.delete(log);
+    return true;
+  }
+
+  /** A crash before the original is deleted leaves two strays with the same records. */
+  #move(from: StoredLog): void {
+    const { host, schedule, store } = this.#options;
+    const name = this.#topicName(from);
+    const to = store.create({ ...from.key, topicId: randomUuid(host.random) }, from.config);
+    to.saveHardState(from.hardState);
+    schedule();
+    copyLog({ from, to }, null, (error) => {
+      if (store.isClosing) return;
+      const waiting = this.#vacating.get(from)!;
+      this.#vacating.delete(from);
+      this.#logs.delete(from);
+      store.delete((error === null ? from : to).key);
+      this.#setAside(error === null ? to : from, name);
+      schedule();
+      for (const done of waiting) done(error);
+    });
+  }
+
+  #setAside(log: StoredLog, topicName: string): void {
+    if (markedName(log.hardState) === null) log.saveHardState(strayMark(log.hardState, topicName));
+    this.#logs.add(log);
+    const { endOffset, hardState, key, sizeBytes, startOffset } = log;
+    const name = markedName(hardState);
+    const origin = name === '' ? 'of a topic that the metadata does not know' : `of ${name}-${key.partition}`;
+    this.#options.logger.warn(
+      `The stray log ${idOf(log)} ${origin} is set aside and not served: offsets ${startOffset} to ${endOffset - 1}, ${sizeBytes} bytes. Restore or drop it with pyralog stray`,
+    );
+  }
+
+  #topicName({ key }: StoredLog): string {
+    return this.#options.metadata().image.topicsById.get(key.topicId)?.name ?? '';
+  }
+}
+
+const idOf = ({ key }: StoredLog): string => `${key.topicId}-${key.partition}`;

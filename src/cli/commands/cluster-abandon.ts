@@ -1,0 +1,45 @@
+/** `pyralog cluster abandon`: restarts partitions whose replicas have all lost their disks. */
+import type { Argv } from 'yargs';
+import { ElectLeadersRequest, ElectLeadersResponse, ErrorCode } from '../../../protocol';
+import { check } from '../../client/errors';
+import { parsePartitions, type Session, withSessionOptions } from './session';
+
+const UNCLEAN = 1;
+
+export const abandonCommand = (command: Argv) =>
+  withSessionOptions(command)
+    .positional('topic', { type: 'string', demandOption: true, describe: 'Its name' })
+    .option('partitions', {
+      alias: 'p',
+      type: 'string',
+      describe: 'Only these, as 0,2,5-7; by default all without a leader',
+    });
+
+export async function abandon(session: Session, topic: string, chosen: string | undefined): Promise<void> {
+  const { cluster } = session;
+  const { timeoutMs } = cluster;
+  const partitions =
+    parsePartitions('--partitions', chosen) ??
+    (await cluster.topic(topic)).partitions.map(({ index }) => index);
+  const response = await (await cluster.any()).send(
+    { request: ElectLeadersRequest, response: ElectLeadersResponse },
+    { electionType: UNCLEAN, topicPartitions: [{ topic, partitions }], timeoutMs },
+    timeoutMs,
+  );
+  check(response.errorCode, `Topic ${topic}`);
+  const restarted: number[] = [];
+  for (const { errorCode, errorMessage, partitionId } of response.replicaElectionResults[0]!
+    .partitionResult) {
+    if (errorCode === ErrorCode.ELECTION_NOT_NEEDED) continue;
+    try {
+      check(errorCode, `Partition ${topic}-${partitionId}`, errorMessage);
+      restarted.push(partitionId);
+    } catch (error) {
+      session.failed(error);
+    }
+  }
+  await session.show({ topic, restarted }, async () => {
+    for (const index of restarted) await session.line(`${topic}-${index} starts again at offset 0`);
+    if (restarted.length === 0) await session.line('No partition was restarted');
+  });
+}

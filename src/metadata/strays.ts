@@ -1,0 +1,65 @@
+/**
+ * Decides what a stored log is to the metadata. A log with records is deleted only on proof that it is
+ * obsolete; any other that the metadata does not assign to its broker is a stray
+ * (docs/cluster-changes.md).
+ */
+import type { HardState, StoredLog } from '../../storage';
+import type { DeletedTopics } from './deleted-topics';
+import { METADATA_TOPIC_ID } from './topic-names';
+import { hostsOf } from './transitions';
+import type { MetadataImage, PartitionImage } from './types';
+
+/** `displaced`: a stray in the place of a replica that this broker is to have. */
+export type LogStatus = 'assigned' | 'obsolete' | 'stray' | 'displaced';
+
+export type JudgedLog = Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'lastIndex' | 'lastTerm'>;
+
+export interface LocalMetadata {
+  readonly nodeId: number;
+  readonly image: MetadataImage;
+  readonly deletedTopics: Pick<DeletedTopics, 'has'>;
+}
+
+/** A log is marked as set aside by a vote for no replica, which the store keeps as durably as any vote. */
+const NO_NODE = 0x7fff_ffff;
+const MARK = 'stray:';
+
+/** @param topicName  '' if the metadata does not know the topic. */
+export const strayMark = ({ term }: HardState, topicName: string): HardState => ({
+  term: term + 1,
+  votedFor: NO_NODE,
+  votedForIncarnation: MARK + topicName,
+});
+
+export const withoutMark = (state: HardState): HardState => ({ ...state, votedForIncarnation: '' });
+
+/** The topic name in the mark of a log that was set aside; null for any other log. */
+export const markedName = ({ votedForIncarnation }: HardState): string | null =>
+  votedForIncarnation.startsWith(MARK) ? votedForIncarnation.slice(MARK.length) : null;
+
+/** The log dates from before an unclean election restarted its partition. */
+export const isSuperseded = (log: JudgedLog, { epochFloor, isRestarted }: PartitionImage): boolean =>
+  isRestarted === true &&
+  (log.hardState.term < epochFloor || (log.endOffset > 0 && log.lastTerm <= epochFloor));
+
+export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: LocalMetadata): LogStatus {
+  const { topicId } = log.key;
+  if (topicId === METADATA_TOPIC_ID) return 'assigned';
+  const partition = image.topicsById.get(topicId)?.partitions[log.key.partition];
+  const name = markedName(log.hardState);
+  if (partition !== undefined && hostsOf(partition).includes(nodeId)) {
+    if (isSuperseded(log, partition)) return log.endOffset === 0 ? 'obsolete' : 'displaced';
+    // Topic ids never repeat: if the metadata has learned this one since, the log is its replica.
+    return name === null || name === '' ? 'assigned' : 'displaced';
+  }
+  if (name !== null) return 'stray';
+  if (log.endOffset === 0 || deletedTopics.has(topicId)) return 'obsolete';
+  return partition !== undefined && hasMovedAway(log, partition) ? 'obsolete' : 'stray';
+}
+
+/** The present replicas have committed an entry that is not before the end of this log. */
+function hasMovedAway(log: JudgedLog, partition: PartitionImage): boolean {
+  const floor = partition.transition?.floor ?? null;
+  if (floor === null || isSuperseded(log, partition)) return false;
+  return log.lastTerm === floor.term ? log.lastIndex <= floor.index : log.lastTerm < floor.term;
+}

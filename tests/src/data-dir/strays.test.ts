@@ -1,0 +1,89 @@
+import { ElectLeadersRequest, ElectLeadersResponse, errorName, zeroUuid } from '../../../protocol';
+import { dropStrays, listStrays, planRestoration, restoreStrays } from '../../../src/data-dir/strays';
+import { type Inspection, inspectDirectory } from '../../../storage';
+import { MovingCluster } from '../../support/moving-cluster';
+
+const nodeIds = [1, 2, 3];
+
+async function inspect(cluster: MovingCluster, nodeId: number) {
+  const inspection = await cluster.until(
+    new Promise<Inspection>((resolve) =>
+      inspectDirectory(cluster.node(nodeId).machine.disk, (_error, found) => resolve(found)),
+    ),
+  );
+  return { directory: 'data', inspection };
+}
+
+async function electUnclean(cluster: MovingCluster): Promise<string> {
+  const { replicaElectionResults } = await cluster.ask(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
+    electionType: 1,
+    topicPartitions: [{ topic: 't', partitions: [0] }],
+    timeoutMs: 5_000,
+  });
+  return errorName(replicaElectionResults[0]!.partitionResult[0]!.errorCode);
+}
+
+const logOf = (cluster: MovingCluster, nodeId: number): string => cluster.node(nodeId).lines.join('\n');
+
+/** Node 3 loses the only copy of `t`, which is given up; then its old disk returns. */
+async function withReturnedDisk(): Promise<MovingCluster> {
+  const cluster = await MovingCluster.with([[3]], { nodeIds });
+  await cluster.write('k=a k=b');
+  const old = cluster.node(3).machine;
+  cluster.wipe(3);
+  await cluster.pass(1_000);
+  expect(await electUnclean(cluster)).toBe('ELIGIBLE_LEADERS_NOT_AVAILABLE');
+  await cluster.until(cluster.launch(3));
+  expect(logOf(cluster, 3)).toContain('pyralog cluster abandon t --partitions 0');
+  expect(await electUnclean(cluster)).toBe('NONE');
+  await cluster.write('k=x');
+  expect(await cluster.read()).toBe('x');
+  cluster.wipe(3);
+  Object.assign(cluster.node(3), { machine: old });
+  await cluster.until(cluster.launch(3));
+  expect(logOf(cluster, 3)).toMatch(/stray log \S+ of t-0 is set aside and not served: offsets 0 to 1/);
+  expect(await electUnclean(cluster)).toBe('NONE');
+  await cluster.stop(3);
+  return cluster;
+}
+
+test('the log of a partition that was given up is set aside, and restored at its offsets', async () => {
+  const cluster = await withReturnedDisk();
+  const opened = await inspect(cluster, 3);
+  const strays = listStrays(opened);
+  expect(strays).toMatchObject([{ topic: 't', partition: 0, startOffset: 0, endOffset: 2 }]);
+  const plan = (topicName: string) => cluster.until(planRestoration(opened, strays, { topicName }));
+  await expect(plan('other')).rejects.toThrow('other-0 does not exist');
+  await cluster.until(restoreStrays(cluster.node(3).machine.host, await plan('t')));
+  cluster.crash(3);
+  const { services } = await cluster.until(cluster.launch(3));
+  await cluster.write('k=c');
+  expect([await cluster.read(), [...services.counters.strayLogs]]).toEqual(['a b c', []]);
+});
+
+test('a stray log outlasts the deletion of its topic, until it is dropped', async () => {
+  const cluster = await withReturnedDisk();
+  const request = { topics: [{ name: 't', topicId: zeroUuid }], timeoutMs: 5_000 };
+  await cluster.until(new Promise((resolve) => cluster.metadata.deleteTopics(request, resolve)));
+  const { services } = await cluster.until(cluster.launch(3));
+  expect([...services.counters.strayLogs]).toHaveLength(1);
+  await cluster.stop(3);
+  await cluster.until(dropStrays(cluster.node(3).machine.host, listStrays(await inspect(cluster, 3))));
+  expect((await inspect(cluster, 3)).inspection.logs).toHaveLength(1);
+});
+
+test('a topic that is deleted while a broker is down is deleted there, also after a snapshot', async () => {
+  const config = { 'metadata.log.max.record.bytes.between.snapshots': '500' };
+  const cluster = await MovingCluster.with([nodeIds], { nodeIds, config });
+  await cluster.write('a=1');
+  await cluster.stop(3);
+  const request = { topics: [{ name: 't', topicId: zeroUuid }], timeoutMs: 5_000 };
+  await cluster.until(new Promise((resolve) => cluster.metadata.deleteTopics(request, resolve)));
+  const deletedAt = cluster.metadata.image.endOffset;
+  const [metadataLog] = cluster.broker(1).services.partitions.all();
+  for (let round = 0; metadataLog!.startOffset < deletedAt; round++)
+    await cluster.set('brokers', { 'log.retention.ms': String(1_000_000 + round) });
+  await cluster.until(cluster.launch(3));
+  await cluster.stop(3);
+  expect((await inspect(cluster, 3)).inspection.logs).toHaveLength(1);
+});
