@@ -2,17 +2,22 @@
 import { type LogStore, readJoinedCluster, writeJoinedCluster } from '../../storage';
 import { contactLimits } from '../cluster/contact';
 import { type Formed, Forming } from '../cluster/forming';
-import { PeerLinks } from '../cluster/peers';
+import { drop, PeerLinks } from '../cluster/peers';
 import type { PeerIdentity, PeerListener, RaftMessage } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
-import { type BrokerAddress, type ClusterConfig, PEER_LISTENER } from '../config/quorum';
-import type { Host, Network, Stream, StreamHandler, Timer, TlsSettings } from '../host/host';
+import {
+  type BrokerAddress,
+  type ClusterConfig,
+  INTER_BROKER_ENDPOINT,
+  PEER_LISTENER,
+} from '../config/quorum';
+import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { randomUuid } from '../metadata/topic-id';
 import type { BrokerImage } from '../metadata/types';
-import type { SaslLogin } from '../security/sasl/client';
 import type { BoundListener } from '../server/server';
 import type { Logger } from '../telemetry/logger';
-import { withLogin } from './link-login';
+import { type LinkSecurity, linkNetwork } from './link-network';
+import { endpointNamed, RecordTargets, recordTraffic } from './record-links';
 
 export interface BrokerClusterOptions {
   readonly host: Host;
@@ -20,10 +25,7 @@ export interface BrokerClusterOptions {
   readonly cluster: ClusterConfig;
   readonly store: LogStore;
   readonly logger: Logger;
-  /** With which the other brokers are dialled; null: without TLS. */
-  linkTls(): TlsSettings | null;
-  /** null: they are dialled without a login. */
-  readonly linkLogin: SaslLogin | null;
+  readonly security: LinkSecurity;
 }
 
 /** The other brokers have a cluster with another id than the configured one. */
@@ -46,6 +48,7 @@ type Listener = Partial<PeerListener>;
 const WAIT_NOTICE_MS = 3_000;
 /** A single node may name itself by an address that only others can reach, and must start all the same. */
 const BOOTSTRAP_SERVER_WITHIN_MS = 10_000;
+const moveWaitMs = { poll: 20, max: 1_000 } as const;
 
 export class BrokerCluster {
   readonly links: PeerLinks;
@@ -57,19 +60,18 @@ export class BrokerCluster {
   #patience: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
+  #listenerName = '';
+  /** null: records use the same listener as everything else. */
+  readonly #recordTargets: RecordTargets | null;
 
   constructor(options: BrokerClusterOptions) {
-    const { config, host, logger, store } = options;
+    const { cluster, config, host, logger, security, store } = options;
     this.#options = options;
-    const { network } = host;
-    const { linkLogin, linkTls } = options;
-    const dial: Network['connect'] = (at, handler, done) =>
-      network.connect({ ...at, tls: linkTls() }, handler, done);
+    this.#recordTargets = security.logins.interBroker === null ? null : new RecordTargets(cluster, logger);
     this.links = new PeerLinks({
-      host: {
-        ...host,
-        network: { ...network, connect: linkLogin === null ? dial : withLogin(dial, linkLogin, host) },
-      },
+      host: { ...host, network: linkNetwork(host, cluster, security) },
+      hasCredentials: security.logins.links !== null,
+      records: security.logins.interBroker === null ? null : recordTraffic,
       logger,
       self: {
         nodeId: store.identity.nodeId,
@@ -83,7 +85,7 @@ export class BrokerCluster {
         onPeerDown: (peer) => this.#onPeer('onPeerDown', peer),
       },
       clusterId: () => this.#forming?.clusterId ?? null,
-      address: () => ({ host: '', port: this.#port }),
+      address: () => ({ host: '', port: cluster.isDiallable ? this.#port : 0 }),
     });
   }
 
@@ -94,13 +96,37 @@ export class BrokerCluster {
 
   /** Sets the addresses of registered brokers that are not among the configured voters. */
   meet(brokers: Iterable<BrokerImage>): void {
-    const { voters } = this.#options.cluster;
-    for (const { id, endpoints } of brokers) {
-      const endpoint = endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER) ?? endpoints[0];
-      if (endpoint === undefined || endpoint.host === '' || voters.some(({ nodeId }) => nodeId === id))
-        continue;
-      this.links.setAddress(id, endpoint.host, endpoint.port, 'registered');
+    const { cluster, config } = this.#options;
+    for (const broker of brokers) {
+      if (broker.id === config.nodeId) continue;
+      if (!cluster.voters.some(({ nodeId }) => nodeId === broker.id)) this.#setAddress(broker);
+      if (this.#recordTargets !== null) this.links.setRecordTarget(broker.id, this.#recordTargets.of(broker));
     }
+  }
+
+  #setAddress(broker: BrokerImage): void {
+    const { cluster, security } = this.#options;
+    const ofControllers = endpointNamed(broker, PEER_LISTENER);
+    const endpoint = ofControllers ?? broker.endpoints[0];
+    if (endpoint === undefined || endpoint.host === '') return;
+    const { host, port, securityProtocol } = endpoint;
+    const isInterBrokerOnly =
+      ofControllers === undefined &&
+      securityProtocol !== cluster.links.securityProtocol &&
+      endpointNamed(broker, INTER_BROKER_ENDPOINT) !== undefined;
+    if (!isInterBrokerOnly) this.links.setAddress(broker.id, host, port, 'registered');
+    else if (security.logins.interBroker !== null) this.links.setInterBrokerAddress(broker.id, host, port);
+  }
+
+  /**
+   * To be called when the metadata is up to date. Waits briefly for links that are moving to the inter-broker
+   * listener, so that the first requests do not fail.
+   */
+  async whenLinksSettled(): Promise<void> {
+    const { monotonic } = this.#options.host;
+    this.#recordTargets?.startWarning();
+    for (let waitedMs = 0; waitedMs < moveWaitMs.max && this.links.isMoving; waitedMs += moveWaitMs.poll)
+      await new Promise<void>((fulfil) => monotonic.after(moveWaitMs.poll, fulfil));
   }
 
   /** The broker was removed. Unless the configuration names it as a voter, it is not dialled any more. */
@@ -111,13 +137,14 @@ export class BrokerCluster {
   }
 
   /**
-   * Takes over a connection that began with a hello. Only on the port announced to brokers, so that a
-   * firewall can close it to clients, and only once this broker's own cluster is known.
+   * Takes over a connection that began with a hello. A process must first come to the listener announced to
+   * brokers, so that a firewall can close it to clients, and only once this broker's own cluster is known.
    */
-  accept(stream: Stream, hello: Buffer): StreamHandler {
-    if (this.#forming !== null && stream.localPort === this.#port) return this.links.accept(stream, hello);
-    stream.destroy();
-    return { readBuffer: () => Buffer.alloc(1), onData() {}, onClose() {} };
+  accept(stream: Stream, hello: Buffer, listenerName: string): StreamHandler {
+    const isAnnounced = stream.localPort === this.#port && listenerName === this.#listenerName;
+    const isAllowed =
+      isAnnounced || (this.#options.cluster.interBroker !== null && this.links.isKnown(hello));
+    return this.#forming !== null && isAllowed ? this.links.accept(stream, hello) : drop(stream);
   }
 
   /** Listeners are called in the order of registration. */
@@ -173,6 +200,7 @@ export class BrokerCluster {
         listeners.find(({ name }) => name === config.interBrokerListenerName) ??
         listeners[0];
       this.#port = ofBrokers?.port ?? 0;
+      this.#listenerName = ofBrokers?.name ?? '';
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
       if (cluster.mayBeNewcomer && joined === null) this.#askWhoIsAt(cluster.bootstrapServers[0]!);
       else for (const { host: name, port } of cluster.bootstrapServers) this.links.seek(name, port);

@@ -47,6 +47,7 @@ import { Coordinators } from './coordinators';
 import type { DiskTrouble } from './disk-trouble';
 import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
+import { LinkAccess } from './link-access';
 import { Neighbours } from './neighbours';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteEnds } from './remote-ends';
@@ -93,6 +94,7 @@ export class BrokerParts {
   readonly #registry: PartitionRegistry;
   /** null: a single broker. */
   readonly #cluster: BrokerCluster | null;
+  readonly #linkAccess: LinkAccess | null;
   #neighbours: Neighbours | null = null;
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
@@ -124,9 +126,11 @@ export class BrokerParts {
             cluster,
             store,
             logger: levels.named('cluster'),
-            linkTls: () => security.tls.linkSettings(),
-            linkLogin: security.linkLogin,
+            security,
           });
+    this.#linkAccess =
+      this.#cluster &&
+      new LinkAccess({ ...options, cluster: this.#cluster, logger: levels.named('cluster') });
     this.#registry = new PartitionRegistry({
       host,
       store,
@@ -250,7 +254,9 @@ export class BrokerParts {
     this.#applyBrokerSettings();
     await this.#register(listeners);
     this.#topics.checkRole();
+    this.#linkAccess?.onAclsLoaded();
     await this.#neighbours?.whenFounded();
+    await this.#cluster?.whenLinksSettled();
     // In a cluster, the image is complete only now.
     if (this.#neighbours !== null) this.#applyChangedBrokerSettings();
     await new Promise<void>((fulfil) => {
@@ -449,6 +455,7 @@ export class BrokerParts {
     // At the end of the turn: a snapshot must not begin inside a commit.
     this.#options.host.endOfTurn(() => this.#snapshots?.onGrown());
     this.#neighbours?.onImage(this.#machine!.committedImage);
+    this.#linkAccess?.recheck();
     this.services.quotas.follow(this.#machine!.committedImage.quotas);
     if (!this.#isFollowing) return;
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();
@@ -521,7 +528,10 @@ export class BrokerParts {
         if (this.remoteEnds !== null) this.remoteEnds.ask(partitions, done);
         else done(partitions.map((partition) => endHere(this.#registry, partition)));
       },
-      acceptPeer: cluster === null ? null : (stream, hello) => cluster.accept(stream, hello),
+      acceptPeer:
+        cluster === null
+          ? null
+          : (stream, hello, connection) => this.#linkAccess!.accept(stream, hello, connection),
       advertisedEndpoint: (nodeId, connection) => this.#advertisedEndpoint(nodeId, connection),
     };
   }

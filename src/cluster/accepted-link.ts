@@ -1,4 +1,5 @@
 /** The link that another node opened: it carries everything that node sends. */
+import assert from 'node:assert/strict';
 import type { ReplicaId } from '../../raft';
 import type { LogKey } from '../../storage';
 import type { Stream, StreamHandler } from '../host/host';
@@ -111,7 +112,7 @@ export class AcceptedLink implements StreamHandler {
         const topic = frame.name();
         const body = frame.bytes();
         frame.end();
-        this.#events.onBody(frame.kind, id, topic, body);
+        this.#deliver(frame.kind, id, topic, body);
         return;
       }
       case FrameKind.hello: {
@@ -122,6 +123,18 @@ export class AcceptedLink implements StreamHandler {
       }
       default:
         throw new LinkFormatError(`a frame of kind ${frame.kind}`);
+    }
+  }
+
+  /** Handlers decode bodies without checks of their own. A failed assertion is about this node's state, not the body. */
+  #deliver(kind: number, id: number, topic: string, body: Buffer): void {
+    try {
+      this.#events.onBody(kind, id, topic, body);
+    } catch (error) {
+      if (error instanceof assert.AssertionError) throw error;
+      // The message of a JSON error quotes the body, which may contain secrets.
+      const reason = (error as Error).name === 'SyntaxError' ? 'invalid JSON' : String(error);
+      throw new LinkFormatError(`cannot handle a message of type ${JSON.stringify(topic)}: ${reason}`);
     }
   }
 

@@ -8,17 +8,19 @@
 import { addressText } from '../../protocol';
 import type { LogKey } from '../../storage';
 import type { BrokerConfig } from '../config/broker-config';
-import type { Host, Stream, StreamHandler, Timer } from '../host/host';
+import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import { AcceptedLink, type AcceptedLinkEvents } from './accepted-link';
 import { DialledLink } from './dialled-link';
 import type { Hello, HelloAnswer } from './hello';
 import { FrameKind } from './link-frames';
+import { OfferedLink } from './offered-link';
 import { type Address, type AddressSource, isSameAddress, PeerAddress } from './peer-address';
 import { type AnswerTaker, Questions } from './questions';
+import { RecordRoute, type RecordTarget } from './record-route';
 import { SilenceLimit } from './silence-limit';
-import type { PeerIdentity, PeerListener, PeerState, RaftMessage } from './types';
+import type { PeerIdentity, PeerListener, PeerState, RaftMessage, RecordTraffic } from './types';
 
 export interface ContactLimits {
   readonly heartbeatIntervalMs: number;
@@ -47,7 +49,12 @@ export interface ContactContext {
   readonly limits: ContactLimits;
   readonly listener: PeerListener;
   readonly traffic: LinkTraffic;
+  /** See `PeerLinksOptions`. */
+  readonly hasCredentials: boolean;
+  readonly records: RecordTraffic | null;
   hello(link: number): Hello;
+  /** See `PeerLinks.accept`. */
+  accept(stream: Stream, hello: Buffer): StreamHandler;
   /** null: the link is accepted. */
   whyRefused(hello: Hello): string | null;
   onTold(from: PeerIdentity, topic: string, body: Buffer): void;
@@ -70,6 +77,11 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   readonly #silenceLimit: SilenceLimit;
   readonly #dialTicksMax: number;
   readonly #address = new PeerAddress();
+  /** null: every link may carry records. */
+  readonly #route: RecordRoute | null;
+  /** Records were dropped on the current link, so the contact must start again before any is sent. */
+  #hasWithheld = false;
+  #offer: OfferedLink | null = null;
   #identity: PeerIdentity | null = null;
   #out: DialledLink | null = null;
   #in: AcceptedLink | null = null;
@@ -91,6 +103,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   #retry: Timer | null = null;
   /** The last obstacle that was logged, so that each is logged once. */
   #obstacle: string | null = null;
+  #routeObstacle: string | null = null;
   #isClosed = false;
 
   constructor(nodeId: number, context: ContactContext) {
@@ -102,6 +115,15 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     this.#silenceLimit = new SilenceLimit(1 + Math.ceil(silenceMsMax / heartbeatIntervalMs));
     this.#dialTicksMax = Math.ceil(Math.max(DIAL_TIMEOUT_MS_MIN, 2 * silenceMsMax) / heartbeatIntervalMs);
     this.#silentTicks = this.#silenceLimit.ticksMax;
+    this.#route =
+      context.records === null
+        ? null
+        : new RecordRoute({
+            tickMs: heartbeatIntervalMs,
+            trustedHost: () => this.#address.trustedHost,
+            dial: (address, timeoutMs) => this.#newLink({ ...address, timeoutMs }),
+            onUnreachable: (reasons) => this.#noteUnreachable(reasons),
+          });
   }
 
   /** Only for a contact that `isMet`. */
@@ -136,6 +158,28 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     return this.#out?.unsentSizeBytes ?? 0;
   }
 
+  get withholdsRecords(): boolean {
+    const route = this.#route;
+    return route !== null && route.target !== 'any-link' && this.#out?.address.isInterBroker !== true;
+  }
+
+  /** The contact is about to start again at the inter-broker listener. */
+  get isMoving(): boolean {
+    if (!Array.isArray(this.#route?.target) || !this.isHeard || this.#routeObstacle !== null) return false;
+    return this.withholdsRecords || !this.#isComplete;
+  }
+
+  /** The peer should open a connection for this node's link, because this node may have no address to dial. */
+  get wantsOffer(): boolean {
+    if (this.#out?.state === 'open' || this.#address.isConfigured) return false;
+    return this.#context.hasCredentials || this.#in?.hello.port === 0;
+  }
+
+  setRecordTarget(target: RecordTarget): void {
+    this.#route?.setTarget(target);
+    if (this.#hasWithheld && !this.withholdsRecords) this.#out?.break(null);
+  }
+
   setAddress(address: Address, source: AddressSource): void {
     const before = this.#address.current;
     this.#address.learn(address, source);
@@ -150,15 +194,26 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   }
 
   send(key: LogKey, message: RaftMessage): void {
-    if (message.to.incarnation === this.#identity?.incarnation) this.#open()?.message(key, message);
+    if (message.to.incarnation !== this.#identity?.incarnation) return;
+    if (this.withholdsRecords && this.#context.records!.includesLog(key))
+      this.#hasWithheld ||= this.#isComplete;
+    else this.#open()?.message(key, message);
+  }
+
+  /** False: it was not sent. */
+  #sendBody(kind: number, id: number, topic: string, body: Buffer): boolean {
+    if (!this.withholdsRecords || !this.#context.records!.includesBody(topic, body))
+      return this.#open()?.body(kind, id, topic, body) ?? false;
+    this.#hasWithheld ||= this.#isComplete && kind === FrameKind.told;
+    return false;
   }
 
   tell(topic: string, body: Buffer): void {
-    this.#open()?.body(FrameKind.told, 0, topic, body);
+    this.#sendBody(FrameKind.told, 0, topic, body);
   }
 
   ask(topic: string, body: Buffer, timeoutMs: number, done: AnswerTaker): void {
-    const send = (id: number): boolean => this.#open()?.body(FrameKind.question, id, topic, body) ?? false;
+    const send = (id: number): boolean => this.#sendBody(FrameKind.question, id, topic, body);
     this.#questions.ask(topic, timeoutMs, send, done);
   }
 
@@ -245,11 +300,22 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     this.#in = new AcceptedLink(stream, hello, self, limits.frameSizeBytesMax, this);
     this.#break();
     const address = { host: hello.host === '' ? stream.remoteAddress : hello.host, port: hello.port };
-    this.setAddress(address, 'announced');
+    // A hello may name any address, so none of them gets this node's credentials.
+    if (!this.#context.hasCredentials && hello.port > 0) this.setAddress(address, 'announced');
     // The process lives, so an earlier obstacle to dialling may be gone.
     if (this.#out === null || (this.#out.state === 'dialling' && this.#dialTicks > 0)) this.#dialAnew();
     this.#sendHeartbeat();
     return this.#in;
+  }
+
+  /** Uses a connection that the peer has opened as this node's link; null if it is not needed. */
+  takeOffer(stream: Stream, hello: Hello): StreamHandler | null {
+    if (!this.wantsOffer || hello.bootId !== this.#in?.hello.bootId) return null;
+    this.#out?.close();
+    this.#dialTicks = 0;
+    const at = { host: stream.remoteAddress, port: stream.remotePort, timeoutMs: 0 };
+    this.#out = this.#newLink(at, (_at, _handler, done) => done(null, stream));
+    return this.#out;
   }
 
   onLinkClosed(link: AcceptedLink, error: Error | null): void {
@@ -272,11 +338,20 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   #dial(): void {
     const address = this.#address.next(this.#in !== null);
     if (address === null || this.#isClosed) return;
-    const { host, limits } = this.#context;
     this.#dialTicks = 0;
-    this.#out = new DialledLink({
+    this.#out = this.#newLink({ ...address, timeoutMs: this.#dialTimeoutMs });
+  }
+
+  get #dialTimeoutMs(): number {
+    return this.#dialTicksMax * this.#context.limits.heartbeatIntervalMs;
+  }
+
+  #newLink(at: Address & { readonly timeoutMs: number }, connect?: Network['connect']): DialledLink {
+    const { host, limits } = this.#context;
+    return new DialledLink({
       host,
-      at: { ...address, timeoutMs: this.#dialTicksMax * limits.heartbeatIntervalMs },
+      at,
+      ...(connect === undefined ? {} : { connect }),
       hello: this.#context.hello(++this.#linkLast),
       unsentSizeBytesMax: limits.unsentSizeBytesMax,
       traffic: this.#context.traffic,
@@ -287,6 +362,12 @@ export class Contact implements PeerState, AcceptedLinkEvents {
 
   #onAnswer(link: DialledLink, answer: HelloAnswer): void {
     const obstacle = this.#obstacleIn(answer);
+    if (link === this.#route?.attempt) {
+      if (obstacle !== null) return this.#route.fail(answer.refused ?? 'another broker listens there');
+      this.#out?.close();
+      this.#out = this.#route.stop();
+      this.#break();
+    }
     if (obstacle !== null) {
       this.#noteObstacle(obstacle);
       link.close();
@@ -295,10 +376,24 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     }
     this.#meet(answer as PeerIdentity, link);
     this.#address.reached();
-    this.#isRefused = false;
+    this.#isRefused = this.#hasWithheld = false;
     this.onHeard();
+    if (link.address.isInterBroker === true) this.#noteMoved(link);
+    else this.#route?.start();
+    if (answer.refused === null && answer.wantsOffer === true) this.#makeOffer(link.address);
     this.#sendHeartbeat();
     this.onHeartbeat();
+  }
+
+  #makeOffer(address: Address): void {
+    const { accept, hello, host } = this.#context;
+    this.#offer?.withdraw();
+    this.#offer = new OfferedLink({
+      connect: (at, handler, done) => host.network.connect(at, handler, done),
+      at: { ...address, timeoutMs: this.#dialTimeoutMs },
+      hello: hello(0),
+      accept,
+    });
   }
 
   #obstacleIn(answer: HelloAnswer): string | null {
@@ -309,14 +404,26 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   }
 
   #onDialledClosed(link: DialledLink, error: Error | null): void {
+    if (link === this.#route?.attempt) return this.#route.fail(error?.message ?? 'the connection was closed');
     if (link !== this.#out) return;
     this.#out = null;
+    const attempt = this.#route?.stop();
+    if (attempt?.state === 'greeting') {
+      // The peer closes the old link as soon as it accepts the new one.
+      this.#out = attempt;
+      this.#dialTicks = 0;
+      this.#break();
+      return;
+    }
+    attempt?.close();
     this.#isRefused = (error as { code?: string } | null)?.code === 'ECONNREFUSED';
     if (!this.#isRefused && isFault(error))
       this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
     this.#break();
     // While the process still has a link to this node it lives, even if it refuses new connections.
     if (this.#isRefused && this.#in === null) this.#lose('nobody listens there any more');
+    // Without an address, nothing can prove that it lives; if it does, it dials again.
+    if (this.#address.current === null) this.#lose('it closed the connection');
     this.#dialLater();
   }
 
@@ -340,7 +447,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
 
   /** Tells the peer which of its links this node hears: first on a new link, then with every heartbeat. */
   #sendHeartbeat(): void {
-    this.#out?.heartbeat(this.#in?.hello.link ?? 0);
+    this.#out?.heartbeat(this.#route?.isDeferring === true ? 0 : (this.#in?.hello.link ?? 0));
   }
 
   // State.
@@ -348,6 +455,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   /** Called once in each heartbeat interval. */
   tick(): void {
     this.#silentTicks++;
+    this.#route?.tick();
     if (this.#silentTicks === 1) this.#silenceLimit.tickHeard();
     if (this.#out !== null && this.#out.state !== 'open' && ++this.#dialTicks > this.#dialTicksMax) {
       this.#out.close();
@@ -372,7 +480,9 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   }
 
   #complete(): void {
-    if (this.#isComplete || this.#out?.state !== 'open') return;
+    if (this.#isComplete || this.#out?.state !== 'open' || this.#route?.isDeferring === true) return;
+    // The heartbeats of the deferral have not told the peer that it is heard.
+    if (this.#route !== null) this.#sendHeartbeat();
     this.#isComplete = true;
     this.#failures = 0;
     this.#obstacle = null;
@@ -397,6 +507,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     // A link that is still being opened may reach the next process.
     if (link !== null && link !== kept && link.state === 'open') {
       link.sayFarewell();
+      this.#route?.stop()?.close();
       this.#out = null;
       this.#dialLater();
     }
@@ -410,6 +521,8 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   close(): void {
     this.#isClosed = true;
     this.#retry?.cancel();
+    this.#offer?.withdraw();
+    this.#route?.stop()?.close();
     this.#out?.finish();
     this.#out = null;
     this.#in?.close();
@@ -423,10 +536,25 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     return `node ${this.nodeId}${at}`;
   }
 
-  #noteObstacle(words: string): void {
-    if (words === this.#obstacle) return;
-    this.#obstacle = words;
-    this.#context.logger.warn(words);
+  #noteUnreachable(reasons: string): void {
+    if (reasons === this.#routeObstacle) return;
+    this.#routeObstacle = reasons;
+    this.#context.logger.error(
+      `No records are replicated to node ${this.nodeId}: cannot open a link to its inter-broker listener (${reasons}). Check advertised.listeners, the certificates and the credentials of that listener.`,
+    );
+  }
+
+  #noteMoved({ address }: DialledLink): void {
+    this.#routeObstacle = null;
+    this.#context.logger.info(
+      `The link to node ${this.nodeId} uses its inter-broker listener (${addressText(address)})`,
+    );
+  }
+
+  #noteObstacle(message: string): void {
+    if (message === this.#obstacle) return;
+    this.#obstacle = message;
+    this.#context.logger.warn(message);
   }
 }
 

@@ -1,20 +1,23 @@
 /** The link that this node opened: it carries everything sent to one peer. */
 
 import type { LogKey } from '../../storage';
-import type { Host, Stream, StreamHandler } from '../host/host';
+import type { Host, Network, Stream, StreamHandler } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import { LinkFormatError } from './frame-reader';
 import { FrameWriter } from './frame-writer';
 import { decodeHelloAnswer, encodeHello, type Hello, type HelloAnswer } from './hello';
 import { FrameKind, LOGS_MAX } from './link-frames';
 import { writeMessage } from './message-codec';
+import type { Address } from './peer-address';
 import type { RaftMessage } from './types';
 
 const ANSWER_SIZE_BYTES_MAX = 4 * 1024;
 
 export interface DialledLinkOptions {
   readonly host: Host;
-  readonly at: { readonly host: string; readonly port: number; readonly timeoutMs: number };
+  /** Default: that of the host. */
+  readonly connect?: Network['connect'];
+  readonly at: Address & { readonly timeoutMs: number };
   readonly hello: Hello;
   /** With more unsent bytes the link breaks: the peer does not keep up. */
   readonly unsentSizeBytesMax: number;
@@ -47,7 +50,13 @@ export class DialledLink implements StreamHandler {
   constructor(options: DialledLinkOptions) {
     this.#options = options;
     this.number = options.hello.link;
-    options.host.network.connect(options.at, this, (error, stream) => this.#connected(error, stream));
+    const done = (error: Error | null, stream: Stream | null): void => this.#connected(error, stream);
+    if (options.connect === undefined) options.host.network.connect(options.at, this, done);
+    else options.connect(options.at, this, done);
+  }
+
+  get address(): Address {
+    return this.#options.at;
   }
 
   get unsentSizeBytes(): number {
@@ -126,9 +135,9 @@ export class DialledLink implements StreamHandler {
     this.finish();
   }
 
-  /** Stops sending; `onClosed` follows from the event loop. */
-  break(fault: Error): void {
-    this.#fault ??= fault;
+  /** Stops sending; `onClosed` follows from the event loop. Without a fault it counts as a reset. */
+  break(fault: Error | null): void {
+    this.#fault ??= fault ?? Object.assign(new Error('closed by this node'), { code: 'ECONNRESET' });
     this.#stream?.destroy();
   }
 

@@ -10,6 +10,7 @@ import {
   type FormationView,
   formationStep,
 } from './formation';
+import { LinkFormatError } from './frame-reader';
 import type { PeerIdentity, Peers } from './types';
 
 const TOPIC = 'cluster.forming';
@@ -48,7 +49,7 @@ export class Forming {
       expected: options.expected,
       ...(options.wantedClusterId == null ? {} : { wantedClusterId: options.wantedClusterId }),
     };
-    peers.onTold(TOPIC, (_from, body) => this.#onView(JSON.parse(body.toString()) as FormationView));
+    peers.onTold(TOPIC, (from, body) => this.#onView(decodeView(from, body)));
     this.#decide();
   }
 
@@ -118,4 +119,21 @@ export class Forming {
   #tell(nodeId: number): void {
     this.#options.peers.tell(nodeId, TOPIC, Buffer.from(JSON.stringify(this.#own)));
   }
+}
+
+/** Views are kept and read again later, so an invalid one must be rejected now. @throws LinkFormatError */
+function decodeView(from: PeerIdentity, body: Buffer): FormationView {
+  const view = JSON.parse(body.toString()) as FormationView;
+  const isReplica = (id: ReplicaId): boolean =>
+    Number.isInteger(id?.nodeId) && typeof id.incarnation === 'string';
+  const isValid =
+    isReplica(view) &&
+    view.nodeId === from.nodeId &&
+    (view.clusterId === null || typeof view.clusterId === 'string') &&
+    Array.isArray(view.voters) &&
+    view.voters.every(isReplica) &&
+    typeof (view.wantedClusterId ?? '') === 'string' &&
+    (view.expected === undefined || view.expected?.nodeIds === null || Array.isArray(view.expected?.nodeIds));
+  if (!isValid) throw new LinkFormatError('an invalid view of the cluster');
+  return view;
 }

@@ -17,6 +17,7 @@ const OWN_MEMORY_SIZE_BYTES_MIN = 16 * 1024;
 const HEAD_SIZE_BYTES = 1024;
 const TRUSTED_SIZE_BYTES = 2 * 1024 * 1024;
 const GROWTH = 4;
+const NAME_SIZE_BYTES_MAX = 64;
 
 export class LinkReader {
   readonly #frameSizeBytesMax: number;
@@ -167,6 +168,8 @@ export class ReceivedFrame {
 
   name(): string {
     const sizeBytes = this.byte();
+    if (sizeBytes > NAME_SIZE_BYTES_MAX)
+      throw new LinkFormatError(`frame of kind ${this.kind} has a name of ${sizeBytes} bytes`);
     if (sizeBytes > this.restSizeBytes)
       throw new LinkFormatError(`frame of kind ${this.kind} ends too early`);
     this.#at += sizeBytes;

@@ -11,6 +11,8 @@ import type { PeerIdentity } from './types';
 export const HELLO_API_KEY = 10_000;
 const HELLO_API_VERSION = 0;
 const HELLO_SIZE_BYTES_MAX = 64 * 1024;
+const INT32_MAX = 2 ** 31 - 1;
+const PORT_MAX = 65_535;
 
 /** Lowest and highest supported version of the frames that follow the hello. */
 export const linkFormats = [1, 1] as const;
@@ -26,11 +28,14 @@ export interface Hello extends PeerIdentity {
   readonly link: number;
   /** Address to dial the sender; with a host of '' the address that the hello comes from. */
   readonly host: string;
+  /** 0: the sender has no listener with the protocol of this link. */
   readonly port: number;
+  /** The connection is for the receiver's link to the sender: see `OfferedLink`. */
+  readonly isOffer?: boolean;
 }
 
 export type HelloAnswer =
-  | (PeerIdentity & { readonly refused: null; readonly format: number })
+  | (PeerIdentity & { readonly refused: null; readonly format: number; readonly wantsOffer?: boolean })
   /** The reason, for the log of the refused node. */
   | { readonly refused: string };
 
@@ -70,7 +75,8 @@ export function decodeHelloBody(body: Buffer): Hello {
     clusterId: fields.clusterId === null ? null : text(fields.clusterId, 'clusterId'),
     link: wholeNumber(fields.link, 'link'),
     host: text(fields.host, 'host'),
-    port: wholeNumber(fields.port, 'port'),
+    port: wholeNumber(fields.port, 'port', PORT_MAX),
+    ...(fields.isOffer === true ? { isOffer: true } : {}),
   };
 }
 
@@ -87,7 +93,12 @@ export function encodeHelloAnswer(correlationId: number, answer: HelloAnswer): B
 export function decodeHelloAnswer(frame: Buffer): HelloAnswer {
   const fields = parse(frame.subarray(4));
   if (typeof fields.refused === 'string') return { refused: fields.refused };
-  return { refused: null, ...identityIn(fields), format: wholeNumber(fields.format, 'format') };
+  return {
+    refused: null,
+    ...identityIn(fields),
+    format: wholeNumber(fields.format, 'format'),
+    ...(fields.wantsOffer === true ? { wantsOffer: true } : {}),
+  };
 }
 
 /** The highest format that both sides support, or null. */
@@ -119,8 +130,9 @@ function identityIn(fields: Fields): PeerIdentity {
   };
 }
 
-function wholeNumber(value: unknown, name: string): number {
-  if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
+function wholeNumber(value: unknown, name: string, max = INT32_MAX): number {
+  if (Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= max)
+    return value as number;
   throw new LinkFormatError(`a hello without ${name}`);
 }
 

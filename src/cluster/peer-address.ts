@@ -3,6 +3,8 @@
 export interface Address {
   readonly host: string;
   readonly port: number;
+  /** It is dialled with the settings of the inter-broker listener instead of those of the controller listener. */
+  readonly isInterBroker?: boolean;
 }
 
 /**
@@ -12,7 +14,7 @@ export interface Address {
 export type AddressSource = 'configured' | 'registered' | 'announced';
 
 export const isSameAddress = (one: Address | null, other: Address | null): boolean =>
-  one?.host === other?.host && one?.port === other?.port;
+  one?.host === other?.host && one?.port === other?.port && one?.isInterBroker === other?.isInterBroker;
 
 export class PeerAddress {
   #given: Address | null = null;
@@ -23,7 +25,16 @@ export class PeerAddress {
   #hasMissed = false;
 
   get current(): Address | null {
-    return this.#given === null || this.#usesAnnounced ? this.#announced : this.#given;
+    return (this.#usesAnnounced ? this.#announced : null) ?? this.#given ?? this.#announced;
+  }
+
+  /** From the configuration or the metadata log; '' if neither has one. */
+  get trustedHost(): string {
+    return this.#given?.host ?? '';
+  }
+
+  get isConfigured(): boolean {
+    return this.#isConfigured;
   }
 
   learn(address: Address, source: AddressSource): void {

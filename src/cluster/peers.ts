@@ -16,8 +16,9 @@ import {
 } from './hello';
 import type { Address, AddressSource } from './peer-address';
 import type { AnswerTaker } from './questions';
+import type { RecordTarget } from './record-route';
 import { Seeker } from './seeker';
-import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage } from './types';
+import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage, RecordTraffic } from './types';
 
 export interface PeerLinksOptions {
   readonly host: Host;
@@ -32,6 +33,10 @@ export interface PeerLinksOptions {
   clusterId(): string | null;
   /** The address at which others dial this node; a host of '' is the address that its links come from. */
   address(): Address;
+  /** The network of `host` logs in on every connection, so only configured and registered addresses are dialled. */
+  readonly hasCredentials?: boolean;
+  /** Sent only to the inter-broker listener: see `setRecordTarget`. Left out: every link carries everything. */
+  readonly records?: RecordTraffic | null;
   /** Replaces the supported versions in tests of upgrades. */
   readonly formats?: readonly [number, number];
 }
@@ -68,7 +73,10 @@ export class PeerLinks implements Peers {
       limits,
       listener,
       traffic: this.traffic,
+      hasCredentials: options.hasCredentials ?? false,
+      records: options.records ?? null,
       hello: (link) => this.#hello(link),
+      accept: (stream, hello) => this.accept(stream, hello),
       whyRefused: (hello) => this.#whyRefused(hello),
       onTold: (from, topic, body) => this.#told.get(topic)?.(from, body),
       onAsked: (from, topic, body, answer) => {
@@ -123,6 +131,21 @@ export class PeerLinks implements Peers {
     if (nodeId !== this.self.nodeId) this.#contact(nodeId).setAddress({ host, port }, source);
   }
 
+  /** For a registered broker whose only listener for other nodes is its inter-broker listener. */
+  setInterBrokerAddress(nodeId: number, host: string, port: number): void {
+    if (nodeId !== this.self.nodeId)
+      this.#contact(nodeId).setAddress({ host, port, isInterBroker: true }, 'registered');
+  }
+
+  setRecordTarget(nodeId: number, target: RecordTarget): void {
+    if (nodeId !== this.self.nodeId) this.#contact(nodeId).setRecordTarget(target);
+  }
+
+  /** Some link is about to move to the inter-broker listener, which fails the requests in flight on it. */
+  get isMoving(): boolean {
+    return [...this.#contacts.values()].some(({ isMoving }) => isMoving);
+  }
+
   /** Dials an address until the node there tells its id, and then treats it like any other. It may be this one. */
   seek(host: string, port: number, onFound: (nodeId: number) => void = () => {}): void {
     const seeker = new Seeker({
@@ -149,10 +172,25 @@ export class PeerLinks implements Peers {
     for (const contact of this.#contacts.values()) contact.helloAgain();
   }
 
+  /**
+   * Whether the hello is from a process that this node has already met. Its boot id is random and is only sent on
+   * links, so a client cannot know it.
+   */
+  isKnown(frame: Buffer): boolean {
+    try {
+      const { bootId, nodeId } = decodeHello(frame);
+      return this.peer(nodeId)?.identity.bootId === bootId;
+    } catch (error) {
+      if (!(error instanceof LinkFormatError)) throw error;
+      return false;
+    }
+  }
+
   /** Takes a connection whose first frame `isHello`. Returns the handler for the rest. */
   accept(stream: Stream, frame: Buffer): StreamHandler {
-    const answer = (words: HelloAnswer): void =>
-      stream.write([encodeHelloAnswer(frame.readInt32BE(4), words)], () => {});
+    const correlationId = frame.length < 8 ? 0 : frame.readInt32BE(4);
+    const answer = (response: HelloAnswer): void =>
+      stream.write([encodeHelloAnswer(correlationId, response)], () => {});
     const refuse = (refused: string): StreamHandler => {
       answer({ refused });
       stream.end();
@@ -167,11 +205,14 @@ export class PeerLinks implements Peers {
     }
     const refused = this.#isClosed ? 'it is stopping' : this.#whyRefused(hello);
     if (refused !== null) return refuse(refused);
+    if (hello.isOffer === true)
+      return this.#contacts.get(hello.nodeId)?.takeOffer(stream, hello) ?? drop(stream);
     const format = commonFormat(this.#formats, hello.formats)!;
     // A sender without a link only asks for this node's identity.
     const handler = hello.link === 0 ? deaf : this.#contact(hello.nodeId).accept(stream, hello);
     if (handler === null) return refuse('there is a newer link');
-    answer({ refused: null, ...this.self, format });
+    const wantsOffer = handler !== deaf && this.#contact(hello.nodeId).wantsOffer;
+    answer({ refused: null, ...this.self, format, ...(wantsOffer ? { wantsOffer } : {}) });
     if (handler === deaf) stream.end();
     return handler;
   }
@@ -250,6 +291,12 @@ export class PeerLinks implements Peers {
       return `node ${this.self.nodeId} knows ${CONTACTS_MAX} others already`;
     return null;
   }
+}
+
+/** Closes a connection without a response. */
+export function drop(stream: Stream): StreamHandler {
+  stream.destroy();
+  return deaf;
 }
 
 /** Discards the rest of a connection that is being closed. */

@@ -122,6 +122,8 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
   }
 
   #accept(nodeId: number, request: Buffer): string | null {
+    if (this.#options.peers.peer(nodeId)?.withholdsRecords === true)
+      return 'it does not send records over the controller listener, which is less protected than its inter-broker listener';
     if (request.length < ID_BYTES) return 'the request is truncated';
     const header = request.subarray(ID_BYTES);
     const sizeError = checkSize(header);

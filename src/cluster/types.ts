@@ -27,6 +27,15 @@ export interface PeerState {
   readonly hearsUs: boolean;
   /** Bytes to it that the network has not taken yet. */
   readonly unsentSizeBytes: number;
+  /** The link to it is too weakly protected for `RecordTraffic`, which is dropped. `onPeerUp` follows when that ends. */
+  readonly withholdsRecords?: boolean;
+}
+
+/** The part of the traffic that must not use a weaker listener than the inter-broker listener. */
+export interface RecordTraffic {
+  includesLog(key: LogKey): boolean;
+  /** For notices and requests. */
+  includesBody(topic: string, body: Buffer): boolean;
 }
 
 /** Calls come from the event loop, never from inside a call of `Peers`. */

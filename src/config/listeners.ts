@@ -66,6 +66,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   // First, as it may be the only one that the user has written.
   const allAdvertised = parse('advertised.listeners');
   const all = parse('listeners');
+  checkPorts(all, value('listeners') ?? '', invalid);
   const listeners = all.filter(({ name }) => !controllers.has(name));
   const names = listeners.map(({ name }) => name);
   const protocol = normalized(value('security.inter.broker.protocol') ?? 'PLAINTEXT');
@@ -114,6 +115,24 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
         : (reachable.find((name) => name === protocol) ?? reachable[0] ?? ''),
     problems,
   };
+}
+
+const ipVersionOf = (host: string): 4 | 6 | null =>
+  /^\d+(?:\.\d+){3}$/.test(host) ? 4 : host.includes(':') ? 6 : null;
+
+/** As in Kafka, two listeners may share a port only if one has an IPv4 address and the other an IPv6 address. */
+function checkPorts(listeners: readonly ListenerConfig[], text: string, invalid: Invalid): void {
+  for (const [at, { host, name, port }] of listeners.entries()) {
+    const isOtherVersion = (other: string): boolean => {
+      const versions = [host, other].map(ipVersionOf);
+      return versions.includes(4) && versions.includes(6);
+    };
+    const other = listeners.slice(0, at).find((one) => one.port === port && !isOtherVersion(one.host));
+    if (port === 0 || other === undefined) continue;
+    const rule =
+      'each listener must have a different port, unless one has an IPv4 and the other an IPv6 address';
+    invalid('listeners', text, `${other.name} and ${name} both use port ${port}; ${rule}`);
+  }
 }
 
 /** @param names  Of the listeners for clients. */

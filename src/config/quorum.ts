@@ -1,9 +1,16 @@
 /** The brokers of the cluster, from Kafka's KRaft keys. */
 import { listElements } from './keys';
+import { listenerValue } from './listener-keys';
 import type { ListenerConfig, ParsedListeners } from './listeners';
 
 /** Name of the listener for other brokers, as in Kafka's sample files. */
 export const PEER_LISTENER = 'CONTROLLER';
+
+/**
+ * Name under which a broker registers the bound port of its inter-broker listener if it accepts links there besides
+ * those at the controller listener. Names of listeners are upper case, so none is equal to it.
+ */
+export const INTER_BROKER_ENDPOINT = 'inter-broker';
 
 export interface BrokerAddress {
   readonly host: string;
@@ -33,6 +40,18 @@ export interface ClusterConfig {
   readonly peerListener: ListenerConfig | null;
   /** The listener of the others that this one dials: its protocol, and the name under which it has settings. */
   readonly links: Pick<ListenerConfig, 'name' | 'securityProtocol'>;
+  /** null if the inter-broker listener is PLAINTEXT or is the one of `links`, or if there is none. */
+  readonly interBroker: InterBrokerConfig | null;
+  /** False for a node without a listener that has the protocol of `links`. */
+  readonly isDiallable: boolean;
+}
+
+export interface InterBrokerConfig {
+  readonly listener: ListenerConfig;
+  /** It protects records better than the listener of `links`. */
+  readonly isStronger: boolean;
+  /** A setting selects it. Otherwise it is merely the first listener. */
+  readonly isSelected: boolean;
 }
 
 /** Whether the configuration names no other broker that this one could wait for. */
@@ -117,8 +136,20 @@ export function parseCluster(
       : { ...ofBrokers, host: '', port: self.port });
   const own = peerListener ?? shared ?? ofBrokers ?? { name: '', securityProtocol: 'PLAINTEXT' };
   const links = controllers[0] ?? own;
-  // An address of a broker does not tell its protocol, so all have the same.
-  if (links.securityProtocol !== own.securityProtocol) {
+  const interBroker =
+    ofBrokers === undefined || ofBrokers.securityProtocol === 'PLAINTEXT' || ofBrokers.name === links.name
+      ? null
+      : {
+          listener: ofBrokers,
+          isStronger: protectionOf(ofBrokers, value) > protectionOf(links, value),
+          isSelected:
+            value('inter.broker.listener.name') !== null ||
+            value('security.inter.broker.protocol')?.trim().toUpperCase() === ofBrokers.name,
+        };
+  const isDiallable = links.securityProtocol === own.securityProtocol;
+  // An address does not tell its protocol, so all nodes have the same. The exception is a broker without a vote, which
+  // opens the connections to the controllers itself.
+  if (!isDiallable && !(interBroker?.isStronger && interBroker.isSelected && !isVoter)) {
     problems.push(
       `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers reach each other at both, which needs one protocol`,
     );
@@ -129,7 +160,30 @@ export function parseCluster(
       ['listeners', 'advertised.listeners'].some((key) => value(key)?.includes(`://${host}:`)));
   const mayBeNewcomer =
     isVoter && voters.length === 0 && bootstrapServers.length === 1 && !isOwn(bootstrapServers[0]!);
-  return { cluster: { voters, bootstrapServers, isVoter, mayBeNewcomer, peerListener, links }, problems };
+  return {
+    cluster: {
+      voters,
+      bootstrapServers,
+      isVoter,
+      mayBeNewcomer,
+      peerListener,
+      links,
+      interBroker,
+      isDiallable,
+    },
+    problems,
+  };
+}
+
+/** Ranks listeners: encryption counts more than the authentication of clients. */
+function protectionOf(
+  { name, securityProtocol }: ClusterConfig['links'],
+  value: (key: string) => string | null,
+): number {
+  const requiresCertificate = listenerValue({ value }, name, 'ssl.client.auth')?.trim() === 'required';
+  const authenticates =
+    securityProtocol.startsWith('SASL_') || (securityProtocol === 'SSL' && requiresCertificate);
+  return (securityProtocol.endsWith('SSL') ? 2 : 0) + (authenticates ? 1 : 0);
 }
 
 const anyAddresses: readonly string[] = ['0.0.0.0', '::'];

@@ -73,7 +73,7 @@ export interface BrokerServices {
   /**
    * Takes over a connection that starts with another broker's hello; null if this broker is not in a cluster.
    */
-  readonly acceptPeer: ((stream: Stream, hello: Buffer) => StreamHandler) | null;
+  readonly acceptPeer: ((stream: Stream, hello: Buffer, connection: ConnectionInfo) => StreamHandler) | null;
   /**
    * The address of broker `nodeId` for this connection, or null if that broker lacks the connection's
    * listener.

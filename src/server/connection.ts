@@ -156,7 +156,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     this.#inbox.close();
     this.#isClosed = true;
     this.#context.connectionClosed(this);
-    this.#successor = acceptPeer(this.#stream, hello);
+    this.#successor = acceptPeer(this.#stream, hello, this.info);
     return true;
   }
 

@@ -1,6 +1,7 @@
 /** Controller operations on brokers and feature levels. */
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import { INTER_BROKER_ENDPOINT } from '../../config/quorum';
 import { initialFeatureLevels } from '../features';
 import type { MetadataRecord } from '../records';
 import { refused } from '../refused';
@@ -107,7 +108,7 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
  * @param bound  The ports of listeners whose configured port is 0.
  */
 export function endpointsOf(
-  { advertisedListeners, interBrokerListenerName, listeners }: BrokerConfig,
+  { advertisedListeners, cluster, interBrokerListenerName, listeners }: BrokerConfig,
   bound: readonly { readonly name: string; readonly port: number; readonly isForPeers: boolean }[],
 ): readonly EndpointImage[] {
   const portOf = (name: string, port: number): number =>
@@ -125,6 +126,7 @@ export function endpointsOf(
       Number(one.listenerName === interBrokerListenerName),
   );
   const ofPeers = bound.filter(({ isForPeers }) => isForPeers);
+  const forLinks = cluster?.interBroker ? [cluster.interBroker.listener] : [];
   return [
     ...ofClients,
     ...ofPeers.map(({ name, port }) => ({
@@ -132,6 +134,12 @@ export function endpointsOf(
       securityProtocol: 'PLAINTEXT',
       host: '',
       port,
+    })),
+    ...forLinks.map(({ name, port, securityProtocol }) => ({
+      listenerName: INTER_BROKER_ENDPOINT,
+      securityProtocol,
+      host: '',
+      port: portOf(name, port),
     })),
   ];
 }

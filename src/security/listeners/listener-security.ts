@@ -4,8 +4,7 @@ import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
 import type { Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
-import type { SaslLogin } from '../sasl/client';
-import { linkLogin } from '../sasl/link-login';
+import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
 import { type PrincipalRules, parsePrincipalRules } from '../tls/principal-rules';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
@@ -19,8 +18,7 @@ export type OpenSession = (stream: Stream) => ClientSession;
 
 export class ListenerSecurity {
   readonly tls: TlsListeners;
-  /** With which this broker logs in to the others; null: it does not. */
-  readonly linkLogin: SaslLogin | null;
+  readonly logins: LinkLogins;
   readonly #mechanisms: Mechanisms[] = [];
   /** By name and port of the listener: the configuration is made anew when settings change. */
   readonly #openers = new Map<string, OpenSession>();
@@ -28,7 +26,7 @@ export class ListenerSecurity {
   /** @throws RefusedSettingError */
   constructor(options: ListenerSecurityOptions) {
     const { config, host, logger } = options;
-    this.linkLogin = linkLogin(options);
+    this.logins = linkLogins(options);
     this.tls = new TlsListeners({ config, files: host.files, logger });
     const peerListener = config.cluster?.peerListener ?? null;
     try {
@@ -62,7 +60,7 @@ export class ListenerSecurity {
     const { config, host } = options;
     const value = (key: string): string | null => listenerValue(config, listener.name, key);
     if (listener.securityProtocol.startsWith('SASL_')) {
-      const mechanisms = mechanismsOf(listener.name, options);
+      const mechanisms = mechanismsOf(listener.name, withOwnUsers(listener, this.logins, options));
       this.#mechanisms.push(mechanisms);
       const ofSession: SaslSessionOptions = {
         mechanisms: mechanisms.byName,

@@ -4,6 +4,7 @@ import {
   clientProof,
   credentialOf,
   ITERATIONS_MAX,
+  ITERATIONS_MIN,
   isScram,
   parseServerFirst,
   type ScramMechanism,
@@ -21,6 +22,8 @@ export interface SaslLogin {
   readonly password: string;
   /** `user` is the id of a delegation token, `password` its HMAC in base64. For SCRAM. */
   readonly isToken?: boolean;
+  /** For SCRAM: the most that the server may ask for. The computation blocks the event loop. */
+  readonly iterationsMax?: number;
 }
 
 export interface ClientExchange {
@@ -55,15 +58,21 @@ const ITERATIONS_TAKEN = 100 * ITERATIONS_MAX;
 
 function scramExchange(
   mechanism: ScramMechanism,
-  { isToken = false, password, user }: SaslLogin,
+  { isToken = false, iterationsMax = ITERATIONS_TAKEN, password, user }: SaslLogin,
   nonce: string,
 ): ClientExchange {
   const bare = `n=${saslName(user)},r=${nonce}${isToken ? ',tokenauth=true' : ''}`;
   let expected: Buffer | null = null;
   const prove = (token: Buffer): Buffer => {
     const first = parseServerFirst(token);
-    if (first === null || !first.nonce.startsWith(nonce) || first.iterations > ITERATIONS_TAKEN)
+    if (first === null || !first.nonce.startsWith(nonce))
       throw new SaslError(`the broker does not follow ${mechanism}`);
+    // With fewer iterations, a false server could guess the password cheaply.
+    if (first.iterations < ITERATIONS_MIN || first.iterations > iterationsMax) {
+      throw new SaslError(
+        `the broker does not follow ${mechanism}: it asks for ${first.iterations} iterations, expected ${ITERATIONS_MIN} to ${iterationsMax}`,
+      );
+    }
     const salted = saltedPassword(mechanism, password, first.salt, first.iterations);
     const withoutProof = `c=${Buffer.from('n,,').toString('base64')},r=${first.nonce}`;
     const exchange = `${bare},${token.toString()},${withoutProof}`;

@@ -1,44 +1,151 @@
-/** With which user this broker logs in to the others. */
+/** The credentials with which this broker logs in to the others. */
 import type { BrokerConfig } from '../../config/broker-config';
 import { listElements } from '../../config/keys';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
-import { isAlone } from '../../config/quorum';
+import type { ListenerConfig } from '../../config/listeners';
+import { type ClusterConfig, isAlone } from '../../config/quorum';
 import { RefusedSettingError } from '../refused-setting';
 import type { SaslLogin } from './client';
 import { optionsOf, PLAIN_MODULE } from './jaas';
 import { loginModules, type MechanismOptions } from './mechanisms';
+import {
+  credentialOf,
+  ITERATIONS_MAX,
+  ITERATIONS_MIN,
+  isScram,
+  type ScramCredential,
+  saltedPassword,
+} from './scram';
 
-const PLAIN = 'PLAIN';
+const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
+const SALT_BYTES = 24;
+
+type Options = Pick<MechanismOptions, 'config' | 'host'>;
+type Listener = ClusterConfig['links'];
+
+/** `login` is null for a listener without SASL, and with a problem. */
+interface Attempt {
+  readonly login: SaslLogin | null;
+  readonly problem: RefusedSettingError | null;
+}
+
+export interface LinkLogins {
+  /** For the listener of `ClusterConfig.links`. */
+  readonly links: SaslLogin | null;
+  /** null: links do not move to the inter-broker listener. With a problem they cannot, and carry no records. */
+  readonly interBroker: Attempt | null;
+}
+
+/** @throws RefusedSettingError */
+export function linkLogins(options: Options & Pick<MechanismOptions, 'logger'>): LinkLogins {
+  return { links: linkLogin(options), interBroker: interBrokerLogin(options) };
+}
 
 /** null: the others want no login, or there are none. @throws RefusedSettingError */
-export function linkLogin(options: Pick<MechanismOptions, 'config' | 'host'>): SaslLogin | null {
+export function linkLogin(options: Options): SaslLogin | null {
   const { config } = options;
-  // A controller without clients exists for other brokers.
-  if (config.cluster === null || (isAlone(config.cluster) && config.listeners.length > 0)) return null;
-  const { name, securityProtocol } = config.cluster.links;
+  if (config.cluster === null) return null;
+  const { login, problem } = attempt(config.cluster.links, options);
+  if (problem !== null && expectsPeers(config)) throw problem;
+  return login;
+}
+
+/** A single broker starts without credentials. A controller without clients exists for other brokers. */
+const expectsPeers = ({ cluster, listeners }: BrokerConfig): boolean =>
+  !isAlone(cluster) || listeners.length === 0;
+
+function interBrokerLogin(options: Options & Pick<MechanismOptions, 'logger'>): Attempt | null {
+  const { config, logger } = options;
+  const { cluster } = config;
+  if (cluster?.interBroker?.isStronger !== true) return null;
+  const { isSelected, listener } = cluster.interBroker;
+  const [weak, strong] = [cluster.links, listener].map((one) => `${one.name} (${one.securityProtocol})`);
+  const staysWeak = (remedy: string): null => {
+    if (expectsPeers(config))
+      logger.warn(`Records between brokers travel over ${weak} instead of ${strong}: ${remedy}`);
+    return null;
+  };
+  if (!isSelected) return staysWeak(`set inter.broker.listener.name=${listener.name} to change that`);
+  const found = attempt(listener, options);
+  if (found.problem === null) return found;
+  const losesEncryption =
+    listener.securityProtocol.endsWith('SSL') && !cluster.links.securityProtocol.endsWith('SSL');
+  if (!losesEncryption && cluster.isDiallable) return staysWeak(found.problem.message);
+  if (expectsPeers(config)) throw found.problem;
+  return found;
+}
+
+function attempt(listener: Listener, options: Options): Attempt {
+  try {
+    return { login: loginAt(listener, options), problem: null };
+  } catch (error) {
+    if (!(error instanceof RefusedSettingError)) throw error;
+    return { login: null, problem: error };
+  }
+}
+
+function loginAt({ name, securityProtocol }: Listener, options: Options): SaslLogin | null {
   if (!securityProtocol.startsWith('SASL_')) return null;
+  const { config } = options;
   const key = mechanismKey(config, name);
   const mechanism = config.value(key)?.trim() ?? '';
-  // The users of SCRAM stand in the metadata, which a broker gets over these links.
-  if (mechanism !== PLAIN)
-    throw new RefusedSettingError(`${key}=${mechanism}: brokers log in to each other with ${PLAIN} alone`);
-  if (!listElements(listenerValue(config, name, 'sasl.enabled.mechanisms') ?? '').includes(PLAIN))
+  if (mechanism !== 'PLAIN' && !isScram(mechanism)) {
     throw new RefusedSettingError(
-      `Listener ${name}: sasl.enabled.mechanisms lacks ${PLAIN}, which ${key} names`,
+      `${key}=${mechanism}: brokers log in to each other with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512`,
     );
-  const own = optionsOf(loginModules({ listenerName: name, name: PLAIN }, options), PLAIN_MODULE);
+  }
+  if (!listElements(listenerValue(config, name, 'sasl.enabled.mechanisms') ?? '').includes(mechanism))
+    throw new RefusedSettingError(
+      `Listener ${name}: sasl.enabled.mechanisms lacks ${mechanism}, which ${key} names`,
+    );
+  const place = listenerKey(name, `${mechanism.toLowerCase()}.sasl.jaas.config`);
+  const hasJaas =
+    config.value(place) !== null || Boolean(config.value('java.security.auth.login.config')?.trim());
+  const modules = hasJaas ? loginModules({ listenerName: name, name: mechanism }, options) : [];
+  const own = optionsOf(modules, isScram(mechanism) ? SCRAM_MODULE : PLAIN_MODULE);
   const [user, password] = [own.get('username'), own.get('password')];
   if (user === undefined || password === undefined) {
-    const place = listenerKey(name, 'plain.sasl.jaas.config');
     throw new RefusedSettingError(
       `${place} needs username and password: this broker logs in to the others with them`,
     );
   }
-  return { mechanism, user, password };
+  return { mechanism, user, password, iterationsMax: ITERATIONS_MAX };
 }
 
 function mechanismKey(config: BrokerConfig, name: string): string {
   const controllers = listElements(config.value('controller.listener.names') ?? '');
   const isOfControllers = controllers.some((one) => one.trim().toUpperCase() === name);
   return isOfControllers ? 'sasl.mechanism.controller.protocol' : 'sasl.mechanism.inter.broker.protocol';
+}
+
+/**
+ * SCRAM users are in the metadata log, which a broker gets over links. So a listener for links also accepts this
+ * broker's own user and password, unless the metadata has that user.
+ */
+export function withOwnUsers<T extends MechanismOptions>(
+  { name, port }: ListenerConfig,
+  { interBroker, links }: LinkLogins,
+  options: T,
+): T {
+  const { cluster, interBrokerListenerName } = options.config;
+  const peerListener = cluster?.peerListener ?? null;
+  const isInterBroker = name === interBrokerListenerName;
+  const isForLinks =
+    peerListener === null
+      ? isInterBroker || name === cluster?.links.name
+      : name === peerListener.name && port === peerListener.port;
+  const logins = [isForLinks ? links : null, isInterBroker ? (interBroker?.login ?? null) : null];
+  const own = new Map<string, ScramCredential>();
+  for (const login of logins) {
+    if (login === null || !isScram(login.mechanism)) continue;
+    const salt = options.host.random.bytes(SALT_BYTES);
+    const salted = saltedPassword(login.mechanism, login.password, salt, ITERATIONS_MIN);
+    own.set(`${login.mechanism} ${login.user}`, credentialOf(login.mechanism, salted, salt, ITERATIONS_MIN));
+  }
+  if (own.size === 0) return options;
+  return {
+    ...options,
+    credentialOf: (mechanism, user) =>
+      options.credentialOf(mechanism, user) ?? own.get(`${mechanism} ${user}`),
+  };
 }

@@ -455,3 +455,15 @@ test('brokers can connect while clients have reached the limit of connections', 
 ]
 `);
 });
+
+test('a body that its handler cannot decode closes the link, and the contact starts again', () => {
+  const cluster = new Cluster(1, [1, 2]);
+  const [one, two] = cluster.nodes as [LinkedNode, LinkedNode];
+  two.links.onTold('json', (_from, body) => JSON.parse(body.toString()));
+  cluster.advance(500);
+  two.news();
+  one.links.tell(2, 'json', Buffer.from('{"password":'));
+  cluster.advance(500);
+  expect(two.news()).toEqual([expect.stringContaining('message of type "json": invalid JSON'), 'up 1.1']);
+  expect(cluster.isConnected()).toBe(true);
+});

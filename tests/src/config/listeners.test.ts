@@ -75,3 +75,14 @@ test('a port for clients leaves hosts and other listeners as they are', () => {
   expect(clientListener(listeners, 'controller')).toBe('PLAINTEXT://127.0.0.1:9092');
   expect(clientListener('', '')).toBeUndefined();
 });
+
+test.each([
+  ['A://127.0.0.1:9092,B://127.0.0.2:9092', 'A and B both use port 9092'],
+  ['A://:9092,B://[::1]:9092', 'A and B both use port 9092'],
+  ['A://127.0.0.1:9092,B://[::1]:9092', 'taken'],
+  ['A://:0,B://:0', 'taken'],
+])('listeners share a port only across IP versions: %s', (listeners, expected) => {
+  expect(refused({ listeners, 'listener.security.protocol.map': 'A:PLAINTEXT,B:PLAINTEXT' })).toContain(
+    expected,
+  );
+});

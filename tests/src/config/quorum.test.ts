@@ -20,6 +20,8 @@ test('a voter listens for other brokers at its own address', () => {
     bootstrapServers: [],
     mayBeNewcomer: false,
     isVoter: true,
+    interBroker: null,
+    isDiallable: true,
     peerListener: { name: 'PLAINTEXT', securityProtocol: 'PLAINTEXT', host: '', port: 9193 },
     links: { name: 'PLAINTEXT', securityProtocol: 'PLAINTEXT', host: '', port: 9193 },
   });

@@ -1,6 +1,7 @@
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
-import { linkLogin } from '../../../../src/security/sasl/link-login';
+import { linkLogin, linkLogins } from '../../../../src/security/sasl/link-login';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
+import { lineLogger } from '../../../support/fixtures';
 import { PLAIN } from '../../../support/secured-listener';
 
 const { host } = new SimulatedMachine(createWorld(1));
@@ -35,7 +36,10 @@ const ofControllers = {
 
 test('a broker logs in with the user that the listener of the others names', () => {
   expect(userOf({})).toBe('one');
-  expect(userOf({ 'controller.quorum.voters': '1@one:9092' })).toBeNull();
+  // A sole voter needs no credentials, but uses them for brokers that join it.
+  const alone = { 'controller.quorum.voters': '1@one:9092' };
+  expect(userOf({ ...alone, 'sasl.mechanism.inter.broker.protocol': 'GSSAPI' })).toBeNull();
+  expect(userOf(alone)).toBe('one');
   expect(
     userOf({
       ...ofControllers,
@@ -46,8 +50,12 @@ test('a broker logs in with the user that the listener of the others names', () 
 
 test.each([
   [
-    { 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512' },
-    'sasl.mechanism.inter.broker.protocol=SCRAM-SHA-512: brokers log in to each other with PLAIN alone',
+    { 'sasl.mechanism.inter.broker.protocol': 'GSSAPI' },
+    'sasl.mechanism.inter.broker.protocol=GSSAPI: brokers log in to each other with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512',
+  ],
+  [
+    { 'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512', 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' },
+    'listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config needs username and password: this broker logs in to the others with them',
   ],
   [
     { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' },
@@ -59,4 +67,32 @@ test.each([
   ],
 ])('without such a user it does not start: %#', (settings, words) => {
   expect(userOf(settings)).toBe(words);
+});
+
+describe('beside a PLAINTEXT controller listener', () => {
+  function outcomeOf(protocol: string, settings: Record<string, string>): string[] {
+    const lines: string[] = [];
+    const config = defaultBrokerConfig({
+      listeners: 'INTERNAL://:9092,CONTROLLER://:9093',
+      'controller.listener.names': 'CONTROLLER',
+      'listener.security.protocol.map': `INTERNAL:${protocol},CONTROLLER:PLAINTEXT`,
+      'controller.quorum.voters': '1@one:9093,2@two:9093',
+      ...settings,
+    });
+    const { interBroker } = linkLogins({ config, host, logger: lineLogger(lines) });
+    return [interBroker === null ? 'stays' : 'moves', ...lines];
+  }
+  const selected = { 'inter.broker.listener.name': 'INTERNAL' };
+  const warning = expect.stringContaining('Records between brokers travel over CONTROLLER (PLAINTEXT)');
+
+  test('links move to a protected inter-broker listener that a setting selects', () => {
+    expect(outcomeOf('SSL', selected)).toEqual(['moves']);
+    expect(outcomeOf('PLAINTEXT', selected)).toEqual(['stays']);
+    expect(outcomeOf('SSL', {})).toEqual(['stays', warning]);
+  });
+
+  test('missing credentials are an error if records would lose their encryption, and a warning otherwise', () => {
+    expect(() => outcomeOf('SASL_SSL', selected)).toThrow('sasl.mechanism.inter.broker.protocol=GSSAPI');
+    expect(outcomeOf('SASL_PLAINTEXT', selected)).toEqual(['stays', warning]);
+  });
 });

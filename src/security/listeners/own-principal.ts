@@ -1,0 +1,22 @@
+import { X509Certificate } from 'node:crypto';
+import type { BrokerConfig } from '../../config/broker-config';
+import type { Stream } from '../../host/host';
+import { anonymous, type Principal } from '../principal';
+import type { ListenerSecurity } from './listener-security';
+
+/** The principal that this broker has at its peers, if they are configured as it is. */
+export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): Principal {
+  const login = security.logins.links;
+  if (login !== null) return { type: 'User', name: login.user };
+  const listener =
+    config.cluster!.peerListener ??
+    config.listeners.find(({ name }) => name === config.interBrokerListenerName);
+  const own = config.cluster!.links.securityProtocol === 'SSL' ? security.tls.linkSettings()?.own : null;
+  if (!own || listener?.securityProtocol !== 'SSL') return anonymous;
+  const session = security.sessionsOf(listener)({
+    peerCertificate: new X509Certificate(own.certificates).raw,
+  } as Stream);
+  // The session derives its principal at the first request.
+  session.judge(0);
+  return session.principal;
+}
