@@ -19,23 +19,24 @@ import { OfferedLink } from './offered-link';
 import { type Address, type AddressSource, isSameAddress, PeerAddress } from './peer-address';
 import { type AnswerTaker, Questions } from './questions';
 import { RecordRoute, type RecordTarget } from './record-route';
-import { SilenceLimit } from './silence-limit';
+import { type OwnStalls, SilenceLimit, type SilenceSettings } from './silence-limit';
 import type { PeerIdentity, PeerListener, PeerState, RaftMessage, RecordTraffic } from './types';
 
-export interface ContactLimits {
-  readonly heartbeatIntervalMs: number;
-  readonly silenceMsMax: number;
+export interface ContactLimits extends SilenceSettings {
   readonly unsentSizeBytesMax: number;
   readonly frameSizeBytesMax: number;
 }
 
 /** Limit for an append without its first entry, which may be as large as a request. */
 const APPEND_SIZE_BYTES_MAX = 64 * 1024 * 1024;
+/** Applies only to the default limit: an operator who sets one expects it to stay within a small factor. */
+const SILENCE_CEILING_MS = 5_000;
 
 export function contactLimits(config: BrokerConfig): ContactLimits {
   return {
     heartbeatIntervalMs: config.int('cluster.heartbeat.interval.ms'),
     silenceMsMax: config.int('cluster.silence.limit.ms'),
+    ...(config.isSet('cluster.silence.limit.ms') ? {} : { silenceCeilingMs: SILENCE_CEILING_MS }),
     unsentSizeBytesMax: config.int('cluster.unsent.bytes'),
     frameSizeBytesMax: config.requestSizeBytesMax + APPEND_SIZE_BYTES_MAX,
   };
@@ -49,6 +50,7 @@ export interface ContactContext {
   readonly limits: ContactLimits;
   readonly listener: PeerListener;
   readonly traffic: LinkTraffic;
+  readonly ownStalls: OwnStalls;
   /** See `PeerLinksOptions`. */
   readonly hasCredentials: boolean;
   readonly records: RecordTraffic | null;
@@ -75,7 +77,6 @@ export class Contact implements PeerState, AcceptedLinkEvents {
    * loop was blocked does not count.
    */
   readonly #silenceLimit: SilenceLimit;
-  readonly #dialTicksMax: number;
   readonly #address = new PeerAddress();
   /** null: every link may carry records. */
   readonly #route: RecordRoute | null;
@@ -110,10 +111,8 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     this.nodeId = nodeId;
     this.#context = context;
     this.#questions = new Questions(context.host, nodeId);
-    const { heartbeatIntervalMs, silenceMsMax } = context.limits;
-    // One more, since the first tick may follow directly on the last message.
-    this.#silenceLimit = new SilenceLimit(1 + Math.ceil(silenceMsMax / heartbeatIntervalMs));
-    this.#dialTicksMax = Math.ceil(Math.max(DIAL_TIMEOUT_MS_MIN, 2 * silenceMsMax) / heartbeatIntervalMs);
+    const { heartbeatIntervalMs } = context.limits;
+    this.#silenceLimit = new SilenceLimit(context.limits, context.ownStalls);
     this.#silentTicks = this.#silenceLimit.ticksMax;
     this.#route =
       context.records === null
@@ -148,6 +147,11 @@ export class Contact implements PeerState, AcceptedLinkEvents {
    */
   get #ticksMax(): number {
     return this.#isDoubted ? this.#silenceLimit.ticksMin : this.#silenceLimit.ticksMax;
+  }
+
+  /** See `Peers.slowdown`. */
+  get slowdown(): number {
+    return this.isHeard ? this.#silenceLimit.slowdown : 1;
   }
 
   get hearsUs(): boolean {
@@ -234,7 +238,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   onHeard(sizeBytes = 0): void {
     this.#context.traffic.bytesIn += sizeBytes;
     if (this.#isPresumedGone) this.#silenceLimit.misjudged(this.#silentTicks);
-    else if (this.isHeard) this.#silenceLimit.heard(this.#silentTicks);
+    else if (this.isHeard) this.#silenceLimit.heard(this.#silentTicks, this.#context.host.monotonic.nowMs());
     this.#isPresumedGone = this.#isDoubted = false;
     this.#silentTicks = 0;
   }
@@ -340,6 +344,14 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     if (address === null || this.#isClosed) return;
     this.#dialTicks = 0;
     this.#out = this.#newLink({ ...address, timeoutMs: this.#dialTimeoutMs });
+  }
+
+  get #dialTicksMax(): number {
+    const { host, limits } = this.#context;
+    const configured = Math.ceil(
+      Math.max(DIAL_TIMEOUT_MS_MIN, 2 * limits.silenceMsMax) / limits.heartbeatIntervalMs,
+    );
+    return Math.max(configured, this.#silenceLimit.predictedTicks(host.monotonic.nowMs()));
   }
 
   get #dialTimeoutMs(): number {
@@ -453,10 +465,10 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   // State.
 
   /** Called once in each heartbeat interval. */
-  tick(): void {
+  tick(nowMs: number): void {
+    if (this.isHeard) this.#silenceLimit.tick(this.#silentTicks, nowMs);
     this.#silentTicks++;
     this.#route?.tick();
-    if (this.#silentTicks === 1) this.#silenceLimit.tickHeard();
     if (this.#out !== null && this.#out.state !== 'open' && ++this.#dialTicks > this.#dialTicksMax) {
       this.#out.close();
       this.#onDialledClosed(this.#out, null);

@@ -18,6 +18,7 @@ import type { Address, AddressSource } from './peer-address';
 import type { AnswerTaker } from './questions';
 import type { RecordTarget } from './record-route';
 import { Seeker } from './seeker';
+import { OwnStalls } from './silence-limit';
 import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage, RecordTraffic } from './types';
 
 export interface PeerLinksOptions {
@@ -73,6 +74,7 @@ export class PeerLinks implements Peers {
       limits,
       listener,
       traffic: this.traffic,
+      ownStalls: new OwnStalls(limits),
       hasCredentials: options.hasCredentials ?? false,
       records: options.records ?? null,
       hello: (link) => this.#hello(link),
@@ -94,6 +96,12 @@ export class PeerLinks implements Peers {
 
   *peers(): Iterable<PeerState> {
     for (const contact of this.#contacts.values()) if (contact.isMet) yield contact;
+  }
+
+  get slowdown(): number {
+    let most = 1;
+    for (const { slowdown } of this.#contacts.values()) most = Math.max(most, slowdown);
+    return most;
   }
 
   send(key: LogKey, message: RaftMessage): void {
@@ -236,9 +244,12 @@ export class PeerLinks implements Peers {
 
   #beat(): void {
     const { host, limits } = this.#options;
+    const dueMs = host.monotonic.nowMs() + limits.heartbeatIntervalMs;
     this.#timer = host.monotonic.after(limits.heartbeatIntervalMs, () => {
+      const nowMs = host.monotonic.nowMs();
+      this.#context.ownStalls.add(nowMs, nowMs - dueMs);
       this.#beat();
-      for (const contact of this.#contacts.values()) contact.tick();
+      for (const contact of this.#contacts.values()) contact.tick(nowMs);
     });
   }
 

@@ -1,43 +1,104 @@
 /**
- * Decides after how many silent ticks a peer counts as gone. On an overloaded machine a living process may be
- * silent for longer than the configured limit, and each such mistake costs elections. So a peer that was
- * given up and speaks again gets more time, for as long as it needs it. The first extension is short, because
- * a starting process often blocks once, and a later death must be noticed soon.
+ * Decides after how many silent ticks a peer counts as gone. On an overloaded machine a live process may be silent for
+ * longer than the configured limit, and each such mistake costs elections. The limit therefore rises for two reasons:
+ *
+ * - The peer or this node stalls frequently (`StallHistory`). This prevents mistakes.
+ * - The peer was given up and then spoke again. The first such extension is short, because a starting process often
+ *   blocks once, and a later death must be noticed soon.
  */
+import { StallHistory } from './stall-history';
+
+export interface SilenceSettings {
+  readonly heartbeatIntervalMs: number;
+  /** The limit without stalls. */
+  readonly silenceMsMax: number;
+  /** The most that the limit rises to. Default: four times `silenceMsMax`. */
+  readonly silenceCeilingMs?: number;
+}
+
+/** A silence of more than this many times the limit was an outage, not a stall. */
 const LIMIT_FACTOR_MAX = 4;
 const MARGIN = 1.5;
 /**
- * The extension ends after this many ticks without a silence beyond the configured limit: after
- * the first mistake, and at most.
+ * The extension ends after this many ticks without a silence beyond `ticksMin`: after the first mistake, and at most.
  */
 const CALM_TICKS = { first: 80, most: 1_200 } as const;
 /** Each further mistake multiplies that time, until there has been none for FORGOTTEN_TICKS. */
 const CALM_FACTOR = 4;
 const FORGOTTEN_TICKS = 6_000;
 
+/** The stalls of this node's own event loop, which all its contacts take into account. */
+export class OwnStalls {
+  readonly #settings: SilenceSettings;
+  readonly #history = new StallHistory();
+
+  constructor(settings: SilenceSettings) {
+    this.#settings = settings;
+  }
+
+  /** The heartbeat timer has fired `delayMs` late. */
+  add(nowMs: number, delayMs: number): void {
+    // A longer one is a pause, as by a debugger, and does not show overload.
+    if (delayMs < Math.max(this.#settings.silenceMsMax, this.predictedMs(nowMs)))
+      this.#history.add(nowMs, delayMs);
+  }
+
+  predictedMs(nowMs: number): number {
+    return this.#history.predictedMs(nowMs);
+  }
+}
+
 export class SilenceLimit {
-  /** The configured limit. */
-  readonly ticksMin: number;
-  #ticksMax: number;
+  readonly #intervalMs: number;
+  readonly #configuredTicks: number;
+  readonly #ceilingTicks: number;
+  readonly #own: OwnStalls;
+  #history = new StallHistory();
+  #heardAtMs = Number.NEGATIVE_INFINITY;
+  #ticksMin: number;
+  /** The limit after a mistake; 0: none. */
+  #extendedTicks = 0;
   #calmTicks = 0;
   /** Ticks after which the extension ends; 0: there was no mistake. */
   #calmTicksMin = 0;
 
-  constructor(ticksMin: number) {
-    this.ticksMin = ticksMin;
-    this.#ticksMax = ticksMin;
+  constructor(settings: SilenceSettings, own: OwnStalls) {
+    const { heartbeatIntervalMs, silenceCeilingMs, silenceMsMax } = settings;
+    this.#intervalMs = heartbeatIntervalMs;
+    this.#own = own;
+    this.#ticksMin = this.#configuredTicks = this.#ticksOf(silenceMsMax);
+    this.#ceilingTicks = Math.max(
+      LIMIT_FACTOR_MAX * this.#configuredTicks,
+      this.#ticksOf(silenceCeilingMs ?? 0),
+    );
+  }
+
+  /** The limit for the recent stalls, without the extension for mistakes. */
+  get ticksMin(): number {
+    return this.#ticksMin;
   }
 
   get ticksMax(): number {
-    return this.#ticksMax;
+    return Math.max(this.#ticksMin, this.#extendedTicks);
+  }
+
+  /** How many times the configured limit the recent stalls call for; at least 1. */
+  get slowdown(): number {
+    return this.#ticksMin / this.#configuredTicks;
+  }
+
+  /** What `ticksMin` would be if the peer were heard now. */
+  predictedTicks(nowMs: number): number {
+    const predictedMs = Math.max(this.#history.predictedMs(nowMs), this.#own.predictedMs(nowMs));
+    return Math.min(this.#ceilingTicks, Math.max(this.#configuredTicks, this.#ticksOf(predictedMs)));
   }
 
   /** The peer was given up after `silentTicks`, and the same process speaks again. */
   misjudged(silentTicks: number): void {
-    const limit = LIMIT_FACTOR_MAX * this.ticksMin;
+    const limit = Math.min(this.#ceilingTicks, LIMIT_FACTOR_MAX * this.#ticksMin);
     // A longer silence was an outage: giving up was right.
     if (silentTicks > limit) return;
-    this.#ticksMax = Math.min(limit, Math.max(this.#ticksMax, Math.ceil(MARGIN * silentTicks)));
+    this.#extendedTicks = Math.min(limit, Math.max(this.#extendedTicks, Math.ceil(MARGIN * silentTicks)));
     this.#calmTicksMin = Math.min(
       CALM_TICKS.most,
       Math.max(CALM_TICKS.first, CALM_FACTOR * this.#calmTicksMin),
@@ -46,21 +107,32 @@ export class SilenceLimit {
   }
 
   /** The peer speaks after `silentTicks` and had not been given up. */
-  heard(silentTicks: number): void {
-    if (silentTicks >= this.ticksMin) this.#calmTicks = 0;
+  heard(silentTicks: number, nowMs: number): void {
+    if (silentTicks >= this.#ticksMin) this.#calmTicks = 0;
+    const gapMs = nowMs - this.#heardAtMs;
+    this.#heardAtMs = nowMs;
+    if (gapMs < this.#ticksMin * this.#intervalMs) this.#history.add(nowMs, gapMs - this.#intervalMs);
   }
 
-  /** The peer was heard within the last tick. */
-  tickHeard(): void {
-    if (this.#calmTicksMin === 0) return;
+  /** A tick while the peer has not been given up. During a silence the limit can only rise. */
+  tick(silentTicks: number, nowMs: number): void {
+    const predicted = this.predictedTicks(nowMs);
+    this.#ticksMin = silentTicks === 0 ? predicted : Math.max(this.#ticksMin, predicted);
+    if (silentTicks > 0 || this.#calmTicksMin === 0) return;
     this.#calmTicks++;
-    if (this.#calmTicks === this.#calmTicksMin) this.#ticksMax = this.ticksMin;
+    if (this.#calmTicks === this.#calmTicksMin) this.#extendedTicks = 0;
     if (this.#calmTicks === FORGOTTEN_TICKS) this.#calmTicksMin = 0;
   }
 
   /** Another process has replaced the peer. */
   restart(): void {
-    this.#ticksMax = this.ticksMin;
-    this.#calmTicksMin = 0;
+    this.#history = new StallHistory();
+    this.#heardAtMs = Number.NEGATIVE_INFINITY;
+    this.#extendedTicks = this.#calmTicksMin = 0;
+  }
+
+  /** One more, since the first tick may follow directly on the last message. */
+  #ticksOf(durationMs: number): number {
+    return 1 + Math.ceil(durationMs / this.#intervalMs);
   }
 }

@@ -74,6 +74,8 @@ export class PeerRequestError extends Error {
 
 export interface Peers {
   readonly self: PeerIdentity;
+  /** The factor by which stalls of this node or its peers have raised the silence limit. Left out: 1. */
+  readonly slowdown?: number;
   /** undefined: no contact since this process started. */
   peer(nodeId: number): PeerState | undefined;
   peers(): Iterable<PeerState>;
@@ -90,8 +92,8 @@ export interface Peers {
    */
   whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void;
   /**
-   * Another node has given this one up. While it is silent here too, the configured limit applies without
-   * extension; the next message from it ends that.
+   * Another node has given this one up. While it is silent here too, the limit applies without the
+   * extension for earlier mistakes; the next message from it ends that.
    */
   doubt(nodeId: number): void;
   /**

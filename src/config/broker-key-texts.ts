@@ -37,7 +37,7 @@ cluster.heartbeat.interval.ms How often each broker says to each other one that 
 cluster.id Identity that a new data directory gets; an existing one must agree with it.
 cluster.move.rate Bytes in a second that a broker sends to new replicas while clients write to it, beyond what they write; -1 for no limit.
 cluster.replace.after.ms With cluster.balance, how long a broker may be away until its replicas are made anew on others; -1 for ever.
-cluster.silence.limit.ms After how much silence another broker counts as gone; stalls of this broker are not counted.
+cluster.silence.limit.ms After how much silence another broker counts as gone. Recent stalls raise it: up to 5 s by default, up to four times a value that is set.
 cluster.tls.optional Lets other brokers connect with TLS and without it, while a cluster changes from one to the other.
 cluster.unsent.bytes Most bytes that may wait to be sent to another broker; beyond it the link is broken and opened anew.
 config.providers Names of providers that fill in values from elsewhere.

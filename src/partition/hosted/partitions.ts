@@ -98,6 +98,7 @@ export class PartitionRegistry implements Partitions {
       find: (topicId, partition) => this.get(topicId, partition)?.membership,
       isConnected: (id) => peers.isConnected(id),
       doubt: (id) => peers.doubt(id),
+      slowdown: () => options.peers?.slowdown ?? 1,
       replicasPerTurn: options.replicasPerTurn,
     });
     const rebuilds = this.#connectRebuilds(options);

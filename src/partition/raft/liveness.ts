@@ -36,6 +36,8 @@ const GREETING_TICKS = 3;
 const LEADER_TICKS = 10;
 /** How long partitions that are not in use let others go first after a node has failed. */
 const PATIENCE_TICKS = 25;
+/** Election timeouts grow with the silence limit up to this factor, so that slow votes do not start new elections. */
+const SLOWDOWN_MAX = 5;
 
 export interface LivenessOptions {
   readonly host: Pick<Host, 'monotonic' | 'endOfTurn'>;
@@ -47,6 +49,8 @@ export interface LivenessOptions {
   isConnected(nodeId: number): boolean;
   /** See `Peers.doubt`. */
   doubt(nodeId: number): void;
+  /** See `Peers.slowdown`. */
+  slowdown?(): number;
   /** Replaces both limits on the work in one turn. */
   readonly replicasPerTurn?: number | undefined;
 }
@@ -279,15 +283,17 @@ export class Liveness implements PeerListener {
     this.#resume();
     const isBusyTick = this.#tickCount % TICKS_PER_BUSY_TICK === 0;
     const isElectionTick = this.#tickCount % this.#ticksPerElectionTick === 0;
+    const slowdown = Math.min(SLOWDOWN_MAX, Math.floor(this.#options.slowdown?.() ?? 1));
+    const isFollowerTick = this.#tickCount % slowdown === 0;
     let elections = 0;
     for (const member of this.#awake) {
       if (member.node.leader === null) {
         elections++;
         if (!isElectionTick) continue;
-      }
+      } else if (!isFollowerTick && member.node.role !== 'leader') continue;
       if (!member.tick(isBusyTick)) this.#awake.delete(member);
     }
-    this.#ticksPerElectionTick = 1 + Math.floor(elections / ELECTIONS_PER_TICK);
+    this.#ticksPerElectionTick = Math.max(slowdown, 1 + Math.floor(elections / ELECTIONS_PER_TICK));
     if (this.#awake.size > 0 || this.#walks.length > 0 || !this.#elections.isCalm) this.#startTicks();
   };
 }

@@ -1,0 +1,47 @@
+/**
+ * Predicts from the short stalls of a process how long its next stall may be. On an overloaded machine, every few
+ * milliseconds of work wait for the CPU, so frequent delays of 50 ms announce a garbage collection that takes a second.
+ * Single stalls predict nothing: a process on an idle machine has some when it starts.
+ */
+
+const WINDOW_SECONDS = 60;
+/** Timers and networks have this much jitter without any overload. */
+const JITTER_MS = 10;
+/** A stall that was reached in `seconds` different seconds of the window predicts one of `factor` times its length. */
+const RULES = [
+  { seconds: 3, factor: 6 },
+  { seconds: 6, factor: 20 },
+  { seconds: 20, factor: 60 },
+] as const;
+
+export class StallHistory {
+  /** The longest stall of each second that had one, oldest first. */
+  #stalls: { readonly second: number; durationMs: number }[] = [];
+  #predictedMs = 0;
+
+  add(nowMs: number, delayMs: number): void {
+    const durationMs = delayMs - JITTER_MS;
+    if (durationMs <= 0) return;
+    const second = Math.floor(nowMs / 1_000);
+    const last = this.#stalls.at(-1);
+    if (last?.second !== second) this.#stalls.push({ second, durationMs });
+    else if (durationMs > last.durationMs) last.durationMs = durationMs;
+    else return;
+    this.#update(second);
+  }
+
+  /** 0 for a process that runs smoothly. */
+  predictedMs(nowMs: number): number {
+    const second = Math.floor(nowMs / 1_000);
+    if (second - (this.#stalls[0]?.second ?? second) >= WINDOW_SECONDS) this.#update(second);
+    return this.#predictedMs;
+  }
+
+  #update(second: number): void {
+    this.#stalls = this.#stalls.filter((stall) => second - stall.second < WINDOW_SECONDS);
+    const longestFirst = this.#stalls.map(({ durationMs }) => durationMs).sort((a, b) => b - a);
+    this.#predictedMs = Math.max(
+      ...RULES.map(({ factor, seconds }) => factor * (longestFirst[seconds - 1] ?? 0)),
+    );
+  }
+}
