@@ -6,7 +6,6 @@
 import { addressText } from '../protocol';
 import type { RunningBroker } from './broker/broker';
 import { EmbeddedNodes, OptionMistakes } from './embedded/nodes';
-import { adminTokenOf } from './http/auth';
 import { type AdminServer, startAdmin } from './http/server';
 import { TestControls } from './test-controls/controls';
 import { say as sayTo } from './test-controls/door';
@@ -230,8 +229,12 @@ export class Broker {
       const at = { host: options.host ?? '127.0.0.1', port: options.adminPort };
       const say = (word: string, values: unknown): Promise<unknown> => sayTo(controls, word, values);
       const door = options.testControls === true ? { isOpenToAll: false, run: say } : null;
-      const token = adminTokenOf(nodes.brokers[0]!.services.config);
-      return new Broker(nodes, await startAdmin(at, () => nodes.brokers, door, token), controls);
+      const { config, logger } = nodes.brokers[0]!.services;
+      return new Broker(
+        nodes,
+        await startAdmin(at, () => nodes.brokers, { config, logger, tests: door }),
+        controls,
+      );
     } catch (error) {
       await nodes.stop();
       throw error;

@@ -9,6 +9,7 @@ const WITHOUT_EFFECT = ' Accepted and reported, without effect here.';
 const texts = `
 add.partitions.to.txn.retry.backoff.max.ms Longest pause between attempts to add partitions to a transaction.
 add.partitions.to.txn.retry.backoff.ms First pause between attempts to add partitions to a transaction.
+admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
 admin.host Address that the admin port is bound to; empty for every address. A broker with TLS, SASL or an authorizer has it at localhost unless this is set, or admin.token.
 admin.port Port for health checks and metrics over HTTP; -1 for none.
 admin.token Token that the admin port wants in the header Authorization, as Bearer TOKEN; /livez and /readyz answer without it.

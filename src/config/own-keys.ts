@@ -25,6 +25,7 @@ export const ownKeys = [
   // -1 disables the admin port.
   ['admin.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
   ['admin.host', 'STRING', '', '', 'read-only'],
+  ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
   ['replication.factor.clamp', 'BOOLEAN', 'false', '', 'read-only'],
   ['authentication.timeout.ms', 'INT', '60000', '[1,...]', 'read-only'],

@@ -2,7 +2,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { BrokerConfig } from '../config/broker-config';
-import { type HttpResponse, jsonError } from './response';
+import { type HostPolicy, isHostAllowed } from './host-check';
+import { type HttpResponse, jsonError, textResponse } from './response';
 import type { TestEndpoint } from './test-controls';
 
 /**
@@ -22,11 +23,13 @@ export function adminHostOf(config: BrokerConfig): string {
 export const adminTokenOf = (config: Pick<BrokerConfig, 'value'>): string | null =>
   config.value('admin.token')?.trim() || null;
 
+/** `admin-token`: the token if one is set, and otherwise an allowed `Host`. */
 export type Permission = 'admin-token' | 'test-controls';
 
 export interface AccessPolicy {
   /** The value of admin.token; null if it is not set. */
   readonly token: string | null;
+  readonly hosts: HostPolicy;
   /** null without --test-controls. */
   readonly tests: Pick<TestEndpoint, 'isOpenToAll'> | null;
 }
@@ -42,14 +45,19 @@ type Check = (requester: Requester, policy: AccessPolicy) => HttpResponse | null
 const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 
 const checks: Readonly<Record<Permission, Check>> = {
-  'admin-token': ({ headers }, { token }) =>
-    token === null || hasBearerToken(headers.authorization, token)
-      ? null
-      : {
-          status: 401,
-          headers: { 'www-authenticate': 'Bearer' },
-          body: ['admin.token is missing or wrong\n'],
-        },
+  'admin-token': ({ headers, remoteAddress }, { hosts, token }) => {
+    // A web page does not know the token, so only a port without one needs the Host check.
+    if (token === null)
+      return isHostAllowed(headers, LOOPBACK.test(remoteAddress), hosts)
+        ? null
+        : textResponse(403, 'the name in the Host header is not allowed; add it to admin.allowed.hosts\n');
+    if (hasBearerToken(headers.authorization, token)) return null;
+    return {
+      status: 401,
+      headers: { 'www-authenticate': 'Bearer' },
+      body: ['admin.token is missing or wrong\n'],
+    };
+  },
   'test-controls': ({ headers, remoteAddress }, { tests }) => {
     if (tests === null)
       return jsonError({ status: 404, message: 'this broker was started without --test-controls' });
@@ -57,7 +65,7 @@ const checks: Readonly<Record<Permission, Check>> = {
     if (headers.origin !== undefined)
       return jsonError({ status: 403, message: 'web pages may not control the broker' });
     if (tests.isOpenToAll || LOOPBACK.test(remoteAddress)) return null;
-    const message = 'only programs of this machine are heard; --test-controls all lets others in';
+    const message = 'only clients on this machine are accepted; --test-controls all accepts others too';
     return jsonError({ status: 403, message });
   },
 };
@@ -76,7 +84,7 @@ export function checkPermissions(
 }
 
 function hasBearerToken(authorization: string | undefined, token: string): boolean {
-  const presented = /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '';
+  const presented = /^Bearer +(\S.*)$/i.exec(authorization ?? '')?.[1] ?? '';
   // Digests have equal lengths, so the timing reveals nothing about the token.
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(presented), digest(token));

@@ -60,7 +60,7 @@ export const routes: readonly Route[] = [
   {
     method: 'POST',
     path: '/test/*command',
-    permissions: ['test-controls'],
+    permissions: ['test-controls', 'admin-token'],
     // Recordings are large.
     bodySizeBytesMax: 128 * 1024 * 1024,
     errorResponse: jsonError,

@@ -2,12 +2,15 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { RunningBroker } from '../broker/broker';
-import { type AccessPolicy, checkPermissions } from './auth';
+import type { BrokerConfig } from '../config/broker-config';
+import type { Logger } from '../telemetry/logger';
+import { type AccessPolicy, adminTokenOf, checkPermissions } from './auth';
 import { clientFor } from './client';
+import { hostPolicyOf } from './host-check';
 import { listenAtAll, portOf } from './listen';
 import { ProcessWatch } from './metrics/process-metrics';
 import type { HttpResponse } from './response';
-import { matchRoute, type RouteContext, routes } from './router';
+import { matchRoute, type RouteContext, type RouteMatch, routes } from './router';
 import type { TestEndpoint } from './test-controls';
 
 export interface AdminServer {
@@ -20,17 +23,23 @@ export interface AdminServer {
 /** Each connection may hold one response in memory. */
 const CONNECTIONS_MAX = 64;
 
+const TOO_LARGE = 413;
+
+export interface AdminOptions {
+  readonly config: BrokerConfig;
+  readonly logger: Logger;
+  /** null without --test-controls. */
+  readonly tests: TestEndpoint | null;
+}
+
 /**
  * @param brokers  The brokers of this process; empty until they serve. Health and most metrics are the first one's.
- * @param tests    null without --test-controls.
- * @param token    The value of admin.token; null if it is not set.
  * @throws AdminListenError
  */
 export async function startAdmin(
   at: { readonly host: string; readonly port: number },
   brokers: () => readonly RunningBroker[],
-  tests: TestEndpoint | null = null,
-  token: string | null = null,
+  { config, logger, tests }: AdminOptions,
 ): Promise<AdminServer> {
   // Loaded only if the admin port is enabled.
   const { createServer } = require('node:http') as typeof import('node:http');
@@ -38,19 +47,15 @@ export async function startAdmin(
     brokers,
     process: new ProcessWatch(),
     tests,
-    token,
+    token: adminTokenOf(config),
+    hosts: hostPolicyOf(config),
     clientFor(caller, options) {
       const [broker] = brokers();
       return broker === undefined ? null : clientFor(broker, caller, options);
     },
   };
   const servers = await listenAtAll(at, () => {
-    const server = createServer((request, response) => {
-      // A client that disconnects, or a handler that throws, ends only this connection.
-      dispatch(context, request)
-        .then((result) => send(result, request, response))
-        .catch(() => response.destroy());
-    });
+    const server = createServer((request, response) => void serve(context, logger, request, response));
     server.maxConnections = CONNECTIONS_MAX;
     server.requestTimeout = 10_000;
     return server;
@@ -72,13 +77,35 @@ function close(server: Server): Promise<void> {
   });
 }
 
+/** Never rejects: an exception ends only this request. */
+async function serve(
+  context: RouteContext & AccessPolicy,
+  logger: Logger,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  // The last route matches every path.
+  const match = matchRoute(routes, request.method ?? '', request.url ?? '/')!;
+  try {
+    await send(await dispatch(context, match, request), request, response);
+  } catch (error) {
+    // The client disconnected while it was sending.
+    if (error === request.errored) return void response.destroy();
+    const { method, path } = match.route;
+    const stack = (error as Error | undefined)?.stack ?? String(error);
+    logger.error({ error: stack }, `The handler of ${method} ${path} on the admin port failed`);
+    if (response.headersSent) return void response.destroy();
+    const message = `internal error: ${(error as Error | undefined)?.message}`;
+    await send(match.route.errorResponse({ status: 500, message }), request, response);
+  }
+}
+
 /** The one place that checks permissions and reads bodies. No body is read before the permissions are granted. */
 async function dispatch(
   context: RouteContext & AccessPolicy,
+  match: RouteMatch,
   request: IncomingMessage,
 ): Promise<HttpResponse> {
-  // The last route matches every path.
-  const match = matchRoute(routes, request.method ?? '', request.url ?? '/')!;
   const { route } = match;
   const requester = { headers: request.headers, remoteAddress: request.socket.remoteAddress ?? '' };
   const denial = checkPermissions(route.permissions, requester, context);
@@ -86,20 +113,21 @@ async function dispatch(
   if (match.error !== null) return route.errorResponse(match.error);
   const limit = route.bodySizeBytesMax;
   const body = limit === null ? Buffer.alloc(0) : await readBody(request, limit);
-  if (body === null) return route.errorResponse({ status: 413, message: `more than ${limit} bytes` });
+  if (body === null) return route.errorResponse({ status: TOO_LARGE, message: `more than ${limit} bytes` });
   return route.handle(context, { params: match.params, body });
 }
 
-/** null if the body exceeds the limit. The rest is then discarded, so that the client gets to read the response. */
+/** null as soon as the body is known to exceed the limit. */
 async function readBody(request: IncomingMessage, sizeBytesMax: number): Promise<Buffer | null> {
+  if (Number(request.headers['content-length']) > sizeBytesMax) return null;
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
+  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     sizeBytes += chunk.length;
-    if (sizeBytes <= sizeBytesMax) chunks.push(chunk);
-    else chunks.length = 0;
+    if (sizeBytes > sizeBytesMax) return null;
+    chunks.push(chunk);
   }
-  return sizeBytes > sizeBytesMax ? null : Buffer.concat(chunks);
+  return Buffer.concat(chunks);
 }
 
 async function send(
@@ -109,8 +137,20 @@ async function send(
 ): Promise<void> {
   // Discards a body that was not read.
   request.resume();
-  response.writeHead(status, headers);
+  if (status === TOO_LARGE) {
+    // The whole response goes out now. Ending it could reset the connection of a client that is still sending.
+    const text = [...body].join('');
+    response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(text) }).write(text);
+    if (request.readableEnded) response.end();
+    else request.once('end', () => response.end());
+    return;
+  }
+  // The head is not written before the first piece, so that a body that throws at once can still become a 500.
+  response.statusCode = status;
+  for (const name of response.getHeaderNames()) response.removeHeader(name);
+  for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
   if (request.method !== 'HEAD') await sendPieces(body, response);
+  if (!response.headersSent) response.writeHead(status);
   response.end();
 }
 

@@ -23,7 +23,8 @@ export async function runTestCommand(
   try {
     return jsonResponse(200, await endpoint.run(command, args));
   } catch (error) {
-    const { code, message, stack } = error as NodeJS.ErrnoException;
-    return jsonError(code === undefined ? { status: 500, message: String(stack) } : { status: 400, message });
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === undefined) throw error;
+    return jsonError({ status: 400, message });
   }
 }

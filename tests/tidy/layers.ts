@@ -259,7 +259,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   ],
   'node:readline': ['src/cli/start/processes.ts'],
   'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/places.ts'],
-  'node:os': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
+  'node:os': ['src/http/host-check.ts', ...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
   'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
   // Flags are of the process: only a broker that has one of its own sets them.
   'node:v8': ['src/cli/start/start.ts'],

@@ -12,6 +12,8 @@ interface TestArguments {
 
 /** Names the admin port for commands without `--admin`. */
 const ADMIN_VARIABLE = 'PYRALOG_ADMIN';
+/** Not an option, because other users of a machine can read command lines. */
+const TOKEN_VARIABLE = 'PYRALOG_ADMIN_TOKEN';
 const DEFAULT_ADMIN = 'localhost:9644';
 
 const optionOf: Readonly<Record<Kind, Options>> = {
@@ -32,7 +34,7 @@ export function testCommand(command: Argv): Argv {
       type: 'string',
       default: process.env[ADMIN_VARIABLE] || DEFAULT_ADMIN,
       defaultDescription: `$${ADMIN_VARIABLE}, or ${DEFAULT_ADMIN}`,
-      describe: 'Admin port of the broker, host:port',
+      describe: `Admin port of the broker, host:port. Put its admin.token, if any, in $${TOKEN_VARIABLE}`,
     })
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
   for (const [word, { describe, first }] of Object.entries(words)) {
@@ -82,13 +84,25 @@ function inFile(kind: Kind, given: unknown): unknown {
 }
 
 async function say(admin: string, word: string, values: object): Promise<Readonly<Record<string, unknown>>> {
+  const token = process.env[TOKEN_VARIABLE]?.trim() ?? '';
+  // `fetch` would repeat an invalid value in its error.
+  if (/[^ -~]/.test(token)) throw new ArgumentError(`${TOKEN_VARIABLE} must be printable ASCII`);
+  const headers = token === '' ? {} : { authorization: `Bearer ${token}` };
   let response: Response;
   try {
-    response = await fetch(`http://${admin}/test/${word}`, { method: 'POST', body: JSON.stringify(values) });
+    response = await fetch(`http://${admin}/test/${word}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(values),
+    });
   } catch (error) {
     const { cause, message } = error as Error;
     throw new ArgumentError(`${admin}: ${cause instanceof Error ? cause.message : message}`);
   }
+  if (response.status === 401)
+    throw new ArgumentError(`${admin} requires its admin.token; ${TOKEN_VARIABLE} is missing or wrong`);
+  if (response.status === 403 && response.headers.get('content-type')?.startsWith('text/'))
+    throw new ArgumentError(`${admin}: ${(await response.text()).trim()}`);
   const answer = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
   if (answer === null) throw new ArgumentError(`${admin} is not the admin port of a broker`);
   if (!response.ok) throw new ArgumentError(String(answer.error));

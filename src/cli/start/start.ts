@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
-import { adminHostOf, adminTokenOf } from '../../http/auth';
+import { adminHostOf } from '../../http/auth';
 import { type AdminServer, startAdmin } from '../../http/server';
 import type { TestEndpoint } from '../../http/test-controls';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
@@ -224,7 +224,7 @@ function adminOf(
   const host = adminHostOf(config);
   const open = async (): Promise<void> => {
     try {
-      const admin: AdminServer = await startAdmin({ host, port }, brokers, door, adminTokenOf(config));
+      const admin: AdminServer = await startAdmin({ host, port }, brokers, { config, logger, tests: door });
       logger.info(`Health and metrics on ${addressText(admin)}`);
     } catch (error) {
       if (isNeeded) fail(error, logger, exit);

@@ -1,6 +1,8 @@
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { adminHostOf, checkPermissions, type Permission } from '../../../src/http/auth';
 
+const hosts = { names: [], isStrict: false };
+
 test.each([
   ['', {}],
   ['localhost', { listeners: 'SSL://:9093' }],
@@ -23,7 +25,7 @@ test.each([
   'with admin.token $token, the header $authorization is denied with $status',
   ({ authorization, token, status }) => {
     const requester = { headers: { authorization }, remoteAddress: '127.0.0.1' };
-    expect(checkPermissions(['admin-token'], requester, { token, tests: null })?.status).toBe(status);
+    expect(checkPermissions(['admin-token'], requester, { token, hosts, tests: null })?.status).toBe(status);
   },
 );
 
@@ -37,13 +39,13 @@ test.each([
 ])(
   'test controls (open to all: $isOpenToAll) deny $remoteAddress with $status',
   ({ remoteAddress, isOpenToAll, status }) => {
-    const policy = { token: null, tests: { isOpenToAll } };
+    const policy = { token: null, hosts, tests: { isOpenToAll } };
     expect(checkPermissions(['test-controls'], { headers: {}, remoteAddress }, policy)?.status).toBe(status);
   },
 );
 
 test('a route with several permissions requires all of them', () => {
   const permissions: Permission[] = ['test-controls', 'admin-token'];
-  const policy = { token: 'secret', tests: { isOpenToAll: true } };
+  const policy = { token: 'secret', hosts, tests: { isOpenToAll: true } };
   expect(checkPermissions(permissions, { headers: {}, remoteAddress: '::1' }, policy)?.status).toBe(401);
 });

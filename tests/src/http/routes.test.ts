@@ -3,25 +3,35 @@ import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { type AdminServer, startAdmin } from '../../../src/http/server';
 import type { TestEndpoint } from '../../../src/http/test-controls';
+import { lineLogger } from '../../support/fixtures';
 
 const echo: TestEndpoint = {
   isOpenToAll: false,
   async run(command, args) {
     if (command === 'invalid') throw Object.assign(new Error('no such command'), { code: 'INVALID' });
-    if (command === 'bug') throw Object.assign(new Error(), { stack: 'the stack' });
+    if (command === 'bug') throw new Error('a bug');
     return { command, args };
   },
 };
+
+const lines: string[] = [];
+const logger = lineLogger(lines);
+const withToken = { authorization: 'Bearer secret' };
 
 let plain: AdminServer;
 /** With admin.token and test controls. */
 let full: AdminServer;
 beforeAll(async () => {
   const at = { host: '127.0.0.1', port: 0 };
-  plain = await startAdmin(at, () => []);
-  full = await startAdmin(at, () => [], echo, 'secret');
+  plain = await startAdmin(at, () => [], { config: defaultBrokerConfig(), logger, tests: null });
+  full = await startAdmin(at, () => [], {
+    config: defaultBrokerConfig({ 'admin.token': 'secret' }),
+    logger,
+    tests: echo,
+  });
 });
 afterAll(() => Promise.all([plain.close(), full.close()]));
 
@@ -82,13 +92,35 @@ test.each([
   ['GET /version', '', unauthorized],
   ['POST /metrics', '', unauthorized],
   ['GET /livez/', '', unauthorized],
+  ['POST /test/time', '', unauthorized],
+  ['GET /test/time', '', unauthorized],
+])('response to %s %j without the token, with test controls', async (line, body, expected) => {
+  expect(await send(full, line, body)).toEqual(expected);
+});
+
+test.each([
   ['POST /test/time?query', ' ', json(200, { command: 'time', args: {} })],
   ['POST /test/a/%zz/', '{"b":1}', json(200, { command: 'a/%zz/', args: { b: 1 } })],
   ['GET /test/time', '', json(405, { error: '/test/time takes POST' })],
   ['POST /test/invalid', '', json(400, { error: 'no such command' })],
-  ['POST /test/bug', '', json(500, { error: 'the stack' })],
-])('response to %s %j without the token, with test controls', async (line, body, expected) => {
-  expect(await send(full, line, body)).toEqual(expected);
+])('response to %s %j with the token', async (line, body, expected) => {
+  expect(await send(full, line, body, withToken)).toEqual(expected);
+});
+
+test('a handler that throws gives 500 and a log line', async () => {
+  expect(await send(full, 'POST /test/bug', '', withToken)).toEqual(
+    json(500, { error: 'internal error: a bug' }),
+  );
+  expect(lines.splice(0)).toEqual([
+    expect.stringMatching(/^error .*POST \/test\/\*command on the admin port failed/),
+  ]);
+});
+
+test('a foreign Host is rejected except by the probes and with the token', async () => {
+  const host = { host: 'page.test:9644' };
+  expect(await send(plain, 'GET /metrics', '', host)).toMatchObject({ status: 403 });
+  expect(await send(plain, 'GET /livez', '', host)).toMatchObject({ status: 200 });
+  expect(await send(full, 'GET /version', '', { ...host, ...withToken })).toMatchObject({ status: 200 });
 });
 
 test('the token opens the routes that require it', async () => {
@@ -104,21 +136,34 @@ test('test controls reject a web page before they check the method', async () =>
 });
 
 test('a body that is not JSON gets 400', async () => {
-  expect(await send(full, 'POST /test/time', '{')).toMatchObject({
+  expect(await send(full, 'POST /test/time', '{', withToken)).toMatchObject({
     status: 400,
     body: expect.stringMatching(/^\{"error":"the body is no JSON: /),
   });
 });
 
-test('a body above the limit of its route gets 413', async () => {
-  expect(await send(full, 'POST /test/time', Buffer.alloc(128 * 1024 * 1024 + 1))).toEqual(
-    json(413, { error: 'more than 134217728 bytes' }),
-  );
+const tooLarge = { status: 413, body: json(413, { error: 'more than 134217728 bytes' }).body };
+
+test('a Content-Length above the limit of its route gets 413 before the body arrives', async () => {
+  const headers = { ...withToken, 'content-length': 128 * 1024 * 1024 + 1 };
+  expect(await send(full, 'POST /test/time', '{', headers)).toMatchObject(tooLarge);
+});
+
+test('a chunked body above the limit of its route gets 413', async () => {
+  const options = { port: full.port, host: '127.0.0.1', method: 'POST', path: '/test/time', agent: false };
+  const outgoing = request({ ...options, headers: withToken });
+  outgoing.write(Buffer.alloc(128 * 1024 * 1024 + 1));
+  const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
+  expect({ status: response.statusCode, body: await text(response) }).toEqual(tooLarge);
+  outgoing.destroy();
 });
 
 test('a client that disconnects within its body does not affect the server', async () => {
   const socket = connect(full.port, '127.0.0.1').resume();
-  socket.end('POST /test/time HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\n{');
+  socket.end(
+    'POST /test/time HTTP/1.1\r\nhost: x\r\nauthorization: Bearer secret\r\ncontent-length: 10\r\n\r\n{',
+  );
   await once(socket, 'close');
   expect(await send(full, 'GET /livez')).toMatchObject({ status: 200 });
+  expect(lines).toEqual([]);
 });

@@ -1,11 +1,19 @@
 // The admin port over real HTTP.
 import { createServer, request as httpRequest } from 'node:http';
 import { connect } from 'node:net';
+import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { type AdminServer, sendPieces, startAdmin } from '../../../src/http/server';
+import { lineLogger } from '../../support/fixtures';
+
+const optionsWith = (settings = {}) => ({
+  config: defaultBrokerConfig(settings),
+  logger: lineLogger(),
+  tests: null,
+});
 
 let admin: AdminServer;
 beforeEach(async () => {
-  admin = await startAdmin({ host: '127.0.0.1', port: 0 }, () => []);
+  admin = await startAdmin({ host: '127.0.0.1', port: 0 }, () => [], optionsWith());
 });
 afterEach(() => admin.close());
 
@@ -49,7 +57,7 @@ test('answers each path with status and content type', async () => {
 
 test('a port in use is an error with the address', async () => {
   const { port } = admin;
-  await expect(startAdmin({ host: '127.0.0.1', port }, () => [])).rejects.toMatchObject({
+  await expect(startAdmin({ host: '127.0.0.1', port }, () => [], optionsWith())).rejects.toMatchObject({
     code: 'EADDRINUSE',
     message: `Port in use: cannot listen on 127.0.0.1:${port} (admin)`,
   });
@@ -124,7 +132,11 @@ test('close also closes open connections', async () => {
 
 test('a token is wanted where one is set', async () => {
   await admin.close();
-  admin = await startAdmin({ host: '127.0.0.1', port: 0 }, () => [], null, 'secret');
+  admin = await startAdmin(
+    { host: '127.0.0.1', port: 0 },
+    () => [],
+    optionsWith({ 'admin.token': 'secret' }),
+  );
   expect(await ask('/livez')).toMatchObject({ status: 200 });
   expect(await ask('/metrics')).toMatchObject({ status: 401, body: 'admin.token is missing or wrong\n' });
 });

@@ -1,0 +1,50 @@
+/**
+ * Protection against DNS rebinding, where a web page points its own domain at the broker and then reads the admin
+ * port as its own origin. Such a request carries the page's domain in `Host`.
+ */
+import type { IncomingHttpHeaders } from 'node:http';
+import { hostname } from 'node:os';
+import type { BrokerConfig } from '../config/broker-config';
+import { listElements } from '../config/keys';
+
+export interface HostPolicy {
+  /** Lower-case names under which the broker is known. `*` stands for all, and `*.x` for those that end in `.x`. */
+  readonly names: readonly string[];
+  /** Other names are rejected for every client, and not only for those that may be a web page. */
+  readonly isStrict: boolean;
+}
+
+/** IP addresses, single labels, and domains that cannot be registered in the public DNS. */
+const NOT_PUBLIC =
+  /^(?:[^.]*|\[.*\]|\d+(?:\.\d+){3}|.*\.(?:localhost|localdomain|local|internal|svc|home\.arpa))$/;
+
+export function hostPolicyOf(config: BrokerConfig): HostPolicy {
+  const listed = listElements(config.value('admin.allowed.hosts') ?? '');
+  const ofListeners = [...config.listeners, ...(config.advertisedListeners ?? [])].map(({ host }) => host);
+  const names = [...listed, ...ofListeners, config.value('admin.host') ?? '', hostname()];
+  return { names: names.map((name) => name.trim().toLowerCase()), isStrict: listed.length > 0 };
+}
+
+/**
+ * Prometheus on another machine may use any DNS name of the broker, so by default an unknown name is rejected only
+ * for browsers and for clients on the loopback interface.
+ */
+export function isHostAllowed(
+  headers: IncomingHttpHeaders,
+  isFromLoopback: boolean,
+  { isStrict, names }: HostPolicy,
+): boolean {
+  const name = (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
+  const matches = (known: string): boolean =>
+    known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known;
+  if (NOT_PUBLIC.test(name) || names.some(matches)) return true;
+  return !isStrict && !isFromLoopback && !mayBeBrowser(headers);
+}
+
+/**
+ * A page cannot remove Accept-Language. Node's `fetch` sends it too, but with Sec-Fetch-Mode, which a page cannot add
+ * and browsers do not send over plain HTTP.
+ */
+const mayBeBrowser = (headers: IncomingHttpHeaders): boolean =>
+  headers['user-agent']?.startsWith('Mozilla/') === true ||
+  (headers['accept-language'] !== undefined && headers['sec-fetch-mode'] === undefined);
