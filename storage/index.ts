@@ -13,6 +13,7 @@ export {
   NoStoreError,
 } from './inspect/inspect';
 export {
+  isStoreName,
   lostText,
   type StrayFiles,
   strayFiles,

@@ -38,6 +38,12 @@ export function dynamicKey(name: string): ConfigKey | undefined {
   return brokerKeys.get(name) ?? throttleKeys.get(name);
 }
 
+/** An unknown key may hold a secret of a plug-in. */
+export function isSensitiveKey(name: string): boolean {
+  const key = dynamicKey(name) ?? dynamicKey(baseKeyOfListenerKey(name) ?? name);
+  return key === undefined || key.type === 'PASSWORD';
+}
+
 /** Update mode of a key. Keys of single listeners and unknown keys count as read-only here. */
 export function updateModeOf(name: string): UpdateMode {
   return fixedHere.has(name) ? 'read-only' : (dynamicKey(name)?.updateMode ?? 'read-only');

@@ -1,8 +1,8 @@
 /** Where the brokers of a test keep their data, and the states of it that the test saved. */
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { MemoryDisk } from '../../storage';
+import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
 
 export interface Place {
@@ -68,17 +68,24 @@ export class MemoryPlace implements Place {
 }
 
 const STATES = 'states';
-/** Not of the data: the lock, space that is made again, what was never finished, and the states. */
-const left = /^(states|lock|reserve|spare-.*|.*\.new)$/;
+const LOGS = 'logs';
+/** Not worth saving: space that is allocated again, and unfinished files. */
+const transient = /^(reserve|spare-.*|.*\.new)$/;
+const logDirectory = /^[\w-]{22,36}-\d+$/;
 const segmentFile = /^(\d{10})\.(?:data|rows)$/;
 
-/** States lie in the directory itself, so that they go with it. */
+/**
+ * States are kept inside the data directory, so that they move with it. The directory may also hold files of the user,
+ * which are neither copied nor removed.
+ */
 export class DirectoryPlace implements Place {
   constructor(readonly directory: string) {}
 
   async names(): Promise<readonly string[]> {
-    const names = await readdir(join(this.directory, STATES)).catch(() => []);
-    return names.filter((name) => !name.startsWith('.'));
+    const states = join(this.directory, STATES);
+    const names = (await namesIn(states)).filter((name) => !name.startsWith('.'));
+    const contents = await Promise.all(names.map((name) => namesIn(join(states, name))));
+    return names.filter((_, index) => contents[index]!.includes('identity'));
   }
 
   async save(name: string): Promise<void> {
@@ -86,33 +93,67 @@ export class DirectoryPlace implements Place {
     const finished = join(this.directory, STATES, name);
     await rm(unfinished, { recursive: true, force: true });
     await copyData(this.directory, unfinished);
-    await rm(finished, { recursive: true, force: true });
+    if ((await this.names()).includes(name)) await rm(finished, { recursive: true });
+    // Fails if the user has other files under that name.
     await rename(unfinished, finished);
   }
 
   async put(name: string | null): Promise<void> {
-    const entries = await readdir(this.directory);
-    for (const entry of entries)
-      if (entry !== STATES && entry !== 'lock')
-        await rm(join(this.directory, entry), { recursive: true, force: true });
-    if (name !== null) await copyData(join(this.directory, STATES, name), this.directory);
+    const { directory } = this;
+    const { files, logs } = await ownFiles(directory);
+    for (const file of files) await rm(join(directory, file), { force: true });
+    for (const [log, segments] of logs) {
+      for (const segment of segments) await rm(join(directory, log, segment), { force: true });
+      // Stays if the user has put a file there.
+      await rmdir(join(directory, log)).catch(() => {});
+    }
+    if (name !== null) await copyData(join(directory, STATES, name), directory);
   }
 }
 
+/** Empty if the path is not a directory. */
+const namesIn = (path: string): Promise<readonly string[]> =>
+  readdir(path).catch((error: NodeJS.ErrnoException) =>
+    error.code === 'ENOENT' || error.code === 'ENOTDIR' ? [] : Promise.reject(error),
+  );
+
+/** The broker's files at the top of the directory, and the segment files of each log directory. */
+async function ownFiles(directory: string) {
+  const files = (await namesIn(directory)).filter(
+    (name) => name === 'meta.properties' || (isStoreName(name) && name !== LOGS && name !== 'lock'),
+  );
+  const logs = new Map<string, readonly string[]>();
+  for (const name of await namesIn(join(directory, LOGS))) {
+    if (!logDirectory.test(name)) continue;
+    const names = await namesIn(join(directory, LOGS, name));
+    logs.set(
+      join(LOGS, name),
+      names.filter((file) => segmentFile.test(file)),
+    );
+  }
+  return { files, logs };
+}
+
 /**
- * The files of all segments but the newest get a second name instead of a copy: a log never changes what it
+ * The files of all segments but the newest are hard-linked instead of copied: a log never changes what it
  * has written there, see docs/storage-format.md.
  */
 async function copyData(from: string, to: string): Promise<void> {
-  await mkdir(to, { recursive: true });
-  const entries = (await readdir(from, { withFileTypes: true })).filter(({ name }) => !left.test(name));
-  const newest = entries.map(({ name }) => segmentFile.exec(name)?.[1] ?? '').reduce(larger, '');
-  for (const entry of entries) {
-    const [source, target] = [join(from, entry.name), join(to, entry.name)];
-    if (entry.isDirectory()) await copyData(source, target);
-    else if ((segmentFile.exec(entry.name)?.[1] ?? newest) !== newest) await link(source, target);
-    else await copyFile(source, target, constants.COPYFILE_FICLONE);
+  const copy = (path: string): Promise<void> =>
+    copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
+  const { files, logs } = await ownFiles(from);
+  await mkdir(join(to, LOGS), { recursive: true });
+  for (const file of files) if (!transient.test(file)) await copy(file);
+  for (const [log, segments] of logs) {
+    await mkdir(join(to, log), { recursive: true });
+    const newest = segments.map(generationOf).reduce(larger, '');
+    for (const segment of segments) {
+      const path = join(log, segment);
+      await (generationOf(segment) === newest ? copy(path) : link(join(from, path), join(to, path)));
+    }
   }
 }
+
+const generationOf = (segment: string): string => segmentFile.exec(segment)![1]!;
 
 const larger = (one: string, other: string): string => (one > other ? one : other);

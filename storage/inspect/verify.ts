@@ -214,3 +214,7 @@ export function strayFiles(inspection: Inspection, done: (stray: StrayFiles) => 
 function listed(disk: Disk, path: string, then: (names: readonly string[]) => void): void {
   disk.list(path, (error, names) => then(error === null ? names : []));
 }
+
+/** Whether the store uses this name at the top of its directory. */
+export const isStoreName = (name: string): boolean =>
+  ROOT_NAMES.has(name) || ROOT_PATTERN.test(name) || isRecycledFile(name);

@@ -11,6 +11,8 @@ export interface RequestLine {
   readonly api: string;
   readonly version: number;
   readonly body: JsonObject;
+  /** Secrets were removed from the body, so the request cannot be replayed. */
+  readonly redacted?: true;
 }
 
 /** What a later request may repeat: names and numbers that the broker has given out. */
@@ -25,7 +27,13 @@ export interface AnswerLine {
   readonly given: GivenOut;
 }
 
-export type Line = RequestLine | AnswerLine;
+/** The last line of a recording that reached its size limit. */
+export interface TruncationLine {
+  readonly ms: number;
+  readonly truncated: string;
+}
+
+export type Line = RequestLine | AnswerLine | TruncationLine;
 
 const given = ['producerId', 'memberId', 'sessionId'] as const;
 

@@ -1,8 +1,10 @@
-/** Writes down what clients ask and how they are answered. */
+/** Records the requests of clients and the outcome of each. */
 import { apiByKey } from '../../../protocol';
 import type { Handler } from '../../handlers/handler';
+import type { Logger } from '../../telemetry/logger';
 import { answerFacts, type Line } from './lines';
 import { type JsonObject, toJson } from './readable';
+import { withoutSecrets } from './secrets';
 
 /** Limit on the text of a recording, which is kept in memory. */
 const LENGTH_MAX = 64 * 1024 * 1024;
@@ -12,20 +14,22 @@ const ofConnections: ReadonlySet<number> = new Set([17, 18, 36]);
 
 export class Recorder {
   readonly #elapsedMs: () => number;
+  readonly #lengthMax: number;
   #lines: string[] | null = null;
   #length = 0;
   #startMs = 0;
   #requestCount = 0;
 
-  constructor(elapsedMs: () => number) {
+  constructor(elapsedMs: () => number, lengthMax = LENGTH_MAX) {
     this.#elapsedMs = elapsedMs;
+    this.#lengthMax = lengthMax;
   }
 
   get isOn(): boolean {
-    return this.#lines !== null;
+    return this.#lines !== null && this.#length <= this.#lengthMax;
   }
 
-  /** Begins anew. */
+  /** Discards an earlier recording. */
   start(): void {
     this.#lines = [];
     this.#length = 0;
@@ -33,7 +37,7 @@ export class Recorder {
     this.#startMs = this.#elapsedMs();
   }
 
-  /** Ends, and returns what there is. null: it was not begun. */
+  /** Ends the recording and returns it; null if none was started. */
   take(): readonly Line[] | null {
     const lines = this.#lines?.map((line) => JSON.parse(line) as Line) ?? null;
     this.#lines = null;
@@ -48,20 +52,23 @@ export class Recorder {
         if (!this.isOn) return real.handle(body, context);
         const request = ++this.#requestCount;
         const { broker, connection, header } = context;
-        this.#add({
+        const api = apiByKey(real.apiKey)!.name;
+        // The frame is gone when the request is done.
+        const json = toJson(body) as JsonObject;
+        const redacted = withoutSecrets(api, json);
+        this.#add(broker.logger, {
           ms: this.#now(),
           request,
           node: broker.nodeId,
           connection: connection.id,
           client: header.clientId,
-          api: apiByKey(real.apiKey)!.name,
+          api,
           version: header.apiVersion,
-          // The frame is gone when the request is done.
-          body: toJson(body) as JsonObject,
+          ...(redacted === null ? { body: json } : { body: redacted, redacted: true }),
         });
         const handled = real.handle(body, context);
         const answered = (answer: unknown): void => {
-          this.#add({ ms: this.#now(), answer: request, ...answerFacts(answer) });
+          this.#add(broker.logger, { ms: this.#now(), answer: request, ...answerFacts(answer) });
         };
         if (handled.response instanceof Promise) handled.response.then(answered, () => {});
         else answered(handled.response);
@@ -74,10 +81,14 @@ export class Recorder {
     return Math.round(this.#elapsedMs() - this.#startMs);
   }
 
-  #add(line: Line): void {
-    if (this.#lines === null || this.#length > LENGTH_MAX) return;
+  #add(logger: Logger, line: Line): void {
+    if (!this.isOn) return;
     const text = JSON.stringify(line);
     this.#length += text.length;
-    this.#lines.push(text);
+    this.#lines!.push(text);
+    if (this.isOn) return;
+    const truncated = `The recording reached its limit of ${this.#lengthMax} characters; later requests are missing`;
+    this.#lines!.push(JSON.stringify({ ms: line.ms, truncated } satisfies Line));
+    logger.warn(truncated);
   }
 }

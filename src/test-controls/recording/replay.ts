@@ -17,7 +17,7 @@ export interface ReplayOptions {
 
 export interface Replayed {
   readonly requests: number;
-  /** Requests that were answered with other errors than before. */
+  /** Requests that got other errors than before, or could not be replayed. */
   readonly differences: readonly string[];
 }
 
@@ -46,6 +46,16 @@ export async function replay(lines: readonly Line[], options: ReplayOptions): Pr
   try {
     for (const line of lines) {
       await options.until?.(line.ms);
+      if ('truncated' in line) {
+        differences.push(line.truncated);
+        continue;
+      }
+      if ('request' in line && line.redacted === true) {
+        differences.push(
+          `request ${line.request}, ${line.api}: skipped, because its secrets were not recorded`,
+        );
+        continue;
+      }
       if ('request' in line) {
         const connection = await connect(line);
         const answer = send(connection, line, translate).catch((error: Error) => error);

@@ -1,0 +1,32 @@
+/** Removes secrets from recorded requests. */
+
+import { ResourceType } from '../../client/configs';
+import { isSensitiveKey } from '../../config/dynamic-broker-keys';
+import type { JsonObject } from './readable';
+
+const HIDDEN = '[hidden]';
+
+const each = (list: unknown, change: (element: JsonObject) => JsonObject): readonly JsonObject[] =>
+  (list as readonly JsonObject[]).map(change);
+
+/** Returns the body with its secrets replaced, or null if it has none. SASL requests are not recorded at all. */
+export function withoutSecrets(api: string, body: JsonObject): JsonObject | null {
+  let isHidden = false;
+  const hide = (object: JsonObject, field: string): JsonObject => {
+    isHidden = true;
+    return { ...object, [field]: HIDDEN };
+  };
+  const hideSetting = (config: JsonObject): JsonObject =>
+    config.value !== null && isSensitiveKey(config.name as string) ? hide(config, 'value') : config;
+  const hideSettings = (resource: JsonObject): JsonObject =>
+    resource.resourceType === ResourceType.broker
+      ? { ...resource, configs: each(resource.configs, hideSetting) }
+      : resource;
+  let result = body;
+  if (api === 'AlterConfigs' || api === 'IncrementalAlterConfigs')
+    result = { ...body, resources: each(body.resources, hideSettings) };
+  else if (api === 'AlterUserScramCredentials')
+    result = { ...body, upsertions: each(body.upsertions, (upsertion) => hide(upsertion, 'saltedPassword')) };
+  else if ('hmac' in body) result = hide(body, 'hmac');
+  return isHidden ? result : null;
+}
