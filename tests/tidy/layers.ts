@@ -268,6 +268,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:tls': [...worldFiles.network],
   // Protections use what it computes; random numbers come from the host, except those of tools.
   'node:crypto': [
+    'src/host/node/tls-alert.ts',
+    'src/host/node/trust.ts',
     'src/host/node/host.ts',
     'src/security/',
     'src/cli/kafka-tools/',
@@ -297,8 +299,10 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
   // Key stores of Java, and names in certificates.
   'jks-js': ['src/security/tls/'],
-  'node-forge': ['src/security/tls/'],
   jose: ['src/security/sasl/jwt.ts'],
+  asn1js: ['src/security/tls/asn1.ts'],
+  '@peculiar/asn1-schema': ['src/security/tls/authority.ts'],
+  '@peculiar/asn1-x509': ['src/security/tls/authority.ts'],
   pino: ['src/telemetry/logger.ts'],
   'pino-pretty': ['src/telemetry/logger.ts'],
   re2js: ['src/coordinator/pattern.ts'],

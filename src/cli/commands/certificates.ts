@@ -1,9 +1,17 @@
 /** `pyralog certificates`: a test authority, and certificates of a broker and its clients. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { type Certified, makeAuthority, sign } from '../../security/tls/authority';
+import {
+  type Certified,
+  isAddress,
+  isAuthority,
+  isIssuedBy,
+  makeAuthority,
+  type Subject,
+  sign,
+} from '../../security/tls/authority';
 import { ArgumentError, errorText, tell, write } from './output';
 
 interface CertificatesArguments {
@@ -11,9 +19,12 @@ interface CertificatesArguments {
   readonly host: readonly string[] | undefined;
   readonly client: readonly string[] | undefined;
   readonly days: number;
+  readonly force: boolean;
 }
 
 const DAYS_MAX = 36_500;
+/** Names of the files that are not a client's. */
+const RESERVED_NAMES = ['ca', 'broker'];
 
 export function certificatesCommand(command: Argv): Argv {
   return command
@@ -33,41 +44,60 @@ export function certificatesCommand(command: Argv): Argv {
       type: 'number',
       default: 825,
       describe: 'How long the certificates are valid',
+    })
+    .option('force', {
+      type: 'boolean',
+      default: false,
+      describe: 'Replace existing certificates; a complete authority is always kept',
     }) as Argv;
 }
 
 export async function runCertificates(argv: CertificatesArguments): Promise<void> {
   try {
-    await write(makeCertificates(argv));
+    const { kept, settings } = makeCertificates(argv);
+    for (const path of kept) tell(`Keeping ${path}; --force replaces it.\n`);
+    await write(settings);
   } catch (error) {
     tell(errorText(error));
     process.exitCode = 1;
   }
 }
 
-/** Returns what to do with the files. A directory that has an authority keeps it. */
-function makeCertificates({ directory, host, client = [], days }: CertificatesArguments): string {
-  if (!(Number.isInteger(days) && days > 0 && days <= DAYS_MAX))
-    throw new ArgumentError(`--days ${days}: expected a whole number from 1 to ${DAYS_MAX}`);
-  for (const name of client) {
-    if (!/^[\w.@-]+$/.test(name))
-      throw new ArgumentError(`--client ${name}: the name of a user is a file name here`);
-  }
+/** Returns the settings that use the files, and the stores that existed. A conflict is found before any write. */
+export function makeCertificates(argv: CertificatesArguments): { settings: string; kept: readonly string[] } {
+  checkArguments(argv);
+  const { directory, host = [], days, force } = argv;
+  const client = [...new Set(argv.client)];
   const validity = { from: new Date(), days };
   const at = (name: string): string => join(resolve(directory), name);
-  mkdirSync(directory, { recursive: true });
+  const hosts =
+    host.length > 0 ? host : [...new Set(['localhost', hostname(), '127.0.0.1', '::1'].filter(isHost))];
+  const existing = readAuthority(at('ca.pem'), at('ca.key'), force);
+  const kept: string[] = [];
+  const stores = [
+    { path: at('broker.pem'), commonName: hosts[0]!, hosts },
+    ...client.map((name) => ({ path: at(`${name}.pem`), commonName: name, hosts: [] })),
+  ].filter((store) => {
+    if (force || !exists(store.path)) return true;
+    // Without --host, any hosts that an earlier call has chosen will do.
+    checkExisting(store.path, store.hosts === hosts && host.length === 0 ? null : store, existing);
+    kept.push(store.path);
+    return false;
+  });
+  // Verifiers confuse authorities that have the same name.
   const authority =
-    // Authorities with the same name are taken for each other.
-    readAuthority(at) ??
+    existing ??
     makeAuthority(`Pyralog test authority ${validity.from.toISOString()}`, { ...validity, days: DAYS_MAX });
-  writeFileSync(at('ca.pem'), authority.certificate);
-  writeSecret(at('ca.key'), authority.key);
-  const hosts = host ?? [...new Set(['localhost', hostname(), '127.0.0.1', '::1'])];
-  writeStore(at('broker.pem'), sign(authority, { commonName: hosts[0]!, hosts }, validity));
-  for (const name of client)
-    writeStore(at(`${name}.pem`), sign(authority, { commonName: name, hosts: [] }, validity));
-  return [
-    `# for the broker (${hosts.join(', ')})`,
+  const files = stores.map((store) => ({ path: store.path, ...sign(authority, store, validity) }));
+  mkdirSync(directory, { recursive: true });
+  if (existing === null) {
+    createFile(at('ca.key'), authority.key, 0o600);
+    createFile(at('ca.pem'), authority.certificate, 0o644);
+  }
+  // Key and certificate in one file, as Kafka reads them.
+  for (const { certificate, key, path } of files) createFile(path, key + certificate, 0o600);
+  const settings = [
+    stores[0]?.hosts === hosts ? `# for the broker (${hosts.join(', ')})` : '# for the broker',
     'listeners=SSL://:9093',
     `ssl.keystore.location=${at('broker.pem')}`,
     ...(client.length === 0 ? [] : ['ssl.client.auth=required', `ssl.truststore.location=${at('ca.pem')}`]),
@@ -84,18 +114,64 @@ function makeCertificates({ directory, host, client = [], days }: CertificatesAr
     ]),
     '',
   ].join('\n');
+  return { settings, kept };
 }
 
-function readAuthority(at: (name: string) => string): Certified | null {
-  if (!existsSync(at('ca.key'))) return null;
-  return { certificate: readFileSync(at('ca.pem'), 'utf8'), key: readFileSync(at('ca.key'), 'utf8') };
+function checkArguments({ client = [], days, host = [] }: CertificatesArguments): void {
+  if (!(Number.isInteger(days) && days > 0 && days <= DAYS_MAX))
+    throw new ArgumentError(`--days ${days}: expected a whole number from 1 to ${DAYS_MAX}`);
+  for (const name of host) {
+    if (!isHost(name))
+      throw new ArgumentError(`--host ${name}: expected an ASCII host name or an IP address`);
+  }
+  for (const name of client) {
+    if (!/^[\w.@-]+$/.test(name))
+      throw new ArgumentError(`--client ${name}: the name of a user is a file name here`);
+    // Some file systems ignore case.
+    const lowerCase = name.toLowerCase();
+    if (RESERVED_NAMES.includes(lowerCase))
+      throw new ArgumentError(`--client ${name}: the file name ${lowerCase}.pem is reserved`);
+    const twin = client.find((other) => other !== name && other.toLowerCase() === lowerCase);
+    if (twin !== undefined) throw new ArgumentError(`--client ${name} and ${twin} differ only in case`);
+  }
 }
 
-/** Key and certificate in one file, as Kafka reads them. */
-function writeStore(path: string, { certificate, key }: Certified): void {
-  writeSecret(path, key + certificate);
+function isHost(host: string): boolean {
+  if (!isAddress(host)) return /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(host);
+  if (host.includes(':')) return /^[\da-f:]+$/i.test(host) && URL.canParse(`http://[${host}]`);
+  return /^(\d+\.){3}\d+$/.test(host) && host.split('.').every((part) => Number(part) < 256);
 }
 
-function writeSecret(path: string, text: string): void {
-  writeFileSync(path, text, { mode: 0o600 });
+/** A dangling symbolic link counts. */
+const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+
+/** null: a new authority is needed, and may be written. */
+function readAuthority(certificatePath: string, keyPath: string, force: boolean): Certified | null {
+  const found = [certificatePath, keyPath].filter(exists);
+  if (found.length === 2) {
+    const authority = {
+      certificate: readFileSync(certificatePath, 'utf8'),
+      key: readFileSync(keyPath, 'utf8'),
+    };
+    if (isAuthority(authority)) return authority;
+  }
+  if (found.length === 0 || force) return null;
+  throw new ArgumentError(
+    `${found.join(' and ')}: not an authority with its unencrypted key. Choose another directory, or add --force to replace it`,
+  );
+}
+
+/** @param subject  null: any. @throws unless the store is one that this call would have written. */
+function checkExisting(path: string, subject: Subject | null, authority: Certified | null): void {
+  if (authority === null || !isIssuedBy(authority, readFileSync(path, 'utf8'), subject, new Date())) {
+    throw new ArgumentError(
+      `${path} exists, and is not a valid certificate of this authority for these names. Choose another directory, or add --force to replace it`,
+    );
+  }
+}
+
+/** Writing into an existing file would keep its mode, and follow a symbolic link. */
+function createFile(path: string, text: string, mode: number): void {
+  rmSync(path, { force: true });
+  writeFileSync(path, text, { mode, flag: 'wx' });
 }

@@ -102,6 +102,7 @@ export class CertificateSession implements ClientSession {
       return null;
     }
     const owner = distinguishedName(certificate);
+    if (owner === null) return { reason: 'the subject of its certificate cannot be read' };
     const name = this.#rules(owner);
     if (name === null) return { reason: `no rule of ssl.principal.mapping.rules applies to ${owner}` };
     this.#principal = { type: 'User', name };

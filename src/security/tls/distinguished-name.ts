@@ -1,5 +1,6 @@
-/** The name of a certificate's owner as Java writes it (RFC 2253): ACLs of Kafka are made for that text. */
-import type { asn1 } from 'node-forge';
+/** The subject of a certificate as Java's `X500Principal.getName()` writes it (RFC 2253). Kafka's ACLs name that text. */
+import { isUtf8 } from 'node:buffer';
+import { type Asn1, childrenOf, contentOf, encodingOf, oidOf, parseAsn1 } from './asn1';
 
 /** The attributes that RFC 2253 has names for. */
 const keywords: Readonly<Record<string, string>> = {
@@ -14,37 +15,69 @@ const keywords: Readonly<Record<string, string>> = {
   '0.9.2342.19200300.100.1.25': 'DC',
 };
 
-/** @param certificate  DER. */
-export function distinguishedName(certificate: Buffer): string {
-  const { asn1 } = require('node-forge') as typeof import('node-forge');
-  const [signed] = partsOf(asn1.fromDer(certificate.toString('binary')));
-  const fields = partsOf(signed!);
-  // Version 1 has no field for its version.
-  const hasVersion = fields[0]!.tagClass === asn1.Class.CONTEXT_SPECIFIC;
-  const subject = fields[hasVersion ? 5 : 4]!;
-  const attribute = (pair: asn1.Asn1): string => {
-    const [type, value] = partsOf(pair) as [asn1.Asn1, asn1.Asn1];
-    const oid = asn1.derToOid(type.value as string);
-    const keyword = keywords[oid];
-    if (keyword === undefined) return `${oid}=#${asn1.toDer(value).toHex()}`;
-    return `${keyword}=${escaped(textOf(value, asn1.Type.BMPSTRING))}`;
-  };
-  return partsOf(subject)
-    .map((names) => partsOf(names).map(attribute).join('+'))
-    .reverse()
-    .join(',');
+const Tag = {
+  utf8String: 0x0c,
+  printableString: 0x13,
+  teletexString: 0x14,
+  ia5String: 0x16,
+  generalString: 0x1b,
+  bmpString: 0x1e,
+  version: 0xa0,
+} as const;
+
+/**
+ * @param certificate  DER.
+ * @returns null if the certificate is malformed.
+ */
+export function distinguishedName(certificate: Buffer): string | null {
+  try {
+    const fields = childrenOf(childrenOf(parseAsn1(certificate))[0]);
+    // A version 1 certificate has no version field.
+    const subject = fields[encodingOf(fields[0]!)[0] === Tag.version ? 5 : 4];
+    return childrenOf(subject)
+      .map((names) => childrenOf(names).map(formatAttribute).join('+'))
+      .reverse()
+      .join(',');
+  } catch {
+    return null;
+  }
 }
 
-const partsOf = ({ value }: asn1.Asn1): readonly asn1.Asn1[] => value as asn1.Asn1[];
-
-function textOf({ type, value }: asn1.Asn1, twoBytes: asn1.Type): string {
-  const bytes = Buffer.from(value as string, 'binary');
-  return type === twoBytes ? bytes.swap16().toString('utf16le') : bytes.toString('utf8');
+function formatAttribute(attribute: Asn1): string {
+  const [type, value] = childrenOf(attribute) as [Asn1, Asn1];
+  const oid = oidOf(type);
+  const keyword = keywords[oid];
+  const text = keyword === undefined ? null : decodeString(value);
+  return `${keyword ?? oid}=${text === null ? `#${encodingOf(value).toString('hex')}` : escapeValue(text)}`;
 }
 
-function escaped(text: string): string {
-  return text
-    .replace(/[,=+<>#;"\\]/g, '\\$&')
-    .replaceAll('\0', '\\00')
-    .replace(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replace(/./gs, '\\$&'));
+/** null for the types that Java prints in hexadecimal, such as UniversalString and NumericString. */
+function decodeString(value: Asn1): string | null {
+  switch (encodingOf(value)[0]) {
+    case Tag.utf8String:
+      return contentOf(value).toString('utf8');
+    case Tag.printableString:
+    case Tag.ia5String:
+    case Tag.generalString:
+    case Tag.teletexString: {
+      // Java 17 reads UTF-8 here, newer versions Latin-1. Certificates with either encoding exist.
+      const bytes = contentOf(value);
+      return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
+    }
+    case Tag.bmpString:
+      // Java 17 misreads UTF-16 as UTF-8 and prints `\00a\00n`; newer versions print the letters.
+      return Buffer.from(contentOf(value)).swap16().toString('utf16le');
+    default:
+      return null;
+  }
+}
+
+function escapeValue(text: string): string {
+  const escaped = text.replace(/[,=+<>#;"\\]/g, '\\$&').replaceAll('\0', '\\00');
+  const isBlank = (at: number): boolean => escaped[at] === ' ' || escaped[at] === '\r';
+  let [start, end] = [0, escaped.length];
+  while (isBlank(start)) start++;
+  while (end > start && isBlank(end - 1)) end--;
+  const escapeAll = (blanks: string): string => blanks.replace(/./gs, '\\$&');
+  return escapeAll(escaped.slice(0, start)) + escaped.slice(start, end) + escapeAll(escaped.slice(end));
 }

@@ -1,9 +1,12 @@
 /**
- * Reads keys and certificates from PEM, PKCS12 and JKS. The content tells the format: files of all three are called
+ * Reads keys and certificates from PEM, PKCS12, JKS and JCEKS. The format is detected from the content: any of them may be called
  * `keystore.jks`, and `ssl.keystore.type` is often left at its default.
  */
-import { createPrivateKey, type KeyObject, pbkdf2Sync, X509Certificate } from 'node:crypto';
-import { pemBlocks, pemText } from './pem';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { childrenOf, contentOf, parseAsn1 } from './asn1';
+import { decrypt, hasValidJksChecksum, UnsupportedAlgorithmError } from './password-encryption';
+import { pemBlocks } from './pem';
+import { readPkcs12 } from './pkcs12';
 
 export interface OwnKey {
   readonly key: string;
@@ -57,11 +60,13 @@ const JCEKS_MAGIC = 0xcececece;
 /** The tag with which every PKCS12 store begins. */
 const SEQUENCE = 0x30;
 
+const WRONG_PASSWORD = 'it cannot be read with this password';
+const WRONG_KEY_PASSWORD = 'its private key cannot be read with this password';
+
 function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Contents {
   if (store.length === 0) throw new Error('it is empty');
   const magic = store.length < 4 ? 0 : store.readUInt32BE(0);
-  if (magic === JKS_MAGIC) return fromJks(store, passwords, withKeys);
-  if (magic === JCEKS_MAGIC) throw new Error('it has the format JCEKS, expected PKCS12, JKS or PEM');
+  if (magic === JKS_MAGIC || magic === JCEKS_MAGIC) return fromJks(store, passwords, withKeys);
   if (store[0] === SEQUENCE) return fromPkcs12(store, passwords);
   const blocks = pemBlocks(store.toString('latin1'));
   if (blocks.length === 0) throw new Error('it is none of PKCS12, JKS and PEM');
@@ -69,38 +74,62 @@ function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Conte
     blocks.filter(({ label }) => which(label)).map(({ text }) => text);
   const keys = withKeys ? texts((label) => label.endsWith('PRIVATE KEY')) : [];
   const certificates = texts((label) => label.endsWith('CERTIFICATE')).map(certificateOf);
-  return { keys: keys.map((text) => keyOf(text, passwords)), certificates, trusted: certificates };
+  return { keys: keys.map((text) => pemKey(text, passwords)), certificates, trusted: certificates };
 }
 
-function certificateOf(text: string): X509Certificate {
+/** Replaces the errors of parsers and ciphers, which say nothing to a user and may quote the file. */
+function orFail<T>(reason: string, read: () => T): T {
   try {
-    return new X509Certificate(text);
-  } catch {
-    throw new Error('a certificate in it cannot be read');
+    return read();
+  } catch (error) {
+    throw error instanceof UnsupportedAlgorithmError ? error : new Error(reason);
   }
 }
 
-function keyOf(text: string, { key, store }: Passwords): KeyObject {
-  const passphrase = key ?? store;
-  if (passphrase === null && /ENCRYPTED/.test(text)) throw new Error('its private key needs a password');
+function certificateOf(encoded: string | Buffer): X509Certificate {
+  return orFail('a certificate in it cannot be read', () => new X509Certificate(encoded));
+}
+
+function pemKey(text: string, passwords: Passwords): KeyObject {
+  if (!text.includes('ENCRYPTED'))
+    return orFail('its private key cannot be read', () => createPrivateKey(text));
+  const passphrase = passwords.key ?? passwords.store;
+  if (passphrase === null) throw new Error('its private key needs a password');
   try {
-    return createPrivateKey(passphrase === null ? text : { key: text, passphrase });
+    return createPrivateKey({ key: text, passphrase });
   } catch {
-    throw new Error('its private key cannot be read with this password');
+    // Node lacks the ciphers of older OpenSSL versions.
+    return decryptKey(Buffer.from(text.replace(/-----.*-----/g, ''), 'base64'), passphrase);
   }
+}
+
+const plainKey = (key: Buffer): KeyObject => createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+
+/** @param der  An EncryptedPrivateKeyInfo. */
+function decryptKey(der: Buffer, password: string): KeyObject {
+  return orFail(WRONG_KEY_PASSWORD, () => {
+    const [algorithm, encrypted] = childrenOf(parseAsn1(der));
+    return plainKey(decrypt(algorithm, password, contentOf(encrypted)));
+  });
 }
 
 function fromJks(store: Buffer, passwords: Passwords, withKeys: boolean): Contents {
-  const jks = require('jks-js') as typeof import('jks-js');
-  // Without a password the library, like Java, reads certificates and leaves the checksum unchecked.
-  const entries = orWrongPassword(() => jks.parseJks(store, passwords.store ?? ''));
+  // As in Java, certificates can be read without a password; the checksum is not verified then.
+  if (passwords.store && !hasValidJksChecksum(store, passwords.store)) throw new Error(WRONG_PASSWORD);
+  const { parseJks } = require('jks-js') as typeof import('jks-js');
+  // JCEKS has the layout of JKS, except for entries with secret keys, which are serialised Java objects.
+  const asJks = Buffer.from(store);
+  asJks.writeUInt32BE(JKS_MAGIC);
+  const entries = orFail(
+    'it is damaged, or is a JCEKS store with a secret key: convert it to PKCS12 with keytool -importkeystore',
+    () => parseJks(asJks, ''),
+  );
   const ofKeys = entries.flatMap((entry) => ('chain' in entry ? [entry] : []));
   const password = passwords.key ?? passwords.store ?? '';
-  const certificate = ({ value }: { readonly value: Buffer }): X509Certificate =>
-    certificateOf(pemText('CERTIFICATE', value.toString('base64')));
+  const certificate = ({ value }: { readonly value: Buffer }): X509Certificate => certificateOf(value);
   return {
     keys: (withKeys ? ofKeys : []).map(({ protectedPrivateKey }) =>
-      createPrivateKey(orWrongPassword(() => jks.decrypt(protectedPrivateKey, password))),
+      decryptKey(protectedPrivateKey, password),
     ),
     certificates: ofKeys.flatMap(({ chain }) => chain.map(certificate)),
     trusted: entries.flatMap((entry) =>
@@ -109,70 +138,28 @@ function fromJks(store: Buffer, passwords: Passwords, withKeys: boolean): Conten
   };
 }
 
-/** With this attribute Java marks the certificates that it trusts. */
-const TRUSTED_ATTRIBUTE = '2.16.840.1.113894.746875.1.1';
-
-type Forge = typeof import('node-forge');
-
-/**
- * The library derives keys in JavaScript, which would stop the broker for a third of a second when certificates are
- * replaced. Node does it ten times faster.
- */
-function forgeWithNode(): Forge {
-  const forge = require('node-forge') as Forge;
-  const derive = (
-    password: string,
-    salt: string,
-    iterations: number,
-    sizeBytes: number,
-    digest?: { readonly algorithm: string } | null,
-  ): string =>
-    pbkdf2Sync(
-      Buffer.from(password, 'binary'),
-      Buffer.from(salt, 'binary'),
-      iterations,
-      sizeBytes,
-      digest?.algorithm ?? 'sha1',
-    ).toString('binary');
-  return Object.assign(forge, { pkcs5: { ...forge.pkcs5, pbkdf2: derive } });
-}
-
 function fromPkcs12(store: Buffer, passwords: Passwords): Contents {
-  const forge = forgeWithNode();
-  const { oids } = forge.pki;
-  // The library leaves out attributes that it has no name for.
-  oids[TRUSTED_ATTRIBUTE] = 'trusted';
-  const text = (label: string, value: import('node-forge').asn1.Asn1): string =>
-    pemText(label, forge.util.encode64(forge.asn1.toDer(value).getBytes()));
-  const read = orWrongPassword(() =>
-    forge.pkcs12.pkcs12FromAsn1(forge.asn1.fromDer(store.toString('binary')), false, passwords.store ?? ''),
-  );
-  const bags = read.safeContents.flatMap(({ safeBags }) => safeBags);
-  // What the library does not know itself, such as elliptic curves, it leaves encoded.
-  const keys = bags
-    .filter(({ type }) => type === oids.pkcs8ShroudedKeyBag || type === oids.keyBag)
-    .map(({ asn1, key }) =>
-      createPrivateKey(key ? forge.pki.privateKeyToPem(key) : text('PRIVATE KEY', asn1)),
-    );
-  const found = bags
-    .filter(({ type }) => type === oids.certBag)
-    .map(({ asn1, attributes, cert }) => ({
-      certificate: certificateOf(cert ? forge.pki.certificateToPem(cert) : text('CERTIFICATE', asn1)),
-      isMarked: attributes.trusted !== undefined,
-    }));
-  const isTrusted = ({ certificate, isMarked }: (typeof found)[number]): boolean =>
-    isMarked || keys.length === 0 || keys.some((key) => certificate.checkPrivateKey(key));
+  const parsed = orFail('it is not a complete PKCS12 store', () => parseAsn1(store));
+  const contents = orFail(WRONG_PASSWORD, () => readPkcs12(parsed, passwords.store));
+  const keys = contents.keys.map(({ der, isEncrypted }) => {
+    if (!isEncrypted) return orFail('its private key cannot be read', () => plainKey(der));
+    try {
+      return decryptKey(der, passwords.store ?? '');
+    } catch (error) {
+      // keytool ignores a separate key password for PKCS12, but Java's API does not.
+      if (passwords.key === null) throw error;
+      return decryptKey(der, passwords.key);
+    }
+  });
+  const found = contents.certificates.map(({ der, isMarkedTrusted }) => {
+    const certificate = certificateOf(der);
+    const isTrusted =
+      isMarkedTrusted || keys.length === 0 || keys.some((key) => certificate.checkPrivateKey(key));
+    return { certificate, isTrusted };
+  });
   return {
     keys,
     certificates: found.map(({ certificate }) => certificate),
-    trusted: found.filter(isTrusted).map(({ certificate }) => certificate),
+    trusted: found.filter(({ isTrusted }) => isTrusted).map(({ certificate }) => certificate),
   };
-}
-
-function orWrongPassword<T>(read: () => T): T {
-  try {
-    return read();
-  } catch {
-    throw new Error('it cannot be read with this password');
-  }
 }

@@ -27,6 +27,25 @@ test.each([
   expect(() => readOwnKey(read(name), { store: 'wrong', key: null })).toThrow('with this password');
 });
 
+test.each([
+  ['pss.p12', 'secret', 'rsa-pss'],
+  ['umlaut.p12', 'geheim-ü', 'ec'],
+  ['umlaut-legacy.p12', 'geheim-ü', 'ec'],
+  ['no-password.p12', null, 'ec'],
+  ['unencrypted.p12', 'secret', 'ec'],
+  ['with-secret-key.p12', 'secret', 'ec'],
+  ['ed25519.jks', 'secret', 'ed25519'],
+  ['ec.jceks', 'secret', 'ec'],
+  ['md5-des.pem', 'secret', 'ec'],
+])('reads %s without changing its self-signed certificate', (name, password, keyType) => {
+  const certificate = new X509Certificate(
+    readOwnKey(read(name), { store: password, key: null }).certificates,
+  );
+  expect(certificate.publicKey.asymmetricKeyType).toBe(keyType);
+  expect(certificate.verify(certificate.publicKey)).toBe(true);
+  expect(() => readOwnKey(read(name), { store: 'wrong', key: null })).toThrow('with this password');
+});
+
 test('reads PEM with a locked key, also when it stands on one line', () => {
   const pem = read('rsa-locked.pem');
   const passwords = { store: null, key: 'keypass' };
@@ -51,5 +70,7 @@ test('names what is wrong with a file', () => {
   expect(() => readOwnKey(Buffer.alloc(0), passwords)).toThrow('it is empty');
   expect(() => readOwnKey(Buffer.from('hello'), passwords)).toThrow('it is none of PKCS12, JKS and PEM');
   expect(() => readOwnKey(read('trust.p12'), passwords)).toThrow('it has no private key');
-  expect(() => readOwnKey(Buffer.from([0xce, 0xce, 0xce, 0xce]), passwords)).toThrow('the format JCEKS');
+  expect(() => readOwnKey(read('pss.p12').subarray(0, 500), passwords)).toThrow('not a complete PKCS12');
+  expect(() => readOwnKey(read('camellia.p12'), passwords)).toThrow('unsupported algorithm 1.2.392.');
+  expect(() => readTrusted(read('trust.jks').subarray(0, 20), null)).toThrow('it is damaged');
 });
