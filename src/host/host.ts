@@ -102,6 +102,8 @@ export interface Listener {
 }
 
 export interface Network {
+  /** Tries settings without using them. A simulated network has no TLS to try. @throws with a reason. */
+  checkTls?(settings: TlsSettings): void;
   /** Calls `done` with the addresses of a host name; without any if it is unknown. */
   lookup(name: string, done: (addresses: readonly string[]) => void): void;
   /**
@@ -139,8 +141,8 @@ export interface Network {
 
 /** Files outside of the data directory, which their owner may replace: certificates and keys. */
 export interface OwnersFiles {
-  /** @throws with the reason of the system. */
-  read(path: string): Buffer;
+  /** @param sizeBytesMax  If given, only a regular file of at most this size is read. @throws with a reason. */
+  read(path: string, sizeBytesMax?: number): Buffer;
   /** Calls `changed` some seconds after the file was changed, replaced or made. Returns what ends that. */
   watch(path: string, changed: () => void): () => void;
 }

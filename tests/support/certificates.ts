@@ -1,6 +1,9 @@
 /**
  * Certificates for a hundred years, made by `pyralog certificates`: of a broker at `localhost` and 127.0.0.1,
  * and of the users alice and bob. `other/` is from another authority.
+ *
+ * `chain/` was made with OpenSSL. `root` has signed `issuing`, `of-root` and `sha1`; `issuing` has signed `carol`, `dave`,
+ * `expired` and `server-only`; `carol`, who is no authority, has signed `of-carol`.
  */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -10,7 +10,7 @@ import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
-import { connectSecurely, createSecureServer, type Handshake } from './secure-server';
+import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
 import { type Neighbours, NodeStream, socketReadingInto } from './stream';
 import { web } from './web';
 
@@ -83,6 +83,7 @@ function nodeNetwork(): Network {
   let nextStreamId = 1;
   const neighbours: Neighbours = { smallReads: 0 };
   return {
+    checkTls,
     lookup(name, done) {
       lookup(name, { all: true }, (error, found) => {
         done(error === null ? found.map(({ address }) => canonicalAddress(address)) : []);

@@ -1,8 +1,10 @@
-/** TLS of Node for `host-node.ts`: settings in Node's form, and a server that reports every handshake. */
+/** Node's TLS for the host: settings in Node's form, and a server that reports every handshake. */
 import type { ServerOpts, Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions, Server, TLSSocket } from 'node:tls';
 import type { TlsSettings } from '../host';
 import { isOfTls13, opensslCiphers } from './ciphers';
+import { Alert, rejectWithAlert, trafficSecretOf } from './tls-alert';
+import { type Trust, trustOf } from './trust';
 
 /** Loaded on first use, because most brokers have no TLS. */
 const tls = (): typeof import('node:tls') => require('node:tls') as typeof import('node:tls');
@@ -40,13 +42,27 @@ export function createSecureServer(
     waiting.delete(socket);
     return handshake;
   };
-  const asks = settings.clientCertificates;
   const server = tls().createServer({
     ...sockets,
     ...contextOptions(settings),
-    requestCert: asks !== 'none',
-    rejectUnauthorized: asks === 'required',
+    // Node would close the connection without an alert, and before a pinned certificate could be recognised.
+    rejectUnauthorized: false,
   });
+  const secrets = new WeakMap<TLSSocket, Buffer>();
+  const keepSecret = (line: Buffer, socket: TLSSocket): void => {
+    const secret = trafficSecretOf(line);
+    if (secret !== null) secrets.set(socket, secret);
+  };
+  let policy: ClientPolicy;
+  const setPolicy = ({ clientCertificates, trusted }: TlsSettings): void => {
+    policy = { clientCertificates, trust: trusted === null ? null : trustOf(trusted) };
+    const requestCert = clientCertificates !== 'none';
+    // Node reads this property for each new connection.
+    Object.assign(server, { requestCert });
+    server.off('keylog', keepSecret);
+    if (requestCert) server.on('keylog', keepSecret);
+  };
+  setPolicy(settings);
   server.on('connection', (socket: Socket) => {
     const handshake = accept(socket);
     if (handshake === null) {
@@ -58,20 +74,76 @@ export function createSecureServer(
     socket.on('close', () => setImmediate(() => take(socket)?.failed(null)));
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
-    const isGone = error.code === 'ECONNRESET' && !socket.authorizationError;
-    take(below(socket))?.failed(isGone ? null : new TlsHandshakeError(reasonOf(error, socket)));
+    take(below(socket))?.failed(error.code === 'ECONNRESET' ? null : new TlsHandshakeError(reasonOf(error)));
     socket.destroy();
   });
   server.on('secureConnection', (socket) => {
     const handshake = take(below(socket));
-    // Without a valid certificate Node lets pass who was only requested to show one.
-    const isInvalid = !socket.authorized && socket.getPeerX509Certificate() !== undefined;
-    const isRefused = asks !== 'none' && (isInvalid || (asks === 'required' && !socket.authorized));
-    if (isRefused) handshake?.failed(new TlsHandshakeError(reasonOf(null, socket)));
-    if (isRefused || handshake === undefined) socket.destroy();
-    else handshake.done(socket);
+    const secret = secrets.get(socket);
+    secrets.delete(socket);
+    const rejection = checkClient(socket, policy);
+    if (handshake === undefined) socket.destroy();
+    else if (rejection === null) handshake.done(socket);
+    else {
+      rejectWithAlert(socket, below(socket)!, rejection.alert, secret);
+      handshake.failed(new TlsHandshakeError(rejection.reason));
+    }
   });
-  return { server, replace: (next) => server.setSecureContext(contextOptions(next)) };
+  const replace = (next: TlsSettings): void => {
+    server.setSecureContext(contextOptions(next));
+    setPolicy(next);
+  };
+  return { server, replace };
+}
+
+interface ClientPolicy {
+  readonly clientCertificates: TlsSettings['clientCertificates'];
+  readonly trust: Trust | null;
+}
+
+/** By OpenSSL's verification error. */
+const alerts: Readonly<Record<string, number>> = {
+  CERT_HAS_EXPIRED: Alert.certificateExpired,
+  CERT_NOT_YET_VALID: Alert.certificateExpired,
+  DEPTH_ZERO_SELF_SIGNED_CERT: Alert.unknownCa,
+  SELF_SIGNED_CERT_IN_CHAIN: Alert.unknownCa,
+  UNABLE_TO_GET_ISSUER_CERT: Alert.unknownCa,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: Alert.unknownCa,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: Alert.unknownCa,
+};
+
+/** null: the client is accepted. */
+function checkClient(
+  socket: TLSSocket,
+  { clientCertificates, trust }: ClientPolicy,
+): { readonly alert: number; readonly reason: string } | null {
+  const certificate = socket.getPeerX509Certificate();
+  // `authorized` does not tell: Node sets it for a resumed session that never had a certificate.
+  if (certificate === undefined) {
+    if (clientCertificates !== 'required') return null;
+    const alert = socket.getProtocol() === 'TLSv1.3' ? Alert.certificateRequired : Alert.handshakeFailure;
+    return { alert, reason: 'the TLS handshake failed: peer did not return a certificate' };
+  }
+  if (socket.authorized || trust?.pins(certificate, Date.now())) return null;
+  // Node's types say Error; it is a code such as SELF_SIGNED_CERT_IN_CHAIN.
+  const code = String(socket.authorizationError);
+  return { alert: alerts[code] ?? Alert.badCertificate, reason: `its certificate is not accepted: ${code}` };
+}
+
+/** @throws if OpenSSL rejects the settings, with a remedy where one is known. */
+export function checkTls(settings: TlsSettings): void {
+  try {
+    tls().createSecureContext(contextOptions(settings));
+  } catch (error) {
+    const { message } = error as Error;
+    if (/md too weak/.test(message))
+      throw new Error(
+        'a certificate in it is signed with SHA-1 or MD5, which is insecure: have it reissued with SHA-256',
+      );
+    if (/key too small/.test(message))
+      throw new Error('a key in it is too short: create a certificate with an RSA key of at least 2048 bits');
+    throw error;
+  }
 }
 
 /** Connects and shakes hands; `done` is called when both have succeeded. */
@@ -106,11 +178,11 @@ function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): Secur
   if (isOld && minVersion === highest) throw new Error(`${highest} has none of ${ciphers.join(', ')}`);
   return {
     ...(own === null ? {} : { key: own.key, cert: own.certificates }),
-    ...(trusted === null ? {} : { ca: trusted }),
+    ...(trusted === null ? {} : { ca: trustOf(trusted).anchors }),
     ...(ciphers === null ? {} : { ciphers: opensslCiphers(ciphers, tls().getCiphers()) }),
     minVersion,
     maxVersion,
-    // As in Java, an authority in the middle of a chain may be the one that is trusted.
+    // Lets a client pin the certificate of a server, from Node 20.18 on. Node's servers ignore it.
     allowPartialTrustChain: true,
   } as SecureContextOptions;
 }
@@ -118,11 +190,8 @@ function contextOptions({ own, trusted, versions, ciphers }: TlsSettings): Secur
 /** The accepted socket, for which Node has no public name. Without it every client would be refused. */
 const below = (socket: TLSSocket): Socket | undefined => (socket as { readonly _parent?: Socket })._parent;
 
-function reasonOf(error: Error | null, { authorizationError }: TLSSocket): string {
-  // Node's types say Error; it is a code such as SELF_SIGNED_CERT_IN_CHAIN.
-  if (authorizationError) return `its certificate is not accepted: ${String(authorizationError)}`;
-  const { code, message, reason } = (error ?? {}) as { code?: string; message?: string; reason?: string };
+function reasonOf({ code, message, reason }: NodeJS.ErrnoException & { reason?: string }): string {
   if (code === 'ERR_SSL_HTTP_REQUEST') return 'an HTTP request on a TLS listener';
   if (code === 'ERR_SSL_WRONG_VERSION_NUMBER') return 'it does not speak TLS, which this listener needs';
-  return `the TLS handshake failed: ${reason ?? message ?? 'it has no valid certificate'}`;
+  return `the TLS handshake failed: ${reason ?? message}`;
 }

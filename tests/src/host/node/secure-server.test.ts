@@ -192,3 +192,60 @@ test('cipher suites have the names that Kafka has', async () => {
   expect(socket.getCipher()).toMatchObject({ standardName: one.ciphers[0], version: 'TLSv1.2' });
   await expect(echo({ ...settings, ciphers: ['TLS_X_WITH_Y'] })).rejects.toThrow('TLS_X_WITH_Y');
 });
+
+const certificateOnly = (name: string): string =>
+  certificateText(name).replace(/^[\s\S]*END PRIVATE KEY-----/, '');
+
+test.each([
+  ['issuing', ['carol', 'dave'], ['of-root', 'of-carol', 'expired', 'server-only']],
+  ['carol', ['carol'], ['dave', 'of-root', 'of-carol']],
+  ['expired', [], ['expired', 'carol']],
+])('a truststore with only %s accepts %j', async (trusted, accepted, rejected) => {
+  const tls = { ...settings, trusted: certificateOnly(`chain/${trusted}`) };
+  const { listener } = await echo({ ...tls, clientCertificates: 'required' });
+  const chain =
+    certificateOnly('chain/carol') + certificateText('chain/issuing') + certificateText('chain/root');
+  const served: string[] = [];
+  for (const name of [...accepted, ...rejected]) {
+    const { cert, key } = show(`chain/${name}`);
+    const answers = [
+      await exchange(listener.port, 'hello', { key, cert }),
+      await exchange(listener.port, 'hello', { key, cert: cert + chain }),
+    ];
+    served.push(...answers.filter((answer) => answer === 'hello').map(() => name));
+  }
+  expect(served).toEqual(accepted.flatMap((name) => [name, name]));
+});
+
+test.each<ConnectionOptions>([
+  { maxVersion: 'TLSv1.2' },
+  { ciphers: 'TLS_AES_128_GCM_SHA256' },
+  { ciphers: 'TLS_AES_256_GCM_SHA384' },
+  { ciphers: 'TLS_CHACHA20_POLY1305_SHA256' },
+])('a rejected client gets an alert with the reason: %j', async (options) => {
+  const trusted = certificateText('chain/issuing');
+  const { listener } = await echo({ ...settings, trusted, clientCertificates: 'required' });
+  const alertFor = (own: ConnectionOptions): Promise<string> =>
+    new Promise((resolve) => {
+      const socket = connect({ host: '127.0.0.1', port: listener.port, ca: authority, ...options, ...own });
+      socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code!));
+      socket.on('close', () => resolve('closed')).resume();
+    });
+  expect(await alertFor(show('chain/expired'))).toMatch(/ALERT_CERTIFICATE_EXPIRED$/);
+  expect(await alertFor(show('chain/of-root'))).toMatch(/ALERT_UNKNOWN_CA$/);
+  expect(await alertFor({})).toMatch(
+    options.ciphers ? /ALERT_CERTIFICATE_REQUIRED$/ : /ALERT_HANDSHAKE_FAILURE$/,
+  );
+});
+
+test('new settings change whether certificates are required, and sessions from before are not resumed', async () => {
+  const { listener } = await echo(settings);
+  const first = connect({ host: '127.0.0.1', port: listener.port, ca: authority });
+  opened.push(() => first.destroy());
+  const session = await new Promise<Buffer>((resolve) => first.once('session', resolve).resume());
+  listener.replaceTls({ ...settings, clientCertificates: 'required' });
+  expect(await exchange(listener.port, 'hello', { session })).not.toBe('hello');
+  expect(await exchange(listener.port, 'hello', show('alice'))).toBe('hello');
+  listener.replaceTls(settings);
+  expect(await exchange(listener.port, 'hello')).toBe('hello');
+});
