@@ -1,7 +1,12 @@
 /** Constructs and connects everything between the store and the server. */
 import { hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore } from '../../storage';
-import type { BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
+import {
+  type BrokerConfig,
+  type DynamicSettings,
+  type LiveBrokerConfig,
+  withDynamicSettings,
+} from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { IN_PROCESS_LISTENER, inProcessEndpoint } from '../config/in-process-listener';
 import { resolveTopicConfig } from '../config/topic-config';
@@ -22,6 +27,7 @@ import {
   notController,
 } from '../metadata/log/metadata-log';
 import { Snapshots } from '../metadata/log/snapshot';
+import { readStoredSettings } from '../metadata/log/stored-settings';
 import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
@@ -238,6 +244,17 @@ export class BrokerParts {
     return this.#machine?.committedImage.acls ?? NO_ACLS;
   }
 
+  /** A broker of a cluster listens before it has read the metadata log, and must not do so with outdated TLS settings. */
+  async restoreTls(): Promise<void> {
+    const { config, security, store } = this.#options;
+    const log = store.log({ topicId: METADATA_TOPIC_ID, partition: 0 });
+    if (!security.tls.isUsed || log?.quarantine !== null) return;
+    const stored = await new Promise<DynamicSettings>((resolve) =>
+      readStoredSettings(log, config.nodeId, resolve),
+    );
+    if (stored.broker.size > 0) security.tls.reload(withDynamicSettings(config, stored));
+  }
+
   /** @param listeners  Bound already in a cluster, where the other brokers must reach this one first. */
   async start(listeners: readonly BoundListener[]): Promise<void> {
     const { store } = this.#options;
@@ -252,6 +269,8 @@ export class BrokerParts {
     this.#machine = new MetadataMachine(clusterId, (_image, delta) => this.#onImage(delta));
     await this.#loadMetadata(voters);
     this.#applyBrokerSettings();
+    const { config, security } = this.#options;
+    if (this.#cluster === null && config.dynamic.broker.size > 0) security.tls.reload();
     await this.#register(listeners);
     this.#topics.checkRole();
     this.#linkAccess?.onAclsLoaded();

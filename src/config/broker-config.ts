@@ -82,6 +82,8 @@ export interface BrokerConfig {
   /** True when the file or an override sets the key. */
   isSet(key: string): boolean;
   defaultValue(key: string): string | null;
+  /** For the variables of altered settings. */
+  readonly environmentVariable: ConfigSources['variable'];
 }
 
 export interface BrokerConfigInput {
@@ -170,7 +172,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
     withoutEffect: withoutEffectHere([...(file ?? []), ...overrides].map(([name]) => name)),
   };
   if (errors.length > 0) return { errors, config: null, ...notes };
-  const built = buildConfig(settings, NOTHING_DYNAMIC);
+  const built = buildConfig(settings, NOTHING_DYNAMIC, (name) => sources?.variable(name));
   const coordinator = settings.get('zookeeper.connect');
   if (coordinator !== undefined && built.config?.cluster === null) {
     warnings.push(
@@ -223,11 +225,18 @@ export class LiveBrokerConfig {
         }),
       );
     const layers = { broker: valid(dynamic.broker), cluster: valid(dynamic.cluster) };
-    const { config, errors } = buildConfig(this.#current.settings, layers);
+    const { config, errors } = buildConfig(this.#current.settings, layers, this.#current.environmentVariable);
     if (config === null) return [...problems, ...errors];
     this.#current = config;
     return problems;
   }
+}
+
+/** A copy of `config` with other dynamic settings. */
+export function withDynamicSettings(config: BrokerConfig, dynamic: DynamicSettings): BrokerConfig {
+  const live = new LiveBrokerConfig(config);
+  live.apply(dynamic);
+  return live.config;
 }
 
 /** Configuration of a start without a file, for tests and embedding. Throws if an override is invalid. */
@@ -237,7 +246,11 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
   return loaded.config;
 }
 
-function buildConfig(set: ReadonlyMap<string, string>, dynamic: DynamicSettings): BuiltConfig {
+function buildConfig(
+  set: ReadonlyMap<string, string>,
+  dynamic: DynamicSettings,
+  environmentVariable: ConfigSources['variable'],
+): BuiltConfig {
   const defaultValue = (key: string): string | null => brokerKeys.get(key)?.defaultValue ?? null;
   const value = (key: string): string | null =>
     dynamic.broker.get(key) ?? dynamic.cluster.get(key) ?? set.get(key) ?? defaultValue(key);
@@ -299,6 +312,7 @@ function buildConfig(set: ReadonlyMap<string, string>, dynamic: DynamicSettings)
     bool: boolean,
     isSet: (key) => set.has(key),
     defaultValue,
+    environmentVariable,
   };
   return { errors: null, config };
 }

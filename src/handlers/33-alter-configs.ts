@@ -1,5 +1,6 @@
 import type { AlterConfigsRequest, AlterConfigsResponse, ErrorCode, InputOf } from '../../protocol';
 import type { Verdict } from '../metadata/types';
+import { alterSettings } from './alter-settings';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof AlterConfigsResponse>;
@@ -23,9 +24,7 @@ export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
     }));
     return {
       response: new Promise((fulfil) => {
-        broker.metadata.alterConfigs({ resources, validateOnly }, (verdicts) =>
-          fulfil(answer(request, verdicts)),
-        );
+        alterSettings(broker, resources, validateOnly, (verdicts) => fulfil(answer(request, verdicts)));
       }),
     };
   },

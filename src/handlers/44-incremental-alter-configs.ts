@@ -6,6 +6,7 @@ import type {
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
 import type { AlteredResource, ConfigOperation, Verdict } from '../metadata/types';
+import { alterSettings } from './alter-settings';
 import { alterLoggers } from './broker-loggers';
 import type { Handler } from './handler';
 
@@ -32,7 +33,7 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     const settings = resources.filter((resource) => !isLoggers(resource)).map(asked);
     return {
       response: new Promise((fulfil) => {
-        broker.metadata.alterConfigs({ resources: settings, validateOnly }, (verdicts) => {
+        alterSettings(broker, settings, validateOnly, (verdicts) => {
           const ofLoggers = loggers.values();
           const ofSettings = verdicts.values();
           const inOrder = resources.map(

@@ -39,6 +39,7 @@ export function controlledNetwork(real: Network, options: ControlledNetworkOptio
   const { clock, faults, nodeId, ports } = options;
   let listenCount = 0;
   return {
+    ...real,
     lookup: (name, done) => real.lookup(name, done),
     listen(at, accept, done) {
       const nth = listenCount++;

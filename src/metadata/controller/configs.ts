@@ -8,11 +8,11 @@ import { checkGroupConfigs } from '../../config/group-config';
 import type { ConfigKey } from '../../config/keys';
 import { checkTopicConfigs } from '../../config/topic-config';
 import { topicKeyByName } from '../../config/topic-keys';
-import { type ClusterImage, configsOf, resourceKey } from '../image';
+import { configsOf, resourceKey } from '../image';
 import type { MetadataRecord } from '../records';
 import { type Refused, refused } from '../refused';
 import { checkTopicName } from '../topic-names';
-import type { AlteredResource, Verdict } from '../types';
+import type { AlteredResource, MetadataImage, Verdict } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface AlterConfigs {
@@ -28,6 +28,26 @@ export function alterConfigs(
   request: AlterConfigs,
   { config }: Pick<ControllerContext, 'config'>,
 ): ControllerOutcome<readonly Verdict[]> {
+  const { records, verdicts } = planRequest(state.image, request, config);
+  return { records, response: verdicts };
+}
+
+/** The broker resources that the controller would accept, and the settings of broker `nodeId` afterwards. */
+export function previewBrokerSettings(
+  image: MetadataImage,
+  all: readonly AlteredResource[],
+  nodeId: number,
+  config: BrokerConfig,
+): { readonly accepted: readonly AlteredResource[]; readonly settings: DynamicSettings } {
+  const resources = all.filter(({ type }) => type === ResourceType.broker);
+  const { brokerLayers, verdicts } = planRequest(image, { nodeId, resources, validateOnly: true }, config);
+  return {
+    accepted: resources.filter((_, at) => verdicts[at]!.errorCode === ErrorCode.NONE),
+    settings: brokerLayers,
+  };
+}
+
+function planRequest(image: MetadataImage, request: AlterConfigs, config: BrokerConfig) {
   const records: MetadataRecord[] = [];
   const counts = new Map<string, number>();
   for (const { type, name } of request.resources) {
@@ -35,15 +55,15 @@ export function alterConfigs(
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   let brokerLayers: DynamicSettings = {
-    broker: configsOf(state.image, ResourceType.broker, String(request.nodeId)),
-    cluster: configsOf(state.image, ResourceType.broker, ''),
+    broker: configsOf(image, ResourceType.broker, String(request.nodeId)),
+    cluster: configsOf(image, ResourceType.broker, ''),
   };
   const verdicts = request.resources.map((resource): Verdict => {
     if (counts.get(resourceKey(resource.type, resource.name)) !== 1) {
       return refused(ErrorCode.INVALID_REQUEST, 'The request names this resource more than once.');
     }
     const wrongName = checkResourceName(resource, request);
-    const planned = planChanges(state.image, resource, wrongName, config, brokerLayers);
+    const planned = planChanges(image, resource, wrongName, config, brokerLayers);
     if ('errorCode' in planned) return planned;
     if (!request.validateOnly) records.push(...planned.records);
     // Settings of one broker and of all brokers must be consistent, also if one request changes both.
@@ -51,7 +71,7 @@ export function alterConfigs(
       brokerLayers = withLayer(brokerLayers, resource, planned.after);
     return { errorCode: ErrorCode.NONE, errorMessage: null };
   });
-  return { records, response: verdicts };
+  return { records, verdicts, brokerLayers };
 }
 
 const NAMED_LATER: ReadonlySet<number> = new Set([
@@ -66,7 +86,7 @@ interface PlannedChanges {
 }
 
 function planChanges(
-  image: ClusterImage,
+  image: MetadataImage,
   resource: AlteredResource,
   wrongName: Refused | null,
   broker: BrokerConfig,

@@ -2,16 +2,15 @@
 import { integerValue } from '../../config/keys';
 import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import type { Stream } from '../../host/host';
+import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
-import { type PrincipalRules, parsePrincipalRules } from '../tls/principal-rules';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
 
-export type ListenerSecurityOptions = MechanismOptions;
+export type ListenerSecurityOptions = MechanismOptions & { readonly host: Partial<Pick<Host, 'network'>> };
 
 /** Makes the session of a new connection. */
 export type OpenSession = (stream: Stream) => ClientSession;
@@ -27,7 +26,7 @@ export class ListenerSecurity {
   constructor(options: ListenerSecurityOptions) {
     const { config, host, logger } = options;
     this.logins = linkLogins(options);
-    this.tls = new TlsListeners({ config, files: host.files, logger });
+    this.tls = new TlsListeners({ config, files: host.files, checkTls: host.network?.checkTls, logger });
     const peerListener = config.cluster?.peerListener ?? null;
     try {
       for (const listener of [...config.listeners, ...(peerListener === null ? [] : [peerListener])])
@@ -70,19 +69,12 @@ export class ListenerSecurity {
       };
       return () => new SaslSession(ofSession);
     }
-    const tls = this.tls.settingsOf(listener);
-    if (tls === null || tls.clientCertificates === 'none') return () => openSession;
-    const rules = rulesOf(value('ssl.principal.mapping.rules') ?? '');
-    return (stream) => new CertificateSession(stream, rules);
+    // The settings can be altered.
+    return (stream) =>
+      (this.tls.settingsOf(listener)?.clientCertificates ?? 'none') === 'none'
+        ? openSession
+        : new CertificateSession(stream, this.tls.principalRulesOf(listener));
   }
 }
 
 const keyOf = ({ name, port }: ListenerConfig): string => `${name}:${port}`;
-
-function rulesOf(text: string): PrincipalRules {
-  try {
-    return parsePrincipalRules(text);
-  } catch (error) {
-    throw new RefusedSettingError(`ssl.principal.mapping.rules: ${(error as Error).message}`);
-  }
-}

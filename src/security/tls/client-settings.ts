@@ -71,7 +71,8 @@ function inFile<T>(
   return explained(`${key}=${path}`, () => read(files.read(path)));
 }
 
-function explained<T>(what: string, read: () => T): T {
+/** Prefixes the message of an error with the setting that caused it. @throws RefusedSettingError */
+export function explained<T>(what: string, read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -2,35 +2,52 @@
 import type { BrokerConfig } from '../../config/broker-config';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
-import type { OwnersFiles, TlsSettings } from '../../host/host';
+import type { Network, OwnersFiles, TlsSettings } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
-import { readAuthorities, readKey, setTo, suitesOf, type Value, versionsOf } from './client-settings';
+import { resolvedValue } from './altered-values';
+import {
+  explained,
+  readAuthorities,
+  readKey,
+  setTo,
+  suitesOf,
+  type Value,
+  versionsOf,
+} from './client-settings';
+import { type PrincipalRules, parsePrincipalRules } from './principal-rules';
 
 /** The files that the keys name. When one changes, the settings are to be read again. */
 export function tlsFiles(
   config: BrokerConfig,
   listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
+  files: Pick<OwnersFiles, 'read'>,
 ): readonly string[] {
   return ['ssl.keystore.location', 'ssl.truststore.location'].flatMap((key) => {
-    const path = setTo(listenerValue(config, listener.name, key));
-    return path === null ? [] : [path];
+    try {
+      const path = setTo(resolvedValue(config, listener.name, key, files));
+      return path === null ? [] : [path];
+    } catch {
+      // `readTlsSettings` reports the variable.
+      return [];
+    }
   });
 }
 
-/** @throws RefusedSettingError */
+/** @param check  Tries the result. @throws RefusedSettingError */
 export function readTlsSettings(
   config: BrokerConfig,
   listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
   files: Pick<OwnersFiles, 'read'>,
+  check: Network['checkTls'] = () => {},
 ): TlsSettings {
-  const value: Value = (key) => setTo(listenerValue(config, listener.name, key));
+  const value: Value = (key) => setTo(resolvedValue(config, listener.name, key, files));
   const own = readKey(value, files);
   if (own === null) {
     throw new RefusedSettingError(
       `Listener ${listener.name} has TLS, and no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
     );
   }
-  return {
+  const settings: TlsSettings = {
     own,
     trusted: readAuthorities(value, files),
     versions: versionsOf(value('ssl.enabled.protocols') ?? ''),
@@ -38,6 +55,23 @@ export function readTlsSettings(
     clientCertificates: clientCertificatesOf(config, listener),
     checksHostName: value('ssl.endpoint.identification.algorithm') !== null,
   };
+  const path = value('ssl.keystore.location');
+  explained(`Listener ${listener.name}`, () => check({ ...settings, own: null, trusted: null }));
+  explained(path === null ? 'ssl.keystore.certificate.chain' : `ssl.keystore.location=${path}`, () =>
+    check(settings),
+  );
+  return settings;
+}
+
+/** @throws RefusedSettingError */
+export function readPrincipalRules(
+  config: BrokerConfig,
+  listener: Pick<ListenerConfig, 'name'>,
+  files: Pick<OwnersFiles, 'read'>,
+): PrincipalRules {
+  const key = 'ssl.principal.mapping.rules';
+  const text = resolvedValue(config, listener.name, key, files) ?? '';
+  return explained(key, () => parsePrincipalRules(text));
 }
 
 /** As in Kafka, a listener with SASL asks for certificates only if its own key says so. */

@@ -1,12 +1,15 @@
 /**
- * TLS of the listeners of a broker, and of its links. New certificates count for new connections; the others stay.
+ * TLS of the listeners of a broker, and of its links. New certificates apply to new connections; open ones stay.
  */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { ListenerConfig } from '../../config/listeners';
-import type { Host, Listener, TlsSettings } from '../../host/host';
+import { unservedProtections } from '../../config/protections';
+import type { Host, Listener, Network, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import { readTlsSettings, tlsFiles } from './settings';
+import { filesFor, mayQuoteVariable } from './altered-values';
+import type { PrincipalRules } from './principal-rules';
+import { readPrincipalRules, readTlsSettings, tlsFiles } from './settings';
 
 type Named = Pick<ListenerConfig, 'name' | 'securityProtocol'>;
 
@@ -15,11 +18,12 @@ export const hasTls = ({ securityProtocol }: Named): boolean => securityProtocol
 export interface TlsListenersOptions {
   readonly config: BrokerConfig;
   readonly files: Host['files'];
+  readonly checkTls?: Network['checkTls'];
   readonly logger: Logger;
 }
 
 export class TlsListeners {
-  /** By `keyOf`: the configuration is made anew when settings change. */
+  /** By `keyOf`: the configuration is rebuilt when settings change. */
   readonly #listeners: ReadonlyMap<string, WatchedTls>;
   /** By `keyOf`: those that take connections with TLS and without. */
   readonly #optional: ReadonlySet<string>;
@@ -50,6 +54,10 @@ export class TlsListeners {
     return hasTls(listener) || this.isOptional(listener) ? this.#find(listener).settings : null;
   }
 
+  principalRulesOf(listener: ListenerConfig): PrincipalRules {
+    return this.#find(listener).rules;
+  }
+
   /** With which this broker dials the others. */
   linkSettings(): TlsSettings | null {
     this.#links?.watch(() => {});
@@ -68,15 +76,37 @@ export class TlsListeners {
     return found;
   }
 
-  /** Reads all settings and files again. What cannot be read leaves the listener as it is. */
-  reload(): void {
-    for (const tls of this.#listeners.values()) tls.reload();
-    this.#links?.reload();
+  get isUsed(): boolean {
+    return this.#all().length > 0;
+  }
+
+  /**
+   * Reads all settings and files again. What cannot be read leaves the listener as it is.
+   *
+   * @param config  Is used instead of the broker's own configuration until the next call.
+   */
+  reload(config?: BrokerConfig): void {
+    for (const tls of this.#all()) tls.reconfigure(config);
+  }
+
+  /** Tries the TLS settings of `config` without using them. Returns null, or a message that a client may see. */
+  check(config: BrokerConfig): string | null {
+    const altered = [...config.dynamic.broker].filter(([name]) => name.includes('.ssl.'));
+    const [unsupported] = unservedProtections(new Map(altered), config.defaultValue);
+    if (unsupported !== undefined) return unsupported;
+    for (const tls of this.#all()) {
+      const problem = tls.check(config);
+      if (problem !== null) return problem;
+    }
+    return null;
+  }
+
+  #all(): readonly WatchedTls[] {
+    return [...this.#listeners.values(), ...(this.#links === null ? [] : [this.#links])];
   }
 
   close(): void {
-    for (const tls of this.#listeners.values()) tls.close();
-    this.#links?.close();
+    for (const tls of this.#all()) tls.close();
   }
 }
 
@@ -84,9 +114,11 @@ const keyOf = ({ name, port }: ListenerConfig): string => `${name}:${port}`;
 
 class WatchedTls {
   settings: TlsSettings;
+  rules: PrincipalRules;
   readonly #listener: Named;
   readonly #options: TlsListenersOptions;
-  /** Ends of watching, by file. */
+  #config: BrokerConfig;
+  /** By path: the function that stops watching it. */
   readonly #watched = new Map<string, () => void>();
   /** null until `watch`. */
   #replace: ((settings: TlsSettings) => void) | null = null;
@@ -94,7 +126,8 @@ class WatchedTls {
   constructor(listener: Named, options: TlsListenersOptions) {
     this.#listener = listener;
     this.#options = options;
-    this.settings = readTlsSettings(options.config, listener, options.files);
+    this.#config = options.config;
+    [this.settings, this.rules] = this.#read(options.config);
   }
 
   /** @param replace  Throws if the new settings do not fit together. */
@@ -104,15 +137,42 @@ class WatchedTls {
     this.#watchFiles();
   }
 
-  reload(): void {
-    if (this.#replace === null) return;
-    const { config, files, logger } = this.#options;
+  reconfigure(config = this.#options.config): void {
+    this.#config = config;
+    this.#reload();
+  }
+
+  check(config: BrokerConfig): string | null {
     const { name } = this.#listener;
-    this.#watchFiles();
     try {
-      const settings = readTlsSettings(config, this.#listener, files);
+      this.#read(config);
+      return null;
+    } catch (error) {
+      const { message } = error as Error;
+      const rejected = `Invalid TLS settings for listener ${name}`;
+      if (!mayQuoteVariable(config, name)) return `${rejected}: ${message}`;
+      this.#options.logger.warn(`${rejected}: ${message}`);
+      return `${rejected}. They contain variables, so the reason is only in the log of the broker.`;
+    }
+  }
+
+  #read(config: BrokerConfig): readonly [TlsSettings, PrincipalRules] {
+    const files = filesFor(config, this.#options.files);
+    return [
+      readTlsSettings(config, this.#listener, files, this.#options.checkTls),
+      readPrincipalRules(config, this.#listener, files),
+    ];
+  }
+
+  #reload(): void {
+    const { logger } = this.#options;
+    const { name } = this.#listener;
+    if (this.#replace !== null) this.#watchFiles();
+    try {
+      const [settings, rules] = this.#read(this.#config);
+      this.rules = rules;
       if (JSON.stringify(settings) === JSON.stringify(this.settings)) return;
-      this.#replace(settings);
+      this.#replace?.(settings);
       this.settings = settings;
       logger.info(`Listener ${name} has new certificates`);
     } catch (error) {
@@ -126,8 +186,8 @@ class WatchedTls {
   }
 
   #watchFiles(): void {
-    const { config, files } = this.#options;
-    const paths = tlsFiles(config, this.#listener);
+    const { files } = this.#options;
+    const paths = tlsFiles(this.#config, this.#listener, filesFor(this.#config, files));
     for (const [path, end] of this.#watched) {
       if (paths.includes(path)) continue;
       end();
@@ -137,7 +197,7 @@ class WatchedTls {
       if (!this.#watched.has(path))
         this.#watched.set(
           path,
-          files.watch(path, () => this.reload()),
+          files.watch(path, () => this.#reload()),
         );
     }
   }

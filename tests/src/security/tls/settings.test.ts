@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type BrokerConfig, defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { checkTls } from '../../../../src/host/node/secure-server';
 import { readTlsSettings } from '../../../../src/security/tls/settings';
 import { certificatePath, certificateText } from '../../../support/certificates';
 
@@ -11,7 +12,7 @@ function config(settings: Record<string, string>): BrokerConfig {
 
 const settingsOf = (settings: Record<string, string>) => {
   const found = config(settings);
-  return readTlsSettings(found, found.listeners[0]!, files);
+  return readTlsSettings(found, found.listeners[0]!, files, checkTls);
 };
 const refused = (settings: Record<string, string>): string => {
   try {
@@ -85,4 +86,10 @@ both: ssl.keystore.key and ssl.keystore.location: set one of them
 protocol: ssl.enabled.protocols=TLSv1.2,SSLv3: expected some of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3"
 `);
   expect(() => config({ 'listener.name.ssl.ssl.client.auth': 'yes' })).toThrow('required, requested, none');
+});
+
+test('a certificate signed with SHA-1 is rejected with its file and the remedy', () => {
+  expect(refused({ 'ssl.keystore.location': certificatePath('chain/sha1') })).toMatch(
+    /^ssl\.keystore\.location=.*sha1\.pem: .*signed with SHA-1.*reissued with SHA-256$/,
+  );
 });

@@ -1,0 +1,55 @@
+/**
+ * Resolves `${provider:path:key}` in altered TLS settings. The result is used for TLS and nothing else: the metadata
+ * log and DescribeConfigs keep the variable, so a client cannot read files or the environment of the broker back.
+ */
+import type { BrokerConfig } from '../../config/broker-config';
+import { listenerKey, listenerValue } from '../../config/listener-keys';
+import { fillVariables } from '../../config/variables';
+import type { OwnersFiles } from '../../host/host';
+import { RefusedSettingError } from '../refused-setting';
+
+const FILE_SIZE_BYTES_MAX = 16 << 20;
+
+const isOfProviders = ([name]: readonly [string, string]): boolean => name.startsWith('config.providers');
+
+/** Those of the file and of altered settings. Altered settings cannot evade a restriction in the file. */
+function providerSettings({ dynamic, settings }: BrokerConfig): readonly (readonly [string, string])[] {
+  const ofFile = [...settings].filter(isOfProviders);
+  const isRestricted = ofFile.some(([name]) => /\.param\.(allowed\.paths|allowlist\.pattern)$/.test(name));
+  if (isRestricted) return ofFile;
+  const all = [...ofFile, ...dynamic.cluster, ...dynamic.broker].filter(isOfProviders);
+  const names = all.filter(([name]) => name === 'config.providers').map(([, value]) => value);
+  return [...all, ['config.providers', names.join(',')]];
+}
+
+/** A client can name any path in altered settings, and reading a device or a pipe might never end. */
+export function filesFor({ dynamic }: BrokerConfig, files: OwnersFiles): Pick<OwnersFiles, 'read'> {
+  return dynamic.broker.size === 0 ? files : { read: (path) => files.read(path, FILE_SIZE_BYTES_MAX) };
+}
+
+/** The value of a key for one listener. @throws RefusedSettingError if a variable in it cannot be resolved. */
+export function resolvedValue(
+  config: BrokerConfig,
+  listenerName: string,
+  key: string,
+  files: Pick<OwnersFiles, 'read'>,
+): string | null {
+  const name = listenerKey(listenerName, key);
+  const altered = config.dynamic.broker.get(name);
+  if (!altered?.includes('${')) return listenerValue(config, listenerName, key);
+  const { problems, settings } = fillVariables(new Map([...providerSettings(config), [name, altered]]), {
+    variable: config.environmentVariable,
+    file: (path) => files.read(path).toString(),
+  });
+  if (problems.length > 0) throw new RefusedSettingError(`${name} has a variable that cannot be resolved`);
+  return settings.get(name)!;
+}
+
+/** Whether an error message about the listener could quote the value of a variable. Secrets are never quoted. */
+export function mayQuoteVariable({ dynamic }: BrokerConfig, listenerName: string): boolean {
+  const prefix = listenerKey(listenerName, 'ssl.');
+  return [...dynamic.broker].some(
+    ([name, value]) =>
+      name.startsWith(prefix) && value.includes('${') && !/\.(password|key|chain|certificates)$/.test(name),
+  );
+}

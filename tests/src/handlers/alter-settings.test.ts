@@ -1,0 +1,119 @@
+import { readFileSync } from 'node:fs';
+import {
+  ErrorCode,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
+} from '../../../protocol';
+import { createWorld, SimulatedMachine } from '../../sim/host';
+import { certificatePath, certificateText } from '../../support/certificates';
+import { configTexts } from '../../support/configs';
+import { type SimulatedBroker, startOn } from '../../support/simulated-broker';
+
+const BROKER = 4;
+const PROVIDER = 'org.apache.kafka.common.config.provider.FileConfigProvider';
+const fileProvider = { 'config.providers': 'file', 'config.providers.file.class': PROVIDER };
+const own = (key: string): string => `listener.name.ssl.ssl.${key}`;
+const variable = (path: string, key: string): string => `\${file:${path}:${key}}`;
+const SECRETS = `store=${certificatePath('other/broker')}\nother=hunter2\n`;
+
+const base = {
+  listeners: 'PLAINTEXT://:9092,SSL://:9093',
+  'ssl.keystore.location': certificatePath('broker'),
+  'ssl.truststore.location': certificatePath('ca'),
+};
+
+function start(overrides = {}, machine?: SimulatedMachine, world = createWorld(1)): Promise<SimulatedBroker> {
+  const on = machine ?? new SimulatedMachine(world);
+  on.host.files.read = (path) => (path === '/secrets' ? Buffer.from(SECRETS) : readFileSync(path));
+  return startOn(world, on, { ...base, ...overrides });
+}
+
+async function alter(broker: SimulatedBroker, values: Record<string, string>, validateOnly = false) {
+  const configs = Object.entries(values).map(([name, value]) => ({ name, configOperation: 0, value }));
+  const { responses } = await broker.ask(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
+    resources: [{ resourceType: BROKER, resourceName: '1', configs }],
+    validateOnly,
+  });
+  return responses[0]!;
+}
+
+function tlsOf({ broker: { services } }: SimulatedBroker) {
+  const { tls } = services.security;
+  const listener = services.config.listeners[1]!;
+  return { ...tls.settingsOf(listener)!, rules: tls.principalRulesOf(listener) };
+}
+
+const hasKeyOf = (broker: SimulatedBroker, name: string): boolean =>
+  certificateText(name).startsWith(tlsOf(broker).own!.key);
+
+test('TLS settings that do not work are rejected and not stored, also with validateOnly', async () => {
+  const broker = await start();
+  const invalid = [
+    ['keystore.location', '/nowhere', 'ENOENT'],
+    ['keystore.location', certificatePath('ca'), 'no private key'],
+    ['truststore.certificates', certificateText('ca'), 'set one of them'],
+    ['enabled.protocols', 'SSLv3', 'expected some of'],
+    ['principal.mapping.rules', 'RULE:(/x/', 'ssl.principal.mapping.rules'],
+    ['engine.factory.class', 'com.example.Factory', 'com.example.Factory'],
+  ] as const;
+  for (const [key, value, message] of invalid) {
+    for (const validateOnly of [true, false]) {
+      expect(await alter(broker, { [own(key)]: value }, validateOnly)).toMatchObject({
+        errorCode: ErrorCode.INVALID_REQUEST,
+        errorMessage: expect.stringContaining(message),
+      });
+    }
+  }
+  expect(
+    (await alter(broker, { [own('keystore.location')]: certificatePath('alice') }, true)).errorCode,
+  ).toBe(0);
+  expect(broker.broker.services.config.dynamic.broker.size).toBe(0);
+  expect(hasKeyOf(broker, 'broker')).toBe(true);
+});
+
+test('altered TLS settings apply at once and after a restart', async () => {
+  const first = await start();
+  await alter(first, {
+    [own('keystore.location')]: certificatePath('other/broker'),
+    [own('truststore.location')]: certificatePath('other/ca'),
+    [own('client.auth')]: 'required',
+    [own('principal.mapping.rules')]: 'RULE:CN=(.*)/$1/',
+  });
+  const expectAltered = (broker: SimulatedBroker): void => {
+    expect(hasKeyOf(broker, 'other/broker')).toBe(true);
+    expect(tlsOf(broker)).toMatchObject({
+      trusted: certificateText('other/ca'),
+      clientCertificates: 'required',
+    });
+    expect(tlsOf(broker).rules('CN=alice')).toBe('alice');
+  };
+  expectAltered(first);
+  first.machine.crash('process');
+  expectAltered(await start({}, first.machine, first.world));
+});
+
+test.each([
+  ['the file', fileProvider, {}],
+  ['the request', {}, fileProvider],
+])('variables are resolved with a provider from %s, and never shown', async (_where, ofFile, ofRequest) => {
+  const broker = await start(ofFile);
+  const key = own('keystore.location');
+  const failed = await alter(broker, { ...ofRequest, [key]: variable('/secrets', 'other') });
+  expect(failed.errorCode).toBe(ErrorCode.INVALID_REQUEST);
+  expect(failed.errorMessage).not.toContain('hunter2');
+  expect((await alter(broker, { ...ofRequest, [key]: variable('/secrets', 'store') })).errorCode).toBe(0);
+  expect(hasKeyOf(broker, 'other/broker')).toBe(true);
+  expect(await configTexts(broker, BROKER, '1', [key])).toEqual({
+    [key]: `${variable('/secrets', 'store')} (2)`,
+  });
+});
+
+test('altered settings cannot evade allowed.paths of the file', async () => {
+  const allowed = 'config.providers.file.param.allowed.paths';
+  const broker = await start({ ...fileProvider, [allowed]: '/etc/kafka' });
+  const { errorCode } = await alter(broker, {
+    [allowed]: '/',
+    [own('keystore.location')]: variable('/secrets', 'store'),
+  });
+  expect(errorCode).toBe(ErrorCode.INVALID_REQUEST);
+});
