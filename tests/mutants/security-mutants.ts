@@ -46,8 +46,8 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     name: 'a certificate of a stranger passes where none is required',
     rule: 'only proven users are served',
     file: 'src/host/node/secure-server.ts',
-    find: 'const isInvalid = !socket.authorized && socket.getPeerX509Certificate() !== undefined;',
-    replace: 'const isInvalid = false;',
+    find: 'if (socket.authorized || trust?.pins(',
+    replace: "if (clientCertificates === 'requested' || socket.authorized || trust?.pins(",
     simulation: certificates,
   },
   {

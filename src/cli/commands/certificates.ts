@@ -24,7 +24,7 @@ interface CertificatesArguments {
 
 const DAYS_MAX = 36_500;
 /** Names of the files that are not a client's. */
-const RESERVED_NAMES = ['ca', 'broker'];
+const RESERVED_NAMES: readonly string[] = ['ca', 'broker'];
 
 export function certificatesCommand(command: Argv): Argv {
   return command

@@ -92,7 +92,12 @@ function nodeNetwork(): Network {
     listen({ host, port, tls = null, isTlsOptional = false }, accept, done) {
       const open = (): OpenedServer => {
         if (tls === null) return openServer(accepted);
-        return (isTlsOptional ? createMixedServer : createSecureServer)(tls, socketOptions, shakingHands);
+        return (isTlsOptional ? createMixedServer : createSecureServer)(
+          tls,
+          socketOptions,
+          shakingHands,
+          () => Date.now(),
+        );
       };
       const accepted = (socket: Socket): void => {
         const stream = new NodeStream(nextStreamId++, socket, neighbours);

@@ -11,9 +11,10 @@ export function createMixedServer(
   settings: TlsSettings,
   sockets: ServerOpts,
   accept: (socket: Socket) => Handshake | null,
+  nowMs: () => number,
 ): { readonly server: Server } & Pick<SecureServer, 'replace'> {
   const accepted = new WeakMap<Socket, Handshake>();
-  const secure = createSecureServer(settings, sockets, (socket) => accepted.get(socket) ?? null);
+  const secure = createSecureServer(settings, sockets, (socket) => accepted.get(socket) ?? null, nowMs);
   const server = createServer(sockets, (socket) => {
     const handshake = accept(socket);
     if (handshake === null) {

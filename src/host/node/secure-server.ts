@@ -35,6 +35,7 @@ export function createSecureServer(
   settings: TlsSettings,
   sockets: ServerOpts,
   accept: (socket: Socket) => Handshake | null,
+  nowMs: () => number,
 ): SecureServer {
   const waiting = new Map<Socket | undefined, Handshake>();
   const take = (socket: Socket | undefined): Handshake | undefined => {
@@ -81,7 +82,7 @@ export function createSecureServer(
     const handshake = take(below(socket));
     const secret = secrets.get(socket);
     secrets.delete(socket);
-    const rejection = checkClient(socket, policy);
+    const rejection = checkClient(socket, policy, nowMs());
     if (handshake === undefined) socket.destroy();
     else if (rejection === null) handshake.done(socket);
     else {
@@ -116,6 +117,7 @@ const alerts: Readonly<Record<string, number>> = {
 function checkClient(
   socket: TLSSocket,
   { clientCertificates, trust }: ClientPolicy,
+  nowMs: number,
 ): { readonly alert: number; readonly reason: string } | null {
   const certificate = socket.getPeerX509Certificate();
   // `authorized` does not tell: Node sets it for a resumed session that never had a certificate.
@@ -124,7 +126,7 @@ function checkClient(
     const alert = socket.getProtocol() === 'TLSv1.3' ? Alert.certificateRequired : Alert.handshakeFailure;
     return { alert, reason: 'the TLS handshake failed: peer did not return a certificate' };
   }
-  if (socket.authorized || trust?.pins(certificate, Date.now())) return null;
+  if (socket.authorized || trust?.pins(certificate, nowMs)) return null;
   // Node's types say Error; it is a code such as SELF_SIGNED_CERT_IN_CHAIN.
   const code = String(socket.authorizationError);
   return { alert: alerts[code] ?? Alert.badCertificate, reason: `its certificate is not accepted: ${code}` };

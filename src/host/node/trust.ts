@@ -17,23 +17,17 @@ export interface Trust {
  */
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
-/** The last result: a client asks again for each connection, and a truststore may have hundreds of certificates. */
-let cached: { readonly pem: string; readonly trust: Trust } | null = null;
-
 export function trustOf(pem: string): Trust {
-  if (cached?.pem === pem) return cached.trust;
   const { X509Certificate } = require('node:crypto') as typeof import('node:crypto');
   const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   const certificates = blocks.map((block) => new X509Certificate(block));
   const fingerprints = new Set(certificates.map(({ fingerprint256 }) => fingerprint256));
-  const trust: Trust = {
+  return {
     // An empty `ca` would make Node trust the public authorities.
     anchors: certificates.map(anchorOf).join('') || '\n',
     pins: ({ fingerprint256, validFrom, validTo }, nowMs) =>
       fingerprints.has(fingerprint256) && Date.parse(validFrom) <= nowMs && nowMs <= Date.parse(validTo),
   };
-  cached = { pem, trust };
-  return trust;
 }
 
 function anchorOf(certificate: X509Certificate): string {

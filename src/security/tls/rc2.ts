@@ -3,7 +3,7 @@
  * Node no longer has the cipher.
  */
 
-const PI_TABLE = [
+const PI_TABLE: readonly string[] = [
   'd978f9c419ddb5ed28e9fd794aa0d89dc67e37832b76538e624c6488448bfba2',
   '179a59f587b34f1361456d8d09817d32bd8f40eb86b77b0bf09521225c6b4e82',
   '54d66593ce60b21c7356c014a78cf1dc1275ca1f3bbee4d1423dd430a33cb626',
@@ -12,14 +12,14 @@ const PI_TABLE = [
   'c2e0416e0f51cbcc2491af50a1f47039997c3a8523b8b47afc02365b25559731',
   '2d5dfa98e38a92ae05df2910676cbac9d300e6cfe19ea82c6316013f58e289a9',
   '0d38341bab33ffb0bb480c5fb9b1cd2ec5f3db47e5a59c770aa62068fe7fc1ad',
-].join('');
+];
 
 const BLOCK_SIZE_BYTES = 8;
-const ROTATIONS = [1, 2, 3, 5];
+const ROTATIONS: readonly number[] = [1, 2, 3, 5];
 
 /** The effective key length is that of `key`, as in PKCS12. */
 function expandKey(key: Buffer): readonly number[] {
-  const pi = Buffer.from(PI_TABLE, 'hex');
+  const pi = Buffer.from(PI_TABLE.join(''), 'hex');
   const bytes = Buffer.alloc(128);
   key.copy(bytes);
   for (let at = key.length; at < 128; at++)
