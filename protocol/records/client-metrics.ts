@@ -1,6 +1,6 @@
 /**
- * What clients push as PushTelemetry (KIP-714): `MetricsData` of OpenTelemetry's protocol 1, as protobuf. Clients of
- * Kafka have gauges and sums of single numbers; other kinds of data are left out.
+ * What clients push as PushTelemetry (KIP-714): `MetricsData` of OpenTelemetry's protocol 1, as protobuf. Kafka
+ * clients send gauges and sums of single numbers; other kinds of data are skipped.
  */
 
 export interface ClientMetric {
@@ -9,7 +9,7 @@ export interface ClientMetric {
   /** The value is what was added since the last push. */
   readonly isDelta: boolean;
   readonly value: number;
-  /** Of the client and of the value. */
+  /** Of the client and of the data point. */
   readonly attributes: ReadonlyMap<string, string>;
 }
 
@@ -25,108 +25,162 @@ enum Wire {
   fixed32 = 5,
 }
 
-interface Field {
-  readonly number: number;
-  readonly wire: number;
-  /** Of numbers. */
-  readonly value: bigint;
-  /** Of texts and messages, and of fixed numbers. */
-  readonly bytes: Buffer;
-}
-
-const NOTHING = Buffer.alloc(0);
 /** A varint of 64 bits. */
 const VARINT_SIZE_BYTES_MAX = 10;
+const DELTA = 1;
 
-function* fieldsOf(message: Buffer): Generator<Field> {
-  let at = 0;
-  const varint = (): bigint => {
+/** A cursor over the fields of one message. It allocates nothing for a field that is skipped. */
+class Fields {
+  #number = 0;
+  #wire = 0;
+  /** The value of the current field is `#bytes[#start, #at)`. */
+  #start = 0;
+  #at: number;
+  readonly #bytes: Buffer;
+  readonly #end: number;
+
+  constructor(bytes: Buffer, start: number, end: number) {
+    this.#bytes = bytes;
+    this.#at = start;
+    this.#end = end;
+  }
+
+  /** Moves to the next field; false at the end of the message. */
+  next(): boolean {
+    if (this.#at === this.#end) return false;
+    const tag = this.#varint();
+    this.#number = Math.floor(tag / 8);
+    this.#wire = tag % 8;
+    this.#start = this.#at;
+    if (this.#wire === Wire.varint) this.#varint();
+    else if (this.#wire === Wire.bytes) this.#take(this.#varint());
+    else if (this.#wire === Wire.fixed64) this.#take(8);
+    else if (this.#wire === Wire.fixed32) this.#take(4);
+    else throw new ClientMetricsFormatError(`a field has the unknown wire type ${this.#wire}`);
+    return true;
+  }
+
+  /** As in protobuf, a field with another wire type than its declared one is an unknown field. */
+  is(number: number, wire = Wire.bytes): boolean {
+    return this.#number === number && this.#wire === wire;
+  }
+
+  /** Moves to the next string or message with this number; false if there is none. */
+  find(number: number): boolean {
+    while (this.next()) if (this.is(number)) return true;
+    return false;
+  }
+
+  message(): Fields {
+    return new Fields(this.#bytes, this.#start, this.#at);
+  }
+
+  text(): string {
+    return this.#bytes.toString('utf8', this.#start, this.#at);
+  }
+
+  double(): number {
+    return this.#bytes.readDoubleLE(this.#start);
+  }
+
+  integer(): bigint {
+    if (this.#wire === Wire.fixed64) return this.#bytes.readBigInt64LE(this.#start);
     let value = 0n;
-    for (let count = 0; count < VARINT_SIZE_BYTES_MAX; count++) {
-      const byte = message[at++];
-      if (byte === undefined) throw new ClientMetricsFormatError('a number is cut off');
-      value |= BigInt(byte & 0x7f) << BigInt(7 * count);
-      if (byte < 0x80) return BigInt.asUintN(64, value);
+    for (let at = this.#at - 1; at >= this.#start; at--)
+      value = (value << 7n) | BigInt(this.#bytes[at]! & 0x7f);
+    return BigInt.asIntN(64, value);
+  }
+
+  /** Inexact above 2^53, which is beyond any valid tag or length. */
+  #varint(): number {
+    let value = 0;
+    for (let count = 0, scale = 1; count < VARINT_SIZE_BYTES_MAX; count++, scale *= 128) {
+      if (this.#at === this.#end) throw new ClientMetricsFormatError('a number is cut off');
+      const byte = this.#bytes[this.#at++]!;
+      value += (byte & 0x7f) * scale;
+      if (byte < 0x80) return value;
     }
     throw new ClientMetricsFormatError('a number is too long');
-  };
-  const take = (sizeBytes: number): Buffer => {
-    if (sizeBytes > message.length - at) throw new ClientMetricsFormatError('a field is cut off');
-    at += sizeBytes;
-    return message.subarray(at - sizeBytes, at);
-  };
-  while (at < message.length) {
-    const tag = Number(varint());
-    const [number, wire] = [tag >>> 3, tag & 7];
-    if (wire === Wire.varint) yield { number, wire, value: varint(), bytes: NOTHING };
-    else if (wire === Wire.bytes) yield { number, wire, value: 0n, bytes: take(Number(varint())) };
-    else if (wire === Wire.fixed64 || wire === Wire.fixed32)
-      yield { number, wire, value: 0n, bytes: take(wire === Wire.fixed64 ? 8 : 4) };
-    else throw new ClientMetricsFormatError(`a field has the unknown wire type ${wire}`);
+  }
+
+  #take(sizeBytes: number): void {
+    if (sizeBytes > this.#end - this.#at) throw new ClientMetricsFormatError('a field is cut off');
+    this.#start = this.#at;
+    this.#at += sizeBytes;
   }
 }
 
-/** The messages in field `number`, which may be repeated. */
-function* messagesIn(message: Buffer, number: number): Generator<Buffer> {
-  for (const field of fieldsOf(message))
-    if (field.number === number && field.wire === Wire.bytes) yield field.bytes;
-}
-
-const DELTA = 1n;
-
-/** @throws ClientMetricsFormatError */
-export function* decodeClientMetrics(bytes: Buffer): Generator<ClientMetric> {
-  for (const ofResource of messagesIn(bytes, 1)) {
-    const common: [string, string][] = [];
-    for (const resource of messagesIn(ofResource, 1)) common.push(...attributesIn(resource, 1));
-    for (const ofScope of messagesIn(ofResource, 2))
-      for (const metric of messagesIn(ofScope, 2)) yield* pointsOf(metric, common);
-  }
-}
-
-function* pointsOf(metric: Buffer, common: readonly [string, string][]): Generator<ClientMetric> {
-  let name = '';
-  for (const { bytes, number } of fieldsOf(metric)) {
-    if (number === 1) name = bytes.toString();
-    const kind = number === 5 ? 'gauge' : number === 7 ? 'sum' : null;
-    if (kind === null) continue;
-    let isDelta = false;
-    for (const field of fieldsOf(bytes))
-      if (field.number === 2 && kind === 'sum') isDelta = field.value === DELTA;
-    for (const point of messagesIn(bytes, 1)) {
-      const attributes = new Map([...common, ...attributesIn(point, 7)]);
-      yield { name, kind, isDelta, value: numberIn(point), attributes };
+/**
+ * Yields the data points of the metrics for which `isWanted` is true. Each point gets a copy of the attributes of its
+ * resource, so the output can be far larger than the input: the caller must stop at a limit.
+ *
+ * @throws ClientMetricsFormatError
+ */
+export function* decodeClientMetrics(
+  bytes: Buffer,
+  isWanted: (name: string) => boolean = () => true,
+): Generator<ClientMetric> {
+  for (const resources = new Fields(bytes, 0, bytes.length); resources.find(1); ) {
+    const common = new Map<string, string>();
+    for (const resource = resources.message(); resource.find(1); )
+      addAttributes(common, resource.message(), 1);
+    for (const scopes = resources.message(); scopes.find(2); ) {
+      for (const metrics = scopes.message(); metrics.find(2); ) {
+        const names = metrics.message();
+        if (!names.find(1)) continue;
+        const name = names.text();
+        if (isWanted(name)) yield* pointsOf(name, metrics.message(), common);
+      }
     }
   }
 }
 
-function numberIn(point: Buffer): number {
-  for (const { bytes, number } of fieldsOf(point)) {
-    if (number === 4) return bytes.readDoubleLE(0);
-    if (number === 6) return Number(bytes.readBigInt64LE(0));
+function* pointsOf(
+  name: string,
+  metric: Fields,
+  common: ReadonlyMap<string, string>,
+): Generator<ClientMetric> {
+  while (metric.next()) {
+    const kind = metric.is(5) ? 'gauge' : metric.is(7) ? 'sum' : null;
+    if (kind === null) continue;
+    let isDelta = false;
+    for (const data = metric.message(); kind === 'sum' && data.next(); )
+      if (data.is(2, Wire.varint)) isDelta = Number(data.integer()) === DELTA;
+    for (const points = metric.message(); points.find(1); ) {
+      const attributes = new Map(common);
+      addAttributes(attributes, points.message(), 7);
+      yield { name, kind, isDelta, value: numberIn(points.message()), attributes };
+    }
+  }
+}
+
+function numberIn(point: Fields): number {
+  while (point.next()) {
+    if (point.is(4, Wire.fixed64)) return point.double();
+    if (point.is(6, Wire.fixed64)) return Number(point.integer());
   }
   return 0;
 }
 
-function* attributesIn(message: Buffer, number: number): Generator<[string, string]> {
-  for (const pair of messagesIn(message, number)) {
+function addAttributes(attributes: Map<string, string>, message: Fields, number: number): void {
+  while (message.find(number)) {
     let key = '';
     let value = '';
-    for (const field of fieldsOf(pair)) {
-      if (field.number === 1) key = field.bytes.toString();
-      else if (field.number === 2) value = textOf(field.bytes);
+    for (const pair = message.message(); pair.next(); ) {
+      if (pair.is(1)) key = pair.text();
+      else if (pair.is(2)) value = textOf(pair.message());
     }
-    yield [key, value];
+    attributes.set(key, value);
   }
 }
 
 /** Of a value of any type; '' for lists and maps. */
-function textOf(value: Buffer): string {
-  for (const { bytes, number, value: integer } of fieldsOf(value)) {
-    if (number === 1) return bytes.toString();
-    if (number === 2) return String(integer === 1n);
-    if (number === 3) return String(BigInt.asIntN(64, integer));
-    if (number === 4) return String(bytes.readDoubleLE(0));
+function textOf(value: Fields): string {
+  while (value.next()) {
+    if (value.is(1)) return value.text();
+    if (value.is(2, Wire.varint)) return String(value.integer() === 1n);
+    if (value.is(3, Wire.varint)) return String(value.integer());
+    if (value.is(4, Wire.fixed64)) return String(value.double());
   }
   return '';
 }

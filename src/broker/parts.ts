@@ -519,7 +519,10 @@ export class BrokerParts {
       logger: levels.named('server'),
       logLevels: levels,
       counters,
-      clientMetrics: new ClientMetrics(),
+      clientMetrics: new ClientMetrics({
+        clientSizeBytesMax: config.int('telemetry.client.bytes'),
+        sizeBytesMax: config.int('telemetry.total.bytes'),
+      }),
       security,
       quotas: clientQuotas(config, host),
       tokens: new DelegationTokens({

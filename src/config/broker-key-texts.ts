@@ -378,7 +378,9 @@ ssl.truststore.location File with trusted certificates.
 ssl.truststore.password Password of that file.
 ssl.truststore.type Form of that file.
 super.users Users who may do everything, separated by semicolons: User:admin;User:broker.
+telemetry.client.bytes Memory for the metrics that one client has pushed.
 telemetry.max.bytes Largest report of metrics that is taken from a client.
+telemetry.total.bytes Memory for the metrics that all clients have pushed.
 transaction.abort.timed.out.transaction.cleanup.interval.ms Pause between searches for transactions that took too long.
 transaction.max.timeout.ms Longest transaction timeout that a producer may ask for.
 transaction.partition.verification.enable Whether transactional batches are checked against their coordinator.

@@ -8,6 +8,7 @@ import {
 } from '../../protocol';
 import type { CompressionCode } from '../../protocol/batch';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
+import { isWanted } from '../telemetry/client-metrics/subscriptions';
 import { reportingClient, wantedFrom } from './client-metrics';
 import type { Handler } from './handler';
 
@@ -16,9 +17,9 @@ type Response = InputOf<typeof PushTelemetryResponse>;
 /**
  * PushTelemetry: v0.
  *
- * Behaviour: takes the metrics of a client, which then appear in `/metrics` of this broker. Refuses a report
- * that comes too early, of another subscription, too large also when decompressed, or that cannot be read
- * (INVALID_RECORD: the client then reports no more).
+ * Behaviour: keeps the metrics that a subscription asks for, within `telemetry.client.bytes`; they then appear in
+ * `/metrics` of this broker. Rejects a report that comes too early, belongs to another subscription, is too large
+ * before or after decompression, or cannot be read (INVALID_RECORD: the client then stops reporting).
  */
 export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
   apiKey: 72,
@@ -36,26 +37,31 @@ export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
       sizeBytes: metrics.length,
     };
     const limits = { sizeBytesMax, nowMs: host.brokerTime.elapsedMs() };
-    const errorCode = clientMetrics.admit(client, wantedFrom(client, context), report, limits);
-    if (errorCode !== ErrorCode.NONE || metrics.length === 0) return { response: { errorCode } };
+    const wanted = wantedFrom(client, context);
+    const errorCode = clientMetrics.admit(client, wanted, report, limits);
+    if (errorCode !== ErrorCode.NONE || metrics.length === 0 || wanted.metrics.length === 0)
+      return { response: { errorCode } };
     const done = (errorAfter: ErrorCode): Response => {
       clientMetrics.failed(clientInstanceId, errorAfter);
       return { errorCode: errorAfter };
     };
     return {
-      response: new Promise((fulfil) => {
+      response: new Promise((resolve) => {
         // The codec takes the memory; the frame is only lent.
         const own = Buffer.from(metrics);
         host.codecs.decompress(compressionType as CompressionCode, own, sizeBytesMax, (error, plain) => {
           if (error !== null) {
             const isTooLarge = (error as { readonly code?: unknown }).code === 'TOO_LARGE';
-            return fulfil(done(isTooLarge ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD));
+            return resolve(done(isTooLarge ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD));
           }
           try {
-            clientMetrics.take(clientInstanceId, decodeClientMetrics(plain));
-            fulfil(done(ErrorCode.NONE));
+            clientMetrics.take(
+              clientInstanceId,
+              decodeClientMetrics(plain, (name) => isWanted(wanted, name)),
+            );
+            resolve(done(ErrorCode.NONE));
           } catch {
-            fulfil(done(ErrorCode.INVALID_RECORD));
+            resolve(done(ErrorCode.INVALID_RECORD));
           }
         });
       }),

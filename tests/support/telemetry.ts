@@ -8,7 +8,7 @@ const varint = (value: number): Buffer => {
   }
 };
 
-const message = (number: number, ...parts: readonly Buffer[]): Buffer => {
+export const message = (number: number, ...parts: readonly Buffer[]): Buffer => {
   const body = Buffer.concat(parts);
   return Buffer.concat([varint(number * 8 + 2), varint(body.length), body]);
 };

@@ -70,8 +70,14 @@ function* each(
   brokers: readonly RunningBroker[],
   samples: (group: GroupView, broker: RunningBroker) => Iterable<Sample>,
 ): Generator<Sample> {
+  // During a scrape a group may be created again or move to another broker, and its offsets may change.
+  const seen = new Set<string>();
   for (const broker of brokers) {
-    for (const group of broker.services.groups.views()) yield* samples(group, broker);
+    for (const group of broker.services.groups.views()) {
+      if (seen.has(group.groupId)) continue;
+      seen.add(group.groupId);
+      yield* [...samples(group, broker)];
+    }
   }
 }
 

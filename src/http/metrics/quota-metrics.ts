@@ -1,7 +1,7 @@
 /** What clients with quotas use of them, as the JMX exporter names it. */
 import type { BrokerServices } from '../../handlers/handler';
 import type { Meter, Meters } from '../../quotas/meters';
-import type { Family, Sample } from './exposition';
+import { type Family, labelText, type Sample } from './exposition';
 
 const MUTATIONS = 'kafka_server_controllermutation_';
 
@@ -40,6 +40,11 @@ function family<Gauge>(
 }
 
 function* samples<Gauge>(meters: Meters<Gauge>, measure: (meter: Meter<Gauge>) => number): Generator<Sample> {
-  for (const meter of meters.values())
-    yield { labels: { user: meter.user, client_id: meter.clientId }, value: measure(meter) };
+  const seen = new Set<string>();
+  for (const meter of meters.values()) {
+    // A name from a token may have lone surrogates, which all become U+FFFD in UTF-8.
+    const labels = labelText({ user: Buffer.from(meter.user).toString(), client_id: meter.clientId });
+    if (!seen.has(labels)) yield { labels, value: measure(meter) };
+    seen.add(labels);
+  }
 }

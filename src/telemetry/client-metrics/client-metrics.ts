@@ -4,6 +4,7 @@
  */
 import { type ClientMetric, ErrorCode } from '../../../protocol';
 import { CompressionCode, crc32c } from '../../../protocol/batch';
+import { type Label, labelsOf, metricName } from './names';
 
 /** As a subscription can match it. */
 export interface ReportingClient {
@@ -14,7 +15,7 @@ export interface ReportingClient {
 
 /** What all subscriptions that match a client ask of it. */
 export interface Wanted {
-  /** Beginnings of names; `*` for all. */
+  /** Prefixes of names; `*` for all. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
 }
@@ -26,39 +27,73 @@ export interface Report {
   readonly sizeBytes: number;
 }
 
-interface Instance {
-  readonly client: ReportingClient;
-  readonly wanted: Wanted;
+/** The latest value of one metric with one set of labels. Names are valid in Prometheus. */
+export interface Series {
+  readonly name: string;
+  readonly kind: ClientMetric['kind'];
+  readonly value: number;
+  /** Name and labels as JSON, which takes far less memory than their objects. */
+  readonly key: string;
+}
+
+export const labelsOfSeries = ({ key }: Series): Label[] => JSON.parse(key)[1];
+
+export interface ClientSeries {
+  readonly instanceId: string;
+  /** Shortened if it is long: it is a label of each series. */
+  readonly clientId: string;
+  readonly heardAtMs: number;
+  readonly series: ReadonlyMap<string, Series>;
+}
+
+interface Instance extends ClientSeries {
+  readonly connectionId: number;
+  readonly intervalMs: number;
   readonly subscriptionId: number;
   askedAtMs: number;
   reportedAtMs: number;
   heardAtMs: number;
   hasEnded: boolean;
   lastError: ErrorCode;
-  readonly series: Map<string, ClientMetric>;
-}
-
-export interface Series {
-  readonly client: ReportingClient;
-  readonly metric: ClientMetric;
+  /** Least recently reported first. */
+  readonly series: Map<string, Series>;
+  /** Of the instance with its series. */
+  sizeBytes: number;
 }
 
 export interface ClientMetricsLimits {
-  readonly clients: number;
-  /** Of all clients together. The client that was silent for the longest time goes first. */
-  readonly series: number;
+  /** Above it the series that were reported least recently are dropped. */
+  readonly clientSizeBytesMax: number;
+  /** Above it the clients that were silent for the longest time are dropped. */
+  readonly sizeBytesMax: number;
 }
 
 const SILENCE_MS_MIN = 60_000;
+const CLIENT_ID_LENGTH_MAX = 256;
+/** Of a name with its labels. */
+const SERIES_LENGTH_MAX = 4_096;
+
+/** Estimates of memory. A character may take two bytes. */
+const INSTANCE_SIZE_BYTES = 2_048;
+const SERIES_OVERHEAD_BYTES = 256;
+const sizeOf = ({ key, name }: Series): number => SERIES_OVERHEAD_BYTES + 2 * (key.length + name.length);
 
 export class ClientMetrics {
-  /** The one heard last stands last. */
+  /** Reports of which a part was dropped because of a limit. */
+  truncatedCount = 0;
+  /** Least recently heard first. */
   readonly #instances = new Map<string, Instance>();
-  #seriesCount = 0;
+  #sizeBytes = 0;
   readonly #limits: ClientMetricsLimits;
 
-  constructor(limits: ClientMetricsLimits = { clients: 16_384, series: 200_000 }) {
-    this.#limits = limits;
+  constructor(limits: ClientMetricsLimits) {
+    const { clientSizeBytesMax, sizeBytesMax } = limits;
+    this.#limits = { clientSizeBytesMax: Math.min(clientSizeBytesMax, sizeBytesMax), sizeBytesMax };
+  }
+
+  /** Approximate memory of all clients and their series. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
   }
 
   /** The subscription of a client that asks for it, or an error. */
@@ -87,27 +122,38 @@ export class ClientMetrics {
     limits: { sizeBytesMax: number; nowMs: number },
   ): ErrorCode {
     const instance = this.#instance(client, wanted, limits.nowMs);
-    const errorCode = judge(instance, report, limits);
+    const errorCode = checkReport(instance, report, limits);
     instance.hasEnded = report.isLast;
     instance.lastError = errorCode;
     return errorCode;
   }
 
-  /** Keeps the latest value of each metric. */
+  /**
+   * Keeps the latest value of each series. It stops reading `metrics` at the limit of a client, which also bounds the
+   * time that one report takes.
+   */
   take(instanceId: string, metrics: Iterable<ClientMetric>): void {
     const instance = this.#instances.get(instanceId);
     if (instance === undefined) return;
-    const { series } = instance;
-    for (const metric of metrics) {
-      const key = JSON.stringify([metric.name, ...metric.attributes]);
-      const before = series.get(key);
-      if (before === undefined) this.#seriesCount++;
-      const value = metric.isDelta ? metric.value + (before?.value ?? 0) : metric.value;
-      series.set(key, { ...metric, value });
-    }
-    for (const oldest of this.#instances.values()) {
-      if (this.#seriesCount <= this.#limits.series) break;
-      this.#forget(oldest);
+    const { clientSizeBytesMax } = this.#limits;
+    let leftBytes = clientSizeBytesMax - INSTANCE_SIZE_BYTES;
+    let isTruncated = false;
+    try {
+      for (const metric of metrics) {
+        const length = lengthOf(metric);
+        leftBytes -= SERIES_OVERHEAD_BYTES + 2 * (length + metric.name.length);
+        isTruncated ||= leftBytes < 0 || length > SERIES_LENGTH_MAX;
+        if (leftBytes < 0) break;
+        if (length <= SERIES_LENGTH_MAX) this.#store(instance, metric);
+      }
+    } finally {
+      for (const oldest of instance.series.values()) {
+        if (instance.sizeBytes <= clientSizeBytesMax) break;
+        this.#remove(instance, oldest);
+        isTruncated = true;
+      }
+      if (isTruncated) this.truncatedCount++;
+      this.#evict(instance.heardAtMs);
     }
   }
 
@@ -117,64 +163,100 @@ export class ClientMetrics {
     if (instance !== undefined) instance.lastError = errorCode;
   }
 
-  /** What clients that still report have told. */
-  *series(nowMs: number): Generator<Series> {
-    this.#forgetSilent(nowMs);
-    for (const { client, series } of this.#instances.values())
-      for (const metric of series.values()) yield { client, metric };
+  /** The clients that still report, if they have any series. */
+  clients(nowMs: number): ClientSeries[] {
+    this.#evict(nowMs);
+    return [...this.#instances.values()].filter((one) => one.series.size > 0 && !isSilent(one, nowMs));
+  }
+
+  #store(instance: Instance, metric: ClientMetric): void {
+    const { isDelta, kind } = metric;
+    const name = metricName(metric.name);
+    const key = JSON.stringify([name, labelsOf(metric.attributes)]);
+    const before = instance.series.get(key);
+    if (before !== undefined) this.#remove(instance, before);
+    const value = isDelta ? metric.value + (before?.value ?? 0) : metric.value;
+    // Sums are shown as counters. One NaN would spoil every aggregate over the clients.
+    if (name === '' || !Number.isFinite(value) || (kind === 'sum' && value < 0)) return;
+    const series = { name, kind, value, key };
+    instance.series.set(key, series);
+    instance.sizeBytes += sizeOf(series);
+    this.#sizeBytes += sizeOf(series);
+  }
+
+  #remove(instance: Instance, series: Series): void {
+    instance.series.delete(series.key);
+    instance.sizeBytes -= sizeOf(series);
+    this.#sizeBytes -= sizeOf(series);
   }
 
   #instance(client: ReportingClient, wanted: Wanted, nowMs: number): Instance {
-    const { instanceId } = client;
+    const { connectionId, instanceId } = client;
     const subscriptionId = subscriptionIdOf(client, wanted);
     const known = this.#instances.get(instanceId);
-    if (known !== undefined) this.#instances.delete(instanceId);
-    // With another subscription, or on another connection, a client begins anew.
-    const isSame =
-      known?.subscriptionId === subscriptionId && known.client.connectionId === client.connectionId;
-    const instance: Instance = isSame
-      ? known
-      : {
-          client,
-          wanted,
-          subscriptionId,
-          hasEnded: false,
-          lastError: ErrorCode.NONE,
-          heardAtMs: nowMs,
-          askedAtMs: Number.NEGATIVE_INFINITY,
-          reportedAtMs: Number.NEGATIVE_INFINITY,
-          series: known?.series ?? new Map(),
-        };
+    if (known !== undefined) this.#forget(known);
+    // Another subscription may no longer ask for the series.
+    const kept = known?.subscriptionId === subscriptionId ? known : undefined;
+    // On another connection the protocol starts again.
+    const instance: Instance =
+      kept?.connectionId === connectionId
+        ? kept
+        : {
+            instanceId,
+            // Copied, because a slice would keep the whole string in memory.
+            clientId: Buffer.from(
+              (client.properties.get('client_id') ?? '').slice(0, CLIENT_ID_LENGTH_MAX),
+            ).toString(),
+            connectionId,
+            intervalMs: wanted.intervalMs,
+            subscriptionId,
+            hasEnded: false,
+            lastError: ErrorCode.NONE,
+            heardAtMs: nowMs,
+            askedAtMs: Number.NEGATIVE_INFINITY,
+            reportedAtMs: Number.NEGATIVE_INFINITY,
+            series: kept?.series ?? new Map(),
+            sizeBytes: kept?.sizeBytes ?? INSTANCE_SIZE_BYTES,
+          };
     instance.heardAtMs = nowMs;
     this.#instances.set(instanceId, instance);
-    this.#forgetSilent(nowMs);
+    this.#sizeBytes += instance.sizeBytes;
+    this.#evict(nowMs);
     return instance;
   }
 
-  #forgetSilent(nowMs: number): void {
+  #evict(nowMs: number): void {
     for (const instance of this.#instances.values()) {
-      const silenceMsMax = Math.max(SILENCE_MS_MIN, 3 * instance.wanted.intervalMs);
-      const isSilent = nowMs - instance.heardAtMs > silenceMsMax;
-      if (!isSilent && this.#instances.size <= this.#limits.clients) return;
+      if (!isSilent(instance, nowMs) && this.#sizeBytes <= this.#limits.sizeBytesMax) return;
       this.#forget(instance);
     }
   }
 
-  #forget({ client, series }: Instance): void {
-    this.#seriesCount -= series.size;
-    this.#instances.delete(client.instanceId);
+  #forget({ instanceId, sizeBytes }: Instance): void {
+    this.#sizeBytes -= sizeBytes;
+    this.#instances.delete(instanceId);
   }
 }
 
-function judge(
+const isSilent = ({ heardAtMs, intervalMs }: Instance, nowMs: number): boolean =>
+  nowMs - heardAtMs > Math.max(SILENCE_MS_MIN, 3 * intervalMs);
+
+/** Approximate length of the key of a series. */
+function lengthOf({ attributes, name }: ClientMetric): number {
+  let length = name.length + '["",[]]'.length;
+  for (const [key, value] of attributes) length += key.length + value.length + '["",""],'.length;
+  return length;
+}
+
+function checkReport(
   instance: Instance,
   { compression, isLast, sizeBytes, subscriptionId }: Report,
   { nowMs, sizeBytesMax }: { readonly nowMs: number; readonly sizeBytesMax: number },
 ): ErrorCode {
-  const { askedAtMs, reportedAtMs, wanted } = instance;
+  const { askedAtMs, intervalMs, reportedAtMs } = instance;
   if (instance.hasEnded) return ErrorCode.INVALID_REQUEST;
   // The first report after a subscription comes after a random part of the interval.
-  const isInTime = askedAtMs > reportedAtMs || nowMs - Math.max(askedAtMs, reportedAtMs) >= wanted.intervalMs;
+  const isInTime = askedAtMs > reportedAtMs || nowMs - Math.max(askedAtMs, reportedAtMs) >= intervalMs;
   if (isInTime) instance.reportedAtMs = nowMs;
   else if (!isLast) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
   if (subscriptionId !== instance.subscriptionId) return ErrorCode.UNKNOWN_SUBSCRIPTION_ID;
@@ -184,7 +266,7 @@ function judge(
 
 const compressionCodes: readonly number[] = Object.values(CompressionCode);
 
-/** The same for the same wishes to the same client. */
+/** Changes when the subscriptions ask something else of the client. */
 function subscriptionIdOf({ instanceId }: ReportingClient, { intervalMs, metrics }: Wanted): number {
   return crc32c(Buffer.from(JSON.stringify([instanceId, intervalMs, ...metrics]))) | 0;
 }

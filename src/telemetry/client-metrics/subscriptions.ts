@@ -29,3 +29,6 @@ export function wantedOf(
   }
   return { metrics: metrics.has(ALL) ? [ALL] : [...metrics].sort(), intervalMs };
 }
+
+export const isWanted = ({ metrics }: Wanted, name: string): boolean =>
+  metrics.some((prefix) => prefix === ALL || name.startsWith(prefix));

@@ -7,4 +7,5 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'jwt-signed': () => import('./jwt-signed'),
   'jwt-unsecured': () => import('./jwt-unsecured'),
   jwks: () => import('./jwks'),
+  telemetry: () => import('./telemetry'),
 };

@@ -1,4 +1,6 @@
+import { gzipSync } from 'node:zlib';
 import { type PushTelemetryRequest, zeroUuid } from '../../../protocol';
+import { labelsOfSeries } from '../../../src/telemetry/client-metrics/client-metrics';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { gauge, metricsData, sum } from '../../support/telemetry';
 import { ask, push, subscribe } from '../../support/telemetry-client';
@@ -7,10 +9,10 @@ let broker: SimulatedBroker;
 
 const reported = (): string[] => {
   const { clientMetrics, host } = broker.broker.services;
-  return Array.from(
-    clientMetrics.series(host.brokerTime.elapsedMs()),
-    ({ metric: { attributes, name, value } }) => `${name} ${[...attributes].join(';')} ${value}`,
-  );
+  return clientMetrics
+    .clients(host.brokerTime.elapsedMs())
+    .flatMap(({ series }) => [...series.values()])
+    .map((series) => `${series.name} ${labelsOfSeries(series).join(';')} ${series.value}`);
 };
 
 const pass = (ms: number): void => broker.machine.brokerTime.advance(ms);
@@ -63,6 +65,25 @@ test('reports that are refused', async () => {
   expect(await attempt({ metrics: Buffer.alloc(101) })).toBe('TELEMETRY_TOO_LARGE');
   expect(await attempt({ metrics: Buffer.from([0x0a, 0x7f, 1]) })).toBe('INVALID_RECORD');
   expect(await attempt({ compressionType: 4, metrics: Buffer.from('no zstd') })).toBe('INVALID_RECORD');
+  const bomb = gzipSync(Buffer.alloc(10_000));
+  expect(bomb.length).toBeLessThan(100);
+  expect(await attempt({ compressionType: 1, metrics: bomb })).toBe('TELEMETRY_TOO_LARGE');
   expect(await attempt({ terminating: true })).toBe('NONE');
   expect(await attempt({})).toBe('INVALID_REQUEST');
+});
+
+test('only the metrics that the current subscriptions ask for are kept', async () => {
+  const metrics = metricsData({}, [gauge('app.queue', 1), gauge('jvm.heap', 2)]);
+  const { clientInstanceId } = await ask(broker);
+  const report = async (): Promise<string[]> => {
+    pass(300_000);
+    const { subscriptionId } = await ask(broker, clientInstanceId);
+    expect(await push(broker, { clientInstanceId, subscriptionId, metrics })).toBe('NONE');
+    return reported();
+  };
+  expect(await report()).toEqual([]);
+  await subscribe(broker, 'some', { metrics: 'app.' });
+  expect(await report()).toEqual(['app_queue  1']);
+  await subscribe(broker, 'some', { metrics: 'jvm.' });
+  expect(await report()).toEqual(['jvm_heap  2']);
 });
