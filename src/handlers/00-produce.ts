@@ -3,6 +3,7 @@ import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
 import type { Handled, Handler, RequestContext } from './handler';
 import { withoutRepeats } from './repeated-partitions';
+import { resolveWith } from './resolve-with';
 import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
 import {
   type JoinedBatches,
@@ -52,9 +53,9 @@ export const produce: Handler<ProduceRequest, Response> = {
       return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (acks !== -1 && acks !== 0 && acks !== 1) return refuse(ErrorCode.INVALID_REQUIRED_ACKS);
     if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES).run();
-    const appended = new Promise<Handled<Response>>((fulfil) => {
+    const appended = new Promise<Handled<Response>>((resolve) => {
       joinBatches(request, batches, context, (joined) =>
-        fulfil(new Produce(request, acks, context, joined).run()),
+        resolveWith(resolve, () => new Produce(request, acks, context, joined).run()),
       );
     });
     return {
@@ -107,11 +108,11 @@ class Produce {
   #pending = 1;
   /** Batches without a place in their log: later requests on the connection wait for them. */
   #unorderedCount = 0;
-  #fulfilOrdered: (() => void) | null = null;
+  #resolveOrdered: (() => void) | null = null;
   #hasFailed = false;
   /** Leaders of the partitions that this broker does not lead; null without such partitions. */
   #leaderIds: Set<number> | null = null;
-  #fulfil: ((response: Response | null | 'close') => void) | null = null;
+  #resolve: ((response: Response | null | 'close' | Promise<never>) => void) | null = null;
 
   constructor(request: ProduceRequest, acks: -1 | 0 | 1, context: RequestContext, joined: JoinedBatches) {
     this.#request = request;
@@ -124,24 +125,30 @@ class Produce {
     for (const topic of withoutRepeats(this.#request.topicData)) this.#appendTopic(topic);
     this.#pending--;
     if (this.#pending === 0) return { response: this.#finished() };
-    const response = new Promise<Response | null | 'close'>((fulfil) => {
-      this.#fulfil = fulfil;
+    const response = new Promise<Response | null | 'close'>((resolve) => {
+      this.#resolve = resolve;
     });
     // The next request may start before these batches are committed.
     if (this.#unorderedCount === 0) return { response, ordered: 'now' };
-    const ordered = new Promise<void>((fulfil) => {
-      this.#fulfilOrdered = fulfil;
+    const ordered = new Promise<void>((resolve) => {
+      this.#resolveOrdered = resolve;
     });
     return { response, ordered };
   }
 
   onOrdered(): void {
-    if (--this.#unorderedCount === 0) this.#fulfilOrdered?.();
+    if (--this.#unorderedCount === 0) this.#resolveOrdered?.();
   }
 
   onDone({ partition, into, at }: BatchAppend, outcome: AppendOutcome): void {
-    into[at] = this.#answer(partition, outcome);
-    if (--this.#pending === 0) this.#fulfil?.(this.#finished());
+    try {
+      into[at] = this.#answer(partition, outcome);
+      if (--this.#pending === 0) this.#resolve?.(this.#finished());
+    } catch (error) {
+      // A later call comes from a commit, which has other requests to complete.
+      if (this.#resolve === null) throw error;
+      this.#resolve(Promise.reject(error));
+    }
   }
 
   #appendTopic(topic: Topic): void {

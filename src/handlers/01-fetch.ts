@@ -107,7 +107,7 @@ class Fetch {
   readonly #parts: Part[] = [];
   readonly #sizeBytesMax: number;
   readonly #sizeBytesMin: number;
-  #fulfil: ((response: Response) => void) | null = null;
+  #fulfil: ((response: Response | Promise<never>) => void) | null = null;
   #response: Response | null = null;
   #parked: ParkedFetch | null = null;
 
@@ -344,11 +344,17 @@ class Fetch {
   }
 
   #finish(): void {
-    const response =
-      (this.#context.broker.quotas.isActive ? this.#throttled() : null) ??
-      (this.#plan.kind === 'incremental' ? this.#finishIncremental() : this.#finishFull());
-    this.#response = response;
-    this.#fulfil?.(response);
+    try {
+      const response =
+        (this.#context.broker.quotas.isActive ? this.#throttled() : null) ??
+        (this.#plan.kind === 'incremental' ? this.#finishIncremental() : this.#finishFull());
+      this.#response = response;
+      this.#fulfil?.(response);
+    } catch (error) {
+      // A later call comes from a timer or a commit, which has other requests to complete.
+      if (this.#fulfil === null) throw error;
+      this.#fulfil(Promise.reject(error));
+    }
   }
 
   #quotaSizeBytes(): number {

@@ -34,12 +34,33 @@ export const describeClientQuotas: Handler<DescribeClientQuotasRequest, Response
     for (const { entity, values } of broker.metadata.image.quotas.values()) {
       const names = namesOf(entity);
       if ((strict && names.length !== components.length) || !matches(entity)) continue;
-      entries.push({ entity: names, values: [...values].map(([key, value]) => ({ key, value })) });
+      entries.push({ entity: names, values: inKafkasOrder(values) });
     }
     return { response: { errorCode: ErrorCode.NONE, errorMessage: '', entries } };
   },
   refuse: (_request, errorCode) => ({ errorCode, errorMessage: null, entries: null }),
 };
+
+/** The order of a Java HashMap with these keys, which grows at the fourth. Tests of applications compare it. */
+const ORDER: readonly string[] = [
+  'consumer_byte_rate',
+  'controller_mutation_rate',
+  'request_percentage',
+  'producer_byte_rate',
+];
+const ORDER_OF_ALL: readonly string[] = [
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'controller_mutation_rate',
+  'request_percentage',
+];
+
+function inKafkasOrder(values: ReadonlyMap<string, number>): { key: string; value: number }[] {
+  const order = values.size < ORDER.length ? ORDER : ORDER_OF_ALL;
+  return Array.from(values, ([key, value]) => ({ key, value })).sort(
+    (one, other) => order.indexOf(one.key) - order.indexOf(other.key),
+  );
+}
 
 function problemOf(components: readonly Component[]): Refused | null {
   const invalid = (reason: string): Refused => refused(ErrorCode.INVALID_REQUEST, reason);

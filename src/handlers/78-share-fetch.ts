@@ -10,6 +10,8 @@ import { ShareRefusal } from '../share/partition/types';
 import { type Fetched, unfetched } from '../share/share-fetch';
 import { CLOSES, OPENS, type TopicPartitionId } from '../share/share-sessions';
 import type { Handled, Handler, RequestContext } from './handler';
+import { quotaClient } from './quota-client';
+import { resolveWith } from './resolve-with';
 import {
   type Acknowledged,
   acknowledgeAll,
@@ -32,9 +34,9 @@ const RECORD_LIMIT = 1;
  * ShareFetch: v1-2.
  *
  * Behaviour: a member gets records that no other one of its group holds, and holds them for
- * `share.record.lock.duration.ms`. It first settles those of earlier answers. Partitions are remembered in a share
+ * `share.record.lock.duration.ms`. It first settles those of earlier responses. Partitions are remembered in a share
  * session, which is opened with the epoch 0 and closed with -1, or with its connection. Waits until min_bytes are
- * available, or max_wait is over.
+ * available, or max_wait is over. Records count towards `consumer_byte_rate`; a member above it acquires none.
  * Versions: v2 strict record limits (KIP-1206); renewal (KIP-1222).
  */
 export const shareFetch: Handler<ShareFetchRequest, Response> = {
@@ -91,11 +93,11 @@ class ShareFetching {
     const errorCode = this.#enterSession();
     if (errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) return this.#refuseLater(errorCode);
     if (errorCode !== ErrorCode.NONE) return { response: refused(errorCode) };
-    const response = new Promise<Response>((fulfil) => {
+    const response = new Promise<Response>((resolve) => {
       let missing = 2;
       let acknowledged: readonly Acknowledged[] = [];
       const answered = (): void => {
-        if (--missing === 0) fulfil(this.#answer(acknowledged));
+        if (--missing === 0) resolveWith(resolve, () => this.#answer(acknowledged));
       };
       if (this.#hasAcknowledgements) {
         acknowledgeAll({ ...this.#request, ...this.#member }, this.#context, (results) => {
@@ -145,8 +147,8 @@ class ShareFetching {
   #refuseLater(errorCode: ErrorCode): Handled<Response> {
     const { maxWaitMs } = this.#request;
     return {
-      response: new Promise((fulfil) => {
-        this.#context.broker.host.monotonic.after(maxWaitMs, () => fulfil(refused(errorCode)));
+      response: new Promise((resolve) => {
+        this.#context.broker.host.monotonic.after(maxWaitMs, () => resolve(refused(errorCode)));
       }),
     };
   }
@@ -156,7 +158,8 @@ class ShareFetching {
       this.#request;
     const { config, shares } = this.#context.broker;
     const epoch = this.#request.shareSessionEpoch;
-    if (epoch === CLOSES || isRenewAck) {
+    const allowedSizeBytes = this.#allowedSizeBytes();
+    if (epoch === CLOSES || isRenewAck || allowedSizeBytes < 0) {
       done();
       return;
     }
@@ -167,7 +170,7 @@ class ShareFetching {
       if (errorCode === ErrorCode.NONE) partitions.push(place);
       else failed.push(unfetched(place, new ShareRefusal(errorCode, null)));
     }
-    const sizeBytesMax = Math.min(maxBytes, config.fetchSizeBytesMax);
+    const sizeBytesMax = Math.min(maxBytes, config.fetchSizeBytesMax, Math.max(1, allowedSizeBytes));
     let isDone = false;
     const parked = shares.fetch(
       {
@@ -197,6 +200,28 @@ class ShareFetching {
     };
   }
 
+  /**
+   * Negative above the quota. Kafka reads first and withholds what exceeds the quota, but records that were acquired
+   * and not delivered would stay locked and use up a delivery attempt.
+   */
+  #allowedSizeBytes(): number {
+    const { host, quotas } = this.#context.broker;
+    const client = quotas.isActive ? quotaClient(this.#context) : null;
+    return client === null
+      ? Number.POSITIVE_INFINITY
+      : Math.floor(quotas.fetch.remaining(client, host.monotonic.nowMs()));
+  }
+
+  /** Counts the records of the response towards the quota, and returns the throttle time. */
+  #charge(): number {
+    const { host, quotas } = this.#context.broker;
+    const client = quotas.isActive ? quotaClient(this.#context) : null;
+    if (client === null) return 0;
+    let sizeBytes = 0;
+    for (const { buffers } of this.#fetched) for (const { length } of buffers) sizeBytes += length;
+    return quotas.fetch.take(client, sizeBytes, host.monotonic.nowMs());
+  }
+
   #answer(acknowledged: readonly Acknowledged[]): Response {
     const { groupId } = this.#member;
     const { broker } = this.#context;
@@ -224,6 +249,7 @@ class ShareFetching {
     }
     const all = [...results.values()];
     return {
+      throttleTimeMs: this.#charge(),
       errorCode: ErrorCode.NONE,
       errorMessage: null,
       responses: byTopic(all),

@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import { CLOSES, OPENS } from '../share/share-sessions';
 import type { Handler } from './handler';
+import { resolveWith } from './resolve-with';
 import {
   acknowledgeAll,
   areSharesServed,
@@ -22,7 +23,7 @@ type Response = InputOf<typeof ShareAcknowledgeResponse>;
 /**
  * ShareAcknowledge: v1-2.
  *
- * Behaviour: settles records that a member holds: accepted, released to others, or rejected. The answer comes when that is
+ * Behaviour: settles records that a member holds: accepted, released to others, or rejected. The response comes when that is
  * durable.
  * Versions: v2 renewal (KIP-1222).
  */
@@ -39,30 +40,32 @@ export const shareAcknowledge: Handler<ShareAcknowledgeRequest, Response> = {
       epoch === OPENS ? ErrorCode.INVALID_SHARE_SESSION_EPOCH : shares.sessions.advance(member, epoch);
     if (errorCode !== ErrorCode.NONE) return { response: refused(errorCode) };
     return {
-      response: new Promise((fulfil) => {
-        acknowledgeAll({ ...request, ...member }, context, (results) => {
-          if (epoch === CLOSES) shares.sessions.close(member);
-          const all = results.map(({ partition, refusal, topicId }) => {
-            const code = refusal?.errorCode ?? ErrorCode.NONE;
-            const answer = {
-              partitionIndex: partition,
-              errorCode: code,
-              errorMessage: refusal?.errorMessage ?? null,
-              currentLeader: leaderOf({ topicId, partition }, code, context),
+      response: new Promise<Response>((resolve) => {
+        acknowledgeAll({ ...request, ...member }, context, (results) =>
+          resolveWith(resolve, () => {
+            if (epoch === CLOSES) shares.sessions.close(member);
+            const all = results.map(({ partition, refusal, topicId }) => {
+              const code = refusal?.errorCode ?? ErrorCode.NONE;
+              const answer = {
+                partitionIndex: partition,
+                errorCode: code,
+                errorMessage: refusal?.errorMessage ?? null,
+                currentLeader: leaderOf({ topicId, partition }, code, context),
+              };
+              return { topicId, partition, answer };
+            });
+            return {
+              errorCode: ErrorCode.NONE,
+              errorMessage: null,
+              responses: byTopic(all),
+              acquisitionLockTimeoutMs: shares.lockMs(member.groupId),
+              nodeEndpoints: endpointsOf(
+                all.map(({ answer }) => answer),
+                context,
+              ),
             };
-            return { topicId, partition, answer };
-          });
-          fulfil({
-            errorCode: ErrorCode.NONE,
-            errorMessage: null,
-            responses: byTopic(all),
-            acquisitionLockTimeoutMs: shares.lockMs(member.groupId),
-            nodeEndpoints: endpointsOf(
-              all.map(({ answer }) => answer),
-              context,
-            ),
-          });
-        });
+          }),
+        );
       }),
     };
   },

@@ -1,5 +1,5 @@
 /** Topics that a streams application needs for itself: the broker creates them on behalf of the member. */
-import { ErrorCode } from '../../protocol';
+import { ErrorCode, errorOf } from '../../protocol';
 import {
   type StatusDetail,
   type StreamsHeartbeatAnswer,
@@ -7,6 +7,7 @@ import {
 } from '../coordinator/group/streams/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import type { RequestContext } from './handler';
+import { mutationOrigin } from './quota-client';
 
 /** How long a heartbeat waits for the topics. They are created even if this runs out. */
 const createTimeoutMs = 5_000;
@@ -18,8 +19,9 @@ const SHOWN_MAX = 3;
  */
 export function createMissingTopics(
   { missingTopics, status }: StreamsHeartbeatAnswer,
-  { broker, rights }: RequestContext,
+  context: RequestContext,
 ): Promise<readonly StatusDetail[]> {
+  const { broker, rights } = context;
   if (missingTopics.length === 0) return Promise.resolve(status);
   const { create } = Operation;
   const forbidden = rights.sees(create, Resource.cluster, CLUSTER_NAME)
@@ -36,16 +38,25 @@ export function createMissingTopics(
     assignments: null,
     configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
   }));
-  return new Promise((fulfil) => {
+  return new Promise((resolve) => {
     broker.metadata.createTopics(
-      { topics, validateOnly: false, timeoutMs: createTimeoutMs, isAutomatic: true },
+      {
+        topics,
+        validateOnly: false,
+        timeoutMs: createTimeoutMs,
+        isAutomatic: true,
+        origin: mutationOrigin(context),
+      },
       (results) => {
         const failed = results
           .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-          .map(({ errorMessage, name }) => `${name} (${errorMessage})`);
-        if (failed.length === 0) return fulfil(status);
+          .map(
+            ({ errorCode, errorMessage, name }) =>
+              `${name} (${errorMessage ?? errorOf(errorCode)?.description})`,
+          );
+        if (failed.length === 0) return resolve(status);
         const others = failed.length > SHOWN_MAX ? ` and ${failed.length - SHOWN_MAX} more` : '';
-        fulfil(explained(status, `; Creation failed: ${failed.slice(0, SHOWN_MAX).join(', ')}${others}.`));
+        resolve(explained(status, `; Creation failed: ${failed.slice(0, SHOWN_MAX).join(', ')}${others}.`));
       },
     );
   });

@@ -1,8 +1,8 @@
 /** The cluster's state on every broker, and its changes. See image.ts and log/metadata.ts. */
 import type { ErrorCode } from '../../protocol';
 import type { LogPosition, ReplicaId } from '../../raft';
-import type { MutationOrigin } from '../quotas/client-quotas';
-import type { QuotaEntity, QuotaImage } from '../quotas/entity';
+import type { MutationOrigin, QuotaTable } from '../quotas/client-quotas';
+import type { QuotaEntity } from '../quotas/entity';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
 
@@ -142,7 +142,7 @@ export interface MetadataImage {
   /** By id. */
   readonly acls: ReadonlyMap<string, AclImage>;
   /** By `entityKey`. */
-  readonly quotas: ReadonlyMap<string, QuotaImage>;
+  readonly quotas: QuotaTable;
   /** By id. */
   readonly tokens: ReadonlyMap<string, DelegationToken>;
   /** Next offset of the metadata log: the image includes all records below it. */

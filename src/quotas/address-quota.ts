@@ -7,11 +7,21 @@ export type Lookup = (host: string, done: (addresses: readonly string[]) => void
 
 const NAME = 'connection_creation_rate';
 const SWEEP_COUNT = 1_000;
+/** About 16 MiB. An IPv6 client has any number of addresses. */
+const RATE_COUNT_MAX = 16_384;
+
+interface HostQuota {
+  readonly limit: number;
+  readonly addresses: Set<string>;
+}
 
 export class AddressQuota {
   readonly #windows: Windows;
   readonly #lookup: Lookup;
-  #limits = new Map<string, number>();
+  /** By the name of the entity: an address or a host name. */
+  readonly #quotas = new Map<string, HostQuota>();
+  /** The quotas that cover each address. The latest counts. */
+  readonly #byAddress = new Map<string, HostQuota[]>();
   /** null: none. */
   #limitOfOthers: number | null = null;
   readonly #rates = new Map<string, Rate>();
@@ -22,27 +32,21 @@ export class AddressQuota {
     this.#lookup = lookup;
   }
 
-  follow(quotas: Iterable<QuotaImage>): void {
-    const limits = new Map<string, number>();
-    this.#limits = limits;
-    this.#limitOfOthers = null;
-    for (const { entity, values } of quotas) {
-      const limit = values.get(NAME);
-      if (limit === undefined) continue;
-      if (entity.ip === null) this.#limitOfOthers = limit;
-      const host = entity.ip ?? null;
-      if (host === null) continue;
-      limits.set(host, limit);
-      this.#lookup(host, (addresses) => {
-        for (const address of addresses) limits.set(address, limit);
-      });
+  /** Replaces the quota of one entity. */
+  update({ entity: { ip }, values }: QuotaImage): void {
+    if (ip === undefined) return;
+    const limit = values.get(NAME);
+    if (ip === null) this.#limitOfOthers = limit ?? null;
+    else {
+      this.#remove(ip);
+      if (limit !== undefined) this.#add(ip, limit);
     }
-    if (limits.size === 0 && this.#limitOfOthers === null) this.#rates.clear();
+    if (this.#quotas.size === 0 && this.#limitOfOthers === null) this.#rates.clear();
   }
 
   /** Counts a new connection. Above 0 it must not be served, and is to be closed after so many milliseconds. */
   connect(address: string, nowMs: number): number {
-    const limit = this.#limits.get(address) ?? this.#limitOfOthers;
+    const limit = this.#byAddress.get(address)?.at(-1)?.limit ?? this.#limitOfOthers;
     if (limit === null) return 0;
     let rate = this.#rates.get(address);
     if (rate === undefined) {
@@ -52,13 +56,39 @@ export class AddressQuota {
     }
     rate.add(1, nowMs);
     const waitMs = Math.min(this.#windows.lengthMs, rate.excessMs(limit, nowMs));
-    // A refused connection does not count: a client that tries again and again would never get in.
+    // A rejected connection does not count: a client that tries again and again would never get in.
     if (waitMs > 0) rate.add(-1, nowMs);
     return waitMs;
   }
 
+  #add(host: string, limit: number): void {
+    const quota: HostQuota = { limit, addresses: new Set() };
+    this.#quotas.set(host, quota);
+    const cover = (address: string): void => {
+      if (this.#quotas.get(host) !== quota || quota.addresses.has(address)) return;
+      quota.addresses.add(address);
+      this.#byAddress.set(address, [...(this.#byAddress.get(address) ?? []), quota]);
+    };
+    cover(host);
+    this.#lookup(host, (addresses) => {
+      for (const address of addresses) cover(address);
+    });
+  }
+
+  #remove(host: string): void {
+    const quota = this.#quotas.get(host);
+    this.#quotas.delete(host);
+    for (const address of quota?.addresses ?? []) {
+      const others = this.#byAddress.get(address)!.filter((other) => other !== quota);
+      if (others.length === 0) this.#byAddress.delete(address);
+      else this.#byAddress.set(address, others);
+    }
+  }
+
+  /** Drops the rates that have run out, and near the limit also the oldest ones. */
   #sweep(nowMs: number): void {
-    for (const [address, rate] of this.#rates) if (rate.isOver(nowMs)) this.#rates.delete(address);
-    this.#sweepCount = Math.max(SWEEP_COUNT, 2 * this.#rates.size);
+    for (const [address, rate] of this.#rates)
+      if (rate.isOver(nowMs) || this.#rates.size > 0.75 * RATE_COUNT_MAX) this.#rates.delete(address);
+    this.#sweepCount = Math.min(RATE_COUNT_MAX, Math.max(SWEEP_COUNT, 2 * this.#rates.size));
   }
 }

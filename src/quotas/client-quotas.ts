@@ -16,13 +16,24 @@ export interface ClientQuotasOptions {
   readonly lookup: Lookup;
 }
 
+/** All quotas, by `entityKey`. */
+export interface QuotaTable extends ReadonlyMap<string, QuotaImage> {
+  /** The entries that differ from an older version of the table. */
+  changesSince(
+    older: ReadonlyMap<string, QuotaImage>,
+  ): Iterable<readonly [before: QuotaImage | undefined, after: QuotaImage | undefined]>;
+}
+
+/** The largest throttle time that a response can carry. */
+const WAIT_MS_MAX = 2 ** 31 - 1;
+
 /** Limits what passes in a second, such as bytes. */
 export class RateQuota {
   readonly meters: Meters<Rate>;
   readonly #windows: Windows;
   readonly #waitMsMax: number;
 
-  constructor(name: string, windows: Windows, waitMsMax = Number.POSITIVE_INFINITY) {
+  constructor(name: string, windows: Windows, waitMsMax = WAIT_MS_MAX) {
     this.meters = new Meters({
       name,
       newGauge: () => new Rate(windows),
@@ -51,6 +62,12 @@ export class RateQuota {
     const meter = this.meters.of(client, nowMs);
     const { count, lengthMs } = this.#windows;
     return meter === null ? Number.POSITIVE_INFINITY : (meter.limit * (count - 1) * lengthMs) / 1000;
+  }
+
+  /** What the client may still take without waiting; negative while it is above its quota. */
+  remaining(client: QuotaClient, nowMs: number): number {
+    const meter = this.meters.of(client, nowMs);
+    return meter === null ? Number.POSITIVE_INFINITY : meter.gauge.remaining(meter.limit, nowMs);
   }
 }
 
@@ -89,7 +106,7 @@ export class MutationQuota {
     const isRefused = isStrict && gauge.left(limit, nowMs) < 0;
     if (!isRefused) gauge.take(partitionCount, limit, nowMs);
     if (isStrict && !isRefused) return granted;
-    const waitMs = gauge.excessMs(limit, nowMs);
+    const waitMs = Math.min(WAIT_MS_MAX, gauge.excessMs(limit, nowMs));
     if (waitMs > 0) meter.waits.add(waitMs);
     return { isRefused, waitMs };
   }
@@ -104,7 +121,7 @@ export class ClientQuotas {
   readonly request: RateQuota;
   readonly mutations: MutationQuota;
   readonly addresses: AddressQuota;
-  #followed: ReadonlyMap<string, QuotaImage> | null = null;
+  #followed: ReadonlyMap<string, QuotaImage> = new Map();
 
   constructor({ controllerWindows, lookup, windows }: ClientQuotasOptions) {
     this.produce = new RateQuota('producer_byte_rate', windows);
@@ -114,13 +131,15 @@ export class ClientQuotas {
     this.addresses = new AddressQuota(windows, lookup);
   }
 
-  /** Called with each new image of the metadata. */
-  follow(quotas: ReadonlyMap<string, QuotaImage>): void {
+  /** Called with each new image of the metadata. Only the entities that have changed are looked at. */
+  follow(quotas: QuotaTable): void {
     if (quotas === this.#followed) return;
+    for (const [before, after] of quotas.changesSince(this.#followed)) {
+      const quota = after ?? { entity: before!.entity, values: new Map() };
+      for (const { meters } of [this.produce, this.fetch, this.request, this.mutations]) meters.update(quota);
+      this.addresses.update(quota);
+    }
     this.#followed = quotas;
-    const all = [...quotas.values()];
-    for (const { meters } of [this.produce, this.fetch, this.request, this.mutations]) meters.follow(all);
-    this.addresses.follow(all);
-    this.isActive = all.length > 0;
+    this.isActive = quotas.size > 0;
   }
 }

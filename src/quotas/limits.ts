@@ -34,18 +34,29 @@ const nameOf = (part: Part, own: string): string | null | undefined =>
 
 export class Limits {
   readonly #byKey = new Map<string, number>();
+  readonly #name: string;
+  /** The number of quotas on each level. */
+  readonly #counts = new Map<string, number>();
   /** Those with a quota at all: most clusters use one or two. */
-  readonly #levels: typeof levels;
+  #levels: typeof levels = [];
 
   constructor(quotas: Iterable<QuotaImage>, name: string) {
-    const used = new Set<string>();
-    for (const { entity, values } of quotas) {
-      const perSecond = values.get(name);
-      if (perSecond === undefined || entity.ip !== undefined) continue;
-      this.#byKey.set(entityKey(entity), perSecond);
-      used.add(`${partOf(entity.user)} ${partOf(entity['client-id'])}`);
-    }
-    this.#levels = levels.filter(([user, clientId]) => used.has(`${user} ${clientId}`));
+    this.#name = name;
+    for (const quota of quotas) this.update(quota);
+  }
+
+  /** Replaces the quota of one entity. */
+  update({ entity, values }: QuotaImage): void {
+    if (entity.ip !== undefined) return;
+    const key = entityKey(entity);
+    const perSecond = values.get(this.#name);
+    const sizeBefore = this.#byKey.size;
+    if (perSecond === undefined) this.#byKey.delete(key);
+    else this.#byKey.set(key, perSecond);
+    if (this.#byKey.size === sizeBefore) return;
+    const level = `${partOf(entity.user)} ${partOf(entity['client-id'])}`;
+    this.#counts.set(level, (this.#counts.get(level) ?? 0) + this.#byKey.size - sizeBefore);
+    this.#levels = levels.filter(([user, clientId]) => (this.#counts.get(`${user} ${clientId}`) ?? 0) > 0);
   }
 
   get isEmpty(): boolean {

@@ -5,6 +5,7 @@ import { Limits, type QuotaClient } from './limits';
 export interface Meter<Gauge> extends QuotaClient {
   readonly gauge: Gauge;
   limit: number;
+  usedAtMs: number;
   readonly waits: Waits;
 }
 
@@ -37,12 +38,18 @@ export interface MeterKind<Gauge> {
 
 /** Below this number, clients that have gone are kept for the metrics. */
 const KEPT_COUNT = 1_000;
+/** Limit on the meters of one kind of quota. Clients choose their ids, and an id may have 32,767 characters. */
+export const METERS_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Approximate memory. Each name is stored twice, and a character may take two bytes. */
+const sizeOf = ({ clientId, user }: QuotaClient): number => 1_024 + 4 * (clientId.length + user.length);
 
 export class Meters<Gauge> {
   readonly #kind: MeterKind<Gauge>;
-  #limits: Limits;
+  readonly #limits: Limits;
   readonly #meters = new Map<string, Meter<Gauge>>();
   #sweepCount = KEPT_COUNT;
+  #sizeBytes = 0;
 
   constructor(kind: MeterKind<Gauge>) {
     this.#kind = kind;
@@ -58,9 +65,11 @@ export class Meters<Gauge> {
     for (const meter of this.#meters.values()) if (this.#limits.find(meter) !== null) yield meter;
   }
 
-  follow(quotas: Iterable<QuotaImage>): void {
-    this.#limits = new Limits(quotas, this.#kind.name);
-    if (this.isEmpty) this.#meters.clear();
+  update(quota: QuotaImage): void {
+    this.#limits.update(quota);
+    if (!this.isEmpty) return;
+    this.#meters.clear();
+    this.#sizeBytes = 0;
   }
 
   /** null: the client has no limit. */
@@ -72,18 +81,34 @@ export class Meters<Gauge> {
     const key = entityKey({ user, 'client-id': clientId });
     let meter = this.#meters.get(key);
     if (meter === undefined) {
-      if (this.#meters.size >= this.#sweepCount) this.#sweep(nowMs);
-      meter = { user, clientId, gauge: this.#kind.newGauge(), limit: perSecond, waits: new Waits() };
+      this.#sizeBytes += sizeOf(limit);
+      if (this.#meters.size >= this.#sweepCount || this.#sizeBytes > METERS_SIZE_BYTES_MAX)
+        this.#sweep(nowMs);
+      const gauge = this.#kind.newGauge();
+      meter = { user, clientId, gauge, limit: perSecond, usedAtMs: nowMs, waits: new Waits() };
       this.#meters.set(key, meter);
     }
     meter.limit = perSecond;
+    meter.usedAtMs = nowMs;
     return meter;
   }
 
-  /** Names are chosen by clients: without it, each new one would take memory for ever. */
+  /** Drops the meters that have run out, and then the least recently used ones, down to 3/4 of the limit. */
   #sweep(nowMs: number): void {
-    for (const [key, { gauge }] of this.#meters)
-      if (this.#kind.isOver(gauge, nowMs)) this.#meters.delete(key);
+    for (const [key, meter] of this.#meters)
+      if (this.#kind.isOver(meter.gauge, nowMs)) this.#drop(key, meter);
+    const sizeBytesMax = 0.75 * METERS_SIZE_BYTES_MAX;
+    if (this.#sizeBytes > sizeBytesMax) {
+      for (const [key, meter] of [...this.#meters].sort(
+        ([, one], [, other]) => one.usedAtMs - other.usedAtMs,
+      ))
+        if (this.#sizeBytes > sizeBytesMax) this.#drop(key, meter);
+    }
     this.#sweepCount = Math.max(KEPT_COUNT, 2 * this.#meters.size);
+  }
+
+  #drop(key: string, meter: Meter<Gauge>): void {
+    this.#meters.delete(key);
+    this.#sizeBytes -= sizeOf(meter);
   }
 }

@@ -52,6 +52,11 @@ export class Rate {
     return rate <= limit ? 0 : Math.round(((rate - limit) / limit) * this.#measuredMs(nowMs));
   }
 
+  /** What may still be added before the rate exceeds `limit`; negative if it does. */
+  remaining(limit: number, nowMs: number): number {
+    return ((limit - this.perSecond(nowMs)) * this.#measuredMs(nowMs)) / 1000;
+  }
+
   /** Nothing that was added counts any more. */
   isOver(nowMs: number): boolean {
     const lastMs = this.#samples[this.#present]?.lastMs;

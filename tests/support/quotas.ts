@@ -5,7 +5,8 @@ import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
 } from '../../protocol';
-import { entityOf, namesOf, type QuotaEntity } from '../../src/quotas/entity';
+import { PersistentMap } from '../../src/metadata/persistent-map';
+import { entityKey, entityOf, namesOf, type QuotaEntity, type QuotaImage } from '../../src/quotas/entity';
 import type { SimulatedBroker } from './simulated-broker';
 
 export interface SetQuotas {
@@ -46,4 +47,15 @@ export async function describeQuotas(
     entity: entityOf(entity),
     values: Object.fromEntries(values.map(({ key, value }) => [key, value])),
   }));
+}
+
+/** `base` with these quotas added or replaced. */
+export function quotaTable(
+  all: readonly (readonly [entity: QuotaEntity, name: string, value: number])[],
+  base = PersistentMap.empty<QuotaImage>(),
+): PersistentMap<QuotaImage> {
+  const edit = base.edit();
+  for (const [entity, name, value] of all)
+    edit.set(entityKey(entity), { entity, values: new Map([[name, value]]) });
+  return edit.done();
 }

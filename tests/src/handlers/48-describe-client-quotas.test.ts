@@ -68,3 +68,15 @@ test('a filter that means nothing is refused', async () => {
     '42 A filter for addresses cannot be combined with one for users or client ids.',
   ]);
 });
+
+test("lists the values of an entity in Kafka's order, not in the order in which they were set", async () => {
+  const broker = await startSimulatedBroker();
+  const values = { producer_byte_rate: 1, consumer_byte_rate: 1, request_percentage: 1 };
+  await setQuotas(broker, [{ entity: { user: 'ann' }, values }]);
+  const [found] = (await describeQuotas(broker)) as { values: object }[];
+  expect(Object.keys(found!.values)).toEqual([
+    'consumer_byte_rate',
+    'request_percentage',
+    'producer_byte_rate',
+  ]);
+});

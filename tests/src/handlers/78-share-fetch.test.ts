@@ -1,4 +1,5 @@
 import { ErrorCode } from '../../../protocol';
+import { setQuotas } from '../../support/quotas';
 import { heldTexts, ShareMember, settled, startShareBroker } from '../../support/share-groups';
 import { type SimulatedBroker, servedVersions } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
@@ -42,4 +43,24 @@ test('a session has epochs, and ends with its connection', async () => {
   one.client.close();
   const { responses } = await waiting();
   expect(heldTexts(responses[0]!.partitions[0]!)).toEqual(['0:a*']);
+});
+
+test('above consumer_byte_rate a member is throttled and acquires nothing, even on a new connection', async () => {
+  const member = await ShareMember.join(broker, 'one');
+  await member.fetch(topicId);
+  for (let count = 0; count < 6; count++) await produceTo(broker, 't', batch(['x'.repeat(4_000)]));
+  await setQuotas(broker, [{ entity: { 'client-id': 'memory' }, values: { consumer_byte_rate: 1_000 } }]);
+  const fetch = async (by: ShareMember): Promise<[number, boolean]> => {
+    const { responses, throttleTimeMs } = await by.send(topicId)();
+    return [responses.flatMap(({ partitions }) => partitions.flatMap(heldTexts)).length, throttleTimeMs > 0];
+  };
+  // Ten windows allow 10,000 bytes. The batch that exceeds them is delivered.
+  expect([await fetch(member), await fetch(member)]).toEqual([
+    [2, false],
+    [1, true],
+  ]);
+  expect(await fetch(await ShareMember.connect(broker, 'other'))).toEqual([0, true]);
+  await setQuotas(broker, [{ entity: { 'client-id': 'memory' }, values: { consumer_byte_rate: null } }]);
+  const rest = await (await ShareMember.connect(broker, 'third')).fetch(topicId);
+  expect(rest.acquiredRecords).toEqual([{ firstOffset: 3, lastOffset: 5, deliveryCount: 1 }]);
 });

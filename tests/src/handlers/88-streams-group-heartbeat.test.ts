@@ -6,6 +6,7 @@ import {
 } from '../../../protocol';
 import { startGroupBroker } from '../../support/groups';
 import { elapse } from '../../support/memory-client';
+import { setQuotas } from '../../support/quotas';
 import { type SimulatedBroker, servedVersions } from '../../support/simulated-broker';
 import { joiningStreams } from '../../support/streams-members';
 import { createTopic } from '../../support/topics';
@@ -79,6 +80,17 @@ test('the status says why a topic cannot be created', async () => {
       ),
     },
   ]);
+});
+
+test('internal topics count towards controller_mutation_rate', async () => {
+  const broker = await startGroupBroker(atOnce);
+  await createTopic(broker, 't');
+  await setQuotas(broker, [{ entity: { user: null }, values: { controller_mutation_rate: 0.001 } }]);
+  await beat(broker, 1, joiningStreams('t', 'g'));
+  const { status } = await beat(broker, 1, { ...joiningStreams('t', 'h'), groupId: 'h' });
+  expect(status![0]!.statusDetail).toMatch(/Creation failed: h-counts-changelog \(.*quota.*\)/);
+  const { topicsByName } = broker.broker.services.metadata.image;
+  expect(['g', 'h'].map((id) => topicsByName.has(`${id}-counts-changelog`))).toEqual([true, false]);
 });
 
 test('topologies with internal topics of the broker, or names that no topic can have, are refused', async () => {

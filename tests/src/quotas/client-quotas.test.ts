@@ -1,5 +1,7 @@
 import { ClientQuotas } from '../../../src/quotas/client-quotas';
-import { entityKey, type QuotaEntity } from '../../../src/quotas/entity';
+import type { QuotaEntity } from '../../../src/quotas/entity';
+import { METERS_SIZE_BYTES_MAX } from '../../../src/quotas/meters';
+import { quotaTable } from '../../support/quotas';
 
 const windows = { count: 11, lengthMs: 1000 };
 const addresses: Readonly<Record<string, readonly string[]>> = { 'db.example': ['10.0.0.7', '::7'] };
@@ -10,15 +12,7 @@ function quotasOf(...all: readonly (readonly [entity: QuotaEntity, name: string,
     controllerWindows: windows,
     lookup: (host, done) => done(addresses[host] ?? [host]),
   });
-  const set = (next: typeof all): void =>
-    quotas.follow(
-      new Map(
-        next.map(([entity, name, value]) => [
-          entityKey(entity),
-          { entity, values: new Map([[name, value]]) },
-        ]),
-      ),
-    );
+  const set = (next: typeof all): void => quotas.follow(quotaTable(next));
   set(all);
   return { quotas, set };
 }
@@ -87,4 +81,49 @@ test('clients that have gone take no memory', () => {
   const { quotas } = quotasOf([{ 'client-id': null }, 'consumer_byte_rate', 1000]);
   for (let at = 0; at < 20_000; at++) quotas.fetch.take({ user: 'ann', clientId: String(at) }, 1, at * 100);
   expect([...quotas.fetch.meters.values()].length).toBeLessThan(2_000);
+});
+
+test('one more quota reads only that quota, and resolves only its host', () => {
+  const hosts: string[] = [];
+  const quotas = new ClientQuotas({
+    windows,
+    controllerWindows: windows,
+    lookup: (host) => hosts.push(host),
+  });
+  const before = quotaTable([
+    [{ ip: 'db.example' }, 'connection_creation_rate', 1],
+    [{ user: 'bob' }, 'producer_byte_rate', 1],
+  ]);
+  quotas.follow(before);
+  const reads = [...before.values()].map(({ values }) => jest.spyOn(values, 'get'));
+  quotas.follow(quotaTable([[{ user: 'ann' }, 'producer_byte_rate', 1000]], before));
+  expect(reads.flatMap(({ mock }) => mock.calls)).toEqual([]);
+  expect(hosts).toEqual(['db.example']);
+  expect(quotas.produce.take(ann, 15_000, 0)).toBe(5_000);
+  quotas.follow(before);
+  expect(quotas.produce.take(ann, 15_000, 0)).toBe(0);
+});
+
+test('an address keeps its own quota when that of its host name is removed', () => {
+  const own = [{ ip: '10.0.0.7' }, 'connection_creation_rate', 1] as const;
+  const { quotas, set } = quotasOf(own, [{ ip: 'db.example' }, 'connection_creation_rate', 1]);
+  set([own]);
+  const acceptedCount = (address: string): number =>
+    Array.from({ length: 20 }, () => quotas.addresses.connect(address, 0)).filter((ms) => ms === 0).length;
+  expect([acceptedCount('10.0.0.7'), acceptedCount('::7')]).toEqual([10, 20]);
+});
+
+test('meters of long client ids stay within their limit, and an active client keeps its meter', () => {
+  const { quotas } = quotasOf([{ 'client-id': null }, 'producer_byte_rate', 1000]);
+  quotas.produce.take(ann, 50_000, 0);
+  for (let nowMs = 0; nowMs < 1_000; nowMs++) {
+    quotas.produce.take({ user: 'bob', clientId: String(nowMs).padEnd(10_000) }, 1, nowMs);
+    expect(quotas.produce.take(ann, 0, nowMs)).toBeGreaterThan(0);
+  }
+  expect([...quotas.produce.meters.values()].length).toBeLessThan(METERS_SIZE_BYTES_MAX / 40_000);
+});
+
+test('a throttle time fits into a response', () => {
+  const { quotas } = quotasOf([{ user: 'ann' }, 'producer_byte_rate', 1]);
+  expect(quotas.produce.take(ann, 100_000_000, 0)).toBe(2 ** 31 - 1);
 });

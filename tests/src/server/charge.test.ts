@@ -18,7 +18,7 @@ import {
 } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
 import { decodeAnswer, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
-import { setQuotas } from '../../support/quotas';
+import { quotaTable, setQuotas } from '../../support/quotas';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 import { idempotent, producerId, startServer } from './rig';
@@ -163,7 +163,7 @@ test('requests that came together wait too', async () => {
   const answer = { ...producerId(0), throttleTimeMs: 500 };
   const handler: Handler = { apiKey: 22, handle: () => ({ response: answer }), refuse: () => answer };
   const { connect, quotas, world } = await startServer([handler]);
-  quotas.follow(new Map([['any', { entity: { user: null }, values: new Map([['producer_byte_rate', 1]]) }]]));
+  quotas.follow(quotaTable([[{ user: null }, 'producer_byte_rate', 1]]));
   const client = await connect();
   const requests = [1, 2, 3].flatMap((correlationId) => [
     ...encodeRequest(InitProducerIdRequest, 4, { correlationId, clientId: 'memory' }, idempotent),
