@@ -14,7 +14,7 @@ step gate test-slow 900 jest 'npm run -s test:slow'
 step gate configs 600 suites 'npm run -s differential -- configs --seed 1'
 
 # The clients mostly wait, so they run beside steps whose results do not depend on timing.
-step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java'
+step gate clients 2400 suites 'npm run -s compat -- kafkajs kcat librdkafka franz-go java prometheus'
 overlap clients bench
 step gate package 300 one '.ci/package'
 step gate oracle 900 suites 'npm run -s oracle'

@@ -19,6 +19,7 @@ import { kafkajsSuite } from './kafkajs/suite';
 import { kcatSuite } from './kcat/suite';
 import { createdAgainSuite } from './librdkafka/created-again';
 import { librdkafkaSuite } from './librdkafka/suite';
+import { prometheusSuite } from './prometheus/suite';
 import { pyralogSuite } from './pyralog/suite';
 import { runSuites } from './runner';
 import { saramaSuite } from './sarama/suite';
@@ -48,6 +49,7 @@ const suites: readonly Suite[] = [
   executableSuite,
   kafkaToolsSuite,
   telemetrySuite,
+  prometheusSuite,
   securedKafkaToolsSuite,
   securitySuite,
   testingSuite,
