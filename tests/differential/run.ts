@@ -24,6 +24,7 @@ import { compareConfigs } from './configs/run';
 import { type Pair, runScenario } from './interpreter';
 import { apisOf, parseScenario, type Scenario } from './language';
 import { type Broker, NoPeerError, runningKafka, startKafka, startOurs } from './peer';
+import { compareQuotas, QUOTAS_CONFIG } from './quotas';
 import { Report } from './report';
 import { servedBy, untilCoordinators, untilTogether } from './served';
 import { Side } from './side';
@@ -36,6 +37,8 @@ const TRIPLES_MIN = 700;
 const HERE = 'tests/differential';
 /** Selects the random walks with --only. */
 const WALKS = 'walks';
+/** Selects the comparison of `quotas.ts` with --only. */
+const QUOTAS = 'pipelined-quotas';
 const WALK_STEPS = 10_000;
 /**
  * No initial delay, since walks create many groups. No new segment after seven days, since walks write
@@ -93,7 +96,8 @@ function readScenarios(only: readonly string[]): readonly Scenario[] {
     .filter((file) => file.endsWith('.txt'))
     .map((file) => file.slice(0, -4))
     .sort();
-  for (const name of only) if (![...names, WALKS].includes(name)) throw new Error(`no scenario ${name}`);
+  for (const name of only)
+    if (![...names, QUOTAS, WALKS].includes(name)) throw new Error(`no scenario ${name}`);
   return names
     .filter((name) => only.length === 0 || only.includes(name))
     .map((name) => parseScenario(name, readFileSync(join(folder, `${name}.txt`), 'utf8')));
@@ -115,6 +119,11 @@ async function main(): Promise<number> {
           runAll(alike, kafka, ours, report),
         );
       }
+    }
+    if (options.kafka === null && (options.only.length === 0 || options.only.includes(QUOTAS))) {
+      await runWith({ config: [...QUOTAS_CONFIG], nodeCount: 1 }, options, report, (kafka, ours) =>
+        compareQuotas(kafka, ours, report),
+      );
     }
     if (options.only.length === 0 || options.only.includes(WALKS)) {
       const walking = { config: WALK_CONFIG, nodeCount: 1 };
