@@ -86,7 +86,8 @@ class Run {
   constructor({ seed, isTracing = false, plan: changes }: RunOptions) {
     const world = createWorld(seed);
     world.scheduler.tracesBytes = true;
-    const draw = seed < CHANGING_SEED_MIN ? drawPlan : drawChangingPlan;
+    // A plan with nodes of its own is complete: moves drawn for other nodes would not fit it.
+    const draw = seed < CHANGING_SEED_MIN || changes?.nodes !== undefined ? drawPlan : drawChangingPlan;
     const plan = { ...draw(seed, world.random.split()), ...changes };
     this.scene = new Scene(world, plan, new Ledger(), isTracing);
     this.nodes = plan.nodes.map((node) => new SimulatedNode(this.scene, node));
