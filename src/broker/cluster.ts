@@ -8,6 +8,7 @@ import type { BrokerConfig } from '../config/broker-config';
 import {
   type BrokerAddress,
   type ClusterConfig,
+  foundingDelayMs,
   INTER_BROKER_ENDPOINT,
   PEER_LISTENER,
 } from '../config/quorum';
@@ -48,6 +49,8 @@ type Listener = Partial<PeerListener>;
 const WAIT_NOTICE_MS = 3_000;
 /** A single node may name itself by an address that only others can reach, and must start all the same. */
 const BOOTSTRAP_SERVER_WITHIN_MS = 10_000;
+/** The delay is counted in steps, so that a stall of this process does not use it up. */
+const DELAY_STEP_MS = 50;
 const moveWaitMs = { poll: 20, max: 1_000 } as const;
 
 export class BrokerCluster {
@@ -58,6 +61,7 @@ export class BrokerCluster {
   #waitNotice: Timer | null = null;
   /** See `BOOTSTRAP_SERVER_WITHIN_MS`. */
   #patience: Timer | null = null;
+  #delay: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
   #listenerName = '';
@@ -85,6 +89,8 @@ export class BrokerCluster {
         onPeerDown: (peer) => this.#onPeer('onPeerDown', peer),
       },
       clusterId: () => this.#forming?.clusterId ?? null,
+      founding: () => this.#forming?.founding ?? null,
+      onMemberSeen: (nodeId) => this.#forming?.seeMember(nodeId),
       address: () => ({ host: '', port: cluster.isDiallable ? this.#port : 0 }),
     });
   }
@@ -166,8 +172,18 @@ export class BrokerCluster {
       const { clusterId } = joined;
       logger.warn(`cluster.id=${configured} is ignored: the data directory belongs to cluster ${clusterId}`);
     }
+    const delayMs =
+      joined === null
+        ? foundingDelayMs(
+            cluster,
+            config.listeners.length > 0,
+            config.int('offsets.topic.replication.factor'),
+          )
+        : 0;
+    if (delayMs > 0) this.#delayFounding(delayMs);
     return new Promise((fulfil, reject) => {
       this.#forming = new Forming({
+        isDelayed: delayMs > 0,
         peers: this.links,
         isVoter: cluster.isVoter && !cluster.mayBeNewcomer,
         expected:
@@ -187,6 +203,7 @@ export class BrokerCluster {
             this.#waitNotice?.cancel();
             this.links.sayHello();
             logger.info(`${kind === 'found' ? 'Founded' : 'Joined'} cluster ${clusterId}`);
+            if (kind === 'join') this.#warnIfFounderLost(voters);
             fulfil({ clusterId, voters });
           });
         },
@@ -209,6 +226,22 @@ export class BrokerCluster {
     });
   }
 
+  #delayFounding(leftMs: number): void {
+    if (leftMs <= 0) this.#forming!.endDelay();
+    else
+      this.#delay = this.#options.host.monotonic.after(DELAY_STEP_MS, () =>
+        this.#delayFounding(leftMs - DELAY_STEP_MS),
+      );
+  }
+
+  #warnIfFounderLost(firstVoters: Formed['voters']): void {
+    const { nodeId } = this.links.self;
+    if (firstVoters.length !== 1 || firstVoters[0]!.nodeId !== nodeId) return;
+    this.#options.logger.warn(
+      `Node ${nodeId} founded this cluster on an earlier disk. If it was still the only voter, the cluster has no controller until the other nodes are recovered with: pyralog cluster recover DIR --lost ${nodeId}`,
+    );
+  }
+
   /** Only the node at the one bootstrap server founds the cluster: two clusters could have the same id. */
   #askWhoIsAt({ host: name, port }: BrokerAddress): void {
     const { host, logger } = this.#options;
@@ -226,6 +259,7 @@ export class BrokerCluster {
   }
 
   close(): void {
+    this.#delay?.cancel();
     this.#patience?.cancel();
     this.#waitNotice?.cancel();
     this.links.close();
@@ -250,6 +284,13 @@ export class BrokerCluster {
       const contradiction = this.#forming?.contradiction ?? null;
       if (contradiction !== null) {
         logger.warn(`No cluster can be founded: ${contradiction}. The brokers need the same values.`);
+        return this.#wait();
+      }
+      const member = this.#forming?.memberSeen ?? null;
+      if (member !== null) {
+        logger.warn(
+          `Node ${member} belongs to a cluster, so this node founds none. Waiting for a contact in both directions`,
+        );
         return this.#wait();
       }
       const missing = cluster.voters.filter(({ nodeId }) => this.#forming?.missing.includes(nodeId));

@@ -65,7 +65,13 @@ export interface ContactContext {
 }
 
 /** Between attempts to dial. Milliseconds. */
-const retryMs = { first: 50, last: 1_000 } as const;
+const retryMs = {
+  first: 50,
+  /** A node that returns with an empty disk must be dialled before it founds a cluster of its own. */
+  last: 100,
+  /** After a refusal or a failed handshake. */
+  lastObstructed: 1_000,
+} as const;
 const DIAL_TIMEOUT_MS_MIN = 500;
 
 export class Contact implements PeerState, AcceptedLinkEvents {
@@ -101,6 +107,8 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   /** Its address refuses connections: the process is gone. */
   #isRefused = false;
   #failures = 0;
+  /** Something listens at its address, and the last attempt failed there. */
+  #isObstructed = false;
   #retry: Timer | null = null;
   /** The last obstacle that was logged, so that each is logged once. */
   #obstacle: string | null = null;
@@ -228,6 +236,7 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   }
 
   helloAgain(): void {
+    if (this.#in !== null) this.onHelloAgain(this.#in, this.#in.hello);
     const link = this.#out;
     if (link?.state !== 'open') return;
     link.body(FrameKind.hello, 0, '', Buffer.from(JSON.stringify(this.#context.hello(link.number))));
@@ -287,9 +296,9 @@ export class Contact implements PeerState, AcceptedLinkEvents {
 
   // Links.
 
-  /** Another living broker has this node id, so `hello` comes from a misconfigured one. */
-  isTakenFrom(hello: Hello): boolean {
-    return this.#in !== null && this.isHeard && this.identity.incarnation !== hello.incarnation;
+  /** Another living process has this node id, so `other` is misconfigured, or runs on a copy of its disk. */
+  isTakenFrom(other: PeerIdentity): boolean {
+    return this.#in !== null && this.isHeard && this.identity.bootId !== other.bootId;
   }
 
   /** Takes a link whose hello has no conflict; null when the same process has opened a newer link. */
@@ -411,14 +420,16 @@ export class Contact implements PeerState, AcceptedLinkEvents {
   #obstacleIn(answer: HelloAnswer): string | null {
     if (answer.refused !== null) return `Refused by ${this.#name}: ${answer.refused}`;
     if (answer.nodeId !== this.nodeId) return `At the address of ${this.#name} is node ${answer.nodeId}`;
-    const isOther = this.#in !== null && this.isHeard && this.identity.incarnation !== answer.incarnation;
-    return isOther ? `At the address of ${this.#name} is another broker with this id than in contact` : null;
+    return this.isTakenFrom(answer)
+      ? `At the address of ${this.#name} is another broker with this id than in contact`
+      : null;
   }
 
   #onDialledClosed(link: DialledLink, error: Error | null): void {
     if (link === this.#route?.attempt) return this.#route.fail(error?.message ?? 'the connection was closed');
     if (link !== this.#out) return;
     this.#out = null;
+    this.#isObstructed = !isAbsence(error) && this.#dialTicks <= this.#dialTicksMax;
     const attempt = this.#route?.stop();
     if (attempt?.state === 'greeting') {
       // The peer closes the old link as soon as it accepts the new one.
@@ -450,7 +461,8 @@ export class Contact implements PeerState, AcceptedLinkEvents {
       return;
     }
     const { monotonic, random } = this.#context.host;
-    const delayMs = Math.min(retryMs.last, retryMs.first * 2 ** (this.#failures - 2));
+    const delayMsMax = this.#isObstructed ? retryMs.lastObstructed : retryMs.last;
+    const delayMs = Math.min(delayMsMax, retryMs.first * 2 ** (this.#failures - 2));
     this.#retry = monotonic.after(delayMs / 2 + random.below(delayMs / 2), () => {
       this.#retry = null;
       if (this.#out === null) this.#dial();
@@ -569,6 +581,18 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     this.#context.logger.warn(message);
   }
 }
+
+const ABSENCE_CODES: readonly unknown[] = [
+  'ECONNREFUSED',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+];
+
+/** No process is at the address. */
+const isAbsence = (error: Error | null): boolean =>
+  ABSENCE_CODES.includes((error as { code?: string } | null)?.code);
 
 /** True for errors worth logging: all but a connection that ended. */
 function isFault(error: Error | null): error is Error {

@@ -58,7 +58,7 @@ export function formationStep(
   const wanted = new Set(seen.flatMap(({ wantedClusterId: id }) => (id === undefined ? [] : [id])));
   if (!self.isVoter || voters.length !== expected.count || !isAgreed || wanted.size > 1)
     return { kind: 'wait', voters };
-  return { kind: 'found', clusterId: [...wanted][0] ?? clusterIdOf(voters), voters };
+  return { kind: 'found', clusterId: [...wanted][0] ?? foundingOf(voters), voters };
 }
 
 /**
@@ -88,8 +88,11 @@ const describe = ({ nodeIds, count }: ExpectedVoters): string =>
 const textOf = (voters: readonly ReplicaId[]): string =>
   voters.map(({ nodeId, incarnation }) => `${nodeId}/${incarnation}`).join();
 
-/** The XOR of random UUIDs is as random as one; encoded in Kafka's form of 22 characters. */
-function clusterIdOf(voters: readonly ReplicaId[]): string {
+/**
+ * Identifies a cluster by the disks of its first voters, which no setting can imitate. It is also the default
+ * cluster id. The XOR of random UUIDs is as random as one; encoded in Kafka's form of 22 characters.
+ */
+export function foundingOf(voters: readonly ReplicaId[]): string {
   const id = Buffer.alloc(16);
   for (const { incarnation } of voters) {
     const bytes = Buffer.from(incarnation.replaceAll('-', ''), 'hex');

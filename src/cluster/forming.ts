@@ -9,6 +9,7 @@ import {
   type FormationStep,
   type FormationView,
   formationStep,
+  foundingOf,
 } from './formation';
 import { LinkFormatError } from './frame-reader';
 import type { PeerIdentity, Peers } from './types';
@@ -23,6 +24,8 @@ export interface FormingOptions {
   readonly expected: ExpectedVoters;
   /** From `cluster.id`; null: any. */
   readonly wantedClusterId?: string | null;
+  /** No cluster is founded before `endDelay`. */
+  readonly isDelayed?: boolean;
   /** The decision of an earlier process with this directory; null: none yet. */
   readonly joined: { readonly clusterId: string; readonly voters: readonly ReplicaId[] } | null;
   /** Stores the decision and calls `kept` when it is durable; only then the other brokers learn of it. */
@@ -34,12 +37,15 @@ export class Forming {
   #own: FormationView;
   readonly #others = new Map<number, FormationView>();
   #isDecided: boolean;
+  #isDelayed: boolean;
+  #memberSeen: number | null = null;
 
   constructor(options: FormingOptions) {
     const { peers, isVoter, joined } = options;
     const { nodeId, incarnation } = peers.self;
     this.#options = options;
     this.#isDecided = joined !== null;
+    this.#isDelayed = options.isDelayed ?? false;
     this.#own = {
       nodeId,
       incarnation,
@@ -56,6 +62,26 @@ export class Forming {
   /** null before the decision. */
   get clusterId(): string | null {
     return this.#own.clusterId;
+  }
+
+  /** See `foundingOf`; null before the decision. */
+  get founding(): string | null {
+    return this.#own.clusterId === null ? null : foundingOf(this.#own.voters);
+  }
+
+  /** A node that has a cluster and has dialled this one before its decision; null if none has. */
+  get memberSeen(): number | null {
+    return this.#memberSeen;
+  }
+
+  /** This node will join the cluster of that one, and found none, however long their contact takes. */
+  seeMember(nodeId: number): void {
+    this.#memberSeen = nodeId;
+  }
+
+  endDelay(): void {
+    this.#isDelayed = false;
+    this.#decide();
   }
 
   /** Expected voters that were not seen yet, for the log. */
@@ -93,7 +119,8 @@ export class Forming {
   #decide(): void {
     if (this.#isDecided) return;
     const step = formationStep(this.#own, this.#others.values(), this.#options.expected);
-    if (step.kind === 'wait') {
+    const mayFound = !this.#isDelayed && this.#memberSeen === null;
+    if (step.kind === 'wait' || (step.kind === 'found' && !mayFound)) {
       this.#see(step.voters);
       return;
     }

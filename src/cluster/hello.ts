@@ -21,6 +21,8 @@ export interface Hello extends PeerIdentity {
   readonly formats: readonly [number, number];
   /** null: the node belongs to no cluster yet. */
   readonly clusterId: string | null;
+  /** Tells apart clusters with the same id: see `foundingOf`. Absent without a cluster, and in earlier releases. */
+  readonly founding?: string;
   /**
    * Number of this link among those that the process opened to the receiver; 0: it
    * only asks for the node's identity.
@@ -73,6 +75,7 @@ export function decodeHelloBody(body: Buffer): Hello {
     ...identityIn(fields),
     formats: [wholeNumber(formats[0], 'formats'), wholeNumber(formats[1], 'formats')],
     clusterId: fields.clusterId === null ? null : text(fields.clusterId, 'clusterId'),
+    ...(fields.founding === undefined ? {} : { founding: text(fields.founding, 'founding') }),
     link: wholeNumber(fields.link, 'link'),
     host: text(fields.host, 'host'),
     port: wholeNumber(fields.port, 'port', PORT_MAX),

@@ -32,6 +32,10 @@ export interface PeerLinksOptions {
    * any cluster, to find its own.
    */
   clusterId(): string | null;
+  /** See `Hello`; null while this node belongs to no cluster. */
+  founding?(): string | null;
+  /** While this node belongs to no cluster: a node that belongs to one has dialled it. */
+  onMemberSeen?(nodeId: number): void;
   /** The address at which others dial this node; a host of '' is the address that its links come from. */
   address(): Address;
   /** The network of `host` logs in on every connection, so only configured and registered addresses are dialled. */
@@ -165,6 +169,7 @@ export class PeerLinks implements Peers {
         this.setAddress(nodeId, host, port);
         onFound(nodeId);
       },
+      onRefused: (reason) => this.#options.logger.warn(`Refused by the node at ${host}:${port}: ${reason}`),
     });
     this.#seekers.add(seeker);
   }
@@ -259,10 +264,12 @@ export class PeerLinks implements Peers {
 
   #hello(link: number): Hello {
     const { clusterId, address } = this.#options;
+    const founding = this.#options.founding?.() ?? null;
     return {
       ...this.self,
       formats: this.#formats,
       clusterId: clusterId(),
+      ...(founding === null ? {} : { founding }),
       link,
       ...address(),
     };
@@ -275,6 +282,8 @@ export class PeerLinks implements Peers {
     const refused = isOwn && hello.link === 0 ? null : this.#conflict(hello);
     if (refused === null) {
       this.#refusals.delete(hello.nodeId);
+      if (hello.clusterId !== null && this.#options.clusterId() === null)
+        this.#options.onMemberSeen?.(hello.nodeId);
       return null;
     }
     if (!isOwn && this.#refusals.get(hello.nodeId) !== refused) {
@@ -290,6 +299,12 @@ export class PeerLinks implements Peers {
     const ours = this.#formats;
     if (clusterId !== null && hello.clusterId !== null && clusterId !== hello.clusterId)
       return `node ${hello.nodeId} belongs to cluster ${hello.clusterId}, node ${this.self.nodeId} to ${clusterId}`;
+    const founding = this.#options.founding?.() ?? null;
+    if (founding !== null && (hello.founding ?? founding) !== founding)
+      return (
+        `nodes ${hello.nodeId} and ${this.self.nodeId} belong to two clusters that were both founded with the id ${clusterId}. ` +
+        'If one of them has lost its disk, empty its directory again and start it while the other one runs'
+      );
     if (commonFormat(ours, hello.formats) === null)
       return (
         `node ${hello.nodeId} speaks versions ${hello.formats.join(' to ')} of the link between brokers, ` +

@@ -11,15 +11,20 @@ export interface SeekerOptions {
   readonly at: Address;
   hello(): Hello;
   onFound(nodeId: number): void;
+  /** Called once for each new reason. */
+  onRefused(reason: string): void;
 }
 
 const DIAL_TIMEOUT_MS = 1_000;
-const RETRY_MS = 200;
+/** Short, so that a node with an empty disk is found before it founds a cluster of its own. */
+const RETRY_MS = 100;
+const REFUSED_RETRY_MS = 1_000;
 
 export class Seeker {
   readonly #options: SeekerOptions;
   #link: DialledLink | null = null;
   #retry: Timer | null = null;
+  #refusal: string | null = null;
 
   constructor(options: SeekerOptions) {
     this.#options = options;
@@ -32,7 +37,7 @@ export class Seeker {
   }
 
   #dial(): void {
-    const { at, hello, host, onFound } = this.#options;
+    const { at, hello, host, onFound, onRefused } = this.#options;
     this.#link = new DialledLink({
       host,
       at: { ...at, timeoutMs: DIAL_TIMEOUT_MS },
@@ -42,14 +47,16 @@ export class Seeker {
       traffic: new LinkTraffic(),
       onAnswer: (link, answer) => {
         link.close();
-        if (answer.refused === null) onFound(answer.nodeId);
-        else this.#again();
+        if (answer.refused === null) return onFound(answer.nodeId);
+        if (answer.refused !== this.#refusal) onRefused(answer.refused);
+        this.#refusal = answer.refused;
+        this.#again(REFUSED_RETRY_MS);
       },
-      onClosed: () => this.#again(),
+      onClosed: () => this.#again(RETRY_MS),
     });
   }
 
-  #again(): void {
-    this.#retry = this.#options.host.monotonic.after(RETRY_MS, () => this.#dial());
+  #again(delayMs: number): void {
+    this.#retry = this.#options.host.monotonic.after(delayMs, () => this.#dial());
   }
 }

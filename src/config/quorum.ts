@@ -61,6 +61,23 @@ export const isAlone = (cluster: ClusterConfig | null): boolean =>
     !cluster.mayBeNewcomer &&
     cluster.voters.length + cluster.bootstrapServers.length === 1);
 
+/**
+ * How long an empty voter waits before it founds a cluster. It may have lost its disk, and learns of the nodes
+ * that its configuration does not name only when they dial it.
+ *
+ * @param offsetsReplicas  `offsets.topic.replication.factor`, which Kafka requires to be 1 on a lone broker.
+ */
+export function foundingDelayMs(cluster: ClusterConfig, isBroker: boolean, offsetsReplicas: number): number {
+  const { bootstrapServers, isVoter, voters } = cluster;
+  if (!isVoter) return 0;
+  if (!isBroker) return 1_000;
+  if ((voters.length || bootstrapServers.length) > 1) return 0;
+  // The settings of single-node containers and of Kafka's sample file have both signs of a lone broker.
+  const isLocalQuorum = voters.length === 1 || bootstrapServers[0]!.host === 'localhost';
+  if (isLocalQuorum && offsetsReplicas === 1) return 0;
+  return isLocalQuorum || offsetsReplicas === 1 ? 300 : 1_000;
+}
+
 export interface ParsedCluster {
   /** null if no other broker is configured. */
   readonly cluster: ClusterConfig | null;

@@ -1,7 +1,7 @@
 /**
  * Decides what a stored log is to the metadata. A log with records is deleted only on proof that it is
  * obsolete; any other that the metadata does not assign to its broker is a stray
- * (docs/cluster-changes.md).
+ * (docs/decisions/0023-identity-and-stray-logs.md).
  */
 import type { HardState, StoredLog } from '../../storage';
 import type { DeletedTopics } from './deleted-topics';

@@ -43,3 +43,41 @@ test('a single node that cannot reach its own address starts, and says what it h
   await cluster.start();
   expect([founders(cluster), gaveUp(cluster)]).toEqual([[1], true]);
 });
+
+describe('a founder with an empty disk and a fixed cluster.id', () => {
+  const config = { 'cluster.id': 'AAAAAAAAAAAAAAAAAAAAAQ' };
+  const launch = (cluster: ClusterWorld, nodeId: number) => cluster.launch(nodeId, config).catch(() => {});
+  const founded = async (): Promise<ClusterWorld> => {
+    const cluster = world('10.0.0.1:9093', [1, 2]);
+    await cluster.until(Promise.all([launch(cluster, 1), launch(cluster, 2)]));
+    cluster.wipe(1);
+    return cluster;
+  };
+
+  test('joins the nodes that are running', async () => {
+    const cluster = await founded();
+    await cluster.pass(3_000);
+    void launch(cluster, 1);
+    await cluster.pass(2_000);
+    expect(cluster.node(1).lines.join()).toMatch(/Joined cluster.*pyralog cluster recover DIR --lost 1/);
+  });
+
+  test('is refused by the nodes that start after it has founded again', async () => {
+    const cluster = await founded();
+    cluster.crash(2);
+    await cluster.until(launch(cluster, 1));
+    void launch(cluster, 2);
+    await cluster.pass(1_000);
+    for (const nodeId of [1, 2])
+      expect(cluster.node(nodeId).lines.join()).toContain('belong to two clusters');
+  });
+});
+
+test.each([
+  ['controller.quorum.voters', '1@10.0.0.1:9093'],
+  ['controller.quorum.bootstrap.servers', 'localhost:9093'],
+])('a lone broker with %s=%s founds its cluster without a delay', async (key, value) => {
+  const cluster = world('', [1]);
+  await cluster.until(cluster.launch(1, { [key]: value, 'offsets.topic.replication.factor': '1' }));
+  expect(cluster.world.scheduler.nowMs).toBeLessThan(200);
+});

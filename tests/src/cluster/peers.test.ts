@@ -402,6 +402,17 @@ test('a second node with the same id is refused for as long as the first one liv
 `);
 });
 
+test('a second process on a copy of the disk is refused, and does not displace the first', () => {
+  const cluster = new Cluster(7, [1, 2]);
+  cluster.advance(100);
+  const { events } = cluster.nodes[0]!;
+  events.length = 0;
+  const clone = new LinkedNode(cluster, 2, () => ({}), '10.0.0.99');
+  cluster.advance(2_000);
+  expect(events).toEqual(['warn Refusing a link from node 2: another broker with node.id=2 is in contact']);
+  expect(clone.events.join()).toContain('Refused by node 1');
+});
+
 test('a link with too many unsent bytes breaks, and whenRoom reports when there is room', () => {
   const cluster = new Cluster(8, [1, 2]);
   const [one, two] = cluster.nodes;
