@@ -20,7 +20,7 @@ alter.log.dirs.replication.quota.window.num Samples kept for the rate of moves b
 alter.log.dirs.replication.quota.window.size.seconds Length of a sample of the rate of moves between log directories.
 as.version Older release of Kafka whose API versions and features clients meet: 2.8, 3.9, 4.1 or 4.3. Without it the newest.
 authentication.pending.bytes Memory of all connections that have not authenticated; above it the oldest are closed.
-authentication.timeout.ms Time in which a connection to a SASL listener must authenticate.
+authentication.timeout.ms Time in which a connection must complete its TLS handshake and SASL authentication.
 authorizer.class.name Class that decides who may do what; empty for no checks.
 auto.create.topics.enable Whether a topic comes into being when a client asks for it by name.
 auto.leader.rebalance.enable Whether leadership goes back to preferred replicas by itself.

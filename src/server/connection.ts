@@ -62,6 +62,8 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
   #isCloseLogged = false;
   /** Counts towards the limits of unauthenticated connections. */
   #isPending: boolean;
+  /** No data has arrived on a TLS listener. Where TLS is optional, data may arrive without a handshake. */
+  #awaitsTls: boolean;
   /** Only authentication requests have arrived: the next frame may be a hello. */
   #mayBeBroker = true;
   /** Takes over the stream if the client is another broker of the cluster. */
@@ -82,6 +84,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     this.#inbox = new Inbox(context, info.session, (frame) => this.#divert(frame));
     this.#outbox = new Outbox(stream, context.counters, this);
     this.#budget = new TurnBudget(context.host, () => this.begin());
+    this.#awaitsTls = info.securityProtocol === 'SSL';
     this.#isPending = !this.isAuthenticated;
     this.lastActiveMs = context.host.monotonic.nowMs();
   }
@@ -91,8 +94,9 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     return this.#outbox.count === 0 && (this.#inbox.count === 0 || this.#outbox.unsentSizeBytes > 0);
   }
 
+  /** False before the end of the TLS handshake too. */
   get isAuthenticated(): boolean {
-    return isAuthenticated(this.info.session);
+    return isAuthenticated(this.info.session) && !(this.#awaitsTls && this.#stream.hasTls === false);
   }
 
   get memorySizeBytes(): number {
@@ -117,6 +121,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     if (this.#isClosed || this.#isCut || this.#inbox.invalidFrame !== null) return;
     try {
       this.touch();
+      this.#awaitsTls = false;
       this.#inbox.advance(sizeBytes);
       this.#fillInbox();
       this.#startRequests();
@@ -252,6 +257,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
   #start(slot: Slot): void {
     slot.startedUs = elapsedUs(slot, this.lastActiveMs);
     const { sasl } = this.info.session;
+    const isCharged = !this.#isPending || this.isAuthenticated;
     try {
       if (sasl?.takesBareTokens === true) return this.#takeToken(slot, sasl);
       slot.request = this.#context.dispatcher.start(slot.frame!, this.info);
@@ -267,7 +273,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
     this.#budget.spend(slot.handledUs - slot.startedUs);
     this.#outbox.add(slot);
-    const throttleTimeMs = this.#context.quotas.isActive && !this.#isPending ? this.#charge(slot) : 0;
+    const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
     if (!(response instanceof Promise)) return this.#finish(slot, response, throttleTimeMs);
     const finished = response.then(
       (value) => {

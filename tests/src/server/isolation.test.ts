@@ -5,6 +5,7 @@ import { apiVersions } from '../../../src/handlers/18-api-versions';
 import { saslAuthenticate } from '../../../src/handlers/36-sasl-authenticate';
 import type { Handler } from '../../../src/handlers/handler';
 import { type ClientSession, openSession, type SaslDialogue } from '../../../src/security/listeners/session';
+import { certificatePath } from '../../support/certificates';
 import { elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
 import { logIn, plainListener } from '../../support/sasl';
 import { cluster, idempotent, producerId, type Rig, scripted, startServer } from './rig';
@@ -165,6 +166,18 @@ describe('unauthenticated connections', () => {
     expect(rig.lines).toEqual([
       expect.stringMatching(/not authenticated within authentication.timeout.ms=1000$/),
     ]);
+  });
+
+  test('include those that have not completed their TLS handshake', async () => {
+    const { accept, world } = await startServer(handlers, {
+      listeners: 'SSL://:9092',
+      'ssl.keystore.location': certificatePath('broker'),
+      'authentication.timeout.ms': '1000',
+    });
+    const [stalled, secured] = [accept(), accept()];
+    secured.hasTls = true;
+    await elapse(world, 1_100, 50);
+    expect([stalled.isDestroyed, secured.isDestroyed]).toEqual([true, false]);
   });
 
   test('share authentication.pending.bytes, and the oldest make room for new ones', async () => {

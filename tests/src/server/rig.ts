@@ -1,4 +1,5 @@
 /** A server with handlers that the test finishes itself. */
+import { readFileSync } from 'node:fs';
 import { clientQuotas } from '../../../src/broker/quotas';
 import { defaultBrokerConfig, LiveBrokerConfig } from '../../../src/config/broker-config';
 import type { BrokerServices, Handled, Handler } from '../../../src/handlers/handler';
@@ -53,6 +54,7 @@ export class UnreadStream implements Stream {
   readonly localAddress = '192.0.2.2';
   readonly localPort = port;
   readonly peerCertificate = null;
+  hasTls = false;
   isDestroyed = false;
   #isPaused = false;
   readonly #handler: StreamHandler;
@@ -126,7 +128,8 @@ export async function startServer(
     accept = accepting;
     machine.host.network.listen(at, accepting, done);
   };
-  const host = { ...machine.host, network: { ...machine.host.network, listen } };
+  const files = { ...machine.host.files, read: (path: string) => readFileSync(path) };
+  const host = { ...machine.host, files, network: { ...machine.host.network, listen } };
   const security = new ListenerSecurity({ config, host, logger, credentialOf: () => undefined });
   if (sessionOf !== undefined) security.sessionsOf = () => sessionOf;
   const quotas = clientQuotas(config, host);
