@@ -5,12 +5,15 @@
  */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
-import { withDirectory } from './directory';
+import { dirname, join, resolve, sep } from 'node:path';
+import { DirectoryLockedError, lockDirectory } from '../host/node/directory-lock';
+import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
 import { type VerifyReport, verifyReport } from './verify';
 
 const ATTEMPTS_MAX = 20;
+/** What an interrupted backup of this or an earlier release leaves in its unfinished directory. */
+const OWN_NAMES = /^(copy|lock|logs|manifest|identity|cluster|journals|journal-\d+)$/;
 /** Times of files are coarse: one that changed this recently may change again without a new time. */
 const SETTLED_MS = 2_000;
 
@@ -23,14 +26,35 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if ((await ifThere(stat(join(from, 'identity')))) === null)
     throw new RescueError(`${from} is no data directory`);
   const unfinished = `${resolve(to)}.unfinished`;
-  for (const taken of [to, unfinished])
-    if ((await ifThere(stat(taken))) !== null) throw new RescueError(`${taken} exists already`);
-  await mkdir(join(unfinished, 'logs'), { recursive: true });
+  if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} exists already`);
+  if (`${resolve(from)}${sep}`.startsWith(`${unfinished}${sep}`))
+    throw new RescueError(`${unfinished} is needed for the copy, and is the directory to be copied`);
+  await mkdir(unfinished, { recursive: true });
+  // The lock tells a backup that is running from one that was interrupted.
+  const lock = await lockDirectory(unfinished).catch((error: Error) => {
+    if (error instanceof DirectoryLockedError)
+      throw new RescueError(`Another backup is writing ${unfinished}`);
+    throw error;
+  });
   try {
-    const report = await copyUntilWhole(from, unfinished);
-    for (const name of [...(await readdir(unfinished, { recursive: true })), ''])
-      await ifThere(sync(join(unfinished, name)));
-    await rename(unfinished, to);
+    const foreign = (await readdir(unfinished)).find((name) => !OWN_NAMES.test(name));
+    if (foreign !== undefined)
+      throw new RescueError(`${unfinished} exists already, and has ${foreign}, which no backup has written`);
+    return await copyThrough(from, unfinished, to);
+  } finally {
+    lock.release();
+  }
+}
+
+async function copyThrough(from: string, unfinished: string, to: string): Promise<VerifyReport> {
+  const staging = join(unfinished, 'copy');
+  try {
+    await rm(staging, { recursive: true, force: true });
+    await mkdir(join(staging, 'logs'), { recursive: true });
+    const report = await copyUntilWhole(from, staging);
+    for (const name of [...(await readdir(staging, { recursive: true })), ''])
+      await ifThere(sync(join(staging, name)));
+    await rename(staging, to);
     await sync(dirname(unfinished));
     return report;
   } finally {
@@ -46,11 +70,28 @@ async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     if (!(await copyJournal(from, to))) continue;
     await copySegments(from, to, copied);
-    const report = await withDirectory(to, verifyReport);
+    const report = await withDirectory(to, async (opened) => {
+      const verified = await verifyReport(opened);
+      if (verified.isWhole) await removeUnusedSegments(opened);
+      return verified;
+    });
     if (report.isWhole) return report;
     reason = `${report.damages[0]!.log ?? 'its journal'} is damaged, or changes too fast`;
   }
   throw new RescueError(`No whole copy of ${from} in ${ATTEMPTS_MAX} attempts: ${reason}`);
+}
+
+/** Retention or compaction has deleted these files since they were copied. */
+async function removeUnusedSegments({ directory, inspection }: OpenedDirectory): Promise<void> {
+  const used = new Set(
+    inspection.logs.flatMap(({ segments }) =>
+      segments.flatMap(({ dataPath, rowsPath }) => [dataPath, rowsPath]),
+    ),
+  );
+  for (const log of await readdir(join(directory, 'logs'))) {
+    const paths = (await readdir(join(directory, 'logs', log))).map((file) => `logs/${log}/${file}`);
+    for (const path of paths) if (!used.has(path)) await rm(join(directory, path));
+  }
 }
 
 /** False if a checkpoint came meanwhile: journal files may have been used again. */

@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backUp } from '../../../src/data-dir/backup';
 import { Broker } from '../../../src/embedded';
+import { lockDirectory } from '../../../src/host/node/directory-lock';
 import { numbersBelow, readNumbers, writeNumbers } from '../../support/numbered-records';
 
 const config = { 'journal.file.bytes': 1 << 20, 'offsets.topic.num.partitions': 1 };
@@ -45,4 +46,20 @@ test('a damaged directory gives no copy', async () => {
   for (const log of readdirSync(join(data, 'logs'))) rmSync(join(data, 'logs', log), { recursive: true });
   await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('__cluster_metadata-0 is damaged');
   expect(readdirSync(folder)).toEqual(['data']);
+});
+
+test('a backup replaces what an interrupted one left, and keeps no segment that no log uses', async () => {
+  const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+  await (await Broker.start({ config, storage: { directory: data } })).stop();
+  const deleted = join('logs', readdirSync(join(data, 'logs'))[0]!, '0000009999.data');
+  writeFileSync(join(data, deleted), 'deleted by retention');
+  mkdirSync(join(`${copy}.unfinished`, 'copy', 'logs'), { recursive: true });
+  writeFileSync(join(`${copy}.unfinished`, 'notes.txt'), '');
+  await expect(backUp(data, copy)).rejects.toThrow('has notes.txt, which no backup has written');
+  rmSync(join(`${copy}.unfinished`, 'notes.txt'));
+  const running = await lockDirectory(`${copy}.unfinished`);
+  await expect(backUp(data, copy)).rejects.toThrow('Another backup is writing');
+  running.release();
+  expect((await backUp(data, copy)).isWhole).toBe(true);
+  expect([readdirSync(folder), existsSync(join(copy, deleted))]).toEqual([['copy', 'data'], false]);
 });
