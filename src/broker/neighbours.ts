@@ -19,14 +19,16 @@ import type { Logger } from '../telemetry/logger';
 import type { BrokerCluster } from './cluster';
 import type { HostedTopics } from './hosted-topics';
 import { Balancer } from './moves/balancer';
+import { FreeSpace } from './moves/free-space';
 import { Leaderships } from './moves/leaderships';
+import { returnPermits } from './moves/permit-return';
 import { Settlements } from './moves/settlements';
 import { Throttle } from './moves/throttle';
 import { Transfers } from './moves/transfers';
 
 export interface NeighboursOptions {
   readonly cluster: BrokerCluster;
-  readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
+  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly registry: PartitionRegistry;
@@ -55,6 +57,7 @@ export class Neighbours {
   readonly link: MetadataLink;
   readonly settlements: Settlements;
   readonly throttle: Throttle;
+  readonly freeSpace: FreeSpace;
   readonly balancer: Balancer;
   readonly #options: NeighboursOptions;
   readonly #sessions: BrokerSessions;
@@ -102,7 +105,16 @@ export class Neighbours {
       reportsMax: options.replicasPerTurn,
     });
     this.throttle = new Throttle({ config, clock: host.monotonic, registry, metadata });
+    this.freeSpace = new FreeSpace({
+      host,
+      peers,
+      logger: options.logger,
+      registry,
+      metadata,
+      next: (key, nodeId, read) => this.throttle.take(key, nodeId, read),
+    });
     this.balancer = new Balancer({
+      freeSpace: this.freeSpace,
       config,
       clock: host.monotonic,
       logger: options.logger,
@@ -212,8 +224,16 @@ export class Neighbours {
     const own = this.#registration;
     this.#registration = null;
     if (own === null) return;
-    // A replica that goes on alone and then stops would keep the other one waiting.
-    this.settlements.close();
+    const { cluster, host, logger, metadata } = this.#options;
+    const { settlements } = this;
+    settlements.beginLeaving();
+    await new Promise<void>((resolve) =>
+      returnPermits(
+        { clock: host.monotonic, peers: cluster.links, logger, metadata: metadata(), settlements },
+        resolve,
+      ),
+    );
+    settlements.close();
     await new Promise<void>((fulfil) => this.#leaderships.handOver(FAREWELL_MS_MAX, fulfil));
     await new Promise<void>((fulfil) => {
       const { id: brokerId, incarnation } = own;
@@ -225,6 +245,7 @@ export class Neighbours {
     this.#foundersTimeout?.cancel();
     this.#sessions.close();
     this.settlements.close();
+    this.freeSpace.close();
     this.throttle.close();
     this.balancer.close();
     this.#leaderships.close();

@@ -150,7 +150,7 @@ export class BrokerParts {
       },
       confirmTarget: (partition, done) =>
         this.#neighbours === null ? done(false) : this.#neighbours.confirmTarget(partition, done),
-      pace: (key, nodeId, read) => this.#neighbours!.throttle.take(key, nodeId, read),
+      pace: (key, nodeId, read) => this.#neighbours!.freeSpace.take(key, nodeId, read),
       replicasPerTurn,
     });
     this.#cluster?.listen(this.#registry.peerListener);

@@ -3,6 +3,7 @@
  * metadata, so the next controller goes on where this one stops.
  */
 import { ErrorCode } from '../../../protocol';
+import type { DiskSpace } from '../../../storage';
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
@@ -13,6 +14,7 @@ import { isMoving, targetOf } from '../../metadata/transitions';
 import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Logger } from '../../telemetry/logger';
+import type { FreeSpace } from './free-space';
 import { type Usage, UsageSurvey } from './usage';
 
 export interface BalancerOptions {
@@ -20,6 +22,7 @@ export interface BalancerOptions {
   readonly clock: MonotonicClock;
   readonly logger: Logger;
   readonly peers: Peers;
+  readonly freeSpace: Pick<FreeSpace, 'measure'>;
   readonly registry: Pick<PartitionRegistry, 'all'>;
   readonly metadata: () => Metadata;
   readonly isController: () => boolean;
@@ -38,6 +41,8 @@ export class Balancer {
   readonly #survey: UsageSurvey;
   /** Moves whose preferred leader is to be elected when they are over. */
   #begun: Reassignment[] = [];
+  readonly #spaces = new Map<number, DiskSpace>();
+  #isDrainBlocked = false;
   /** null during a round. */
   #timer: Timer | null = null;
   #isHurried = false;
@@ -79,10 +84,28 @@ export class Balancer {
     const isWanted = this.#isOn || this.#brokers().some(({ isLeaving }) => isLeaving);
     if (!isWanted || !isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
     this.#electLeaders();
-    this.#survey.ask((usageOf) => {
-      if (this.#isClosed || !isController()) this.#wait(false);
-      else this.#begin(usageOf);
-    });
+    this.#measureSpace(() =>
+      this.#survey.ask((usageOf) => {
+        if (this.#isClosed || !isController()) this.#wait(false);
+        else this.#begin(usageOf);
+      }),
+    );
+  }
+
+  #measureSpace(done: () => void): void {
+    const living = this.#brokers().filter(({ isAlive }) => isAlive);
+    let missing = living.length + 1;
+    const over = (): void => {
+      if (--missing === 0 && !this.#isClosed) done();
+    };
+    for (const { id } of living) {
+      this.#options.freeSpace.measure(id, (space) => {
+        // A broker that is too busy to respond keeps its last measurement.
+        if (space.totalBytes >= 0) this.#spaces.set(id, space);
+        over();
+      });
+    }
+    over();
   }
 
   #brokers(): BalancedBroker[] {
@@ -92,6 +115,7 @@ export class Balancer {
     return Array.from(metadata().image.brokers.values(), ({ id, isFenced, rack }) => ({
       id,
       rack,
+      space: this.#spaces.get(id),
       isAlive: !isFenced && awayMs(id) === 0,
       isLeaving: drained.includes(id) || (awayMsMax >= 0 && awayMs(id) > awayMsMax),
     }));
@@ -114,7 +138,18 @@ export class Balancer {
         if (isUnderWay && usage !== undefined) movingCount++;
         if (usage === undefined && replicas.some((nodeId) => staying.has(nodeId))) isComplete = false;
         const isMovable = usage !== undefined && !isUnderWay;
-        partitions.push({ name, index, replicas, sizeBytes: 0, bytesPerSecond: 0, ...usage, isMovable });
+        const { adding, removing } = partition.transition ?? {};
+        partitions.push({
+          name,
+          index,
+          replicas,
+          adding,
+          removing,
+          sizeBytes: 0,
+          bytesPerSecond: 0,
+          ...usage,
+          isMovable,
+        });
       }
     }
     const movesMax = config.int('cluster.balance.moves') - movingCount;
@@ -123,6 +158,7 @@ export class Balancer {
       movesMax,
       slackCount: SLACK_COUNT,
     });
+    if (movingCount === 0) this.#noteBlockedDrain(moves.length === 0, brokers, partitions);
     if (moves.length === 0) return this.#wait(movingCount > 0);
     const asked = moves.map(({ partition: { name, index }, replicas }) => ({ name, index, replicas }));
     metadata().reassign({ partitions: asked, mayChangeFactor: false, timeoutMs: ANSWER_MS }, (verdicts) => {
@@ -135,6 +171,26 @@ export class Balancer {
       this.#begun.push(...asked);
       this.#wait(verdicts.some(({ errorCode }) => errorCode === ErrorCode.NONE));
     });
+  }
+
+  /** Logs once when only free space keeps replicas on a broker that leaves. */
+  #noteBlockedDrain(
+    isIdle: boolean,
+    brokers: readonly BalancedBroker[],
+    partitions: readonly BalancedPartition[],
+  ): void {
+    const unlimited = brokers.map((broker) => ({ ...broker, space: undefined }));
+    const mayBeBlocked = isIdle && brokers.some(({ isLeaving }) => isLeaving);
+    const [move] = mayBeBlocked
+      ? planMoves(unlimited, partitions, { evens: false, movesMax: 1, slackCount: 0 })
+      : [];
+    if (move !== undefined && !this.#isDrainBlocked) {
+      const { index, name, sizeBytes } = move.partition;
+      this.#options.logger.warn(
+        `${name}-${index} cannot be moved off its broker: no other has room for ${sizeBytes} bytes`,
+      );
+    }
+    this.#isDrainBlocked = move !== undefined;
   }
 
   #electLeaders(): void {

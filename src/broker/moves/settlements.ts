@@ -41,6 +41,8 @@ export class Settlements {
   readonly #reports: Rounds<ReplicaReport>;
   readonly #catchUps: Rounds<null>;
   #timer: Timer | null = null;
+  #permitRequests = 0;
+  #isLeaving = false;
   #isClosed = false;
 
   constructor(options: SettlementsOptions) {
@@ -59,6 +61,23 @@ export class Settlements {
     this.#timer?.cancel();
     this.#reports.close();
     this.#catchUps.close();
+  }
+
+  /** This broker is about to stop, and requests no more permits. */
+  beginLeaving(): void {
+    this.#isLeaving = true;
+  }
+
+  /** A request for a permit is in flight. */
+  get isReporting(): boolean {
+    return this.#permitRequests > 0;
+  }
+
+  /** The partitions whose permit this broker holds. */
+  get permitted(): readonly PartitionImage[] {
+    return [...new Set([...this.#watched, ...this.#due])]
+      .flatMap((replica) => this.#imageOf(replica) ?? [])
+      .filter(({ transition }) => transition?.permit?.nodeId === this.#options.nodeId);
   }
 
   /** The metadata or the leadership of this replica has changed. */
@@ -120,13 +139,18 @@ export class Settlements {
       member.usePermit(permit.term);
     } else if (
       isStranded &&
+      !this.#isLeaving &&
       (permit === null || permit.nodeId === nodeId) &&
       servesMoves(metadata().image.features)
     ) {
       const { topicId, index } = replica;
-      this.#step(replica, (over) =>
-        this.#reports.add({ kind: 'stranded', topicId, index, epoch, nodeId, term }, over),
-      );
+      this.#step(replica, (over) => {
+        this.#permitRequests++;
+        this.#reports.add({ kind: 'stranded', topicId, index, epoch, nodeId, term }, () => {
+          this.#permitRequests--;
+          over();
+        });
+      });
     } else if (replica.isReady && !isSettled(partition)) {
       this.#step(replica, (over) => this.#lead(replica, partition, over));
     }

@@ -1,4 +1,5 @@
 /** Decides which replicas and leaders should move. The controller and the command line both ask here. */
+import type { DiskSpace } from '../../../storage';
 
 export interface BalancedBroker {
   readonly id: number;
@@ -6,6 +7,8 @@ export interface BalancedBroker {
   readonly isAlive: boolean;
   /** It is drained, or has been away for too long. */
   readonly isLeaving: boolean;
+  /** Left out, or -1: unknown, and assumed to be enough. */
+  readonly space?: DiskSpace | undefined;
 }
 
 export interface BalancedPartition {
@@ -16,6 +19,10 @@ export interface BalancedPartition {
   readonly sizeBytes: number;
   /** What clients write and read. */
   readonly bytesPerSecond: number;
+  /** Brokers that a move in progress has yet to fill. */
+  readonly adding?: readonly number[] | undefined;
+  /** Brokers that still have the replica, and need no room to keep it. */
+  readonly removing?: readonly number[] | undefined;
   /** It has a leader, and no move in progress. */
   readonly isMovable: boolean;
 }
@@ -38,6 +45,13 @@ const TOLERANCE = 0.1;
 /** Below these totals, bytes and traffic count for less: nothing should move for a few kilobytes. */
 const SIZE_BYTES_MIN = 2 ** 28;
 const BYTES_PER_SECOND_MIN = 2 ** 23;
+
+const SPARE_BYTES_MAX = 2 ** 31;
+const SPARE_SHARE = 1 / 4;
+
+/** The part of a disk that planned moves leave free, for the writes of clients. */
+export const spareBytesOf = ({ totalBytes }: DiskSpace): number =>
+  Math.min(totalBytes * SPARE_SHARE, SPARE_BYTES_MAX);
 
 interface Item {
   readonly partition: BalancedPartition;
@@ -75,6 +89,8 @@ class Plan {
   /** Weights of all replicas and of the preferred leaders, for the brokers that can take more. */
   readonly #held = new Map<number, number>();
   readonly #led = new Map<number, number>();
+  /** Bytes that each broker can still take. What leaves a broker is not counted: it is freed only later. */
+  readonly #roomBytes = new Map<number, number>();
 
   constructor(
     brokers: readonly BalancedBroker[],
@@ -87,6 +103,10 @@ class Plan {
       this.#held.set(id, 0);
       this.#led.set(id, 0);
     }
+    for (const { id, space } of brokers)
+      if (space !== undefined && space.totalBytes >= 0)
+        this.#roomBytes.set(id, space.usableBytes - spareBytesOf(space));
+    for (const { adding = [], sizeBytes } of partitions) this.#reserve(adding, sizeBytes);
     const meanOf = (field: 'sizeBytes' | 'bytesPerSecond', totalMin: number): number =>
       Math.max(
         totalMin,
@@ -133,15 +153,16 @@ class Plan {
   }
 
   evenReplicas(): void {
-    this.#even(this.#held, (replicas, from, to) => {
-      if (!replicas.includes(from) || replicas.includes(to)) return null;
+    this.#even(this.#held, (item, from, to) => {
+      const { replicas } = item;
+      if (!replicas.includes(from) || replicas.includes(to) || !this.#fits(item, to)) return null;
       const next = replaced(replicas, from, to);
       return this.#rackCount(next) < this.#rackCount(replicas) ? null : next;
     });
   }
 
   evenLeaders(): void {
-    this.#even(this.#led, (replicas, from, to) =>
+    this.#even(this.#led, ({ replicas }, from, to) =>
       replicas[0] === from && replicas.includes(to) ? [to, ...replicas.filter((id) => id !== to)] : null,
     );
   }
@@ -149,7 +170,7 @@ class Plan {
   /** Each step narrows the gap between two brokers, so the steps end and none is undone. */
   #even(
     weights: ReadonlyMap<number, number>,
-    shift: (replicas: readonly number[], from: number, to: number) => readonly number[] | null,
+    shift: (item: Item, from: number, to: number) => readonly number[] | null,
   ): void {
     const mean = [...weights.values()].reduce((sum, weight) => sum + weight, 0) / weights.size;
     const gapMin = Math.max(mean * TOLERANCE, this.#options.slackCount);
@@ -159,11 +180,9 @@ class Plan {
         for (const [to, less] of ascending) {
           const gap = more - less;
           if (gap <= gapMin) break;
-          const item = this.#movable.find(
-            ({ replicas, weight }) => weight <= gap * 0.75 && shift(replicas, from, to) !== null,
-          );
+          const item = this.#movable.find((one) => one.weight <= gap * 0.75 && shift(one, from, to) !== null);
           if (item === undefined) continue;
-          this.#move(item, shift(item.replicas, from, to)!);
+          this.#move(item, shift(item, from, to)!);
           return true;
         }
       }
@@ -176,16 +195,29 @@ class Plan {
     return this.#moved.size >= this.#options.movesMax;
   }
 
-  /** With the most racks, then on the emptiest broker; unchanged if every broker has a replica. */
-  #bestWithout({ replicas }: Item, from: number): readonly number[] {
+  /** With the most racks, then on the emptiest broker; unchanged if every broker has a replica or no room. */
+  #bestWithout(item: Item, from: number): readonly number[] {
+    const { replicas } = item;
     const choices = [...this.#held]
-      .filter(([to]) => !replicas.includes(to))
+      .filter(([to]) => !replicas.includes(to) && this.#fits(item, to))
       .map(([to, weight]) => ({ next: replaced(replicas, from, to), weight }))
       .sort(
         (left, right) =>
           this.#rackCount(right.next) - this.#rackCount(left.next) || left.weight - right.weight,
       );
     return choices[0]?.next ?? replicas;
+  }
+
+  #fits({ partition }: Item, to: number): boolean {
+    if (partition.removing?.includes(to) === true) return true;
+    return partition.sizeBytes <= (this.#roomBytes.get(to) ?? Number.POSITIVE_INFINITY);
+  }
+
+  #reserve(brokerIds: readonly number[], sizeBytes: number): void {
+    for (const id of brokerIds) {
+      const roomBytes = this.#roomBytes.get(id);
+      if (roomBytes !== undefined) this.#roomBytes.set(id, roomBytes - sizeBytes);
+    }
   }
 
   /** A broker without a rack counts as a rack of its own. */
@@ -195,6 +227,10 @@ class Plan {
 
   #move(item: Item, replicas: readonly number[]): void {
     if (replicas === item.replicas) return;
+    this.#reserve(
+      replicas.filter((id) => !item.replicas.includes(id)),
+      item.partition.sizeBytes,
+    );
     this.#count(item, -1);
     item.replicas = replicas;
     this.#count(item, 1);

@@ -168,7 +168,16 @@ export class BrokerMetadata implements Metadata {
     return this.image.voterIds ?? this.#options.configuredVoterIds;
   }
 
+  /** Until a permit is returned, the other replica cannot take over, so it does not count as in sync. */
   leadership(topicId: string, partitionIndex: number): LeadershipImage {
+    const leadership = this.#leadership(topicId, partitionIndex);
+    const permit = this.image.topicsById.get(topicId)?.partitions[partitionIndex]?.transition?.permit;
+    return permit?.nodeId === leadership.leaderId
+      ? { ...leadership, inSyncReplicas: [permit.nodeId] }
+      : leadership;
+  }
+
+  #leadership(topicId: string, partitionIndex: number): LeadershipImage {
     const { leaders, nodeId, partitions, peers } = this.#options;
     const offlineReplicas = this.#offlineReplicas(topicId, partitionIndex);
     const partition = partitions.get(topicId, partitionIndex);

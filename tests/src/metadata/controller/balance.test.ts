@@ -89,3 +89,13 @@ test('in random clusters, rounds of three moves end, keep factors and racks, and
     ).toEqual(drawn.map(({ length }) => [length, Math.min(length, racksMax), false]));
   }
 });
+
+test('a broker gets no more than fits beside a quarter of its disk and the moves in progress', () => {
+  const brokers = [broker(1), broker(2, { space: { totalBytes: 1_000, usableBytes: 600 } })];
+  const moving = { replicas: [2], adding: [2], isMovable: false };
+  const partitions = partitionsOn(
+    Array.from({ length: 20 }, () => [1]),
+    (index) => ({ sizeBytes: 100, ...(index === 0 ? moving : {}) }),
+  );
+  expect(planMoves(brokers, partitions, options).map(({ replicas }) => replicas)).toEqual([[2], [2]]);
+});
