@@ -54,5 +54,6 @@ step all clients-previous 1200 suites 'KAFKA_VERSION=4.3.1 npm run -s compat -- 
 step all client-test-suites 3600 suites 'npm run -s compat -- suites'
 step all chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 step all chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
+step all chaos-recovery 900 one 'npm run -s chaos -- recovery'
 step all chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
 step all containers 3600 suites '.ci/containers'

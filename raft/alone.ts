@@ -10,6 +10,7 @@ import { type Entry, RaftEntryKind, type ReplicaId } from './types';
 /** Every quorum includes this replica: it has all that is committed, and no other commits or is elected without it. */
 export function isIndispensable<E extends Entry>(raft: Raft<E>): boolean {
   const { membership, self } = raft;
+  if (raft.conflict !== null) return false;
   if (membership === null || isBelowFloor(raft, raft.log)) return false;
   const needsSelf = (voters: readonly ReplicaId[]): boolean =>
     voters.length <= 2 && includesReplica(voters, self);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { goOnAlone, isIndispensable } from './alone';
+import { fence } from './conflict';
 import { contactLost, contactMade, isQuorumConnected, needsTime } from './contact';
 import { added, NOTHING } from './lists';
 import { RaftLog } from './log';
@@ -138,6 +139,31 @@ export class Node<E extends Entry> {
     return needsTime(this.#raft);
   }
 
+  /**
+   * Why this replica is fenced, or null: a message has shown that its history and the sender's contradict each
+   * other. It takes no further part in the group, and the host should report it.
+   */
+  get conflict(): string | null {
+    return this.#raft.conflict;
+  }
+
+  /** Fences this replica for a conflict that only the host can see. */
+  fence(conflict: string): void {
+    fence(this.#raft, conflict);
+  }
+
+  /**
+   * This replica may have forgotten its votes in terms up to `term`: it casts none in them, and ends a campaign
+   * or a leadership of its own.
+   */
+  abstain(term: number): void {
+    const raft = this.#raft;
+    if (term > raft.term || raft.role !== 'follower') becomeFollower(raft, Math.max(term, raft.term), null);
+    if (term < raft.term || raft.votedFor !== null) return;
+    raft.votedFor = raft.self;
+    raft.hardStateChanged = true;
+  }
+
   /** Advances time by one tick. */
   tick(): void {
     const raft = this.#raft;
@@ -154,7 +180,7 @@ export class Node<E extends Entry> {
   step(message: Message<E>): void {
     const raft = this.#raft;
     // The message is for the replica that was here before this directory was wiped.
-    if (!sameReplica(message.to, raft.self)) return;
+    if (!sameReplica(message.to, raft.self) || raft.conflict !== null) return;
     if (message.kind === 'pre-vote' && raft.role === 'leader') {
       // The follower lost contact with this leader; a heartbeat makes an election needless.
       const progress = progressOf(raft, message.from);
@@ -469,6 +495,8 @@ function newRaft<E extends Entry>(options: NodeOptions<E>): Raft<E> {
     membership: null,
     isSoleVoter: false,
     floor: options.floor ?? null,
+    conflict: null,
+    hasMatched: false,
     electionElapsedTicks: 0,
     heartbeatElapsedTicks: 0,
     electionTimeoutTicks: 0,

@@ -13,6 +13,8 @@ export interface Progress {
   state: 'probe' | 'replicate' | 'snapshot';
   /** Durable on the replica, and equal to this leader's log. */
   matchIndex: number;
+  /** The replica had acknowledged this index and has lost it since; 0: it has lost nothing. */
+  lostIndex: number;
   /** First index that was not sent yet. */
   nextIndex: number;
   /** probe: an append awaits its response. */
@@ -38,6 +40,7 @@ export function newProgress(id: ReplicaId, nextIndex: number, isConnected: boole
     id,
     state: 'probe',
     matchIndex: 0,
+    lostIndex: 0,
     nextIndex,
     probeSent: false,
     inflight: NOTHING,
@@ -61,7 +64,7 @@ export function becomeProbe(progress: Progress, nextIndex: number): void {
   progress.inflight = NOTHING;
 }
 
-/** Appends under way may be lost; `matchIndex` stays valid. */
+/** Appends under way may be lost. The probe also shows whether the replica still has `matchIndex`. */
 export function contactRenewed(progress: Progress): void {
   progress.isConnected = true;
   progress.isActive = true;
@@ -122,6 +125,11 @@ export function rejected(progress: Progress, rejectedIndex: number, nextIndex: n
     return true;
   }
   if (progress.nextIndex - 1 !== rejectedIndex) return false;
+  if (rejectedIndex <= progress.matchIndex) {
+    // Its disk was rolled back. If the response is only late, assuming less than it has costs a probe.
+    progress.lostIndex = Math.max(progress.lostIndex, progress.matchIndex);
+    progress.matchIndex = 0;
+  }
   progress.nextIndex = Math.max(Math.min(rejectedIndex, nextIndex), progress.matchIndex + 1);
   progress.probeSent = false;
   return true;

@@ -59,6 +59,10 @@ export interface Raft<E extends Entry> {
   isSoleVoter: boolean;
   /** See `Node.setFloor`. */
   floor: LogPosition | null;
+  /** See `Node.conflict`. */
+  conflict: string | null;
+  /** An append has matched since this process started. Until then the leader may remember a log that is gone. */
+  hasMatched: boolean;
 
   electionElapsedTicks: number;
   heartbeatElapsedTicks: number;

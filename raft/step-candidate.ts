@@ -36,6 +36,7 @@ export function campaign<E extends Entry>(raft: Raft<E>, leader: ReplicaId | nul
  * it may have the only log that can win (thesis 4.2.2). It then steps down when the change is committed.
  */
 export function mayCampaign<E extends Entry>(raft: Raft<E>): boolean {
+  if (raft.conflict !== null) return false;
   if (isBelowFloor(raft, raft.log)) return false;
   for (let at = raft.memberships.length - 1; at >= 0; at--) {
     const { index, membership } = raft.memberships[at]!;

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { conflictOf, fence } from './conflict';
 import { NOTHING } from './lists';
+import { sameReplica } from './membership';
 import {
   appendEntry,
   type Raft,
@@ -17,7 +19,15 @@ export type LeaderMessage<E extends Entry> = Append<E> | Heartbeat;
 /** Handles a message of the leader. `step` has compared terms: `message.term` is ours. */
 export function stepFollower<E extends Entry>(raft: Raft<E>, message: LeaderMessage<E>): void {
   assert(message.term === raft.term);
-  assert(raft.role !== 'leader', 'two leaders in one term');
+  if (raft.leader !== null && !sameReplica(raft.leader, message.from)) {
+    fence(raft, `two leaders in term ${raft.term}, nodes ${raft.leader.nodeId} and ${message.from.nodeId}`);
+    return;
+  }
+  const conflict = message.kind === 'append' ? conflictOf(raft, message) : null;
+  if (conflict !== null) {
+    fence(raft, conflict);
+    return;
+  }
   if (raft.role !== 'follower' || raft.leader === null) {
     setRole(raft, 'follower', message.from);
     raft.votes = NOTHING;
@@ -28,7 +38,7 @@ export function stepFollower<E extends Entry>(raft: Raft<E>, message: LeaderMess
     onAppend(raft, message);
     return;
   }
-  raft.log.commitTo(Math.min(message.commitIndex, raft.log.lastIndex));
+  if (raft.hasMatched) raft.log.commitTo(Math.min(message.commitIndex, raft.log.lastIndex));
   send(raft, {
     kind: 'heartbeat-response',
     from: raft.self,
@@ -70,6 +80,7 @@ function appendMissing<E extends Entry>(raft: Raft<E>, entries: readonly E[]): v
 
 /** An acknowledgement promises durability: it is sent once the entries are on disk. */
 function accept<E extends Entry>(raft: Raft<E>, message: Append<E>, matchIndex: number): void {
+  raft.hasMatched = true;
   sendAfterAppend(
     raft,
     { kind: 'append-accepted', from: raft.self, to: message.from, term: raft.term, matchIndex },

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { fence } from './conflict';
 import { NOTHING } from './lists';
 import { allReplicas, isVoter, sameReplica } from './membership';
 import { accepted, becomeProbe, becomeReplicate, isPaused, type Progress, rejected } from './progress';
@@ -85,7 +86,13 @@ export function stepLeader<E extends Entry>(raft: Raft<E>, message: FollowerAnsw
 
 function onAccepted<E extends Entry>(raft: Raft<E>, progress: Progress, message: AppendAccepted): void {
   const { matchIndex } = message;
-  assert(matchIndex <= raft.log.lastIndex, 'a follower acknowledges what was never sent in this term');
+  if (matchIndex > raft.log.lastIndex) {
+    fence(
+      raft,
+      `node ${message.from.nodeId} acknowledges index ${matchIndex}, which this leader of term ${raft.term} does not have`,
+    );
+    return;
+  }
   const isNews = accepted(progress, matchIndex);
   // Even an acknowledgement that covers nothing new ends the probe: it shows where the logs agree.
   if (progress.state === 'probe' && matchIndex === progress.matchIndex) becomeReplicate(progress);

@@ -5,6 +5,12 @@ export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export * from './errors';
 export { type JoinedCluster, readJoinedCluster, writeJoinedCluster } from './format/cluster-file';
+export {
+  type Generations,
+  readGenerations,
+  type WitnessedGeneration,
+  writeGenerations,
+} from './format/generations-file';
 export type { Damage } from './inspect/damage';
 export {
   type InspectedJournal,

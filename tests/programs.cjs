@@ -95,6 +95,11 @@ const COMMANDS = {
       build: true,
       about: 'kills brokers under a group of real clients',
     },
+    recovery: {
+      file: 'tests/chaos/recovery.ts',
+      build: true,
+      about: 'restored disks, cluster recover, and stops with two replicas',
+    },
     upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
     fsync: {
       file: 'tests/sync-proof/run.ts',

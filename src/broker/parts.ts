@@ -51,6 +51,7 @@ import type { LogLevels } from '../telemetry/levels';
 import { BrokerCluster } from './cluster';
 import { Coordinators } from './coordinators';
 import type { DiskTrouble } from './disk-trouble';
+import { Generations } from './generations';
 import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
 import { LinkAccess } from './link-access';
@@ -101,6 +102,7 @@ export class BrokerParts {
   /** null: a single broker. */
   readonly #cluster: BrokerCluster | null;
   readonly #linkAccess: LinkAccess | null;
+  readonly #generations: Generations | null = null;
   #neighbours: Neighbours | null = null;
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
@@ -153,6 +155,17 @@ export class BrokerParts {
       pace: (key, nodeId, read) => this.#neighbours!.freeSpace.take(key, nodeId, read),
       replicasPerTurn,
     });
+    if (this.#cluster !== null) {
+      const generations = new Generations({
+        host,
+        peers: this.#cluster.links,
+        logger: levels.named('cluster'),
+        onRolledBack: () => this.#registry.rollbackGuard!.begin(() => generations.caughtUp()),
+      });
+      this.#generations = generations;
+      driver.onWritten = generations.noteWrite;
+      this.#cluster.listen(generations);
+    }
     this.#cluster?.listen(this.#registry.peerListener);
     this.#housekeeping = new Housekeeping({
       host,
@@ -258,6 +271,7 @@ export class BrokerParts {
   /** @param listeners  Bound already in a cluster, where the other brokers must reach this one first. */
   async start(listeners: readonly BoundListener[]): Promise<void> {
     const { store } = this.#options;
+    if (this.#generations !== null) await new Promise<void>((resolve) => this.#generations!.load(resolve));
     const { clusterId, voters } = (await this.#cluster?.form(listeners)) ?? {
       clusterId: store.identity.clusterId,
       voters: [{ nodeId: store.identity.nodeId, incarnation: store.identity.incarnation }],
@@ -280,6 +294,7 @@ export class BrokerParts {
     if (this.#neighbours !== null) this.#applyChangedBrokerSettings();
     await new Promise<void>((fulfil) => {
       this.#isFollowing = true;
+      this.#registry.rollbackGuard?.limitTo(this.#machine!.committedImage.topicsById.keys());
       this.#topics.openAll(fulfil);
     });
     this.#keepHouse();
@@ -441,7 +456,11 @@ export class BrokerParts {
 
   /** Transfers the leaderships of this broker, while it still serves its clients. */
   async leave(): Promise<void> {
-    await this.#neighbours?.leave();
+    const generations = this.#generations;
+    await Promise.all([
+      this.#neighbours?.leave(),
+      generations && new Promise<void>((resolve) => generations.announceLast(resolve)),
+    ]);
   }
 
   /** Answers long polls at once, with the records there are. */
@@ -466,7 +485,10 @@ export class BrokerParts {
     this.#cluster?.close();
     this.#options.security.close();
     return new Promise((fulfil, reject) => {
-      this.#options.store.close((error) => (error === null ? fulfil() : reject(error)));
+      const close = (): void =>
+        this.#options.store.close((error) => (error === null ? fulfil() : reject(error)));
+      if (this.#generations === null) close();
+      else this.#generations.close(close);
     });
   }
 

@@ -7,7 +7,9 @@ import type { MetadataImage } from '../metadata/types';
 export type Fate = 'kept' | 'dropped' | 'gone';
 
 export interface RecoveryStep {
+  /** `topic-index`, for messages. */
   readonly name: string;
+  readonly topicName: string;
   readonly topicId: string;
   readonly partition: number;
   readonly fate: Fate;
@@ -22,10 +24,15 @@ export interface Survivor {
   readonly voterSets: readonly (readonly number[])[];
 }
 
-/** Leaves out the logs that have a majority, and those that concern only other survivors. */
+/**
+ * Leaves out the logs that have a majority, and those that concern only other survivors.
+ *
+ * @param preferred  Survivors whose copies are kept where they have one, in this order.
+ */
 export function planRecovery(
   { image, nodeId, voterSets }: Survivor,
   lost: readonly number[],
+  preferred: readonly number[] = [],
 ): readonly RecoveryStep[] {
   const steps: RecoveryStep[] = [];
   const consider = (
@@ -34,13 +41,14 @@ export function planRecovery(
     candidates: readonly number[],
   ): void => {
     if (sets.every((voters) => without(voters, lost).length * 2 > voters.length)) return;
-    const [keeper] = without(candidates, lost);
+    const [keeper] = without([...preferred.filter((id) => candidates.includes(id)), ...candidates], lost);
     if (keeper === undefined) steps.push({ ...log, fate: 'gone' });
     else if (candidates.includes(nodeId))
       steps.push({ ...log, fate: keeper === nodeId ? 'kept' : 'dropped' });
   };
   const metadata = {
     name: `${METADATA_TOPIC_NAME}-0`,
+    topicName: METADATA_TOPIC_NAME,
     topicId: METADATA_TOPIC_ID,
     partition: 0,
     knownTerm: 0,
@@ -59,7 +67,7 @@ export function planRecovery(
       // The copies that are most likely complete come first.
       const candidates = [...(permit === null ? [] : [permit.nodeId]), ...origin, ...hostsOf(partition)];
       consider(
-        { name: `${name}-${index}`, topicId, partition: index, knownTerm },
+        { name: `${name}-${index}`, topicName: name, topicId, partition: index, knownTerm },
         [origin, targetOf(partition)],
         candidates,
       );

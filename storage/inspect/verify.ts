@@ -173,7 +173,8 @@ const ROOT_NAMES: ReadonlySet<string> = new Set([
   'lock',
   RESERVE_PATH,
 ]);
-const ROOT_PATTERN = /^(journal-\d+|(identity|cluster|manifest|journals|clean)\.new)$/;
+const ROOT_PATTERN =
+  /^(journal-\d+|generations|(identity|cluster|manifest|journals|clean|generations)\.new)$/;
 const FILE_PATTERN = /^\d{10}\.(data|rows)$/;
 
 /** Finds files that no log uses. Reports no orphans if manifest or journal are damaged. */

@@ -9,6 +9,7 @@ import { PARTITION_MUTANTS } from './partition-mutants';
 import { QUOTA_MUTANTS } from './quota-mutants';
 import { RAFT_MUTANTS } from './raft-mutants';
 import { REPLICA_MUTANTS } from './replica-mutants';
+import { ROLLBACK_MUTANTS } from './rollback-mutants';
 import { SECURITY_MUTANTS } from './security-mutants';
 import { SHARE_MUTANTS } from './share-mutants';
 import { STORAGE_MUTANTS } from './storage-mutants';
@@ -35,6 +36,7 @@ export const CANDIDATES: readonly Candidate[] = [
     ...REPLICA_MUTANTS,
     ...METADATA_MUTANTS,
     ...MOVE_MUTANTS,
+    ...ROLLBACK_MUTANTS,
     ...COORDINATOR_MUTANTS,
     ...QUOTA_MUTANTS,
     ...TOKEN_MUTANTS,

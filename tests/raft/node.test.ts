@@ -77,8 +77,63 @@ test('an append commits no further than its own entries', () => {
 
 test('a heartbeat ahead of the log commits no further than the log', () => {
   const node = new Node(options(1, [0, 1], 2));
+  step(node, { kind: 'append', term: 2, previousIndex: 2, previousTerm: 1, entries: [], commitIndex: 0 });
   step(node, { kind: 'heartbeat', term: 2, commitIndex: 9, readSequence: 0 });
   expect(node.commitIndex).toBe(2);
+});
+
+// After a rollback the leader still believes in the log that this follower had before.
+test('a heartbeat commits nothing before an append has matched', () => {
+  const node = new Node(options(1, [0, 1], 2));
+  step(node, { kind: 'heartbeat', term: 2, commitIndex: 2, readSequence: 0 });
+  expect(node.commitIndex).toBe(0);
+});
+
+describe('a message that contradicts the history of a replica', () => {
+  const append = { kind: 'append', term: 3, previousIndex: 2, previousTerm: 1, commitIndex: 0 };
+  const membership = { ...entry(5, 3), kind: 2 };
+
+  test.each([
+    ['replaces a committed entry', { entries: [entry(3, 3)] }, 'without the entries that are committed'],
+    ['replaces the last committed entry', { entries: [entry(3, 1), entry(4, 3)] }, 'without the entries'],
+    ['follows another committed entry', { previousIndex: 4, previousTerm: 2, entries: [] }, 'without the'],
+    ['skips an index', { previousIndex: 4, entries: [entry(6, 3)] }, 'malformed'],
+    ['lowers the term', { previousIndex: 4, entries: [entry(5, 0)] }, 'malformed'],
+    ['has an entry of a future term', { previousIndex: 4, entries: [entry(5, 4)] }, 'malformed'],
+    ['has an unreadable membership', { previousIndex: 4, entries: [membership] }, 'malformed'],
+  ])('fences a follower, which keeps its log: %s', (_name, fields, conflict) => {
+    const node = new Node({ ...options(1, [0, 1, 1, 1], 2), commitIndex: 4 });
+    expect(step(node, { ...append, ...fields })).not.toContain('send');
+    expect(node.conflict).toContain(conflict);
+    expect(step(node, { ...append, previousIndex: 4, entries: [entry(5, 3)] })).toBe('');
+    node.campaign();
+    expect([node.role, node.lastIndex]).toEqual(['follower', 4]);
+  });
+
+  test.each([
+    [{ kind: 'heartbeat', commitIndex: 0, readSequence: 0 }, 'two leaders in term 3, nodes 1 and 2'],
+    [{ kind: 'append-accepted', matchIndex: 9 }, 'node 2 acknowledges index 9'],
+  ])('fences a leader: %j', (message, conflict) => {
+    const node = new Node(options(1, [0, 1], 2));
+    node.campaign();
+    step(node, { kind: 'pre-vote-response', term: 3, granted: true });
+    node.hardStateStored({ term: 3, votedFor: 1, votedForIncarnation: '1' });
+    step(node, { kind: 'vote-response', term: 3, granted: true });
+    expect(node.role).toBe('leader');
+    step(node, { ...message, term: 3 });
+    expect([node.role, node.conflict]).toEqual(['follower', expect.stringContaining(conflict)]);
+  });
+});
+
+test('a replica that abstains from a term votes only in later ones', () => {
+  const node = new Node(options(1, [0, 1], 2));
+  node.abstain(5);
+  const vote = { kind: 'vote', lastIndex: 2, lastTerm: 1, transfer: false };
+  const voteIn = (term: number): number | undefined => {
+    step(node, { ...vote, term });
+    return node.state.votedFor?.nodeId;
+  };
+  expect([voteIn(5), voteIn(6)]).toEqual([self.nodeId, other.nodeId]);
 });
 
 test('a delayed append below the commit index is acknowledged and cuts nothing', () => {
@@ -88,7 +143,7 @@ test('a delayed append below the commit index is acknowledged and cuts nothing',
     term: 2,
     previousIndex: 1,
     previousTerm: 0,
-    entries: [entry(2, 2)],
+    entries: [entry(2, 1)],
     commitIndex: 1,
   };
   expect(step(node, late)).toBe(

@@ -103,6 +103,7 @@ export class Replica {
 
   /** Starts the disk writes of a Ready. */
   save(ready: Ready<Entry>): void {
+    assert.equal(this.node!.conflict, null);
     const { hardState, truncateFrom, entries } = ready;
     if (truncateFrom !== null) {
       assert(truncateFrom <= this.log.length);

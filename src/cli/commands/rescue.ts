@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { backUp } from '../../data-dir/backup';
 import { carryOut, surveyDirectory } from '../../data-dir/recover';
 import type { Fate } from '../../data-dir/recovery-plan';
+import type { SurveyedStep } from '../../data-dir/recovery-survey';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
 
 async function telling(work: () => Promise<unknown>): Promise<void> {
@@ -38,6 +39,10 @@ export const recoverCommand = (command: Argv) =>
       demandOption: true,
       describe: 'Nodes whose disks will never return, as 2,3',
     })
+    .option('prefer', {
+      type: 'string',
+      describe: 'Survivors whose copies are kept first, as 4,1; the same on every survivor',
+    })
     .option('yes', {
       type: 'boolean',
       default: false,
@@ -46,21 +51,31 @@ export const recoverCommand = (command: Argv) =>
 
 const fateWords: Readonly<Record<Fate, string>> = {
   kept: 'goes on from this copy; what only the lost nodes had is lost',
-  dropped: 'this copy is deleted, and made anew from another survivor',
+  dropped: 'this copy is set aside, and replaced by that of another survivor',
   gone: 'no survivor has it: delete the topic',
 };
+
+function nodeIdsOf(option: string, text: string): number[] {
+  if (!/^\d+(,\d+)*$/.test(text)) throw new ArgumentError(`${option} ${text}: expected ids of nodes, as 2,3`);
+  return text.split(',').map(Number);
+}
 
 export const runRecover = (argv: {
   readonly dir: string;
   readonly lost: string;
+  readonly prefer?: string | undefined;
   readonly yes: boolean;
 }): Promise<void> =>
   telling(async () => {
-    if (!/^\d+(,\d+)*$/.test(argv.lost))
-      throw new ArgumentError(`--lost ${argv.lost}: expected ids of nodes, as 2,3`);
-    await surveyDirectory(argv.dir, argv.lost.split(',').map(Number), async (steps) => {
+    const lost = nodeIdsOf('--lost', argv.lost);
+    const preferred = argv.prefer === undefined ? [] : nodeIdsOf('--prefer', argv.prefer);
+    const both = preferred.find((id) => lost.includes(id));
+    if (both !== undefined) throw new ArgumentError(`--prefer names node ${both}, which is lost`);
+    const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
       if (steps.length === 0)
-        return write('Every log of this node still has a majority: there is nothing to recover\n');
+        return write(
+          'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
+        );
       const rows = steps.map(({ endOffset, fate, name }) => [name, endOffset, fateWords[fate]]);
       await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], rows));
       if (!argv.yes)
@@ -68,8 +83,11 @@ export const runRecover = (argv: {
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );
       await carryOut(argv.dir, steps);
+      if (steps.some(({ endOffset, fate }) => fate === 'dropped' && endOffset))
+        await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
       return write(
         `Recovered. Do the same on every other survivor, then start them. Nodes ${argv.lost} may only return with empty directories\n`,
       );
-    });
+    };
+    await surveyDirectory(argv.dir, lost, recover, preferred);
   });

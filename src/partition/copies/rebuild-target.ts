@@ -64,7 +64,7 @@ export class RebuildTarget {
     }
     if (copy?.bootId !== bootId || copy.number !== step.copy) return reply(false);
     if (step.step === 'add') return copy.rebuild.add(entries, (error) => reply(error === null));
-    if (step.step !== 'finish') return reply(false);
+    if (step.step !== 'finish' || step.edge.term > step.term) return reply(false);
     this.#copies.delete(replica);
     replica.becomeRebuilt(copy.rebuild, { ...step.edge, state }, reply);
   }

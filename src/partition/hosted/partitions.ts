@@ -15,10 +15,12 @@ import { parkFetch } from '../log/purgatory';
 import { EarlyMessages } from '../raft/early-messages';
 import { Liveness } from '../raft/liveness';
 import type { RaftMembership } from '../raft/membership';
+import { recoveryFloor } from '../raft/recovered';
 import type { PartitionDriver } from '../replica/driver';
 import { type PartitionContext, PartitionReplica } from '../replica/partition';
 import { logConfigOf } from '../settings';
 import type { ParkedFetch, Partitions } from '../types';
+import { RollbackGuard } from './rollback-guard';
 
 /** Limit on replicas that are deleted in one turn of the event loop: a thousand take tens of milliseconds. */
 const REMOVED_PER_TURN = 128;
@@ -72,6 +74,8 @@ export interface ReplicaSpec {
 
 /** The replicas on this broker: creates, finds, configures and deletes them as the metadata says. */
 export class PartitionRegistry implements Partitions {
+  /** null: there are no other brokers. */
+  readonly rollbackGuard: RollbackGuard | null;
   readonly #context: PartitionContext;
   readonly #liveness: Liveness;
   readonly #topics = new Map<string, (PartitionReplica | undefined)[]>();
@@ -124,6 +128,17 @@ export class PartitionRegistry implements Partitions {
       memberships: new SharedMemberships(),
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,
     };
+    this.rollbackGuard =
+      options.peers === undefined
+        ? null
+        : new RollbackGuard({
+            clock: host.monotonic,
+            peers: options.peers,
+            store,
+            logger,
+            find: ({ topicId, partition }) => this.get(topicId, partition),
+            all: () => this.all(),
+          });
     driver.attach(store);
   }
 
@@ -178,11 +193,12 @@ export class PartitionRegistry implements Partitions {
     if (found !== undefined) store.configure(found, logConfig);
     assert(spec.voters !== undefined || spec.replicas.length === 1);
     const voters = spec.voters ?? [self];
-    const isFirst = voters.some((id) => sameReplica(id, self));
     const log = found ?? store.create(key, logConfig);
     const { epochFloor = 0 } = spec;
     if (log.lastIndex === 0 && log.hardState.term < epochFloor)
       log.saveHardState({ ...log.hardState, term: epochFloor });
+    const floor = recoveryFloor(log.hardState.term, epochFloor);
+    const isFirst = floor === null && voters.some((id) => sameReplica(id, self));
     const replica = new PartitionReplica({
       context: this.#context,
       log,
@@ -191,6 +207,7 @@ export class PartitionRegistry implements Partitions {
       bootstrapVoters: isFirst ? voters : null,
       config: spec.config,
     });
+    replica.membership.raiseFloor(floor);
     if (spec.assignment !== undefined) replica.membership.assign(spec.assignment);
     const replicas = this.#topics.get(topicId);
     if (replicas === undefined) {
@@ -201,6 +218,7 @@ export class PartitionRegistry implements Partitions {
       replicas[index] = replica;
     }
     driver.add(replica);
+    this.rollbackGuard?.onCreated(replica);
     const isNewGroup = isFirst && replica.log.lastIndex === 0;
     replica.open((error) => {
       this.#liveness.opened(key, replica.membership, isNewGroup);
@@ -303,6 +321,7 @@ export class PartitionRegistry implements Partitions {
   close(): void {
     // The next start deletes the logs of these deleted topics.
     this.#leaving = [];
+    this.rollbackGuard?.close();
     this.#liveness.close();
     this.#context.driver.close();
     this.#context.wheel.close();

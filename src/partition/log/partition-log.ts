@@ -217,6 +217,17 @@ export class PartitionLog implements AckOwner {
     return entry;
   }
 
+  /** Whether the offsets of those entries that are new here follow the end of this log without a gap. */
+  isContinuedBy(entries: readonly LogEntry[]): boolean {
+    let endOffset = this.#endOffset;
+    for (const { baseOffset, index, nextOffset } of entries) {
+      if (index <= this.#lastIndex) continue;
+      if (baseOffset !== endOffset) return false;
+      endOffset = nextOffset;
+    }
+    return true;
+  }
+
   /**
    * Hands the entries that Raft wants stored to the stored log. Entries of another leader are added to the
    * end first. Returns the error if the disk refuses them: they stay in Raft's log, and are kept here until

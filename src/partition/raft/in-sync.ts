@@ -63,7 +63,7 @@ export class InSyncReplicas {
     const { commitIndex } = leader;
     const lag = this.#lags.find(({ nodeId }) => nodeId === id.nodeId);
     if (matchIndex < commitIndex) {
-      if (!was) return false;
+      if (!was || matchIndex < progress.lostIndex) return false;
       if (lag !== undefined && matchIndex < lag.index)
         return this.#clock.nowMs() - lag.sinceMs < this.#lagMsMax;
     }
@@ -102,10 +102,10 @@ export function isKept(leader: RaftNode, index: number): boolean {
   const isJoint = progress.some(({ isOutgoing }) => isOutgoing);
   let voters = 0;
   let copies = 0;
-  for (const { isVoter, isOutgoing, matchIndex } of progress) {
+  for (const { isVoter, isOutgoing, lostIndex, matchIndex } of progress) {
     if (isJoint ? !isOutgoing : !isVoter) continue;
     voters++;
-    if (matchIndex >= coveringIndex) copies++;
+    if (Math.max(matchIndex, lostIndex) >= coveringIndex) copies++;
   }
   return copies * 2 > voters;
 }

@@ -42,6 +42,8 @@ export interface MemberOwner {
   onReadState(index: number): void;
   /** Entries for another replica cannot be read from the disk. */
   onUnreadable(error: Error, to: ReplicaId): void;
+  /** The records from `fromOffset` up to `endOffset` were removed, because the leader does not have them. */
+  onTruncated(fromOffset: number, endOffset: number): void;
   /** This follower lacks entries that the log no longer has. */
   onSnapshotWanted(to: ReplicaId): void;
   /** Has the driver take the partition through a turn. */
@@ -346,6 +348,8 @@ export class RaftMember implements NodeHost<LogEntry> {
       this.#awaySinceMs = null;
     }
     if (ready.hardState !== null) stored.saveHardState(ready.hardState);
+    // A fenced replica stores no more entries. It still tells its followers that it has stepped down.
+    if (node.conflict !== null) return this.#send(ready);
     if (ready.truncateFrom === null) this.#follow(ready);
     else this.#cut(ready.truncateFrom, ready);
   }
@@ -362,7 +366,7 @@ export class RaftMember implements NodeHost<LogEntry> {
    */
   exchangeLog(edge: LogEdge, memberships: readonly MembershipAt[]): 'exchanged' | 'known' | 'busy' {
     if (!this.#isPaused) this.takeReady();
-    if (this.#isPaused || this.node.role === 'leader') return 'busy';
+    if (this.#isPaused || this.node.role === 'leader' || this.node.conflict !== null) return 'busy';
     if (!this.node.snapshotInstalled(edge.index, edge.term, memberships)) return 'known';
     this.#isPaused = true;
     return 'exchanged';
@@ -374,6 +378,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   #cut(fromIndex: number, ready: Ready<LogEntry>): void {
+    const { endOffset } = this.#log;
     let isWaiting = false;
     this.#isPaused = true;
     this.#log.truncate(fromIndex, (error) => {
@@ -382,6 +387,7 @@ export class RaftMember implements NodeHost<LogEntry> {
       // more.
       if (error !== null) return this.#owner.onRefusal(error);
       this.#isPaused = false;
+      if (this.#log.endOffset < endOffset) this.#owner.onTruncated(this.#log.endOffset, endOffset);
       this.#follow(ready);
       if (isWaiting) this.#owner.mark();
     });
@@ -389,16 +395,25 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   #follow(ready: Ready<LogEntry>): void {
-    const { key } = this.#log.stored;
-    const { peers } = this.#context;
     if (ready.entries.length > 0) {
+      if (!this.#log.isContinuedBy(ready.entries)) {
+        this.node.fence(
+          `the entries of the leader do not continue this log at offset ${this.#log.endOffset}`,
+        );
+        return;
+      }
       const refusal = this.#log.store(ready.entries);
       if (refusal !== null) this.#owner.onRefusal(refusal);
     }
-    for (const message of ready.messages) peers.send(key, message);
+    this.#send(ready);
     for (const { index } of ready.readStates) this.#owner.onReadState(index);
     for (const read of ready.entryReads) this.#read(read.to, read.fromIndex, read.sizeBytesMax);
     for (const to of ready.snapshotsWanted) this.#owner.onSnapshotWanted(to);
+  }
+
+  #send({ messages }: Ready<LogEntry>): void {
+    const { key } = this.#log.stored;
+    for (const message of messages) this.#context.peers.send(key, message);
   }
 
   #read(to: ReplicaId, fromIndex: number, sizeBytesMax: number): void {

@@ -20,6 +20,7 @@ import type { RecoveredState } from '../log/recovery';
 import type { PartitionListener, ReplicaFacts } from '../types';
 import { caughtUpNodes, InSyncReplicas, isKept, replicaFacts } from './in-sync';
 import { type MemberOwner, RaftMember } from './member';
+import { laterOf } from './positions';
 import { ReadConfirmations } from './read-confirmations';
 
 /** What a membership asks of its partition. */
@@ -30,6 +31,8 @@ export interface MembershipOwner {
   mark(): void;
   /** See `MemberOwner`. */
   confirmTarget(done: (isConfirmed: boolean) => void): void;
+  /** See `MemberOwner`. */
+  onTruncated(fromOffset: number, endOffset: number): void;
   /** A follower lacks entries that this leader no longer has. */
   onSnapshotWanted(to: ReplicaId): void;
 }
@@ -45,6 +48,9 @@ interface Standing {
 
 const UNKNOWN: Standing = { leaderId: -1, term: 0, isReady: false, inSyncIds: [], membership: null };
 
+/** A floor that no log reaches. */
+const UNREACHABLE: LogPosition = { term: Number.POSITIVE_INFINITY, index: 0 };
+
 /** A newer membership is in force as soon as it is in the log, but may still be lost with its entry. */
 function committedMembership(node: RaftNode): Membership | null {
   return membershipAt(node.memberships, node.commitIndex)?.membership ?? null;
@@ -59,7 +65,12 @@ export class RaftMembership implements MemberOwner {
   readonly #bootstrapVoters: readonly ReplicaId[] | null;
   #replicas: readonly number[];
   #replicationFactor: number;
-  #floor: LogPosition | null = null;
+  #assignedFloor: LogPosition | null = null;
+  /** See `raiseFloor`. */
+  #ownFloor: LogPosition | null = null;
+  #hasAssignment = false;
+  #isSuspended = false;
+  #isFenced = false;
   /** The replicas that the metadata wants; null: unchanged since the start. */
   #target: MembershipTarget | null = null;
   #member: RaftMember | null = null;
@@ -113,7 +124,7 @@ export class RaftMembership implements MemberOwner {
 
   /** See `MemberOwner`. */
   get floor(): LogPosition | null {
-    return this.#floor;
+    return this.#isSuspended ? UNREACHABLE : laterOf(this.#assignedFloor, this.#ownFloor);
   }
 
   /** No other broker has this partition. */
@@ -276,8 +287,50 @@ export class RaftMembership implements MemberOwner {
   assign({ floor, replicas, replicationFactor }: Assignment): void {
     this.#replicas = replicas;
     this.#replicationFactor = replicationFactor;
-    this.#floor = floor;
-    this.node?.setFloor(floor);
+    this.#assignedFloor = floor;
+    this.#hasAssignment = true;
+    this.node?.setFloor(this.floor);
+  }
+
+  /** Sets a floor that holds beside that of the assignment: this replica has lost entries up to there. */
+  raiseFloor(floor: LogPosition | null): void {
+    this.#ownFloor = laterOf(this.#ownFloor, floor);
+    this.node?.setFloor(this.floor);
+  }
+
+  /** Until `resume`, this replica follows a leader but does not vote, campaign or go on alone. */
+  suspend(): void {
+    this.#isSuspended = true;
+    this.node?.setFloor(this.floor);
+    this.node?.abstain(0);
+    this.#owner.mark();
+  }
+
+  /** See `raiseFloor` and `Node.abstain`. */
+  resume(floor: LogPosition | null, term: number): void {
+    this.#isSuspended = false;
+    this.raiseFloor(floor);
+    this.node?.abstain(term);
+    this.#owner.mark();
+  }
+
+  /** The nodes that may vote in this group: those of its assignment, or else of the newest membership here. */
+  get possibleVoters(): readonly number[] {
+    const membership = this.#hasAssignment ? null : (this.node?.membership ?? null);
+    if (membership === null) return this.#replicas;
+    return [...membership.voters, ...membership.outgoing].map(({ nodeId }) => nodeId);
+  }
+
+  /** See `Node.conflict`. The replica has left its Raft group until the next start. */
+  get isFenced(): boolean {
+    return this.#isFenced;
+  }
+
+  /** The Raft node has found a conflict. */
+  fence(): void {
+    this.#isFenced = true;
+    this.leave();
+    this.#answerWaiting(null);
   }
 
   /** See `PartitionRegistry.setTarget`. */
@@ -337,7 +390,8 @@ export class RaftMembership implements MemberOwner {
    * A damaged replica is done at once: it serves what is left, or its repair may take long.
    */
   whenReady(done: (error: Error | null) => void): void {
-    if (this.isReady || this.awaitsRepair || (!this.isLeader && this.leaderId >= 0)) done(null);
+    if (this.isReady || this.awaitsRepair || this.#isFenced || (!this.isLeader && this.leaderId >= 0))
+      done(null);
     else if (this.#log.isDeleted) done(this.#deletedError());
     else if (!this.#log.takesCommands) done(new Error(`${this.#owner.name}: the disk refuses appends`));
     else this.whenLeaderKnown(done);
@@ -451,6 +505,11 @@ export class RaftMembership implements MemberOwner {
     acks.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
     this.#member?.handOver();
     this.#answerWaiting(error);
+  }
+
+  /** See `MemberOwner`. */
+  onTruncated(fromOffset: number, endOffset: number): void {
+    this.#owner.onTruncated(fromOffset, endOffset);
   }
 
   /** See `MemberOwner`. */

@@ -87,6 +87,8 @@ export class PartitionDriver implements LogDriver {
    * serves all partitions.
    */
   readonly woken: FetchPark[] = [];
+  /** Called when an entry or a vote has become durable. */
+  onWritten = (): void => {};
   readonly #turn = () => {
     this.#isScheduled = false;
     this.#onTurn();
@@ -108,12 +110,14 @@ export class PartitionDriver implements LogDriver {
     onStored: (log, index, term) => {
       const replica = this.#replicas.get(log);
       if (replica?.onStored(index, term) !== true) return;
+      this.onWritten();
       this.mark(replica);
       if (this.#isAmongLarge) this.#hurry();
     },
     onHardStateStored: (log, state) => {
       const replica = this.#replicas.get(log);
       if (replica === undefined) return;
+      this.onWritten();
       replica.onHardStateStored(state);
       this.mark(replica);
     },

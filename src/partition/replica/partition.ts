@@ -175,6 +175,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (member === null || member.isPaused) return;
     const { node } = member;
     membership.noteRole(node);
+    if (node.conflict !== null) return this.#fence(node.conflict);
     log.advance(node.commitIndex, membership.listener);
     log.tellStored();
     if (node.role === 'leader') {
@@ -231,6 +232,27 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const { member } = this.membership;
     if (member === null || member.isPaused) return null;
     return this.#partitionLog.snapshot(member.node.memberships);
+  }
+
+  #fence(conflict: string): void {
+    const { logger, onLeadershipChanged } = this.#context;
+    const { log, membership } = this;
+    // So that the next start still knows what is committed.
+    const state = membership.appliedState;
+    if (state !== null && state.index > (log.savedState?.index ?? 0)) log.saveState(state.index, state.bytes);
+    membership.fence();
+    logger.error(
+      `${this.name} is fenced on this node, and its log is kept up to offset ${this.endOffset}: ${conflict}. ` +
+        'A data directory was rolled back or copied: see "Restored disks" in docs/cluster-changes.md',
+    );
+    onLeadershipChanged(this);
+  }
+
+  /** See `MembershipOwner`. */
+  onTruncated(fromOffset: number, endOffset: number): void {
+    this.#context.logger.warn(
+      `${this.name} is truncated from offset ${endOffset} to ${fromOffset}: the leader does not have these records, and they are not known to be committed`,
+    );
   }
 
   #awaitRepair(damage: string): void {

@@ -51,7 +51,8 @@ export class PartitionLedger {
 
   checkLeaders(): void {
     for (const { partitions } of this.#cluster.nodes) {
-      for (const { index, isLeader, leaderEpoch, leaderId } of partitions?.all() ?? []) {
+      for (const { index, isLeader, leaderEpoch, leaderId, membership } of partitions?.all() ?? []) {
+        if (membership.isFenced) assert.fail(this.#cluster.lines.find((line) => line.includes('is fenced')));
         if (!isLeader) continue;
         const leaders = this.#leaders[index]!;
         if (!leaders.has(leaderEpoch)) this.electionCount++;

@@ -1,0 +1,186 @@
+/**
+ * Keeps the replicas of a rolled-back directory from acting on what they have forgotten
+ * (docs/decisions/0022-rollbacks.md). Such a replica neither votes, leads nor goes on alone until it knows how far
+ * the other copies reach. That position becomes its floor, and ordinary replication does the rest.
+ */
+import type { LogPosition } from '../../../raft';
+import type { LogKey, LogStore } from '../../../storage';
+import type { Peers } from '../../cluster/types';
+import type { MonotonicClock, Timer } from '../../host/host';
+import type { Logger } from '../../telemetry/logger';
+import { isBefore, laterOf } from '../raft/positions';
+import type { PartitionReplica } from '../replica/partition';
+
+const POSITIONS = 'partition.positions';
+const INTERVAL_MS = 100;
+const REQUEST_TIMEOUT_MS = 2_000;
+const KEYS_PER_REQUEST = 2_000;
+const NOTICE_AFTER_MS = 5_000;
+const NAMES_MAX = 10;
+
+/** The state of a copy on another node. */
+interface CopyState {
+  readonly term: number;
+  /** Of a ready leader the last committed entry, of any other copy the last entry. */
+  readonly position: LogPosition;
+  readonly isLeader: boolean;
+}
+
+export interface RollbackGuardOptions {
+  readonly clock: MonotonicClock;
+  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peers' | 'self'>;
+  readonly store: Pick<LogStore, 'log'>;
+  readonly logger: Logger;
+  find(key: LogKey): PartitionReplica | undefined;
+  all(): Iterable<PartitionReplica>;
+}
+
+export class RollbackGuard {
+  readonly #options: RollbackGuardOptions;
+  /** Suspended replicas, with the responses so far by node id. */
+  readonly #suspended = new Map<PartitionReplica, Map<number, CopyState>>();
+  /** Replicas that have not stored their floor yet. */
+  readonly #behind = new Map<PartitionReplica, LogPosition>();
+  /** Nodes with a request in flight. */
+  readonly #asked = new Set<number>();
+  /** null: the directory is not known to be rolled back. */
+  #onCaughtUp: (() => void) | null = null;
+  /** Topics that may have had replicas here before the rollback; null: any. */
+  #topicIds: ReadonlySet<string> | null = null;
+  #knowsTopics = false;
+  #noticeAtMs = 0;
+  #timer: Timer | null = null;
+
+  constructor(options: RollbackGuardOptions) {
+    this.#options = options;
+    options.peers.onAsked(POSITIONS, (_from, body, respond) => {
+      const keys: readonly LogKey[] = JSON.parse(body.toString());
+      respond(Buffer.from(JSON.stringify(keys.map((key) => this.#stateOf(key)))));
+    });
+  }
+
+  /** The directory was rolled back. `onCaughtUp` is called when every replica has stored what it lacked. */
+  begin(onCaughtUp: () => void): void {
+    const { all, clock } = this.#options;
+    this.#onCaughtUp = onCaughtUp;
+    this.#noticeAtMs = clock.nowMs() + NOTICE_AFTER_MS;
+    // A ready leader was elected before the rollback was noticed, by replicas that found its log complete.
+    for (const replica of all()) if (!replica.isReady) this.#suspend(replica);
+    this.#timer ??= clock.after(0, this.#poll);
+  }
+
+  /** The metadata is up to date, and its replicas are about to be opened. Later topics are not affected. */
+  limitTo(topicIds: Iterable<string>): void {
+    this.#knowsTopics = true;
+    if (this.#onCaughtUp !== null) this.#topicIds = new Set(topicIds);
+  }
+
+  /** Must be called before the replica joins its Raft group. */
+  onCreated(replica: PartitionReplica): void {
+    if (this.#onCaughtUp !== null && this.#topicIds?.has(replica.topicId) !== false) this.#suspend(replica);
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+    this.#suspended.clear();
+  }
+
+  #suspend(replica: PartitionReplica): void {
+    if (this.#otherNodes(replica).length === 0) return;
+    replica.membership.suspend();
+    this.#suspended.set(replica, new Map());
+  }
+
+  #otherNodes({ membership }: PartitionReplica): readonly number[] {
+    return membership.possibleVoters.filter((nodeId) => nodeId !== this.#options.peers.self.nodeId);
+  }
+
+  readonly #poll = (): void => {
+    const { clock, find, peers } = this.#options;
+    for (const [replica, responses] of this.#suspended) {
+      if (find(replica.log.key) !== replica) this.#suspended.delete(replica);
+      else this.#maybeResume(replica, responses);
+    }
+    for (const [replica, floor] of this.#behind) {
+      const { log } = replica;
+      const stored = { index: log.durableIndex, term: log.termAt(log.durableIndex) ?? 0 };
+      if (find(log.key) !== replica || !isBefore(stored, floor)) this.#behind.delete(replica);
+    }
+    if (this.#knowsTopics && this.#suspended.size + this.#behind.size === 0) return this.#end();
+    for (const { identity, isHeard } of peers.peers()) if (isHeard) this.#ask(identity.nodeId);
+    if (clock.nowMs() >= this.#noticeAtMs) this.#reportWaiting();
+    this.#timer = clock.after(INTERVAL_MS, this.#poll);
+  };
+
+  #end(): void {
+    const onCaughtUp = this.#onCaughtUp!;
+    this.#timer = this.#onCaughtUp = this.#topicIds = null;
+    onCaughtUp();
+  }
+
+  /** A node that has responded is asked again only about replicas that still wait: it may lead them by now. */
+  #ask(nodeId: number): void {
+    if (this.#asked.has(nodeId) || this.#suspended.size === 0) return;
+    const all = [...this.#suspended];
+    const unanswered = all.filter(([, responses]) => !responses.has(nodeId));
+    const some = (unanswered.length > 0 ? unanswered : all).slice(0, KEYS_PER_REQUEST);
+    // Asked last next time, so that all get their turn.
+    for (const [replica, responses] of some)
+      if (this.#suspended.delete(replica)) this.#suspended.set(replica, responses);
+    const body = Buffer.from(JSON.stringify(some.map(([{ log }]) => log.key)));
+    this.#asked.add(nodeId);
+    this.#options.peers.ask(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) => {
+      this.#asked.delete(nodeId);
+      if (error !== null) return;
+      const states: readonly CopyState[] = JSON.parse(response!.toString());
+      for (const [at, [replica, responses]] of some.entries()) {
+        responses.set(nodeId, states[at]!);
+        if (this.#suspended.get(replica) === responses) this.#maybeResume(replica, responses);
+      }
+    });
+  }
+
+  /** A current leader has everything that is committed. Without one, any of the other copies may be the only one. */
+  #maybeResume(replica: PartitionReplica, responses: ReadonlyMap<number, CopyState>): void {
+    const { member } = replica.membership;
+    if (member === null) return;
+    const others = this.#otherNodes(replica);
+    const states = [...responses].filter(([id, { isLeader }]) => isLeader || others.includes(id));
+    const term = Math.max(0, ...states.map(([, state]) => state.term));
+    const leader = states.find(
+      ([, state]) => state.isLeader && state.term >= Math.max(term, member.node.term),
+    );
+    if (leader === undefined && !others.every((nodeId) => responses.has(nodeId))) return;
+    let floor: LogPosition | null = null;
+    for (const [, { position }] of leader === undefined ? states : [leader]) floor = laterOf(floor, position);
+    this.#suspended.delete(replica);
+    if (floor !== null) this.#behind.set(replica, floor);
+    replica.membership.resume(floor, term);
+  }
+
+  #stateOf(key: LogKey): CopyState {
+    const { find, store } = this.#options;
+    const node = find(key)?.membership.node ?? null;
+    if (node === null) {
+      const log = store.log(key);
+      const position = { index: log?.lastIndex ?? 0, term: log?.lastTerm ?? 0 };
+      return { term: log?.hardState.term ?? 0, position, isLeader: false };
+    }
+    const isLeader = node.isTermCommitted;
+    const position = { index: isLeader ? node.commitIndex : node.lastIndex, term: node.state.log.lastTerm };
+    return { term: node.term, position, isLeader };
+  }
+
+  #reportWaiting(): void {
+    if (this.#suspended.size === 0) return;
+    this.#noticeAtMs = Number.POSITIVE_INFINITY;
+    const missing = [...this.#suspended].flatMap(([replica, responses]) =>
+      this.#otherNodes(replica).filter((nodeId) => !responses.has(nodeId)),
+    );
+    const names = [...this.#suspended.keys()].slice(0, NAMES_MAX).map(({ name }) => name);
+    this.#options.logger.warn(
+      `After the rollback, ${this.#suspended.size} replicas (${names.join(', ')}) wait for nodes ${[...new Set(missing)].join(', ')}, ` +
+        'which may have records that are missing here. If their disks are lost, start them with empty directories.',
+    );
+  }
+}

@@ -1,0 +1,101 @@
+// `cluster recover` on the simulated disks of stopped brokers.
+import { promised } from '../../../src/data-dir/offline-store';
+import { applyRecovery } from '../../../src/data-dir/recovery-steps';
+import { surveyRecovery } from '../../../src/data-dir/recovery-survey';
+import { listStrays } from '../../../src/data-dir/strays';
+import { type Inspection, inspectDirectory } from '../../../storage';
+import { restoreSnapshot, takeSnapshot } from '../../support/disk-snapshots';
+import { MovingCluster } from '../../support/moving-cluster';
+
+async function inspect(cluster: MovingCluster, nodeId: number) {
+  const { disk } = cluster.node(nodeId).machine;
+  return {
+    directory: 'data',
+    inspection: await promised<Inspection>((done) => inspectDirectory(disk, done)),
+  };
+}
+
+async function recover(cluster: MovingCluster, nodeId: number, lost: number[], preferred: number[] = []) {
+  const steps = await surveyRecovery(await inspect(cluster, nodeId), lost, preferred);
+  if (steps.length > 0) await applyRecovery(cluster.node(nodeId).machine.host, steps);
+  return steps.map(({ fate, name }) => `${name} ${fate}`);
+}
+
+const straysOn = async (cluster: MovingCluster, nodeId: number): Promise<string[]> =>
+  listStrays(await cluster.until(inspect(cluster, nodeId))).map(({ endOffset, topic }) =>
+    topic === 't' ? `t ${endOffset}` : `${topic}`,
+  );
+
+test('a copy that was dropped during a move never leads, and its records are set aside', async () => {
+  const cluster = await MovingCluster.with([[4, 5]], { nodeIds: [1, 2, 3, 4, 5, 6] });
+  await cluster.write('a');
+  cluster.wipe(6);
+  await cluster.move([4, 6]);
+  for (const nodeId of [4, 5]) cluster.crash(nodeId);
+  expect(await cluster.until(recover(cluster, 4, [6]))).toEqual(['t-0 kept']);
+  expect(await cluster.until(recover(cluster, 5, [6]))).toEqual(['t-0 dropped']);
+  expect(await straysOn(cluster, 5)).toEqual(['t 1']);
+  await cluster.until(cluster.launch(5));
+  await cluster.pass(1_000);
+  expect([cluster.leaders, cluster.replicaOn(5)!.log.lastIndex]).toEqual([[], 0]);
+  await cluster.until(Promise.all([cluster.launch(4), cluster.launch(6)]));
+  await cluster.settled();
+  expect(await cluster.read()).toBe('a');
+});
+
+test('first voters whose logs were dropped do not found the groups again', async () => {
+  const cluster = await MovingCluster.with([[1, 2, 3, 4, 5]], {
+    config: {
+      'controller.quorum.voters': [1, 2, 3, 4, 5, 6, 7].map((id) => `${id}@10.0.0.${id}:9093`).join(),
+    },
+    nodeIds: [1, 2, 3, 4, 5, 6, 7],
+  });
+  await cluster.write('a');
+  await cluster.pass(50);
+  for (const { nodeId } of cluster.running) cluster.crash(nodeId);
+  const lost = [3, 4, 5, 6];
+  expect(await cluster.until(recover(cluster, 1, lost, [2]))).toEqual([
+    '__cluster_metadata-0 dropped',
+    't-0 dropped',
+  ]);
+  expect(await cluster.until(recover(cluster, 2, lost, [2]))).toEqual([
+    '__cluster_metadata-0 kept',
+    't-0 kept',
+  ]);
+  await cluster.until(recover(cluster, 7, lost, [2]));
+  const starts = [cluster.launch(1), cluster.launch(7)];
+  await cluster.pass(500);
+  cluster.crash(1);
+  const { inspection } = await cluster.until(inspect(cluster, 1));
+  expect(
+    inspection.logs.filter(({ hardState }) => hardState.votedFor < 0).map((log) => log.lastIndex),
+  ).toEqual([0, 0]);
+  await cluster.until(Promise.all([starts[1], cluster.launch(1), cluster.launch(2)]));
+  expect(await cluster.read()).toBe('a');
+});
+
+test('a recovery that a power cut interrupts at any point can be repeated', async () => {
+  const cluster = await MovingCluster.with([[1, 2, 3, 4]], { nodeIds: [1, 2, 3, 4] });
+  for (const text of ['a', 'b']) await cluster.write(text);
+  await cluster.pass(50);
+  for (const { nodeId } of cluster.running) cluster.crash(nodeId);
+  const snapshot = takeSnapshot(cluster, 4);
+  const { scheduler } = cluster.world;
+  const startMs = scheduler.nowMs;
+  await cluster.until(recover(cluster, 4, [2, 3]));
+  const durationMs = scheduler.nowMs - startMs;
+  for (let tenths = 1; tenths <= 10; tenths++) {
+    await restoreSnapshot(cluster, 4, snapshot);
+    void recover(cluster, 4, [2, 3]);
+    await cluster.pass((durationMs * tenths) / 10.5);
+    cluster.crash(4);
+    await cluster.until(recover(cluster, 4, [2, 3]));
+    expect(await cluster.until(recover(cluster, 4, [2, 3]))).toEqual([]);
+    expect((await straysOn(cluster, 4)).sort()).toEqual(['__cluster_metadata', 't 2']);
+  }
+  for (let round = 0; round < 2; round++) await cluster.until(recover(cluster, 1, [2, 3]));
+  for (const nodeId of [2, 3]) cluster.wipe(nodeId);
+  await cluster.start();
+  expect(await cluster.read()).toBe('a b');
+  await cluster.eventually(() => cluster.replicaOn(4)!.highWatermark === 2);
+});
