@@ -6,7 +6,7 @@
  * wiped, or lose power. With more than three, replicas also move, and nodes are drained and replaced.
  * When a fault is over and all brokers have started, every partition must take records again within 5 s. In the
  * end everything acknowledged must be there, once and in order. A control run comes first: records
- * written with acks=1 must get lost, since otherwise the checks prove nothing. Exit code: 0 passed, 1
+ * written with acks=0 must get lost, since otherwise the checks prove nothing. Exit code: 0 passed, 1
  * failed, 2 no loss in the control run.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -109,12 +109,12 @@ class Chaos implements Scene {
     return { bootstrap: this.fleet.addresses, topic, ledger: new Ledger(PARTITIONS), isOver };
   }
 
-  /** Counts lost records that only their leader had acknowledged, when leaders are cut off. */
+  /** Counts lost records that were sent without waiting for a response, when leaders are cut off. */
   async control(): Promise<number> {
     for (let round = 1; round <= CONTROL_ROUNDS_MAX; round++) {
       let isOver = false;
       const load = await this.#load(`control-${round}`, () => isOver);
-      const writers = this.#write(load, 1);
+      const writers = this.#write(load, 0);
       for (const nodeId of this.fleet.nodeIds) {
         const directions = this.fleet.wires.of(nodeId);
         await delay(300);
@@ -126,7 +126,7 @@ class Chaos implements Scene {
       isOver = true;
       await writers;
       const { acknowledged, lost } = load.ledger.judge(await readBack(load));
-      this.say(`control: ${lost} of ${acknowledged} records are lost that only their leader acknowledged`);
+      this.say(`control: ${lost} of ${acknowledged} records sent with acks=0 are lost`);
       if (lost > 0) return lost;
     }
     return 0;
@@ -162,7 +162,7 @@ class Chaos implements Scene {
     return `${total} faults (${kinds}); brokers served at most ${start} ms after their ports were open, and every partition at most ${led} ms later`;
   }
 
-  #write(load: LoadOptions, acks: -1 | 1): Promise<unknown> {
+  #write(load: LoadOptions, acks: -1 | 0): Promise<unknown> {
     const rate = { acks, batchRecords: BATCH_RECORDS, recordsPerS: this.#options.rate / PARTITIONS };
     return Promise.all(load.ledger.acknowledged.map((_, partition) => write(load, partition, rate)));
   }

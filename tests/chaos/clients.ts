@@ -45,7 +45,7 @@ export async function persist<T>(work: () => Promise<T>): Promise<T> {
 export async function write(
   { bootstrap, isOver, ledger, topic }: LoadOptions,
   partition: number,
-  { acks, batchRecords, recordsPerS }: { acks: -1 | 1; batchRecords: number; recordsPerS: number },
+  { acks, batchRecords, recordsPerS }: { acks: -1 | 0; batchRecords: number; recordsPerS: number },
 ): Promise<void> {
   const cluster = clusterAt(bootstrap);
   const producer = new Producer(cluster, {

@@ -41,6 +41,8 @@ export class Acks {
   #appliedIndex: number;
   /** Entries up to here have been answered as durable on min.insync.replicas. */
   #ackedIndex: number;
+  /** The last index passed to `committed`. `#ackedIndex` may be ahead of it. */
+  #committedIndex = 0;
   /** Memory of truncated entries. A write of it may be in progress until the next report about this log. */
   #orphans: readonly Lease[] = NOTHING;
   /** The log is lost for good: its entries no longer count as uncommitted. */
@@ -98,8 +100,7 @@ export class Acks {
       listener.done(this.#success(first.offset, first.timestamp));
       return;
     }
-    const reachedIndex = awaiting === Awaiting.stored ? this.#storedIndex : this.#ackedIndex;
-    if (entry.index <= reachedIndex) {
+    if (entry.index <= this.#reachedIndex(awaiting)) {
       this.#assertCovered(entry, awaiting);
       listener.done(this.#success(first.offset, first.timestamp));
       return;
@@ -110,6 +111,13 @@ export class Acks {
     if (entry.duplicates === null) entry.duplicates = [waiter];
     else entry.duplicates.push(waiter);
     this.#wheel.add(waiter, timeoutMs);
+  }
+
+  #reachedIndex(awaiting: Awaiting): number {
+    if (awaiting === Awaiting.stored) return this.#storedIndex;
+    return awaiting === Awaiting.majority
+      ? Math.max(this.#committedIndex, this.#ackedIndex)
+      : this.#ackedIndex;
   }
 
   onAppendTimeout(entry: PendingEntry): void {
@@ -146,11 +154,27 @@ export class Acks {
     this.#appliedIndex = Math.max(this.#appliedIndex, index);
   }
 
+  /** Entries up to `index` are committed, but may lack copies. `acknowledge` implies it. */
+  committed(index: number): void {
+    for (let at = this.#reachedIndex(Awaiting.majority) + 1; at <= index; at++) {
+      const entry = this.#entries.get(at);
+      if (entry !== undefined) this.#answerMajority(entry);
+    }
+    this.#committedIndex = Math.max(this.#committedIndex, index);
+  }
+
+  #answerMajority(entry: PendingEntry): void {
+    if (entry.awaiting === Awaiting.majority) this.#succeed(entry, Awaiting.majority);
+    if (entry.duplicates?.some(({ awaiting }) => awaiting === Awaiting.majority))
+      this.#answerDuplicates(entry, Awaiting.majority, ErrorCode.NONE);
+  }
+
   /** Entries up to `index` are committed and have enough copies; or `errorCode` says that they have not. */
   acknowledge(index: number, errorCode: ErrorCode): void {
     for (let at = this.#ackedIndex + 1; at <= index; at++) {
       const entry = this.#entries.get(at);
       if (entry === undefined) continue;
+      this.#answerMajority(entry);
       if (entry.awaiting === Awaiting.committed) {
         if (errorCode === ErrorCode.NONE) this.#succeed(entry, Awaiting.committed);
         else this.#answer(entry, this.#refusal(errorCode));
@@ -180,6 +204,7 @@ export class Acks {
     this.#releasedIndex = Math.min(this.#releasedIndex, index - 1);
     this.#appliedIndex = Math.min(this.#appliedIndex, index - 1);
     this.#ackedIndex = Math.min(this.#ackedIndex, index - 1);
+    this.#committedIndex = Math.min(this.#committedIndex, index - 1);
   }
 
   /** The log was replaced by another one, which ends at `index`. */

@@ -344,7 +344,7 @@ export class PartitionLog implements AckOwner {
   isCovered(index: number, term: number, promise: Awaiting): boolean {
     const { stored } = this;
     if (index >= stored.firstIndex && stored.termAt(index) !== term) return false;
-    return promise === Awaiting.committed ? this.#owner.isKept(index) : index <= stored.storedIndex;
+    return promise === Awaiting.stored ? index <= stored.storedIndex : this.#owner.isKept(index);
   }
 
   /** See `AckOwner`. */

@@ -3,8 +3,11 @@ import type { EntryKind, LogEntry } from '../../../storage';
 import { Deadline } from '../deadlines';
 import type { AppendListener, Lease } from '../types';
 
-/** What the answer to an append waits for. */
-export const Awaiting = { nothing: 0, stored: 1, committed: 2 } as const;
+/**
+ * What the response to an append waits for. `stored`: the local disk. `majority`: the commit. `committed`: the commit
+ * and min.insync.replicas copies.
+ */
+export const Awaiting = { nothing: 0, stored: 1, committed: 2, majority: 3 } as const;
 export type Awaiting = (typeof Awaiting)[keyof typeof Awaiting];
 
 /** Is told the result of an append. */

@@ -125,6 +125,7 @@ export function acknowledge(
     acks.acknowledge(committedIndex, ErrorCode.NONE);
     return;
   }
+  acks.committed(committedIndex);
   acks.acknowledge(Math.min(committedIndex, indexOfCopies(leader, copies)), ErrorCode.NONE);
   if (inSyncCount < copies) {
     acks.acknowledge(committedIndex, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND);

@@ -385,7 +385,8 @@ export class Appends {
   }
 }
 
+/** Even acks=1 waits for the commit: a record that only the leader has is lost in the next election. */
 function awaitingOf(acks: -1 | 0 | 1): Awaiting {
   if (acks === 0) return Awaiting.nothing;
-  return acks === 1 ? Awaiting.stored : Awaiting.committed;
+  return acks === 1 ? Awaiting.majority : Awaiting.committed;
 }

@@ -148,8 +148,7 @@ export class PlainProducer extends Producer {
   async play(): Promise<void> {
     const { scene, random } = this;
     const acks = random.pick([-1, -1, 1, 0]);
-    // With several replicas, a record that only the leader acknowledged may be lost.
-    const isPromise = acks === -1 || (acks === 1 && scene.plan.nodes.length === 1);
+    const isPromise = acks !== 0;
     while (scene.phase === 'storm') {
       const target = await this.target();
       if (target === null) return;

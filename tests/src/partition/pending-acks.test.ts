@@ -105,7 +105,7 @@ test('with write caching the memory of an answered batch is held until its sync'
   expect(leases).toEqual(['1/1', '2/1']);
 });
 
-test('acks=1 waits for the disk of the leader and acks=-1 for the copies, in any order', () => {
+test('appends wait for the disk of the leader or for the copies, in any order', () => {
   const { acks, add, answers } = setUp();
   add(1, 1, Awaiting.stored);
   add(2, 1, Awaiting.committed);

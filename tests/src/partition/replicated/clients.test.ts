@@ -20,7 +20,7 @@ function holdDisk(cluster: PartitionCluster, id: number): void {
 }
 
 // The copy of the leader counts like any other, so the majority can do without it.
-test('acks=-1 waits for a majority of disks, acks=1 for the disk of the leader', () => {
+test('acks=-1 and acks=1 wait for a majority of disks, which need not include the leader', () => {
   const cluster = started();
   holdDisk(cluster, 1);
   const leader = cluster.replica(1);
@@ -28,7 +28,27 @@ test('acks=-1 waits for a majority of disks, acks=1 for the disk of the leader',
   const one = cluster.ask(leader, textBatch('c=3'), { acks: 1 });
   cluster.pass(50);
   expect(shown(all.value!)).toBe('NONE 1');
-  expect([one.isThere, leader.highWatermark]).toEqual([false, 3]);
+  expect([shown(one.value!), leader.highWatermark]).toEqual(['NONE 2', 3]);
+});
+
+test('acks=1 is not acknowledged while only the leader has the record', () => {
+  const cluster = started();
+  holdDisk(cluster, 2);
+  holdDisk(cluster, 3);
+  const one = cluster.ask(cluster.replica(1), textBatch('b=2'), { acks: 1 });
+  cluster.pass(500);
+  expect(one.isThere).toBe(false);
+});
+
+test('acks=1 does not wait for min.insync.replicas copies, and neither does its retry', () => {
+  const cluster = started({ 'min.insync.replicas': '3' });
+  holdDisk(cluster, 3);
+  const send = () => cluster.ask(cluster.replica(1), textBatch('b=2', { producer: '7/0/0' }), { acks: 1 });
+  const sent = [send(), send()];
+  cluster.pass(50);
+  sent.push(send());
+  cluster.pass(1);
+  expect(sent.map(({ value }) => shown(value!))).toEqual(['NONE 1', 'NONE 1', 'NONE 1']);
 });
 
 test('acks=-1 is refused while fewer than min.insync.replicas are in sync, acks=1 is not', () => {
