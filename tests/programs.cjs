@@ -100,6 +100,11 @@ const COMMANDS = {
       build: true,
       about: 'restored disks, cluster recover, and stops with two replicas',
     },
+    overload: {
+      file: 'tests/chaos/overload.ts',
+      build: true,
+      about: 'leaders stay under CPU overload, and fail over quickly without it',
+    },
     upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
     fsync: {
       file: 'tests/sync-proof/run.ts',

@@ -13,6 +13,8 @@ export interface FleetOptions {
   readonly overrides: Readonly<Record<string, string>>;
   /** So many of the first nodes vote on metadata; by default all. Links to the others pass no proxy. */
   readonly voterCount?: number;
+  /** Links pass no proxy, so that a stall of this process does not delay them. */
+  readonly isDirect?: boolean;
   /** The build that a node starts with; by default this one. */
   readonly programOf?: (nodeId: number) => string;
   /** The port at which clients find a broker; by default its own. */
@@ -64,10 +66,10 @@ export class Fleet {
   }
 
   async #start(nodeId: number): Promise<void> {
-    const { advertisedPort, folder, overrides, programOf, voterCount } = this.#options;
+    const { advertisedPort, folder, isDirect, overrides, programOf, voterCount } = this.#options;
     const clientPort = this.port(nodeId);
     const voters = this.nodeIds.slice(0, voterCount).map((other) => {
-      const at = other === nodeId ? this.wires.portOf(other) : this.wires.wirePort(nodeId, other);
+      const at = other === nodeId || isDirect ? this.wires.portOf(other) : this.wires.wirePort(nodeId, other);
       return `${other}@127.0.0.1:${at}`;
     });
     const configuration = {
