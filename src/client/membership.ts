@@ -52,6 +52,8 @@ export interface Layout {
   readonly controllerId: number;
   readonly nodes: readonly ClusterNode[];
   readonly partitions: readonly PlacedPartition[];
+  /** By broker, for those that are alive; -1 where a broker cannot tell. */
+  readonly spaces: ReadonlyMap<number, { readonly totalBytes: number; readonly usableBytes: number }>;
 }
 
 const keyOf = (name: string, index: number): string => `${name}-${index}`;
@@ -63,7 +65,7 @@ export function describeLayout(cluster: Cluster): Promise<Layout> {
     const view = await cluster.describe(null);
     const moves = new Map([...before, ...(await listMoves(cluster))]);
     const aliveIds = view.brokers.map(({ id }) => id);
-    const sizes = await replicaSizes(cluster, aliveIds);
+    const { sizes, spaces } = await describeDisks(cluster, aliveIds);
     const partitions = view.topics.flatMap(({ name, partitions: all }) =>
       all.map((partition) => {
         const key = keyOf(name, partition.index);
@@ -77,7 +79,7 @@ export function describeLayout(cluster: Cluster): Promise<Layout> {
         };
       }),
     );
-    return { ...(await describeNodes(cluster, aliveIds)), partitions };
+    return { ...(await describeNodes(cluster, aliveIds)), partitions, spaces };
   });
 }
 
@@ -100,15 +102,17 @@ async function listMoves(
   );
 }
 
-async function replicaSizes(
+async function describeDisks(
   cluster: Cluster,
   nodeIds: readonly number[],
-): Promise<Map<string, Map<number, number>>> {
+): Promise<Pick<Layout, 'spaces'> & { readonly sizes: Map<string, Map<number, number>> }> {
   const exchange = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
   const sizes = new Map<string, Map<number, number>>();
+  const spaces = new Map<number, { totalBytes: number; usableBytes: number }>();
   for (const nodeId of nodeIds) {
     const { errorCode, results } = await (await cluster.broker(nodeId)).send(exchange, { topics: null });
     check(errorCode, `Broker ${nodeId}`);
+    for (const { totalBytes, usableBytes } of results) spaces.set(nodeId, { totalBytes, usableBytes });
     for (const { name, partitions } of results.flatMap(({ topics }) => topics)) {
       for (const { partitionIndex, partitionSize } of partitions) {
         const key = keyOf(name, partitionIndex);
@@ -116,13 +120,13 @@ async function replicaSizes(
       }
     }
   }
-  return sizes;
+  return { sizes, spaces };
 }
 
 async function describeNodes(
   cluster: Cluster,
   aliveIds: readonly number[],
-): Promise<Omit<Layout, 'partitions'>> {
+): Promise<Omit<Layout, 'partitions' | 'spaces'>> {
   const connection = await cluster.any();
   const { brokers } = await connection.send(
     { request: DescribeClusterRequest, response: DescribeClusterResponse },

@@ -121,7 +121,7 @@ function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMo
   const { nodes, partitions } = layout;
   const brokers = nodes
     .filter(({ address }) => address !== null)
-    .map((node) => ({ ...node, isLeaving: drained.includes(node.id) }));
+    .map((node) => ({ ...node, isLeaving: drained.includes(node.id), space: layout.spaces.get(node.id) }));
   const down = downOf(layout, drained);
   if (down !== undefined)
     throw new ArgumentError(`Broker ${down.id} is down: start it, or pyralog cluster remove ${down.id}`);
@@ -129,6 +129,8 @@ function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMo
     name: partition.name,
     index: partition.index,
     replicas: targetOf(partition),
+    adding: partition.adding,
+    removing: partition.removing,
     // No request tells the traffic: only the controller weighs it.
     sizeBytes: sizeOf(partition),
     bytesPerSecond: 0,
