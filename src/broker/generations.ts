@@ -3,6 +3,7 @@
  * generations of its directory while it writes, and announces each one when it is durable. Its peers store what
  * they hear, and object when a later process of that node has started below it.
  */
+import type { ReplicaId } from '../../raft';
 import { readGenerations, type WitnessedGeneration, writeGenerations } from '../../storage';
 import type { PeerIdentity, Peers } from '../cluster/types';
 import type { Host, Timer } from '../host/host';
@@ -16,6 +17,11 @@ interface Announcement {
   readonly generation: number;
 }
 
+interface AnnouncementRequest extends Announcement {
+  /** The last index of the sender's metadata log when its process started. */
+  readonly metadataIndex: number;
+}
+
 /** The delay from a write to the next generation doubles under steady load, since each costs two fsyncs. */
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 3_200;
@@ -27,6 +33,8 @@ export interface GenerationsOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
   readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peers'>;
   readonly logger: Logger;
+  /** The last index of the metadata log in this directory. */
+  metadataIndex(): number;
   /** This directory was rolled back. Call `caughtUp` when its replicas can be trusted again. */
   onRolledBack(): void;
 }
@@ -38,6 +46,7 @@ export class Generations {
   readonly #reported = new Map<number, string>();
   #wanted: Announcement = { startedAt: 0, generation: 0 };
   #durable = this.#wanted;
+  readonly #metadataIndexAtStart: number;
   #isRolledBack = false;
   /** Logs have changed since the last generation began. */
   #hasWritten = false;
@@ -52,6 +61,7 @@ export class Generations {
 
   constructor(options: GenerationsOptions) {
     this.#options = options;
+    this.#metadataIndexAtStart = options.metadataIndex();
     options.peers.onAsked(ANNOUNCE, (from, body, respond) =>
       respond(Buffer.from(JSON.stringify(this.#witness(from, JSON.parse(body.toString()))))),
     );
@@ -90,6 +100,21 @@ export class Generations {
     this.#hasWritten = true;
     this.#schedule();
   };
+
+  /** See `WitnessedGeneration`. */
+  hasLostMetadata({ incarnation, nodeId }: ReplicaId): boolean {
+    const known = this.#witnessed.get(nodeId);
+    return known?.hasLostMetadata === true && known.incarnation === incarnation;
+  }
+
+  /** Every node but the only voter, if there is one, gets the lost entries back from a leader. */
+  forgetLostMetadata(onlyVoter: ReplicaId | null): void {
+    for (const known of this.#witnessed.values()) {
+      if (known.hasLostMetadata !== true || known.nodeId === onlyVoter?.nodeId) continue;
+      this.#witnessed.set(known.nodeId, { ...known, hasLostMetadata: undefined });
+      this.#save();
+    }
+  }
 
   caughtUp(): void {
     this.#options.logger.info('All replicas have caught up after the rollback of the data directory');
@@ -133,18 +158,22 @@ export class Generations {
   }
 
   /** Returns the generation that the sender has lost, or null. */
-  #witness({ bootId, incarnation, nodeId }: PeerIdentity, announced: Announcement): number | null {
-    const { generation, startedAt } = announced;
+  #witness({ bootId, incarnation, nodeId }: PeerIdentity, announced: AnnouncementRequest): number | null {
+    const { generation, metadataIndex, startedAt } = announced;
     const found = this.#witnessed.get(nodeId);
     const known = found?.incarnation === incarnation ? found : undefined;
     if (known !== undefined && known.bootId !== bootId && startedAt < known.generation) {
       if (this.#reported.get(nodeId) !== bootId)
         this.#options.logger.warn(`Node ${nodeId} has started on an older copy of its data directory`);
       this.#reported.set(nodeId, bootId);
+      if (metadataIndex < this.#options.metadataIndex() && known.hasLostMetadata !== true) {
+        this.#witnessed.set(nodeId, { ...known, hasLostMetadata: true });
+        this.#save();
+      }
       return known.generation;
     }
     if (generation > (known?.generation ?? 0)) {
-      this.#witnessed.set(nodeId, { nodeId, incarnation, bootId, generation });
+      this.#witnessed.set(nodeId, { ...known, nodeId, incarnation, bootId, generation });
       this.#isDirty = true;
       this.#schedule();
     }
@@ -152,7 +181,8 @@ export class Generations {
   }
 
   #announce(nodeId: number, done: () => void): void {
-    const body = Buffer.from(JSON.stringify(this.#durable));
+    const request: AnnouncementRequest = { ...this.#durable, metadataIndex: this.#metadataIndexAtStart };
+    const body = Buffer.from(JSON.stringify(request));
     this.#options.peers.ask(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
       const lost: number | null = error === null ? JSON.parse(response!.toString()) : null;
       if (lost !== null && lost > this.#wanted.startedAt && this.#isOpen) this.#onObjection(nodeId, lost);

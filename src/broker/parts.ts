@@ -58,6 +58,7 @@ import { LinkAccess } from './link-access';
 import { Neighbours } from './neighbours';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteEnds } from './remote-ends';
+import { guardMetadataLog } from './restored-controller';
 import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
 import { TokenSweep } from './token-sweep';
@@ -160,13 +161,15 @@ export class BrokerParts {
         host,
         peers: this.#cluster.links,
         logger: levels.named('cluster'),
+        metadataIndex: () => store.log({ topicId: METADATA_TOPIC_ID, partition: 0 })?.lastIndex ?? 0,
         onRolledBack: () => this.#registry.rollbackGuard!.begin(() => generations.caughtUp()),
       });
       this.#generations = generations;
       driver.onWritten = generations.noteWrite;
+      // First, so that a node announces its generation before it sends anything else.
       this.#cluster.listen(generations);
+      this.#cluster.listen(guardMetadataLog(this.#registry, generations));
     }
-    this.#cluster?.listen(this.#registry.peerListener);
     this.#housekeeping = new Housekeeping({
       host,
       replicas: () => this.#registry.all(),

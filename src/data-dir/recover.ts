@@ -9,7 +9,7 @@ import { type SurveyedStep, surveyRecovery } from './recovery-survey';
 /**
  * Holds the lock of the directory while `work` runs.
  *
- * @param preferred  See `planRecovery`.
+ * @param preferred  See `planRecovery`, also for `metadataFrom`.
  * @throws RescueError, and what `withDirectory` does
  */
 export function surveyDirectory(
@@ -17,8 +17,11 @@ export function surveyDirectory(
   lost: readonly number[],
   work: (steps: readonly SurveyedStep[]) => Promise<unknown>,
   preferred: readonly number[] = [],
+  metadataFrom: number | null = null,
 ): Promise<unknown> {
-  return withDirectory(directory, async (opened) => work(await surveyRecovery(opened, lost, preferred)));
+  return withDirectory(directory, async (opened) =>
+    work(await surveyRecovery(opened, lost, preferred, metadataFrom)),
+  );
 }
 
 /** The caller holds the lock of the directory. */

@@ -28,11 +28,13 @@ export interface Survivor {
  * Leaves out the logs that have a majority, and those that concern only other survivors.
  *
  * @param preferred  Survivors whose copies are kept where they have one, in this order.
+ * @param metadataFrom  The node whose metadata log is kept, even if that log has a majority.
  */
 export function planRecovery(
   { image, nodeId, voterSets }: Survivor,
   lost: readonly number[],
   preferred: readonly number[] = [],
+  metadataFrom: number | null = null,
 ): readonly RecoveryStep[] {
   const steps: RecoveryStep[] = [];
   const consider = (
@@ -53,11 +55,9 @@ export function planRecovery(
     partition: 0,
     knownTerm: 0,
   };
-  consider(metadata, voterSets, [
-    ...voterSets.flat(),
-    ...[...image.nodes.keys()].sort((left, right) => left - right),
-    nodeId,
-  ]);
+  const nodeIds = [...image.nodes.keys()].sort((left, right) => left - right);
+  if (metadataFrom === null) consider(metadata, voterSets, [...voterSets.flat(), ...nodeIds, nodeId]);
+  else steps.push({ ...metadata, fate: metadataFrom === nodeId ? 'kept' : 'dropped' });
   for (const { id: topicId, name, partitions } of image.topicsById.values()) {
     for (const partition of partitions) {
       const { epochFloor, index, transition } = partition;

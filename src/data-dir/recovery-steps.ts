@@ -29,6 +29,8 @@ const LOG_CONFIG: LogConfig = { segmentSizeBytesMax: 1 << 30, segmentAgeMsMax: N
 /** More generations than a directory has in its life. */
 const GENERATION_GAP = 2 ** 36;
 
+const isMetadata = ({ topicId }: RecoveryStep): boolean => topicId === METADATA_TOPIC_ID;
+
 /** @throws RescueError, and errors of the storage */
 export async function applyRecovery(host: OfflineHost, steps: readonly RecoveryStep[]): Promise<void> {
   const write = (work: (store: LogStore) => Promise<unknown>): Promise<void> =>
@@ -38,8 +40,7 @@ export async function applyRecovery(host: OfflineHost, steps: readonly RecoveryS
     if (damaged !== undefined)
       throw new RescueError(`${damaged.name} is damaged here: see pyralog log verify. Nothing was changed`);
   });
-  await trustDirectory(host.disk);
-  const isMetadata = ({ topicId }: RecoveryStep): boolean => topicId === METADATA_TOPIC_ID;
+  await resetGenerations(host.disk, steps);
   for (const phase of [steps.filter((step) => !isMetadata(step)), steps.filter(isMetadata)]) {
     if (phase.length === 0) continue;
     await write(async (store) => {
@@ -57,11 +58,24 @@ export async function applyRecovery(host: OfflineHost, steps: readonly RecoveryS
   }
 }
 
-/** The operator has chosen these copies, even if they are a backup: no peer may report them as rolled back. */
-async function trustDirectory(disk: Disk): Promise<void> {
-  const { generation, peers } = await new Promise<Generations>((resolve) => readGenerations(disk, resolve));
-  const trusted = { generation: generation + GENERATION_GAP, isRolledBack: false, peers };
-  await promised((done) => writeGenerations(disk, trusted, (error) => done(error, undefined)));
+/**
+ * The operator has chosen the kept partitions, even if they are a backup, so no peer may report them as rolled
+ * back. A recovery of the metadata log also settles which node has lost entries of it.
+ */
+async function resetGenerations(disk: Disk, steps: readonly RecoveryStep[]): Promise<void> {
+  let generations = await new Promise<Generations>((resolve) => readGenerations(disk, resolve));
+  if (steps.some((step) => step.fate === 'kept' && !isMetadata(step)))
+    generations = {
+      ...generations,
+      generation: generations.generation + GENERATION_GAP,
+      isRolledBack: false,
+    };
+  if (steps.some(isMetadata))
+    generations = {
+      ...generations,
+      peers: generations.peers.map((peer) => ({ ...peer, hasLostMetadata: undefined })),
+    };
+  await promised((done) => writeGenerations(disk, generations, (error) => done(error, undefined)));
 }
 
 const stateOfEmptyLog = (): Buffer =>

@@ -20,19 +20,20 @@ export async function surveyRecovery(
   { directory, inspection }: Inspected,
   lost: readonly number[],
   preferred: readonly number[] = [],
+  metadataFrom: number | null = null,
 ): Promise<readonly SurveyedStep[]> {
   const nodeId = inspection.identity?.nodeId;
   if (nodeId !== undefined && lost.includes(nodeId))
     throw new RescueError(`${directory} belongs to node ${nodeId}, which is named as lost`);
   const survivor = await readSurvivor({ directory, inspection });
   if (survivor === null) return [];
-  const known = [...survivor.image.nodes.keys(), ...survivor.voterSets.flat()];
-  const unknown = [...lost, ...preferred].find((id) => !known.includes(id));
+  const known = [survivor.nodeId, ...survivor.image.nodes.keys(), ...survivor.voterSets.flat()];
+  const unknown = [...lost, ...preferred, metadataFrom ?? survivor.nodeId].find((id) => !known.includes(id));
   if (unknown !== undefined) throw new RescueError(`The cluster has no node ${unknown}`);
   const ends = new Map(
     inspection.logs.map(({ endOffset, key }) => [`${key.topicId}/${key.partition}`, endOffset]),
   );
-  return planRecovery(survivor, lost, preferred).map((step) => {
+  return planRecovery(survivor, lost, preferred, metadataFrom).map((step) => {
     const endOffset = ends.get(`${step.topicId}/${step.partition}`) ?? null;
     return { ...step, endOffset, fate: step.fate === 'kept' && endOffset === null ? 'gone' : step.fate };
   });

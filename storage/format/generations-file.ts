@@ -18,6 +18,8 @@ export interface WitnessedGeneration {
   /** The process that announced it. */
   readonly bootId: string;
   readonly generation: number;
+  /** The node was rolled back, and lost entries of the metadata log that this directory has. */
+  readonly hasLostMetadata?: boolean | undefined;
 }
 
 export interface Generations {

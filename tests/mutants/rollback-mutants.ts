@@ -23,6 +23,14 @@ export const ROLLBACK_MUTANTS: readonly Mutant[] = [
     simulation: recovery,
   },
   {
+    name: 'a broker follows an only voter that has lost metadata',
+    rule: 'committed entries stay',
+    file: 'src/broker/restored-controller.ts',
+    find: '!generations.hasLostMetadata(from)',
+    replace: 'true',
+    simulation: recovery,
+  },
+  {
     name: 'a peer does not object to an older generation',
     rule: 'committed entries stay',
     file: 'src/broker/generations.ts',

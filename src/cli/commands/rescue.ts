@@ -36,12 +36,15 @@ export const recoverCommand = (command: Argv) =>
     })
     .option('lost', {
       type: 'string',
-      demandOption: true,
       describe: 'Nodes whose disks will never return, as 2,3',
     })
     .option('prefer', {
       type: 'string',
       describe: 'Survivors whose copies are kept first, as 4,1; the same on every survivor',
+    })
+    .option('metadata-from', {
+      type: 'string',
+      describe: 'Node whose metadata is kept, even with a majority; the same on every node',
     })
     .option('yes', {
       type: 'boolean',
@@ -62,15 +65,22 @@ function nodeIdsOf(option: string, text: string): number[] {
 
 export const runRecover = (argv: {
   readonly dir: string;
-  readonly lost: string;
+  readonly lost?: string | undefined;
+  readonly metadataFrom?: string | undefined;
   readonly prefer?: string | undefined;
   readonly yes: boolean;
 }): Promise<void> =>
   telling(async () => {
-    const lost = nodeIdsOf('--lost', argv.lost);
+    if (argv.lost === undefined && argv.metadataFrom === undefined)
+      throw new ArgumentError('Specify --lost or --metadata-from');
+    if (argv.metadataFrom !== undefined && !/^\d+$/.test(argv.metadataFrom))
+      throw new ArgumentError(`--metadata-from ${argv.metadataFrom}: expected the id of one node`);
+    const metadataFrom = argv.metadataFrom === undefined ? null : Number(argv.metadataFrom);
+    const lost = argv.lost === undefined ? [] : nodeIdsOf('--lost', argv.lost);
     const preferred = argv.prefer === undefined ? [] : nodeIdsOf('--prefer', argv.prefer);
-    const both = preferred.find((id) => lost.includes(id));
-    if (both !== undefined) throw new ArgumentError(`--prefer names node ${both}, which is lost`);
+    const both = lost.find((id) => preferred.includes(id) || id === metadataFrom);
+    if (both !== undefined)
+      throw new ArgumentError(`Node ${both} is named as lost, so its copies cannot be kept`);
     const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
       if (steps.length === 0)
         return write(
@@ -85,9 +95,8 @@ export const runRecover = (argv: {
       await carryOut(argv.dir, steps);
       if (steps.some(({ endOffset, fate }) => fate === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
-      return write(
-        `Recovered. Do the same on every other survivor, then start them. Nodes ${argv.lost} may only return with empty directories\n`,
-      );
+      const warning = lost.length === 0 ? '' : `. Nodes ${argv.lost} may only return with empty directories`;
+      return write(`Recovered. Do the same on every other survivor, then start them${warning}\n`);
     };
-    await surveyDirectory(argv.dir, lost, recover, preferred);
+    await surveyDirectory(argv.dir, lost, recover, preferred, metadataFrom);
   });

@@ -15,8 +15,14 @@ async function inspect(cluster: MovingCluster, nodeId: number) {
   };
 }
 
-async function recover(cluster: MovingCluster, nodeId: number, lost: number[], preferred: number[] = []) {
-  const steps = await surveyRecovery(await inspect(cluster, nodeId), lost, preferred);
+async function recover(
+  cluster: MovingCluster,
+  nodeId: number,
+  lost: number[],
+  preferred: number[] = [],
+  metadataFrom: number | null = null,
+) {
+  const steps = await surveyRecovery(await inspect(cluster, nodeId), lost, preferred, metadataFrom);
   if (steps.length > 0) await applyRecovery(cluster.node(nodeId).machine.host, steps);
   return steps.map(({ fate, name }) => `${name} ${fate}`);
 }
@@ -72,6 +78,40 @@ test('first voters whose logs were dropped do not found the groups again', async
   ).toEqual([0, 0]);
   await cluster.until(Promise.all([starts[1], cluster.launch(1), cluster.launch(2)]));
   expect(await cluster.read()).toBe('a');
+});
+
+test('brokers do not follow an only voter that was rolled back, and give it their metadata', async () => {
+  const config = { 'controller.quorum.voters': '1@10.0.0.1:9093' };
+  const cluster = await MovingCluster.with([[1]], { nodeIds: [1, 2, 3], config });
+  await cluster.write('a');
+  await cluster.stop(1);
+  // The restored node will use the term of the next start again.
+  const snapshot = takeSnapshot(cluster, 1);
+  await cluster.until(cluster.launch(1));
+  await cluster.set('topic', { 'retention.ms': '-1' });
+  await cluster.pass(2_000);
+  for (const nodeId of [2, 3]) cluster.crash(nodeId);
+  await restoreSnapshot(cluster, 1, snapshot);
+  await cluster.until(cluster.launch(1));
+  const { lines } = cluster.node(2);
+  // The second start shows that node 2 remembers, although node 1 has taken a new generation.
+  for (const count of [1, 2]) {
+    void cluster.launch(2);
+    await cluster.eventually(
+      () =>
+        lines.filter((line) => /^error __cluster_metadata-0 is fenced .* only voter/.test(line)).length ===
+        count,
+    );
+    await cluster.pass(300);
+    cluster.crash(2);
+  }
+  cluster.crash(1);
+  for (const nodeId of [1, 2, 3]) await cluster.until(recover(cluster, nodeId, [], [], 2));
+  await cluster.start();
+  expect([cluster.topic.configs.get('retention.ms'), await cluster.read()]).toEqual(['-1', 'a']);
+  await cluster.eventually(() => cluster.metadata.controllerId === 1);
+  await cluster.set('topic', { 'retention.ms': '1000000' });
+  expect(cluster.running.map(({ broker }) => broker!.services.metadata.controllerId)).toEqual([1, 1, 1]);
 });
 
 test('a recovery that a power cut interrupts at any point can be repeated', async () => {
