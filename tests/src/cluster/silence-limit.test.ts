@@ -65,6 +65,13 @@ test.each([1, 2, 3])('frequent short stalls prevent mistakes at rare long ones, 
   expect(watch.limitMs).toBe(250);
 });
 
+test('the limit rises within the first second of overload', () => {
+  const watch = new Watch();
+  watch.run(1_000, () => 60);
+  watch.heartbeat(600);
+  expect(watch.mistakes).toBe(0);
+});
+
 test('stalls of this node raise the limit for a peer that is on time', () => {
   const watch = new Watch();
   for (let second = 0; second < 6; second++) {
