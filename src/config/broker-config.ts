@@ -12,6 +12,7 @@ import {
   listElements,
 } from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
+import { checkSecuritySettings } from './listener-overrides';
 import { type ListenerConfig, parseListeners } from './listeners';
 import { ALLOWED_URLS, ownKeys } from './own-keys';
 import { unservedProtections } from './protections';
@@ -158,7 +159,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   for (const [name, value] of settings) {
     const key = brokerKeys.get(baseKeyOfListenerKey(name) ?? name);
     if (key === undefined) {
-      if (!isForeignKey(name)) warnings.push(`Unknown configuration key ${name} is ignored.`);
+      if (!isForeignKey(name)) warnings.push(`Unknown configuration key ${shownKey(name)} is ignored.`);
       continue;
     }
     // The other name of an id that is set.
@@ -166,7 +167,10 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
     const wrong = isCopy ? null : checkValue({ ...key, name }, value);
     if (wrong !== null) errors.push(wrong);
   }
-  errors.push(...unservedProtections(settings, (name) => brokerKeys.get(name)?.defaultValue ?? null));
+  const defaultOf = (name: string): string | null => brokerKeys.get(name)?.defaultValue ?? null;
+  const misplaced = checkSecuritySettings(settings, defaultOf);
+  errors.push(...unservedProtections(settings, defaultOf), ...misplaced.errors);
+  warnings.push(...misplaced.warnings);
   const notes = {
     warnings,
     withoutEffect: withoutEffectHere([...(file ?? []), ...overrides].map(([name]) => name)),
@@ -181,6 +185,10 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   }
   return { ...built, ...notes };
 }
+
+/** After a missing backslash, the lines of a PEM key are read as the names of settings. */
+const shownKey = (name: string): string =>
+  /^[A-Za-z0-9+/]{20,}$/.test(name) ? '[hidden: it looks like a line of a PEM file]' : name;
 
 /** `node.id` and `broker.id` mean the same, and tools read either: the layer gets both. */
 function withNodeId(layer: ReadonlyMap<string, string>, errors: string[]): ReadonlyMap<string, string> {

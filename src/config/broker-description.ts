@@ -1,4 +1,5 @@
 /** Broker settings as DescribeConfigs shows them. */
+import { withoutUserInfo } from '../text/url';
 import { type BrokerConfig, brokerKeys } from './broker-config';
 import { brokerKeyTexts } from './broker-key-texts';
 import { brokerSynonyms } from './broker-synonyms';
@@ -78,7 +79,10 @@ function entryOf(
   const key = dynamicKey(name) ?? dynamicKey(baseKeyOfListenerKey(name) ?? name);
   // An unknown key may hold a secret of a plug-in.
   const isSensitive = key === undefined || key.type === 'PASSWORD';
-  const effective = value ?? synonyms[0]?.value ?? null;
+  const isUrl = /\.urls?$/.test(name);
+  const shown = (text: string | null): string | null =>
+    isSensitive || text === null ? null : isUrl ? withoutUserInfo(text) : text;
+  const effective = shown(value ?? synonyms[0]?.value ?? null);
   return {
     name,
     value: isSensitive || effective === null ? null : shownValue(key, effective),
@@ -87,7 +91,10 @@ function entryOf(
     isSensitive,
     type: key === undefined ? 0 : configTypeCode[key.type],
     documentation: texts?.get(key?.name ?? name) ?? null,
-    synonyms: isSensitive ? synonyms.map((synonym) => ({ ...synonym, value: null })) : synonyms,
+    synonyms:
+      isSensitive || isUrl
+        ? synonyms.map((synonym) => ({ ...synonym, value: shown(synonym.value) }))
+        : synonyms,
   };
 }
 

@@ -6,6 +6,7 @@ import { checkBrokerTogether } from './broker-checks';
 import { type BrokerConfig, brokerKeys, type DynamicSettings } from './broker-config';
 import { type ConfigKey, checkValue, type UpdateMode } from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
+import { isFixedSecurityKey } from './protections';
 
 /** Set and cleared by Kafka's reassignment tool. They exist only as dynamic settings, not in the file. */
 const throttleKeys: ReadonlyMap<string, ConfigKey> = new Map(
@@ -57,6 +58,7 @@ export function checkDynamicSettings(
   layers: DynamicSettings,
   changed: keyof DynamicSettings,
   config: BrokerConfig,
+  before: DynamicSettings = config.dynamic,
 ): string | null {
   const values = layers[changed];
   const names = [...values.keys()];
@@ -76,7 +78,12 @@ export function checkDynamicSettings(
     firstWrongValue(values) ??
     (changed === 'broker'
       ? null
-      : listed(isOfOneBroker, 'These settings can be changed for single brokers only, by broker id'));
+      : listed(isOfOneBroker, 'These settings can be changed for single brokers only, by broker id')) ??
+    // Values that an earlier release stored must not block other changes.
+    listed(
+      (name) => isFixedSecurityKey(name) && values.get(name) !== before[changed].get(name),
+      'These security settings are read only from the configuration file; change it and restart the broker',
+    );
   if (wrong !== null) return wrong;
   const textOf = (key: string): string | null =>
     layers.broker.get(key) ?? layers.cluster.get(key) ?? config.settings.get(key) ?? config.defaultValue(key);

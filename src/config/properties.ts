@@ -6,6 +6,9 @@ export interface Properties {
   readonly warnings: readonly string[];
 }
 
+/** Messages quote no part of these keys' values. */
+const SECRET_KEY = /password|passphrase|secret|token$|jaas\.config$|\.key$|scram\.users$/;
+
 /** The file is not in the properties format. */
 export class PropertiesError extends Error {
   override readonly name = 'PropertiesError';
@@ -21,9 +24,8 @@ export function readProperties(file: Uint8Array): Properties {
   const text = decode(file);
   const warnings: string[] = [];
   const values = parse(text, (key, escaped, meaning) => {
-    warnings.push(
-      `${key}: ${escaped} means ${meaning} in a properties file: write / or \\\\ for a backslash`,
-    );
+    const what = SECRET_KEY.test(key) ? 'a backslash starts an escape' : `${escaped} means ${meaning}`;
+    warnings.push(`${key}: ${what} in a properties file: write / or \\\\ for a backslash`);
   });
   if (values.size === 0) warnings.push('The properties file sets nothing: the defaults of Kafka apply');
   return { values, warnings };
@@ -67,9 +69,9 @@ function parse(text: string, onLost: OnLost): Map<string, string> {
       line = line.slice(0, -1) + lines[++at]!.trimStart();
     }
     const [key, value] = splitLine(line);
-    const name = unescapeText(key, () => {});
+    const name = unescapeText(key, 'A key', () => {});
     const onEscape = (escaped: string, meaning: string): void => onLost(name, escaped, meaning);
-    properties.set(name, unescapeText(value, onEscape).trimEnd());
+    properties.set(name, unescapeText(value, name, onEscape).trimEnd());
   }
   return properties;
 }
@@ -81,14 +83,19 @@ function splitLine(line: string): [key: string, value: string] {
   return [line.slice(0, end), rest];
 }
 
-function unescapeText(text: string, onLost: (escaped: string, meaning: string) => void): string {
+/** @param subject  For errors, which must not quote the text. */
+function unescapeText(
+  text: string,
+  subject: string,
+  onLost: (escaped: string, meaning: string) => void,
+): string {
   if (!text.includes('\\')) return text;
   const isWindowsPath = /(^|[^A-Za-z])[A-Za-z]:\\(?!\\)/.test(text);
   return text.replace(/\\(u([0-9a-fA-F]{4})|.?)/g, (match, escaped: string, hex: string | undefined) => {
     if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
     if (escaped === 'u') {
       throw new PropertiesError(
-        `${text}: \\u needs four hexadecimal digits: write / or \\\\ for a backslash`,
+        `${subject}: \\u needs four hexadecimal digits: write / or \\\\ for a backslash`,
       );
     }
     const [character, meaning] = escapes[escaped] ?? [escaped, escaped];

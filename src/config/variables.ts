@@ -71,7 +71,8 @@ export function fillVariables(settings: ReadonlyMap<string, string>, sources: Co
         try {
           return lookUp(name, path ?? '', key);
         } catch (error) {
-          problems.push(`${setting}=${text}: nothing fills in ${variable}: ${(error as Error).message}`);
+          // The rest of the value may hold passwords.
+          problems.push(`${setting}: cannot resolve ${variable}: ${(error as Error).message}`);
           return variable;
         }
       },

@@ -1,8 +1,14 @@
 /** Makes the configuration of each broker from the arguments of `pyralog start`, its file and its environment. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BrokerConfig, DEFAULT_ADMIN_PORT, loadBrokerConfig } from '../../config/broker-config';
+import {
+  type BrokerConfig,
+  brokerKeys,
+  DEFAULT_ADMIN_PORT,
+  loadBrokerConfig,
+} from '../../config/broker-config';
 import type { Environment } from '../../config/environment/environment';
+import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
@@ -27,6 +33,7 @@ export function readConfigs(
   environment: Environment | null,
   logger: Logger | null,
 ): readonly StartConfig[] {
+  options.override.forEach(checkOverride);
   const { processes, port = DEFAULT_PORT, dataDir = DEFAULT_DIRECTORY } = options;
   const nodes = processes ?? options.nodes;
   const option = processes === undefined ? '--nodes' : '--processes';
@@ -63,6 +70,14 @@ export function readConfigs(
   });
 }
 
+/** The text may be a password, or a key with another separator before its value, so only a known key is quoted. */
+function checkOverride(text: string, index: number): void {
+  if (/^\s*[^=\s]+\s*=/.test(text)) return;
+  const [name] = /^[\w.-]*/.exec(text)!;
+  const isKey = brokerKeys.has(baseKeyOfListenerKey(name) ?? name);
+  throw new UsageError(`--override ${isKey ? name : `number ${index + 1}`}: expected key=value`);
+}
+
 function checkProcesses({ faults, nodes, testControls }: StartArguments): void {
   if (nodes !== undefined) throw new UsageError('--processes and --nodes cannot be combined');
   if (testControls === undefined && faults === undefined) return;
@@ -80,7 +95,6 @@ function readConfig(
   const overrides = new Map<string, string>();
   for (const text of options.override) {
     const equals = text.indexOf('=');
-    if (equals <= 0) throw new UsageError(`--override ${text}: expected key=value`);
     overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
   }
   const setting = (key: string): string | undefined => overrides.get(key) ?? file?.get(key);

@@ -1,8 +1,18 @@
 /** The variables and files of `bitnami/kafka` and `bitnamilegacy/kafka`. */
+import { isSecurityKey } from '../protections';
 import { sampleValues } from '../sample-values';
+import { MOUNTED_FILE } from './apache';
 import { addMountedCertificates, valueOrFile } from './secrets';
 import { addUsers } from './users';
-import { addSetting, type Dialect, isLeftAlone, outputOf, propertiesAt, settingsOf } from './variables';
+import {
+  addSetting,
+  type ContainerSources,
+  type Dialect,
+  isLeftAlone,
+  outputOf,
+  propertiesAt,
+  settingsOf,
+} from './variables';
 
 const PREFIX = 'KAFKA_CFG_';
 const CONFIG_FOLDER = '/bitnami/kafka/config';
@@ -85,23 +95,31 @@ export const bitnami: Dialect = {
     const mounted = propertiesAt(sources, `${folder}/server.properties`);
     // As in that image, a mounted file replaces all variables.
     if (mounted !== null) {
-      const names = [...variables.keys()].filter((name) => name.startsWith(PREFIX));
+      // Security variables are not replaced; see security-variables.ts.
+      const names = [...variables.keys()].filter(
+        (name) => name.startsWith(PREFIX) && !isSecurityKey(settingOf(name.slice(PREFIX.length))),
+      );
       const ignored = names.length === 0 ? [] : [`${folder}/server.properties replaces ${names.join(', ')}`];
       return {
         settings: mounted.values,
         variableOf: new Map(),
-        unknown: [],
+        unknown: [...variables.keys()].filter((name) =>
+          /^KAFKA_SSL_\w+_(?:FILENAME|CREDENTIALS)$/.test(name),
+        ),
         warnings: [...mounted.warnings, ...ignored],
         problems: mounted.problem === null ? [] : [mounted.problem],
       };
     }
     const named = settingsOf(variables, PREFIX, settingOf);
+    // Without any variable of this image's own form, all of another image's count.
+    const others = [...variables.keys()].some((name) => name.startsWith(PREFIX))
+      ? new Map<string, string>()
+      : settingsByVariable(variables);
     // As in that image, an old name wins.
     for (const [variable, value] of variables) {
       if (!variable.startsWith('KAFKA_') || variable.startsWith(PREFIX) || isLeftAlone(variable, value))
         continue;
-      const name = variable.slice('KAFKA_'.length);
-      const setting = renamed.get(name) ?? (oldNames.has(name) ? settingOf(name) : null);
+      const setting = oldSettingOf(variable) ?? others.get(variable) ?? null;
       if (setting !== null) addSetting(named, setting, value, variable);
       else if (!isOfOthers(variable)) named.unknown.push(variable);
     }
@@ -121,3 +139,30 @@ const isOfOthers = (variable: string): boolean =>
   ofProtectedListeners.test(variable) ||
   ofImage.test(variable) ||
   commands.some(([command]) => command === variable);
+
+function oldSettingOf(variable: string): string | null {
+  const name = variable.slice('KAFKA_'.length);
+  return renamed.get(name) ?? (oldNames.has(name) ? settingOf(name) : null);
+}
+
+/** The settings that the images of Apache and Confluent would read from the variables. */
+const settingsByVariable = (variables: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
+  new Map([...settingsOf(variables, 'KAFKA_').variableOf].map(([setting, variable]) => [variable, setting]));
+
+/**
+ * ALLOW_PLAINTEXT_LISTENER is often left over in files for other images. It decides only if this image would read all
+ * the settings, or if something else points to it.
+ */
+export function isForBitnami({ file, isVolume, variables }: ContainerSources): boolean {
+  const names = [...variables.keys()];
+  if (names.some((name) => /^(?:KAFKA_CFG_|BITNAMI_|KAFKA_ENABLE_KRAFT$|KAFKA_KRAFT_)/.test(name)))
+    return true;
+  if (!variables.has('ALLOW_PLAINTEXT_LISTENER') || file(MOUNTED_FILE) !== null) return false;
+  const ofOthers = settingsByVariable(variables);
+  return (
+    [...ofOthers.keys()].every((variable) => oldSettingOf(variable) !== null) ||
+    bitnami.volumes.some(([mountPoint]) => isVolume(mountPoint)) ||
+    file(`${CONFIG_FOLDER}/server.properties`) !== null ||
+    names.some((name) => !ofOthers.has(name) && isOfOthers(name))
+  );
+}

@@ -2,8 +2,9 @@
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
 import { apache, MOUNTED_FILE } from './apache';
-import { bitnami } from './bitnami';
+import { bitnami, isForBitnami } from './bitnami';
 import { confluent } from './confluent';
+import { withSecurityVariables } from './security-variables';
 import { otherBrokers } from './several-brokers';
 import { LOGIN_FILE, loginFileOf } from './users';
 import {
@@ -29,16 +30,16 @@ export interface Environment extends ImageSettings {
   named(message: string, others?: ReadonlyMap<string, string>): string;
 }
 
-const ofBitnami = /^(?:KAFKA_CFG_|BITNAMI_|ALLOW_PLAINTEXT_LISTENER$|KAFKA_ENABLE_KRAFT$|KAFKA_KRAFT_)/;
 const ofConfluent = /^(?:(?:KAFKA_)?CONFLUENT_|KAFKA_ZOOKEEPER_CONNECT$)/;
 
 /**
  * The image that the variables were written for. The images of Apache and Confluent read most variables alike,
  * so that it matters little which of them is found.
  */
-export function dialectOf({ file, variables }: ContainerSources): DialectName {
+export function dialectOf(sources: ContainerSources): DialectName {
+  const { file, variables } = sources;
   const has = (pattern: RegExp): boolean => [...variables.keys()].some((name) => pattern.test(name));
-  if (has(ofBitnami)) return 'bitnami';
+  if (isForBitnami(sources)) return 'bitnami';
   if (file(MOUNTED_FILE) !== null) return 'apache';
   if (ownVariables.some((name) => variables.has(name))) return 'wurstmeister';
   return variables.get('KAFKA_ADVERTISED_LISTENERS') && has(ofConfluent) ? 'confluent' : 'apache';
@@ -47,7 +48,7 @@ export function dialectOf({ file, variables }: ContainerSources): DialectName {
 /** @param name  null: found out from the variables. */
 export function readEnvironment(sources: ContainerSources, name: DialectName | null): Environment {
   const dialect = name ?? dialectOf(sources);
-  const image = withLoginFile(dialects[dialect].read(sources), sources);
+  const image = withSecurityVariables(withLoginFile(dialects[dialect].read(sources), sources), sources);
   const settings = new Map(image.settings);
   if (!settings.has('log.dirs') && !settings.has('log.dir'))
     settings.set('log.dirs', directoryOf(sources, dialect));

@@ -232,7 +232,7 @@ function checkValues(
     }
     default: {
       const layers = withLayer(brokerLayers, { name }, values);
-      const wrong = checkDynamicSettings(layers, name === '' ? 'cluster' : 'broker', broker);
+      const wrong = checkDynamicSettings(layers, name === '' ? 'cluster' : 'broker', broker, brokerLayers);
       return wrong === null ? null : refused(ErrorCode.INVALID_REQUEST, wrong);
     }
   }

@@ -99,11 +99,8 @@ test('a protection that is not served refuses the start and says so in one line'
     'create.topic.policy.class.name': 'com.example.Policy',
     'client.quota.callback.class': 'com.example.Quotas',
   });
-  const end = 'Leave that out only if every client may connect and do everything.';
   expect(errors).toEqual([
-    `principal.builder.class=com.example.Names: classes that name users are not loaded. ${end}`,
-    `create.topic.policy.class.name=com.example.Policy: policies are not served. ${end}`,
-    `client.quota.callback.class=com.example.Quotas: classes are not loaded. ${end}`,
+    'principal.builder.class=com.example.Names, create.topic.policy.class.name=com.example.Policy, client.quota.callback.class=com.example.Quotas: Java classes cannot be loaded. Remove the setting only if you do not rely on it.',
   ]);
   const harmless = {
     'authorizer.class.name': '',

@@ -51,6 +51,6 @@ test('warns of a file without settings, and of backslashes that are lost', () =>
     'log.dirs: \\n means a new line in a properties file: write / or \\\\ for a backslash',
   ]);
   expect(() => readProperties(Buffer.from('log.dirs=C:\\users'))).toThrow(
-    'C:\\users: \\u needs four hexadecimal digits: write / or \\\\ for a backslash',
+    'log.dirs: \\u needs four hexadecimal digits: write / or \\\\ for a backslash',
   );
 });

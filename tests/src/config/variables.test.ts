@@ -45,10 +45,10 @@ test('the providers of Kafka fill in the environment, properties files and files
 test('a variable that nothing fills in is named, and limits of a provider hold', () => {
   const errors = (settings: Record<string, string>) => load({ ...providers, ...settings }).errors;
   expect(errors({ 'broker.rack': `$\{env:RACK}` })).toEqual([
-    `broker.rack=$\{env:RACK}: nothing fills in $\{env:RACK}: env has no RACK`,
+    `broker.rack: cannot resolve $\{env:RACK}: env has no RACK`,
   ]);
   expect(errors({ 'broker.rack': `$\{dir:/run/secrets:rack}` })).toEqual([
-    `broker.rack=$\{dir:/run/secrets:rack}: nothing fills in $\{dir:/run/secrets:rack}: no file /run/secrets/rack`,
+    `broker.rack: cannot resolve $\{dir:/run/secrets:rack}: no file /run/secrets/rack`,
   ]);
   const onlyHosts = { 'config.providers.env.param.allowlist.pattern': 'HOST_.*' };
   expect(errors({ ...onlyHosts, 'broker.rack': `$\{env:SECRET}` })).toHaveLength(1);

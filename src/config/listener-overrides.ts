@@ -1,0 +1,122 @@
+/** Finds security settings that look as if they protected a listener, but that no listener reads. */
+import { listElements } from './keys';
+import { listenerKey, listenerValue } from './listener-keys';
+import { isRestrictingKey, isSecurityKey } from './protections';
+
+const PREFIX = 'listener.name.';
+const MECHANISMS: readonly string[] = ['plain', 'scram-sha-256', 'scram-sha-512', 'oauthbearer', 'gssapi'];
+/** The security keys that a listener can override, and those that one of its mechanisms can. */
+const PER_LISTENER =
+  /^(?:ssl\.|sasl\.|connections\.max\.reauth\.ms$|max\.connection(?:s|\.creation\.rate)$|principal\.)/;
+const PER_MECHANISM =
+  /^(?:sasl\.(?!enabled\.mechanisms|server\.max\.receive\.size)|connections\.max\.reauth\.ms$)/;
+
+export interface Override {
+  readonly listener: string;
+  /** Without listener and mechanism. */
+  readonly key: string;
+  /** The name under which the broker reads the setting. */
+  readonly effectiveName: string;
+}
+
+/** Environment variables cannot tell `.`, `_` and `-` apart, and have no case. */
+const dotted = (text: string): string => text.toLowerCase().replace(/[._-]+/g, '.');
+
+/** The protocol of each listener of this node, by name. */
+export function listenerProtocols(value: (key: string) => string | null): ReadonlyMap<string, string> {
+  const upper = (key: string): readonly string[] => listElements(value(key)?.toUpperCase() ?? '');
+  const mapped = new Map(
+    upper('listener.security.protocol.map').map(
+      (pair) => pair.split(':').map((part) => part.trim()) as [string, string],
+    ),
+  );
+  const names = upper('listeners').map((listener) => listener.replace(/:.*/, ''));
+  return new Map(names.map((name) => [name, mapped.get(name) ?? name]));
+}
+
+/** What a `listener.name.*` security setting is meant for, however it is spelled; null for other names. */
+export function overrideOf(name: string, listeners: Iterable<string>): Override | null {
+  // The longest name first: `sasl_ssl` also begins with `sasl`.
+  const candidates = [...listeners].sort((one, other) => other.length - one.length);
+  const exact = candidates.filter((listener) => name.startsWith(listenerKey(listener, '')));
+  const found = candidates.flatMap((listener) => overrideFor(listener, name) ?? []);
+  return found.find(({ listener }) => exact.includes(listener)) ?? found[0] ?? null;
+}
+
+function overrideFor(listener: string, name: string): Override | null {
+  const prefix = dotted(listenerKey(listener, ''));
+  if (!dotted(name).startsWith(prefix)) return null;
+  const rest = dotted(name).slice(prefix.length);
+  const mechanism = MECHANISMS.find((one) => rest.startsWith(`${dotted(one)}.`));
+  const key = mechanism === undefined ? rest : rest.slice(mechanism.length + 1);
+  if (!isSecurityKey(key)) return null;
+  if (!PER_LISTENER.test(key)) return { listener, key, effectiveName: key };
+  const isOfMechanism = mechanism !== undefined && PER_MECHANISM.test(key);
+  return { listener, key, effectiveName: listenerKey(listener, isOfMechanism ? `${mechanism}.${key}` : key) };
+}
+
+/** A misspelled setting is an error if it would restrict clients, and otherwise a warning. Values are never quoted. */
+export function checkSecuritySettings(
+  settings: ReadonlyMap<string, string>,
+  defaultValue: (key: string) => string | null,
+): { readonly errors: readonly string[]; readonly warnings: readonly string[] } {
+  const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
+  const protocols = listenerProtocols(value);
+  // One file may serve nodes with different listeners.
+  const declared = listElements(settings.get('listener.security.protocol.map') ?? '').map((pair) =>
+    pair.split(':')[0]!.trim(),
+  );
+  const errors: string[] = [];
+  const warnings = unusedGlobals(settings, protocols);
+  for (const [name, text] of settings) {
+    if (!name.startsWith(PREFIX)) continue;
+    const override = overrideOf(name, protocols.keys());
+    if (override === null) {
+      const named = overrideOf(name, [name.split('.')[2]!]);
+      if (named !== null && overrideOf(name, declared) === null)
+        warnings.push(`${name} has no effect: this node has no such listener.`);
+      continue;
+    }
+    const { effectiveName, key, listener } = override;
+    const protocol = protocols.get(listener)!;
+    if (effectiveName !== name) {
+      const effective =
+        settings.get(effectiveName) ?? listenerValue({ value }, effectiveName === key ? '' : listener, key);
+      if (text.trim() === '' || text.trim() === effective?.trim()) continue;
+      (isRestrictingKey(key) ? errors : warnings).push(
+        `${name} has no effect: write it as ${effectiveName}.`,
+      );
+    } else if (isRestrictingKey(key) && !appliesTo(key, protocol) && text.trim() !== defaultValue(key)) {
+      warnings.push(`${name} has no effect: listener ${listener} has the protocol ${protocol}.`);
+    }
+  }
+  return { errors, warnings };
+}
+
+const appliesTo = (key: string, protocol: string): boolean =>
+  key.startsWith('ssl.')
+    ? protocol.endsWith('SSL')
+    : !key.startsWith('sasl.') || protocol.startsWith('SASL_');
+
+/** Kafka ignores these too, so they only get a warning. */
+function unusedGlobals(
+  settings: ReadonlyMap<string, string>,
+  protocols: ReadonlyMap<string, string>,
+): string[] {
+  const isSet = (key: string): boolean => (settings.get(key)?.trim() ?? '') !== '';
+  const warnings: string[] = [];
+  const deniesByDefault = settings.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'false';
+  if ((isSet('super.users') || deniesByDefault) && !isSet('authorizer.class.name'))
+    warnings.push(
+      'authorizer.class.name is not set, so ACL settings have no effect and every client may do everything.',
+    );
+  if (settings.get('ssl.client.auth')?.trim() !== 'required') return warnings;
+  for (const [listener, protocol] of protocols) {
+    const own = listenerKey(listener, 'ssl.client.auth');
+    if (protocol === 'SASL_SSL' && !isSet(own))
+      warnings.push(
+        `ssl.client.auth does not apply to the SASL listener ${listener}: set ${own} to require certificates.`,
+      );
+  }
+  return warnings;
+}

@@ -1,0 +1,49 @@
+import { loadBrokerConfig } from '../../../src/config/broker-config';
+
+const base = {
+  listeners: 'SASL_SSL://:9092,Ext-1://:9093,PLAINTEXT://:9094',
+  'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,EXT-1:SSL,PLAINTEXT:PLAINTEXT,OTHER:SSL',
+};
+
+function messages(line: string, more = {}): readonly string[] {
+  const overrides = new Map([...Object.entries({ ...base, ...more }), line.split('=') as [string, string]]);
+  const { errors, warnings } = loadBrokerConfig({ file: null, overrides });
+  return [...(errors ?? []), ...warnings.map((warning) => `warning: ${warning}`)];
+}
+
+test.each([
+  ['EXT-1.ssl.client.auth=required', 'listener.name.ext-1.ssl.client.auth'],
+  ['ext_1.ssl.client.auth=required', 'listener.name.ext-1.ssl.client.auth'],
+  ['sasl.ssl.ssl.enabled.protocols=TLSv1.3', 'listener.name.sasl_ssl.ssl.enabled.protocols'],
+  ['sasl_ssl.plain.sasl.server.max.receive.size=1000', 'listener.name.sasl_ssl.sasl.server.max.receive.size'],
+  ['sasl_ssl.PLAIN.connections.max.reauth.ms=5', 'listener.name.sasl_ssl.plain.connections.max.reauth.ms'],
+  ['plaintext.max.connections.per.ip=2', 'max.connections.per.ip'],
+  ['plaintext.authorizer.class.name=x', 'authorizer.class.name'],
+])('listener.name.%s is refused, and the message names %s', (line, effectiveName) => {
+  const name = `listener.name.${line.split('=')[0]}`;
+  expect(messages(`listener.name.${line}`)).toEqual([`${name} has no effect: write it as ${effectiveName}.`]);
+});
+
+test.each([
+  'ext-1.ssl.client.auth=required',
+  'sasl_ssl.scram-sha-256.connections.max.reauth.ms=5',
+  'sasl_ssl.oauthbearer.sasl.oauthbearer.expected.issuer=me',
+  'plaintext.max.connections=2',
+  'other.ssl.client.auth=required',
+  'EXT-1.ssl.client.auth=none',
+])('listener.name.%s is accepted', (line) => {
+  expect(messages(`listener.name.${line}`)).toEqual([]);
+});
+
+test.each([
+  ['listener.name.extern.ssl.client.auth=required', /no such listener/],
+  ['listener.name.plaintext.ssl.client.auth=required', /has the protocol PLAINTEXT/],
+  [
+    'listener.name.SASL_SSL.plain.sasl.jaas.config=SECRET',
+    /write it as listener.name.sasl_ssl.plain.sasl.jaas.config.$/,
+  ],
+  ['ssl.client.auth=required', /does not apply to the SASL listener SASL_SSL/],
+  ['super.users=User:admin', /every client may do everything/],
+])('%s gets a warning', (line, pattern) => {
+  expect(messages(line)).toEqual([expect.stringMatching(new RegExp(`^warning: .*${pattern.source}`))]);
+});
