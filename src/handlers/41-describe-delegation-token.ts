@@ -7,15 +7,15 @@ import {
 import { Operation, Resource } from '../security/authorizer/actions';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import type { Handler, RequestContext } from './handler';
-import { asNamed, asText, mayRenew, requesterOf, tokenProblem } from './tokens';
+import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
 
 type Response = InputOf<typeof DescribeDelegationTokenResponse>;
 
 /**
  * DescribeDelegationToken: v1-3.
  *
- * Behaviour: lists tokens with their passwords: those that the client owns or may renew, and others by the rights Describe to
- * the token or DescribeTokens to its owner. null asks for all owners, an empty list for none.
+ * Behaviour: lists tokens with their passwords: those that the client owns, requested or may renew, and others with the permission
+ * Describe on the token or DescribeTokens on its owner. null asks for all owners, an empty list for none.
  * Versions: v2 flexible; v3 who asked for the token (KIP-373).
  */
 export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Response> = {
@@ -25,9 +25,9 @@ export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Re
     const problem = tokens.isEnabled ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
     const errorCode = tokenProblem(context) || problem;
     if (errorCode !== ErrorCode.NONE) return { response: { errorCode, tokens: [] } };
-    const asked = owners?.map(asText) ?? null;
+    const asked = owners === null ? null : new Set(owners.map(asText));
     const isAsked = (token: DelegationToken): boolean =>
-      asked === null || asked.some((owner) => mayRenew(token, owner));
+      asked === null || principalsOf(token).some((principal) => asked.has(principal));
     const found = [...tokens.all].filter((token) => isAsked(token) && maySee(token, context));
     return {
       response: { errorCode, tokens: found.map((token) => described(token, tokens.hmacOf(token.id))) },
@@ -36,10 +36,16 @@ export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Re
   refuse: (_request, errorCode) => ({ errorCode, tokens: [] }),
 };
 
+const principalsOf = ({ owner, renewers, requester }: DelegationToken): readonly string[] => [
+  owner,
+  requester,
+  ...renewers,
+];
+
 function maySee(token: DelegationToken, context: RequestContext): boolean {
   const { rights } = context;
   return (
-    mayRenew(token, requesterOf(context)) ||
+    principalsOf(token).includes(requesterOf(context)) ||
     rights.sees(Operation.describe, Resource.delegationToken, token.id) ||
     rights.sees(Operation.describeTokens, Resource.user, token.owner)
   );

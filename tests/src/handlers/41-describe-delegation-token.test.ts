@@ -1,4 +1,5 @@
-import { ErrorCode } from '../../../protocol';
+import { CreateAclsRequest, CreateAclsResponse, ErrorCode } from '../../../protocol';
+import { exchange } from '../../support/sasl';
 import { servedVersions } from '../../support/simulated-broker';
 import { connectAs, createToken, describeTokens, startWithTokens } from '../../support/tokens';
 
@@ -34,4 +35,19 @@ test('without a secret there are none', async () => {
   const broker = await startWithTokens({ 'delegation.token.secret.key': '' });
   const { errorCode } = await describeTokens(broker, await connectAs(broker, 'alice'), null);
   expect(errorCode).toBe(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);
+});
+
+test('the requester of a token for another owner can list it', async () => {
+  const broker = await startWithTokens({
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:bob',
+  });
+  const [alice, bob] = [await connectAs(broker, 'alice'), await connectAs(broker, 'bob')];
+  const mayCreate = { resourceType: 7, resourceName: 'User:carol', resourcePatternType: 3, operation: 13 };
+  const creations = [{ ...mayCreate, principal: 'User:alice', host: '*', permissionType: 3 }];
+  await exchange(broker.world, bob, [CreateAclsRequest, CreateAclsResponse], 3, { creations });
+  const { tokenId } = await createToken(broker, alice, { owner: 'carol' });
+  await createToken(broker, bob, { owner: 'carol' });
+  for (const owners of [null, ['alice'], ['carol']])
+    expect((await describeTokens(broker, alice, owners)).tokens).toMatchObject([{ tokenId }]);
 });
