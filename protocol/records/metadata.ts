@@ -189,6 +189,7 @@ export const UserScramCredentialRecord = message({
     storedKey: bytes,
     serverKey: bytes,
     iterations: int32,
+    decoyKey: tagged(1000, withDefault(nullable(bytes), null)), // derives the salts of users that do not exist
   },
 });
 export type UserScramCredentialRecord = ValueOf<typeof UserScramCredentialRecord>;

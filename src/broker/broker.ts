@@ -117,6 +117,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     host,
     logger: levels.named('security'),
     credentialOf: (mechanism, user) => parts.credentialOf(mechanism, user),
+    scramUsers: () => parts.scramUsers,
     tokenOf: (mechanism, id) => parts.services.tokens.loginOf(mechanism, id),
   });
   const authorizer = authorizerOf({

@@ -44,6 +44,7 @@ import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
+import type { ScramUsers } from '../security/sasl/scram-decoys';
 import type { BoundListener } from '../server/server';
 import { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import { BrokerCounters } from '../telemetry/counters';
@@ -250,6 +251,10 @@ export class BrokerParts {
 
   get clusterId(): string {
     return this.#machine!.committedImage.clusterId;
+  }
+
+  get scramUsers(): ScramUsers | undefined {
+    return this.#machine?.committedImage.users;
   }
 
   credentialOf(mechanism: ScramMechanism, user: string): ScramCredential | undefined {

@@ -51,6 +51,7 @@ const withoutSecrets = (value: object): object => ({
   salt: 'hidden',
   storedKey: 'hidden',
   serverKey: 'hidden',
+  decoyKey: 'hidden',
 });
 
 /** null for records of clients, and for types that this version does not know. */

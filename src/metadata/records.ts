@@ -276,13 +276,14 @@ export function decodeMetadataRecord(value: Buffer | null, offset: number): Meta
         leaderEpoch: record.value.leaderEpoch < 0 ? undefined : record.value.leaderEpoch,
       };
     case 'UserScramCredentialRecord': {
-      const { name, mechanism, iterations, salt, serverKey, storedKey } = record.value;
+      const { name, mechanism, iterations, decoyKey, salt, serverKey, storedKey } = record.value;
       const credential = {
         iterations,
         // The bytes of the record belong to the reader of the log.
         salt: Buffer.from(salt),
         serverKey: Buffer.from(serverKey),
         storedKey: Buffer.from(storedKey),
+        ...(decoyKey === null ? {} : { decoyKey: Buffer.from(decoyKey) }),
       };
       return {
         kind: 'scram-credential',

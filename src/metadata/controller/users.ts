@@ -9,6 +9,7 @@ import {
   saltedPassword,
   scramMechanisms,
 } from '../../security/sasl/scram';
+import { DECOY_KEY_BYTES, decoyKeyOf } from '../../security/sasl/scram-decoys';
 import type { MetadataRecord } from '../records';
 import { refused } from '../refused';
 import type { AlteredCredentials, DeletedCredential, SetCredential, UserVerdict, Verdict } from '../types';
@@ -18,6 +19,7 @@ import type { ControllerContext, ControllerOutcome, ControllerState } from './st
 export function alterCredentials(
   { image }: Pick<ControllerState, 'image'>,
   { deletions, settings }: AlteredCredentials,
+  { random }: Pick<ControllerContext, 'random'>,
 ): ControllerOutcome<readonly UserVerdict[]> {
   const counts = new Map<string, number>();
   for (const { user } of [...deletions, ...settings]) counts.set(user, (counts.get(user) ?? 0) + 1);
@@ -35,7 +37,8 @@ export function alterCredentials(
       image.users.get(deletion.user)?.credentials.has(mechanism) ?? false;
     decide(deletion.user, removal(deletion, isThere));
   }
-  for (const setting of settings.filter(isOnce)) decide(setting.user, addition(setting));
+  const decoyKey = decoyKeyOf(image.users) ?? random.bytes(DECOY_KEY_BYTES);
+  for (const setting of settings.filter(isOnce)) decide(setting.user, addition(setting, decoyKey));
   return { records, response: [...verdicts].map(([user, verdict]) => ({ user, ...verdict })) };
 }
 
@@ -63,7 +66,7 @@ function removal(
   return refused(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist');
 }
 
-function addition(setting: SetCredential): MetadataRecord | Verdict {
+function addition(setting: SetCredential, decoyKey: Buffer): MetadataRecord | Verdict {
   const mechanism = mechanismOf(setting);
   if (typeof mechanism !== 'string') return mechanism;
   const { iterations, user } = setting;
@@ -75,7 +78,7 @@ function addition(setting: SetCredential): MetadataRecord | Verdict {
     kind: 'scram-credential',
     user,
     mechanism,
-    credential: credentialOf(mechanism, salted!, salt!, iterations),
+    credential: { ...credentialOf(mechanism, salted!, salt!, iterations), decoyKey },
   };
 }
 
@@ -86,13 +89,16 @@ export function firstCredentials({
   config,
   random,
 }: Pick<ControllerContext, 'config' | 'random'>): readonly MetadataRecord[] {
-  return parseFirstUsers(config.value('initial.scram.users') ?? '').map((user) => {
+  const users = parseFirstUsers(config.value('initial.scram.users') ?? '');
+  if (users.length === 0) return [];
+  const decoyKey = random.bytes(DECOY_KEY_BYTES);
+  return users.map((user) => {
     const { mechanism, name, password } = user;
     const iterations = user.iterations ?? ITERATIONS_MIN;
     const salt = user.salt ?? random.bytes(SALT_BYTES);
     const salted =
       typeof password === 'string' ? saltedPassword(mechanism, password, salt, iterations) : password;
-    const credential = credentialOf(mechanism, salted, salt, iterations);
+    const credential = { ...credentialOf(mechanism, salted, salt, iterations), decoyKey };
     return { kind: 'scram-credential', user: name, mechanism, credential };
   });
 }

@@ -6,6 +6,7 @@ import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
+import { ScramDecoys } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
@@ -18,6 +19,7 @@ export type OpenSession = (stream: Stream) => ClientSession;
 export class ListenerSecurity {
   readonly tls: TlsListeners;
   readonly logins: LinkLogins;
+  readonly #decoys: ScramDecoys;
   readonly #mechanisms: Mechanisms[] = [];
   /** By name and port of the listener: the configuration is made anew when settings change. */
   readonly #openers = new Map<string, OpenSession>();
@@ -25,6 +27,7 @@ export class ListenerSecurity {
   /** @throws RefusedSettingError */
   constructor(options: ListenerSecurityOptions) {
     const { config, host, logger } = options;
+    this.#decoys = new ScramDecoys(host.random, options.scramUsers);
     this.logins = linkLogins(options);
     this.tls = new TlsListeners({ config, files: host.files, checkTls: host.network?.checkTls, logger });
     const peerListener = config.cluster?.peerListener ?? null;
@@ -59,7 +62,11 @@ export class ListenerSecurity {
     const { config, host } = options;
     const value = (key: string): string | null => listenerValue(config, listener.name, key);
     if (listener.securityProtocol.startsWith('SASL_')) {
-      const mechanisms = mechanismsOf(listener.name, withOwnUsers(listener, this.logins, options));
+      const mechanisms = mechanismsOf(
+        listener.name,
+        withOwnUsers(listener, this.logins, options),
+        this.#decoys,
+      );
       this.#mechanisms.push(mechanisms);
       const ofSession: SaslSessionOptions = {
         mechanisms: mechanisms.byName,

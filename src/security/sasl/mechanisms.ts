@@ -19,6 +19,7 @@ import { OAuthBearerExchange } from './oauth-bearer';
 import { type OAuthValidator, oauthValidator } from './oauth-settings';
 import { plainExchange } from './plain';
 import { isScram, type ScramCredential, type ScramMechanism, scramMechanisms } from './scram';
+import { ScramDecoys, type ScramUsers } from './scram-decoys';
 import { ScramExchange } from './scram-exchange';
 
 export interface Mechanism {
@@ -32,6 +33,8 @@ export interface MechanismOptions {
   readonly host: Pick<Host, 'brokerTime' | 'files' | 'monotonic' | 'random' | 'web'>;
   readonly logger: Logger;
   credentialOf(mechanism: ScramMechanism, user: string): ScramCredential | undefined;
+  /** The stored users, which the decoys for unknown users imitate. */
+  scramUsers?(): ScramUsers | undefined;
   /** Left out: there are no delegation tokens. */
   tokenOf?(mechanism: ScramMechanism, id: string): TokenLogin | undefined;
 }
@@ -45,15 +48,20 @@ export interface Mechanisms {
 export const OAUTHBEARER = 'OAUTHBEARER';
 export const servedMechanisms: readonly string[] = ['PLAIN', ...scramMechanisms, OAUTHBEARER];
 
-const SECRET_BYTES = 32;
-
-/** @throws RefusedSettingError */
-export function mechanismsOf(listenerName: string, options: MechanismOptions): Mechanisms {
+/**
+ * @param decoys  Shared by all listeners of a broker.
+ * @throws RefusedSettingError
+ */
+export function mechanismsOf(
+  listenerName: string,
+  options: MechanismOptions,
+  decoys = new ScramDecoys(options.host.random, options.scramUsers),
+): Mechanisms {
   const { config } = options;
   const names = listElements(listenerValue(config, listenerName, 'sasl.enabled.mechanisms') ?? '');
   const unknown = names.filter((name) => !servedMechanisms.includes(name));
   if (names.length === 0 || unknown.length > 0) {
-    const what = unknown.length > 0 ? `${unknown.join(', ')} is not served` : 'no mechanism is enabled';
+    const what = unknown.length > 0 ? `${unknown.join(', ')} is not supported` : 'no mechanism is enabled';
     throw new RefusedSettingError(
       `Listener ${listenerName}: ${what}; set sasl.enabled.mechanisms to some of ${servedMechanisms.join(', ')}`,
     );
@@ -67,7 +75,7 @@ export function mechanismsOf(listenerName: string, options: MechanismOptions): M
     for (const name of new Set(names)) {
       const value = settingOf(config, listenerName, name);
       byName.set(name, {
-        begin: beginnerOf({ listenerName, name, value, validators }, options),
+        begin: beginnerOf({ listenerName, name, value, validators, decoys }, options),
         sessionMsMax: Math.max(0, integerValue(value('connections.max.reauth.ms') ?? '0')),
       });
     }
@@ -91,6 +99,7 @@ interface Place {
   readonly listenerName: string;
   readonly name: string;
   readonly value: Value;
+  readonly decoys: ScramDecoys;
   /** Collects what has to be closed. */
   readonly validators: OAuthValidator[];
 }
@@ -110,11 +119,10 @@ function beginnerOf(place: Place, options: MechanismOptions): () => Exchange {
     );
   if (isScram(name)) {
     const { credentialOf, host, tokenOf } = options;
-    const secret = host.random.bytes(SECRET_BYTES);
     const scram = {
       mechanism: name,
       random: host.random,
-      secret,
+      decoys: place.decoys,
       credentialOf: (user: string) => credentialOf(name, user),
       tokenOf: (id: string) => tokenOf?.(name, id),
     };

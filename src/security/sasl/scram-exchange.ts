@@ -1,12 +1,9 @@
 /** SCRAM from the broker's side. */
-import { createHmac } from 'node:crypto';
 import type { Random } from '../../host/host';
 import type { TokenLogin } from './delegation-tokens';
-import { type Exchange, failed, type Step } from './exchange';
+import { failed, type Step, type SyncExchange, shown } from './exchange';
 import {
   type ClientFirst,
-  digestSizeBytes,
-  ITERATIONS_MIN,
   isProven,
   parseClientFinal,
   parseClientFirst,
@@ -15,21 +12,20 @@ import {
   serverFirstText,
   serverSignature,
 } from './scram';
+import type { ScramDecoys } from './scram-decoys';
 
 export interface ScramOptions {
   readonly mechanism: ScramMechanism;
   readonly random: Pick<Random, 'bytes'>;
-  /** Of this process: makes the salts of users that do not exist. */
-  readonly secret: Buffer;
+  readonly decoys: ScramDecoys;
   credentialOf(user: string): ScramCredential | undefined;
   /** Of a delegation token. */
   tokenOf(id: string): TokenLogin | undefined;
 }
 
 const NONCE_BYTES = 24;
-const SALT_BYTES = 16;
 
-export class ScramExchange implements Exchange {
+export class ScramExchange implements SyncExchange {
   readonly #options: ScramOptions;
   #begun: {
     readonly first: ClientFirst;
@@ -50,20 +46,21 @@ export class ScramExchange implements Exchange {
   }
 
   #begin(token: Buffer): Step {
-    const { credentialOf, mechanism, random, tokenOf } = this.#options;
+    const { credentialOf, decoys, mechanism, random, tokenOf } = this.#options;
     const first = parseClientFirst(token);
     if (first === null) return failed('its first message is malformed');
     const { authorizationId, extensions, user } = first;
     const isByToken = extensions.get('tokenauth')?.toLowerCase() === 'true';
     const login = isByToken ? tokenOf(user) : undefined;
     const known = isByToken ? login?.credential : credentialOf(user);
-    if (known !== undefined && authorizationId !== '' && authorizationId !== user) {
-      const words =
+    if (authorizationId !== '' && authorizationId !== user) {
+      const message =
         'Authentication failed: Client requested an authorization id that is different from username';
-      return failed(words, words);
+      return failed(message, message);
     }
-    // A user that does not exist gets a question too, and fails as with a wrong password.
-    const credential = known ?? this.#invented(user, digestSizeBytes(mechanism));
+    // An unknown user gets a challenge too, and fails as with a wrong password. Both take the same time.
+    const decoy = decoys.credentialOf(mechanism, user, isByToken);
+    const credential = known ?? decoy;
     const nonce = first.nonce + random.bytes(NONCE_BYTES).toString('base64url');
     const answer = serverFirstText({ nonce, salt: credential.salt, iterations: credential.iterations });
     this.#begun = { first, credential, isKnown: known !== undefined, login, nonce, answer };
@@ -80,20 +77,11 @@ export class ScramExchange implements Exchange {
       return failed('its final message has another nonce');
     const exchange = `${first.bare},${answer},${final.withoutProof}`;
     const isRight = isProven(mechanism, credential, exchange, final.proof);
-    if (!isKnown || !isRight) return failed(`user ${first.user} or the password is wrong`);
+    if (!isKnown || !isRight) return failed(`user ${shown(first.user)} or the password is wrong`);
     const signature = serverSignature(mechanism, credential, exchange).toString('base64');
     const done = { kind: 'done', token: Buffer.from(`v=${signature}`) } as const;
     if (login === undefined) return { ...done, user: first.user, endsMs: null };
     const user = login.owner.slice(login.owner.indexOf(':') + 1);
     return { ...done, user, endsMs: login.endsMs, isByToken: true };
-  }
-
-  /** The same for the same name, as for a user that exists. */
-  #invented(user: string, sizeBytes: number): ScramCredential {
-    const bytes = createHmac('sha512', this.#options.secret).update(user).digest();
-    const key = Buffer.alloc(sizeBytes, bytes);
-    // Salts that Kafka's tools make are letters and digits.
-    const salt = Buffer.from(BigInt(`0x${bytes.toString('hex', 0, SALT_BYTES)}`).toString(36));
-    return { salt, storedKey: key, serverKey: key, iterations: ITERATIONS_MIN };
   }
 }

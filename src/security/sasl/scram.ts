@@ -17,6 +17,8 @@ export interface ScramCredential {
   readonly storedKey: Buffer;
   readonly serverKey: Buffer;
   readonly iterations: number;
+  /** The cluster's key for scram-decoys.ts. Every credential carries it, except those that earlier releases stored. */
+  readonly decoyKey?: Buffer;
 }
 
 export const ITERATIONS_MIN = 4096;

@@ -3,6 +3,7 @@ import type { TargetModule } from './target';
 /** The parsers, by the name that `--only` takes. Each is loaded only in the process that fuzzes it. */
 export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   plain: () => import('./plain'),
+  scram: () => import('./scram'),
   oauthbearer: () => import('./oauthbearer'),
   'jwt-signed': () => import('./jwt-signed'),
   'jwt-unsecured': () => import('./jwt-unsecured'),

@@ -74,15 +74,16 @@ test('the first broker of a cluster brings the users of its configuration, and l
     [...cluster.image.users].map(([name, user]) => `${name} ${[...user.credentials.keys()]}`).sort();
   expect(credentials()).toEqual(['ann SCRAM-SHA-256', 'bob SCRAM-SHA-512']);
   const salted = saltedPassword('SCRAM-SHA-256', 'one', Buffer.alloc(24, 7), 4096);
-  expect(cluster.image.users.get('ann')!.credentials.get('SCRAM-SHA-256')).toEqual(
-    credentialOf('SCRAM-SHA-256', salted, Buffer.alloc(24, 7), 4096),
-  );
+  expect(cluster.image.users.get('ann')!.credentials.get('SCRAM-SHA-256')).toEqual({
+    ...credentialOf('SCRAM-SHA-256', salted, Buffer.alloc(24, 7), 4096),
+    decoyKey: Buffer.alloc(32, 7),
+  });
   expect(cluster.image.users.get('bob')!.credentials.get('SCRAM-SHA-512')).toMatchObject({
     iterations: 8192,
     salt: Buffer.from('no'),
   });
   const deletions = [{ user: 'ann', mechanism: 1 }];
-  applyRecords(cluster, alterCredentials(cluster, { deletions, settings: [] }).records);
+  applyRecords(cluster, alterCredentials(cluster, { deletions, settings: [] }, context).records);
   join(2);
   expect(credentials()).toEqual(['bob SCRAM-SHA-512']);
 });

@@ -75,7 +75,7 @@ test('refuses what it would not protect', () => {
     enabled({ ...bearer, ...known, 'sasl.oauthbearer.jwks.endpoint.url': 'file:///missing' }),
   ]).toMatchInlineSnapshot(`
 [
-  "Listener SASL_SSL: GSSAPI is not served; set sasl.enabled.mechanisms to some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER",
+  "Listener SASL_SSL: GSSAPI is not supported; set sasl.enabled.mechanisms to some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER",
   "Listener SASL_SSL: no mechanism is enabled; set sasl.enabled.mechanisms to some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER",
   "Listener SASL_SSL: PLAIN has no users; set listener.name.sasl_ssl.plain.sasl.jaas.config, or java.security.auth.login.config to a JAAS file",
   "java.security.auth.login.config=/missing: no such file",

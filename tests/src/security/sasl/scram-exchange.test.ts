@@ -5,6 +5,7 @@ import {
   parseServerFirst,
   saltedPassword,
 } from '../../../../src/security/sasl/scram';
+import { ScramDecoys } from '../../../../src/security/sasl/scram-decoys';
 import { ScramExchange } from '../../../../src/security/sasl/scram-exchange';
 
 const mechanism = 'SCRAM-SHA-256';
@@ -20,7 +21,7 @@ test.each<[string, string, (nonce: string) => string]>([
   const exchange = new ScramExchange({
     mechanism,
     random: { bytes: randomBytes },
-    secret: randomBytes(32),
+    decoys: new ScramDecoys({ bytes: randomBytes }),
     credentialOf: () => credentialOf(mechanism, salted, salt, 4096),
     tokenOf: () => undefined,
   });
