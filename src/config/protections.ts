@@ -46,9 +46,8 @@ export function isFixedSecurityKey(name: string): boolean {
   const key = baseKeyOfListenerKey(name) ?? name;
   // Without a listener and a mechanism it has no effect in Kafka either.
   if (key === 'sasl.jaas.config') return /^listener\.name\.[^.]+\.[^.]+\.sasl\./.test(name);
-  if (unsupported.has(key) || key === 'ssl.principal.mapping.rules') return true;
   if (key.startsWith('ssl.') || /^max\.connection(?:s|\.creation\.rate)$/.test(key)) return false;
-  return isRestrictingKey(key) && (name !== key || key.startsWith('sasl.'));
+  return isRestrictingKey(key) && (name !== key || key.startsWith('sasl.') || unsupported.has(key));
 }
 
 /** Returns a message for each kind of security setting that is set but not supported. */

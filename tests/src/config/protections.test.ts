@@ -24,7 +24,6 @@ test.each([
 test.each([
   'listener.name.a.plain.sasl.jaas.config',
   'listener.name.a.sasl.enabled.mechanisms',
-  'listener.name.a.ssl.principal.mapping.rules',
   'listener.name.a.principal.builder.class',
   'sasl.enabled.mechanisms',
 ])('altering %s is refused, but a stored value blocks nothing', (name) => {
