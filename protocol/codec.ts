@@ -18,8 +18,10 @@ interface Plan {
   readonly size: (value: unknown) => number;
   readonly write: (value: unknown, buffer: Buffer, position: number, splits: (number | Parts)[]) => number;
   readonly read: (buffer: Buffer, position: number, end: number) => unknown;
-  readonly check: (buffer: Buffer, position: number, end: number) => number;
+  readonly check: (buffer: Buffer, position: number, end: number, onElements?: OnElements) => number;
 }
+
+type OnElements = (count: number) => void;
 
 /** Thrown by `read`, without details: `check` then finds the reason. */
 const malformed = Symbol('malformed');
@@ -101,6 +103,7 @@ function planOf<F extends Fields>(message: Message<F>, version: number): Plan {
  * views of `buffer`, valid only as long as the owner of `buffer` keeps it.
  *
  * @param position  Where the body begins, such as `header.bodyOffset`.
+ * @param onElements  Gets the number of array elements in a body above 1 KiB before any is allocated. It may throw.
  * @throws DecodeError  The cost is at most a few times the size of the bytes, whatever lengths they claim.
  */
 export function decode<F extends Fields>(
@@ -108,10 +111,12 @@ export function decode<F extends Fields>(
   version: number,
   buffer: Buffer,
   position = 0,
+  onElements?: OnElements,
 ): ValueOf<Message<F>> {
   const plan = planOf(message, version);
   const end = buffer.length;
-  if (end - position > UNCHECKED_SIZE_BYTES_MAX) checkedEnd(plan, message, version, buffer, position);
+  if (end - position > UNCHECKED_SIZE_BYTES_MAX)
+    checkedEnd(plan, message, version, buffer, position, onElements);
   try {
     return plan.read(buffer, position, end) as ValueOf<Message<F>>;
   } catch (error) {
@@ -137,9 +142,10 @@ function checkedEnd<F extends Fields>(
   version: number,
   buffer: Buffer,
   position: number,
+  onElements?: OnElements,
 ): number {
   try {
-    return plan.check(buffer, position, buffer.length);
+    return plan.check(buffer, position, buffer.length, onElements);
   } catch (error) {
     if (!(error instanceof Fault)) throw error;
     throw new DecodeError(`${message.name} v${version}`, error.path, error.offsetBytes, error.reason);

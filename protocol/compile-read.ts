@@ -30,8 +30,16 @@ interface Context {
 export function readSource(layout: StructLayout, mode: 'read' | 'check'): string {
   const source = new Source();
   const result = readStruct({ source, checks: mode === 'check', path: '' }, layout);
-  const elements = mode === 'check' ? '  let elements = 0;' : '';
-  return [`function ${mode}(b, p, end) {`, elements, source.text(), `  return ${result};`, '}'].join('\n');
+  const elements = mode === 'check' ? '  let elements = 0, numbers = 0;' : '';
+  const report = mode === 'check' ? '  onElements?.(elements + numbers);' : '';
+  return [
+    `function ${mode}(b, p, end, onElements) {`,
+    elements,
+    source.text(),
+    report,
+    `  return ${result};`,
+    '}',
+  ].join('\n');
 }
 
 function field(context: Context, name: string): Context {
@@ -229,6 +237,8 @@ function readArray(context: Context, layout: Layout & { kind: 'array' }): string
   const isFixed = 'sizeBytes' in layout.element;
   if (!isFixed || layout.element.kind === 'uuid' || sizeMin < COUNTED_SIZE_BYTES_BELOW) {
     countElements(context, n, at);
+  } else if (checks) {
+    source.line(`numbers += ${n};`);
   }
   if (checks && isFixed) {
     source.line(`p += ${n} * ${sizeMin};`);

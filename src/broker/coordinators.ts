@@ -2,6 +2,7 @@
 
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
+import { MemoryLimit } from '../config/memory-limits';
 import { DeadlineHeap } from '../coordinator/deadlines';
 import { LocalGroupCoordinator } from '../coordinator/group/all/coordinator';
 import { LocalShareStates } from '../coordinator/share-state/states';
@@ -71,6 +72,7 @@ export class Coordinators {
       states: this.#routedStates,
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => services().partitions,
+      sessionMemory: new MemoryLimit('max.share.session.memory.bytes', { config, host, logger }),
     });
     this.transactions = new LocalTransactionCoordinator({
       host,

@@ -1,4 +1,5 @@
 /** Constructs and connects everything between the store and the server. */
+
 import { hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore } from '../../storage';
 import {
@@ -11,7 +12,7 @@ import { ResourceType } from '../config/config-entry';
 import { IN_PROCESS_LISTENER, inProcessEndpoint } from '../config/in-process-listener';
 import { resolveTopicConfig } from '../config/topic-config';
 import { joinTransaction } from '../coordinator/transaction/joining';
-import { FetchSessions } from '../handlers/fetch/fetch-sessions';
+import { FetchSessions, sessionPartitionsMax } from '../handlers/fetch/fetch-sessions';
 import type { BrokerServices, ConnectionInfo } from '../handlers/handler';
 import type { Host, Timer } from '../host/host';
 import { endpointsOf } from '../metadata/controller/brokers';
@@ -32,6 +33,7 @@ import { readUnappliedNodes } from '../metadata/log/unapplied-nodes';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
 import { PartitionRegistry } from '../partition/hosted/partitions';
+import { ProducerMemory } from '../partition/producers/producer-memory';
 import { expireProducers } from '../partition/replica/commands';
 import type { PartitionDriver } from '../partition/replica/driver';
 import { Cleaner } from '../partition/upkeep/cleaner';
@@ -147,6 +149,9 @@ export class BrokerParts {
       driver,
       logger: levels.named('partition'),
       ...(this.#cluster === null ? {} : { peers: this.#cluster.links }),
+      producerMemory: new ProducerMemory({ config, host, logger: levels.named('partition') }, () =>
+        this.#registry.all(),
+      ),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
@@ -573,7 +578,7 @@ export class BrokerParts {
       joinTransaction: (request, done) => joinTransaction(brokers, request, done),
       fetchSessions: new FetchSessions({
         slotsMax: config.int('max.incremental.fetch.session.cache.slots'),
-        partitionsMax: config.int('max.incremental.fetch.session.partitions'),
+        partitionsMax: sessionPartitionsMax(config, host),
         below: (bound) => host.random.below(bound),
       }),
       endOffsets: (partitions, done) => {

@@ -195,9 +195,17 @@ max.connections.per.ip.overrides Other bounds for single addresses or host names
 max.decompressed.batch.bytes Most that a compressed batch may decompress to; -1: a quarter of the memory, at least 128 MiB and at most 2 GiB.
 max.decompressed.message.bytes Most that a record of a compressed batch may decompress to.
 max.describe.configs.entries Most settings that are looked at for one request that describes settings.
+max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: 15% of the heap limit.
 max.incremental.fetch.session.cache.slots Most fetch sessions that are remembered.
 max.incremental.fetch.session.partitions Most partitions that all remembered fetch sessions have together.
+max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 15% of the heap limit.
+max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 10% of the heap limit.
+max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 25% of the heap limit.
 max.request.partition.size.limit Most partitions that one answer about topic partitions lists.
+max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: 2.5% of the heap limit.
+max.share.state.memory.bytes Memory limit for the state of share partitions; -1: 2.5% of the heap limit.
+max.topic.memory.bytes Memory limit for topics, partitions and the replicas of one broker; -1: 25% of the heap limit.
+max.transaction.memory.bytes Memory limit for transactional ids and their partitions; -1: 5% of the heap limit.
 metadata.log.dir Directory of the metadata log, where it is not the data directory.
 metadata.log.max.record.bytes.between.snapshots Bytes of new metadata from which a snapshot is taken.
 metadata.log.max.snapshot.interval.ms Longest time between two metadata snapshots.

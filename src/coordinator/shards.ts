@@ -92,6 +92,12 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
     return this.#shards[partitionIndex];
   }
 
+  sum(measure: (machine: M) => number): number {
+    let total = 0;
+    for (const shard of this.#shards) if (shard !== undefined) total += measure(shard.runtime.machine);
+    return total;
+  }
+
   *[Symbol.iterator](): Generator<CoordinatorShard<M, Log>> {
     for (const shard of this.#shards) if (shard !== undefined) yield shard;
   }

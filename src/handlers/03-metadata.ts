@@ -74,7 +74,7 @@ function namedOneWay(topics: readonly Asked[]): readonly Asked[] {
 function withoutRepeats(topics: readonly Asked[]): Asked[] {
   const seen = new Set<string>();
   return topics.filter(({ name, topicId }) => {
-    const key = name ?? topicId;
+    const key = topicId === zeroUuid ? (name ?? topicId) : topicId;
     if (seen.has(key)) return false;
     seen.add(key);
     return true;

@@ -26,11 +26,22 @@ type Broker = Pick<BrokerServices, 'config' | 'groups' | 'host' | 'metadata' | '
  */
 export const writeTxnMarkers: Handler<WriteTxnMarkersRequest, Response> = {
   apiKey: 27,
-  handle: (request, { broker }) => ({
-    response: new Promise((fulfil) => writeMarkers(request, broker, fulfil)),
+  handle: (request, context) => ({
+    response: request.markers.every((marker) => fitsInMemory(marker, context.broker))
+      ? new Promise((resolve) => writeMarkers(request, context.broker, resolve))
+      : writeTxnMarkers.refuse(request, ErrorCode.POLICY_VIOLATION, context),
   }),
   refuse: ({ markers }, errorCode) => ({ markers: merged(markers, () => errorCode) }),
 };
+
+/** A marker adds its producer to a partition that does not know it. Those of coordinators are never rejected. */
+const fitsInMemory = ({ producerId, topics }: Marker, { metadata, partitions }: Broker): boolean =>
+  topics.every(({ name, partitionIndexes }) => {
+    const topicId = metadata.image.topicsByName.get(name)?.id ?? '';
+    return partitionIndexes.every(
+      (index) => !partitions.get(topicId, index)?.admitProducer(asProducerId(producerId)),
+    );
+  });
 
 /** Also called directly for requests between brokers. */
 export function writeMarkers(
@@ -117,7 +128,9 @@ function merged(
       })),
     }));
     const id = asProducerId(producerId);
-    byProducer.set(id, [...(byProducer.get(id) ?? []), ...results]);
+    const all = byProducer.get(id) ?? [];
+    for (const result of results) all.push(result);
+    byProducer.set(id, all);
   }
   return [...byProducer].map(([producerId, topics]) => ({ producerId, topics }));
 }

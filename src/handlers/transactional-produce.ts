@@ -44,7 +44,9 @@ export function transactionalBatches({ topicData }: ProduceRequest): Transaction
         producerId: producerIdOf(records, 0),
         producerEpoch: producerEpochOf(records, 0),
       };
-      if (!found.producers.some((one) => isSame(one, producer))) found.producers.push(producer);
+      // A second producer makes the request invalid, so further ones need not be compared.
+      if (found.producers.length < 2 && !found.producers.some((one) => isSame(one, producer)))
+        found.producers.push(producer);
     }
   }
   return found;

@@ -170,6 +170,8 @@ export interface Host {
   readonly web: Web;
   /** Compression and validation, on another thread if there is one. */
   readonly codecs: Codecs;
+  /** How much the process may keep on its heap. Absent: the host has no such limit. */
+  heapLimitBytes?(): number;
   /**
    * Calls `run` at the end of this turn of the event loop (setImmediate). Group commit uses it to collect
    * writes.

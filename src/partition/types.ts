@@ -246,6 +246,8 @@ export interface Partition {
   ): void;
   /** The committed state of all producers that have not expired. */
   describeProducers(): Iterable<ProducerDescription>;
+  /** Returns why a producer that is new to this partition does not fit into memory, or null. */
+  admitProducer(producerId: number): string | null;
   /**
    * NONE, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR. The
    * epochs -1 and 0 are not checked: clients say so when they do not know it.

@@ -1,9 +1,9 @@
 /** Decodes requests, calls their handlers and encodes the responses. */
+
 import {
   type Api,
   apiByKey,
   DecodeError,
-  decode,
   decodeRequestHeader,
   ErrorCode,
   encodeResponse,
@@ -20,6 +20,7 @@ import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext }
 import { releaseOf } from '../handlers/releases';
 import { errorCounter } from './answer-errors';
 import { errorText, logText } from './log-text';
+import { RequestMemory, RequestMemoryError } from './request-memory';
 import { rightsAt } from './rights';
 
 /** A request that gets no response: the connection is closed. The message has the reason. */
@@ -59,6 +60,7 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
   const byKey: (Handler | undefined)[] = [];
   for (const handler of authorizer === null ? handlers : guarded(handlers)) byKey[handler.apiKey] = handler;
   const rightsOf = rightsAt(services);
+  const memory = new RequestMemory(services);
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
   /** An older release knows neither later versions nor those that it no longer has. */
@@ -118,7 +120,7 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
         response: unsupportedApiVersions(release),
       };
     }
-    const body = decode(api.request, apiVersion, frame.buffer, header.bodyOffset);
+    const body = memory.decode(api.request, apiVersion, frame.buffer, header.bodyOffset);
     const responseVersion = apiVersion;
     if (verdict !== null) {
       services.logger.warn(
@@ -127,7 +129,9 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
       const response = handler.refuse(body, verdict.errorCode!, context);
       return { api, handler, body, context, responseVersion, response, closes: true };
     }
-    const { response, ordered, cancelled, closes, sent } = handle(api, handler, body, context);
+    const { costBytes } = memory;
+    const { response, ordered, cancelled, closes, sent: ownSent } = handle(api, handler, body, context);
+    const sent = memory.hold(costBytes, ownSent);
     // Every request passes here: a spread would cost a tenth of a small one.
     return { api, handler, body, context, responseVersion, response, ordered, cancelled, closes, sent };
   };
@@ -160,6 +164,7 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
       } catch (error) {
         if (error instanceof DecodeError)
           throw new RefusedRequestError(`undecodable request: ${error.message}`);
+        if (error instanceof RequestMemoryError) throw new RefusedRequestError(error.message);
         throw error;
       }
     },

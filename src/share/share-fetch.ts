@@ -52,7 +52,7 @@ export class ShareFetch {
   readonly #isolation: Isolation;
   readonly #untilMs: number;
   #done: ((partitions: readonly Fetched[]) => void) | null;
-  readonly #served: ServedPartition[] = [];
+  #served: ServedPartition[] = [];
   readonly #failed: Fetched[] = [];
   /** What ends the wait. */
   #waits: (() => void)[] = [];
@@ -113,14 +113,13 @@ export class ShareFetch {
 
   /** Fenced partitions are refused: the member must look for their leader. */
   #dropFenced(): void {
-    for (const served of [...this.#served]) {
-      if (!served.isFenced) continue;
-      this.#served.splice(this.#served.indexOf(served), 1);
-      const isKnown = this.#failed.some(
-        ({ partition, topicId }) => topicId === served.place.topicId && partition === served.place.partition,
-      );
-      if (!isKnown) this.#fail(served.place, refusalOf(ErrorCode.NOT_LEADER_OR_FOLLOWER));
-    }
+    const fenced = this.#served.filter(({ isFenced }) => isFenced);
+    if (fenced.length === 0) return;
+    this.#served = this.#served.filter(({ isFenced }) => !isFenced);
+    const keyOf = ({ partition, topicId }: TopicPartitionId): string => `${topicId}/${partition}`;
+    const failed = new Set(this.#failed.map(keyOf));
+    for (const { place } of fenced)
+      if (!failed.has(keyOf(place))) this.#fail(place, refusalOf(ErrorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
   readonly #look = (): void => {

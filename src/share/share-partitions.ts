@@ -1,5 +1,7 @@
 /** The partitions that share groups read from this broker, and the members that do so. */
+
 import { ErrorCode, errorOf } from '../../protocol';
+import type { MemoryLimit } from '../config/memory-limits';
 import type { SharePlace } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
 import { type AcknowledgedBatch, ShareRefusal } from './partition/types';
@@ -11,6 +13,7 @@ import { ShareSessions } from './share-sessions';
 export interface SharePartitionsOptions extends Omit<ServedPartitionOptions, 'onFenced'> {
   readonly host: ServedPartitionOptions['host'] & ConstructorParameters<typeof ShareFetch>[0]['host'];
   readonly partitions: () => Partitions;
+  readonly sessionMemory?: MemoryLimit;
 }
 
 const keyOf = ({ groupId, partition, topicId }: SharePlace): string => `${topicId}/${partition}/${groupId}`;
@@ -25,6 +28,7 @@ export class SharePartitions {
     this.#options = options;
     this.sessions = new ShareSessions({
       sessionsMax: options.config.int('group.share.max.share.sessions'),
+      memory: options.sessionMemory,
       release: ({ groupId, memberId }) => this.#release(groupId, memberId),
     });
   }

@@ -2,7 +2,9 @@
  * Share sessions: which partitions each member reads from this broker, and the number of its next request. A session ends
  * with the connection, and others may then have what the member held.
  */
+
 import { ErrorCode } from '../../protocol';
+import type { MemoryLimit } from '../config/memory-limits';
 
 export const OPENS = 0;
 export const CLOSES = -1;
@@ -29,6 +31,7 @@ interface Session extends SessionMember {
 
 export interface ShareSessionsOptions {
   readonly sessionsMax: number;
+  readonly memory?: Pick<MemoryLimit, 'check'> | undefined;
   /** A session has ended. */
   readonly release: (member: SessionMember) => void;
 }
@@ -38,10 +41,16 @@ const partitionKey = ({ partition, topicId }: TopicPartitionId): string => `${to
 
 const next = (epoch: number): number => (epoch === EPOCH_MAX ? 1 : epoch + 1);
 
+/** An entry of a session and the share partition that it makes the broker load. Both have the group id in a key. */
+const partitionBytes = ({ groupId }: SessionMember): number => 1_000 + 4 * groupId.length;
+const sessionBytes = (member: SessionMember, partitionCount: number): number =>
+  4 * member.memberId.length + (1 + partitionCount) * partitionBytes(member);
+
 export class ShareSessions {
   readonly #options: ShareSessionsOptions;
   readonly #sessions = new Map<string, Session>();
   readonly #byConnection = new Map<number, Set<Session>>();
+  #sizeBytes = 0;
 
   constructor(options: ShareSessionsOptions) {
     this.#options = options;
@@ -62,6 +71,9 @@ export class ShareSessions {
     const known = this.#sessions.get(keyOf(member));
     if (known !== undefined) this.#remove(known);
     if (this.#sessions.size >= this.#options.sessionsMax) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
+    if (!this.#hasRoom(sessionBytes(member, partitions.length), false))
+      return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
+    this.#sizeBytes += sessionBytes(member, 0);
     const { groupId, memberId } = member;
     const session = {
       groupId,
@@ -90,18 +102,27 @@ export class ShareSessions {
     if (session === undefined) return ErrorCode.SHARE_SESSION_NOT_FOUND;
     if (epoch === CLOSES) return ErrorCode.NONE;
     if (epoch !== session.epoch) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
+    const newCount = added.filter((partition) => !session.partitions.has(partitionKey(partition))).length;
+    if (!this.#hasRoom(newCount * partitionBytes(member), true)) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
     session.epoch = next(epoch);
     this.#add(session, added);
     for (const partition of forgotten) {
-      session.partitions.delete(partitionKey(partition));
+      if (session.partitions.delete(partitionKey(partition))) this.#sizeBytes -= partitionBytes(member);
       session.well.delete(partitionKey(partition));
     }
     return ErrorCode.NONE;
   }
 
-  #add({ partitions }: Session, added: readonly TopicPartitionId[]): void {
+  #hasRoom(addedBytes: number, mayUseReserve: boolean): boolean {
+    return !this.#options.memory?.check(this.#sizeBytes, addedBytes, mayUseReserve);
+  }
+
+  #add(session: Session, added: readonly TopicPartitionId[]): void {
+    const { partitions } = session;
+    const countBefore = partitions.size;
     for (const { partition, topicId } of added)
       partitions.set(partitionKey({ partition, topicId }), { partition, topicId });
+    this.#sizeBytes += (partitions.size - countBefore) * partitionBytes(session);
   }
 
   /** Partitions of a session, each time beginning with another one, so that none is always the last. */
@@ -138,7 +159,8 @@ export class ShareSessions {
   }
 
   #remove(session: Session): void {
-    this.#sessions.delete(keyOf(session));
+    if (this.#sessions.delete(keyOf(session)))
+      this.#sizeBytes -= sessionBytes(session, session.partitions.size);
     const others = this.#byConnection.get(session.connectionId);
     others?.delete(session);
     if (others?.size === 0) this.#byConnection.delete(session.connectionId);

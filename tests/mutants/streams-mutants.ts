@@ -59,8 +59,8 @@ export const STREAMS_MUTANTS: readonly Mutant[] = [
     name: 'a changelog topic has too few partitions for the tasks that write it',
     rule: 'each partition finds an owner',
     file: 'src/coordinator/group/streams/partition-counts.ts',
-    find: 'counts.set(name, Math.max(...read));',
-    replace: 'counts.set(name, Math.min(...read));',
+    find: 'const count = largest(read);',
+    replace: 'const count = Math.min(...read);',
     simulation: transcripts,
   },
   {

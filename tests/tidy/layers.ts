@@ -261,8 +261,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/places.ts'],
   'node:os': ['src/http/host-check.ts', ...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
   'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
-  // Flags are of the process: only a broker that has one of its own sets them.
-  'node:v8': ['src/cli/start/start.ts'],
+  // Flags are of the process: only a broker that has one of its own sets them. The host only reads the heap limit.
+  'node:v8': ['src/cli/start/start.ts', 'src/host/node/heap.ts'],
   'node:dns': ['src/host/node/host.ts', ...worldFiles.http],
   'node:net': [...worldFiles.network, ...worldFiles.lock],
   'node:tls': [...worldFiles.network],

@@ -1,4 +1,5 @@
 /** The groups whose partitions of `__consumer_offsets` this node leads. */
+
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Host, Timer } from '../../host/host';
@@ -19,6 +20,7 @@ import { inOrder } from '../in-order';
 import { type CoordinatorShard, CoordinatorShards } from '../shards';
 import type { Change, GroupContext, Step } from './context';
 import { type DeletedTopicName, deleteGroup } from './expiry';
+import { GroupMemory } from './memory';
 import {
   commitErrorOf,
   commitOffsets,
@@ -27,8 +29,10 @@ import {
   refusedCommit,
   refusedDeletion,
 } from './offsets';
+import { pendingBytes } from './pending-offsets';
 import { type GroupSettings, groupSettings } from './settings';
 import { type GroupKinds, GroupShard } from './shard';
+import { NEW_GROUP_BYTES } from './sizes';
 import { forgetTopics, sweepExpired } from './sweep';
 import type {
   CommitOffsets,
@@ -44,7 +48,7 @@ import type {
 } from './types';
 
 export interface GroupOperationsOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic' | 'random'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   /** Not called before the first partition is attached. */
@@ -70,6 +74,7 @@ const alreadyApplied = (): void => {};
 /** Runs operations on groups, and answers what is asked of all of them alike. */
 export class GroupOperations implements CommonGroups {
   readonly settings: GroupSettings;
+  readonly memory: GroupMemory;
   readonly #options: GroupOperationsOptions;
   readonly #kinds: GroupKinds;
   readonly #deadlines: DeadlineHeap;
@@ -95,6 +100,7 @@ export class GroupOperations implements CommonGroups {
       onFailed: (partitionIndex, error) =>
         logger.error(`The groups of partition ${partitionIndex} are not served: ${error.message}`),
     });
+    this.memory = new GroupMemory(options, this.#shards);
   }
 
   /** Loads the groups of a partition of `__consumer_offsets`: see `CoordinatorShards.attach`. */
@@ -158,7 +164,10 @@ export class GroupOperations implements CommonGroups {
   commitOffsets(request: CommitOffsets, done: (answer: CommittedOffsets) => void): void {
     this.operate(
       request.groupId,
-      (shard, nowMs) => commitOffsets(shard.context, shard, request, nowMs),
+      (shard, nowMs) =>
+        this.memory.check(commitGrowthBytes(shard, request), shard.groups.has(request.groupId)) === null
+          ? commitOffsets(shard.context, shard, request, nowMs)
+          : { records: [], response: refusedCommit(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE) },
       done,
       (errorCode) => done(refusedCommit(request, commitErrorOf(errorCode))),
     );
@@ -374,6 +383,16 @@ export class GroupOperations implements CommonGroups {
       }
     });
   }
+}
+
+function commitGrowthBytes({ groups, offsets }: GroupShard, request: CommitOffsets): number {
+  const { groupId, topics, transaction } = request;
+  let bytes = offsets.growthBytes(request) + (groups.has(groupId) ? 0 : NEW_GROUP_BYTES);
+  if (transaction === undefined) return bytes;
+  for (const { name, partitions } of topics)
+    for (const { committedMetadata } of partitions)
+      bytes += pendingBytes(groupId, name, committedMetadata ?? '');
+  return bytes;
 }
 
 /** Applies records as a follower does. Without records, the runtime does not ask for it. */

@@ -82,8 +82,9 @@ export function tombstonesOf(
       }
     }
   }
+  const byName = new Map(deletedTopics.toReversed().map((topic) => [topic.name, topic]));
   for (const { groupId, topic, partition, committed } of pendingOffsets.all()) {
-    const deleted = deletedTopics.find(({ name }) => name === topic);
+    const deleted = byName.get(topic);
     if (deleted === undefined || !isOf(committed, deleted.id)) continue;
     if (records.length === recordsMax) return records;
     records.push(offsetTombstone(groupId, topic, partition));

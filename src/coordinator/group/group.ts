@@ -1,11 +1,13 @@
 /** What every kind of group can be asked, and how its state is read from the log. */
+
 import type { ErrorCode, GroupRecord, GroupRecordName } from '../../../protocol';
+import type { Retaining } from '../../config/memory-estimate';
 import type { MachineRecord } from '../../replicated/machine';
 import type { GroupContext } from './context';
 import type { CommittedOffset } from './offset-records';
 import type { CommitOffsets, FetchOffsets, GroupType } from './types';
 
-export interface Group {
+export interface Group extends Retaining {
   readonly groupId: string;
   readonly type: GroupType;
   /** null: it never had members, only committed offsets. */
@@ -13,6 +15,7 @@ export interface Group {
   /** As in the answers to ListGroups. */
   readonly state: string;
   readonly memberCount: number;
+  readonly members: ReadonlyMap<string, unknown>;
 
   /** May this client commit offsets? A member that may has given a sign of life. */
   admitCommit(context: GroupContext, request: CommitOffsets): ErrorCode;

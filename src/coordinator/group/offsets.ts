@@ -1,6 +1,7 @@
 /** Commits, reads and deletes the offsets of groups. */
 
 import { ErrorCode, zeroUuid } from '../../../protocol';
+import { stringBytes } from '../../config/memory-estimate';
 import type { MachineRecord, Outcome } from '../../replicated/machine';
 import { coordinatorErrorOf } from '../errors';
 import type { GroupContext } from './context';
@@ -19,9 +20,20 @@ import type {
 export type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
 export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
 
+/** A map with its key in the map above it. */
+const mapBytes = (key: string): number => 240 + stringBytes(key);
+const offsetBytes = (metadata: string | undefined): number =>
+  metadata === undefined ? 0 : 160 + stringBytes(metadata);
+
 /** Committed offsets by group, topic and partition. Contains no empty maps. */
 export class OffsetStore {
   readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
+  #sizeBytes = 0;
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
 
   group(groupId: string): GroupOffsets | undefined {
     return this.#groups.get(groupId);
@@ -36,12 +48,15 @@ export class OffsetStore {
     if (topics === undefined) {
       topics = new Map();
       this.#groups.set(groupId, topics);
+      this.#sizeBytes += mapBytes(groupId);
     }
     let partitions = topics.get(topic);
     if (partitions === undefined) {
       partitions = new Map();
       topics.set(topic, partitions);
+      this.#sizeBytes += mapBytes(topic);
     }
+    this.#sizeBytes += offsetBytes(committed.metadata) - offsetBytes(partitions.get(partition)?.metadata);
     partitions.set(partition, sharingId(committed, partitions));
   }
 
@@ -49,13 +64,31 @@ export class OffsetStore {
     const topics = this.#groups.get(groupId);
     const partitions = topics?.get(topic);
     if (topics === undefined || partitions === undefined) return;
+    this.#sizeBytes -= offsetBytes(partitions.get(partition)?.metadata);
     partitions.delete(partition);
-    if (partitions.size === 0) topics.delete(topic);
-    if (topics.size === 0) this.#groups.delete(groupId);
+    if (partitions.size === 0 && topics.delete(topic)) this.#sizeBytes -= mapBytes(topic);
+    if (topics.size === 0 && this.#groups.delete(groupId)) this.#sizeBytes -= mapBytes(groupId);
   }
 
   clear(): void {
     this.#groups.clear();
+    this.#sizeBytes = 0;
+  }
+
+  /** By how much a commit would grow the store, at most. 0 for one that replaces offsets with as much metadata. */
+  growthBytes({ groupId, topics }: CommitOffsets): number {
+    const known = this.#groups.get(groupId);
+    let bytes = known === undefined ? mapBytes(groupId) : 0;
+    for (const { name, partitions } of topics) {
+      const offsets = known?.get(name);
+      if (offsets === undefined) bytes += mapBytes(name);
+      for (const { committedMetadata, partitionIndex } of partitions)
+        bytes += Math.max(
+          0,
+          offsetBytes(committedMetadata ?? '') - offsetBytes(offsets?.get(partitionIndex)?.metadata),
+        );
+    }
+    return bytes;
   }
 }
 

@@ -14,10 +14,23 @@ interface Pending extends Place {
 
 const keyOf = ({ groupId, topic, partition }: Place): string => JSON.stringify([groupId, topic, partition]);
 
+/** Group id and topic are in the entry and in its key. */
+export const pendingBytes = (groupId: string, topic: string, metadata: string): number =>
+  800 + 4 * (groupId.length + topic.length) + 2 * metadata.length;
+
+const bytesOf = (pending: Pending | undefined): number =>
+  pending === undefined ? 0 : pendingBytes(pending.groupId, pending.topic, pending.committed.metadata);
+
 /** Offsets by producer, and the producers of each offset by group. Contains no empty maps. */
 export class PendingOffsets {
   readonly #byProducer = new Map<number, Map<string, Pending>>();
   readonly #byGroup = new Map<string, Map<string, Set<number>>>();
+  #sizeBytes = 0;
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
 
   put(producerId: number, pending: Pending): void {
     const key = keyOf(pending);
@@ -26,6 +39,7 @@ export class PendingOffsets {
       places = new Map();
       this.#byProducer.set(producerId, places);
     }
+    this.#sizeBytes += bytesOf(pending) - bytesOf(places.get(key));
     places.set(key, pending);
     let group = this.#byGroup.get(pending.groupId);
     if (group === undefined) {
@@ -43,6 +57,7 @@ export class PendingOffsets {
     if (places === undefined) return [];
     this.#byProducer.delete(producerId);
     for (const [key, { groupId }] of places) this.#forget(groupId, key, producerId);
+    for (const pending of places.values()) this.#sizeBytes -= bytesOf(pending);
     return places.values();
   }
 
@@ -51,6 +66,7 @@ export class PendingOffsets {
     const key = keyOf(place);
     for (const producerId of [...(this.#byGroup.get(place.groupId)?.get(key) ?? [])]) {
       const places = this.#byProducer.get(producerId)!;
+      this.#sizeBytes -= bytesOf(places.get(key));
       places.delete(key);
       if (places.size === 0) this.#byProducer.delete(producerId);
       this.#forget(place.groupId, key, producerId);
@@ -78,6 +94,7 @@ export class PendingOffsets {
   clear(): void {
     this.#byProducer.clear();
     this.#byGroup.clear();
+    this.#sizeBytes = 0;
   }
 
   #forget(groupId: string, key: string, producerId: number): void {

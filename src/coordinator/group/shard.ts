@@ -1,10 +1,12 @@
 /** The groups of one partition of `__consumer_offsets`. */
+
 import { decodeGroupRecord, ErrorCode, type GroupRecordName, zeroUuid } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { GroupContext } from './context';
 import type { Group, GroupKind, GroupTable } from './group';
 import { type OffsetState, OffsetStore } from './offsets';
 import { PendingOffsets } from './pending-offsets';
+import { GroupSizes } from './sizes';
 import type { GroupType } from './types';
 
 export interface GroupKinds {
@@ -13,11 +15,15 @@ export interface GroupKinds {
   readonly simpleGroup: (groupId: string) => Group;
 }
 
+/** About how much larger a record is in memory than in the log. */
+const DECODED_FACTOR = 8;
+
 export class GroupShard implements Machine, OffsetState, GroupTable {
   readonly isMoreThanItsLog = true;
   readonly groups = new Map<string, Group>();
   readonly offsets = new OffsetStore();
   readonly pendingOffsets = new PendingOffsets();
+  readonly sizes = new GroupSizes();
   readonly context: GroupContext;
   readonly #simpleGroup: GroupKinds['simpleGroup'];
   readonly #byType: ReadonlyMap<GroupType, GroupKind>;
@@ -28,6 +34,11 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     this.#simpleGroup = simpleGroup;
     this.#byType = new Map(all.map((kind) => [kind.type, kind]));
     this.#byRecord = new Map(all.flatMap((kind) => kind.records.map((name) => [name, kind] as const)));
+  }
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    return this.sizes.totalBytes + this.offsets.sizeBytes + this.pendingOffsets.sizeBytes;
   }
 
   /** Skips records of kinds that are not served, and of newer brokers. */
@@ -49,8 +60,11 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
         );
         return;
       }
-      default:
+      default: {
         this.#byRecord.get(record.name)?.replay(this, record);
+        const groupId = 'groupId' in record.key ? record.key.groupId : record.key.group;
+        this.sizes.changed(this.groups.get(groupId), DECODED_FACTOR * (key.length + (value?.length ?? 0)));
+      }
     }
   }
 
@@ -68,13 +82,14 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   reset(): void {
     const groups = [...this.groups.values()];
     this.groups.clear();
+    this.sizes.clear();
     this.offsets.clear();
     this.pendingOffsets.clear();
     for (const group of groups) this.#stop(group);
   }
 
   simpleGroup(groupId: string): void {
-    if (!this.groups.has(groupId)) this.groups.set(groupId, this.#simpleGroup(groupId));
+    if (!this.groups.has(groupId)) this.put(this.#simpleGroup(groupId));
   }
 
   /** This node leads and has replayed everything. */
@@ -95,12 +110,14 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
   put(group: Group): void {
     this.remove(group.groupId);
     this.groups.set(group.groupId, group);
+    this.sizes.add(group);
   }
 
   remove(groupId: string): void {
     const group = this.groups.get(groupId);
     if (group === undefined) return;
     this.groups.delete(groupId);
+    this.sizes.remove(group);
     this.#stop(group);
   }
 

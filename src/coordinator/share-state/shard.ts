@@ -1,4 +1,5 @@
 /** The states of one partition of `__share_group_state`. */
+import type { ShareStateRecord } from '../../../protocol';
 import { decodeShareStateRecord, encodeShareStateRecord } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { addBatch, combined, cutBefore } from './batches';
@@ -30,9 +31,23 @@ type OwnState = Omit<Mutable<KeptState>, 'batches'> & { readonly batches: StateB
 export const keyOf = ({ groupId, partition, topicId }: SharePlace): string =>
   `${topicId}/${partition}/${groupId}`;
 
+export const BATCH_BYTES = 80;
+
+/** An estimate of the memory of a state without its batches. The group id is in the state and in its key. */
+export const stateBytes = ({ groupId }: SharePlace): number => 600 + 4 * groupId.length;
+
+const bytesOf = (state: KeptState | undefined): number =>
+  state === undefined ? 0 : stateBytes(state.place) + BATCH_BYTES * state.batches.length;
+
 export class ShareStateShard implements Machine {
   readonly prunesItsLog = true;
   readonly #states = new Map<string, OwnState>();
+  #sizeBytes = 0;
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
 
   get(place: SharePlace): KeptState | undefined {
     return this.#states.get(keyOf(place));
@@ -44,12 +59,19 @@ export class ShareStateShard implements Machine {
 
   reset(): void {
     this.#states.clear();
+    this.#sizeBytes = 0;
   }
 
-  /** An update without its snapshot stands for one, as in Kafka. */
   replay({ key, value }: MachineRecord, offset: number): void {
     const record = key === null ? null : decodeShareStateRecord(key, value);
     if (record === null) return;
+    this.#sizeBytes -= bytesOf(this.get(record.key));
+    this.#apply(record, offset);
+    this.#sizeBytes += bytesOf(this.get(record.key));
+  }
+
+  /** An update without its snapshot stands for one, as in Kafka. */
+  #apply(record: ShareStateRecord, offset: number): void {
     const place: SharePlace = record.key;
     const known = this.#states.get(keyOf(place));
     if (record.value === null) {

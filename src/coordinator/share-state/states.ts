@@ -1,6 +1,8 @@
 /** The states whose partitions of `__share_group_state` this node leads. */
+
 import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
@@ -10,7 +12,7 @@ import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { CoordinatorShards } from '../shards';
 import { prune, snapshotResting } from './pruning';
-import { changeRecord, ShareStateShard, snapshotRecord, tombstone } from './shard';
+import { BATCH_BYTES, changeRecord, ShareStateShard, snapshotRecord, stateBytes, tombstone } from './shard';
 import {
   NO_START,
   type SharePlace,
@@ -21,7 +23,7 @@ import {
 } from './types';
 
 export interface LocalShareStatesOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly image: () => MetadataImage;
@@ -53,11 +55,13 @@ export class LocalShareStates implements ShareStates {
   readonly #options: LocalShareStatesOptions;
   readonly #shards: CoordinatorShards<ShareStateShard, PrunedLog>;
   readonly #steps: Steps;
+  readonly #memory: MemoryLimit;
   #timers: Timer[] = [];
   #isStopping = false;
 
   constructor(options: LocalShareStatesOptions) {
     this.#options = options;
+    this.#memory = new MemoryLimit('max.share.state.memory.bytes', options);
     const { config, host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
@@ -134,13 +138,33 @@ export class LocalShareStates implements ShareStates {
       refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     else {
       runtime.operate(
-        (shard, nowMs) => this.#steps[call](shard, place, asked, nowMs),
+        (shard, nowMs): Outcome<StateAnswer<Call>> => {
+          const full = this.#checkMemory(shard, call, place, asked);
+          if (full !== null) return refusal(ErrorCode.POLICY_VIOLATION, full);
+          return this.#steps[call](shard, place, asked, nowMs);
+        },
         ({ refused, response }) => {
           if (refused === null) done(response);
           else refuse(coordinatorErrorOf(refused.errorCode as ErrorCode), refused.message);
         },
       );
     }
+  }
+
+  #checkMemory(
+    shard: ShareStateShard,
+    call: StateCall,
+    place: SharePlace,
+    asked: StateCalls[StateCall]['asked'],
+  ): string | null {
+    const isNew = call === 'initialize' && shard.get(place) === undefined;
+    const batchCount = asked !== null && 'batches' in asked ? asked.batches.length : 0;
+    const addedBytes = isNew ? stateBytes(place) : BATCH_BYTES * batchCount;
+    return this.#memory.check(
+      this.#shards.sum(({ sizeBytes }) => sizeBytes),
+      addedBytes,
+      !isNew,
+    );
   }
 
   #repeat(at: number, intervalMs: number, run: () => void): void {

@@ -1,6 +1,8 @@
 /** The transactions whose partitions of `__transaction_state` this node leads. */
+
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
+import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { AnswersWhen, Outcome, Refusal } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
@@ -25,7 +27,7 @@ import { transactionRecord } from './records';
 import { type TransactionSettings, transactionSettings } from './settings';
 import { TransactionShard } from './shard';
 import { expireTransactionalIds } from './sweep';
-import { completed, eachPartition, isPrepared, type Transaction } from './transaction';
+import { completed, eachPartition, isPrepared, type Transaction, transactionBytes } from './transaction';
 import type {
   AddPartitions,
   DescribedTransaction,
@@ -41,7 +43,7 @@ import type {
 export type TransactionLog = MachineLog & { readonly leaderEpoch: number };
 
 export interface LocalTransactionCoordinatorOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly brokers: TransactionBrokers;
@@ -76,12 +78,14 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   readonly #settings: TransactionSettings;
   /** By partition of `__transaction_state`. */
   readonly #shards: CoordinatorShards<TransactionShard, TransactionLog>;
+  readonly #memory: MemoryLimit;
   #timers: Timer[] = [];
   #isStopping = false;
 
   constructor(options: LocalTransactionCoordinatorOptions) {
     this.#options = options;
     this.#settings = transactionSettings(options.config);
+    this.#memory = new MemoryLimit('max.transaction.memory.bytes', options);
     const { host, logger } = options;
     this.#shards = new CoordinatorShards({
       host,
@@ -293,6 +297,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
           return { records: [], response: { errorCode: decision.errorCode, transaction: present } };
         }
         const { next } = decision;
+        if (!this.#hasRoom(present, next))
+          return { records: [], response: { errorCode: ErrorCode.POLICY_VIOLATION, transaction: present } };
         return {
           records: [transactionRecord(next, transactionVersion)],
           response: { errorCode: ErrorCode.NONE, transaction: next },
@@ -322,6 +328,13 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     for (const one of eachPartition(transaction.partitions))
       if (!this.#options.brokers.isOnlyHere(one)) return false;
     return true;
+  }
+
+  #hasRoom(present: Transaction | undefined, next: Transaction): boolean {
+    const addedBytes = transactionBytes(next) - transactionBytes(present);
+    if (addedBytes <= 0) return true;
+    const usedBytes = this.#shards.sum(({ sizeBytes }) => sizeBytes);
+    return this.#memory.check(usedBytes, addedBytes, present !== undefined) === null;
   }
 
   #newEnding(): Ending {

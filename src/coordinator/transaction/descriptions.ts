@@ -40,10 +40,11 @@ export function listTransactions(
   { durationMs, producerIds, states }: TransactionFilter,
   nowMs: number,
 ): ListedTransactions['transactions'] {
+  const [idSet, stateSet] = [new Set(producerIds), new Set(states)];
   return [...transactions.values()].filter(
     ({ producerId, startMs, state }) =>
-      (producerIds.length === 0 || producerIds.includes(producerId)) &&
-      (states.length === 0 || states.includes(state)) &&
+      (producerIds.length === 0 || idSet.has(producerId)) &&
+      (states.length === 0 || stateSet.has(state)) &&
       (durationMs < 0 || nowMs - startMs > durationMs),
   );
 }

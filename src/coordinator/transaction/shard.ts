@@ -2,7 +2,7 @@
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { Ending } from './ending';
 import { readTransaction } from './records';
-import type { Transaction } from './transaction';
+import { type Transaction, transactionBytes } from './transaction';
 
 export class TransactionShard implements Machine {
   readonly isMoreThanItsLog = true;
@@ -14,6 +14,12 @@ export class TransactionShard implements Machine {
    * timestamps in the log are those of a clock that may jump.
    */
   readonly #openSinceMs = new Map<string, number>();
+  #sizeBytes = 0;
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
 
   /**
    * This node has become the coordinator. The log alone says how long a transaction has been open: if its
@@ -29,7 +35,7 @@ export class TransactionShard implements Machine {
   /** The coordinator has taken a step of a transaction. */
   take(next: Transaction, elapsedMs: number): void {
     const { state, transactionalId } = next;
-    this.transactions.set(transactionalId, next);
+    this.#store(transactionalId, next);
     if (state !== 'Ongoing') this.#openSinceMs.delete(transactionalId);
     else if (!this.#openSinceMs.has(transactionalId)) this.#openSinceMs.set(transactionalId, elapsedMs);
   }
@@ -47,15 +53,20 @@ export class TransactionShard implements Machine {
   /** Skips records of newer brokers. */
   replay(record: MachineRecord): void {
     const read = readTransaction(record);
-    if (read === null) return;
-    if (read.transaction === null) this.transactions.delete(read.transactionalId);
-    else this.transactions.set(read.transactionalId, read.transaction);
+    if (read !== null) this.#store(read.transactionalId, read.transaction ?? undefined);
+  }
+
+  #store(transactionalId: string, next: Transaction | undefined): void {
+    this.#sizeBytes += transactionBytes(next) - transactionBytes(this.transactions.get(transactionalId));
+    if (next === undefined) this.transactions.delete(transactionalId);
+    else this.transactions.set(transactionalId, next);
   }
 
   /** Leadership ended: the next coordinator ends the prepared transactions. */
   reset(): void {
     const endings = [...this.endings.values()];
     this.transactions.clear();
+    this.#sizeBytes = 0;
     this.endings.clear();
     this.#openSinceMs.clear();
     for (const ending of endings) ending.cancel();

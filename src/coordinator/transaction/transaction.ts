@@ -51,9 +51,12 @@ export function step(from: Transaction, changes: Partial<Transaction>): Transact
 
 export function withPartitions(present: PartitionSet, added: readonly TopicPartition[]): PartitionSet {
   const topics = new Map(present);
+  const copied = new Map<string, Set<number>>();
   for (const { topic, partition } of added) {
     if (topics.get(topic)?.has(partition) === true) continue;
-    topics.set(topic, new Set([...(topics.get(topic) ?? []), partition]));
+    const partitions = copied.get(topic) ?? new Set(present.get(topic));
+    copied.set(topic, partitions.add(partition));
+    topics.set(topic, partitions);
   }
   return topics;
 }
@@ -90,4 +93,12 @@ export function completed(from: Transaction, nowMs: number): Transaction {
     partitions: NO_PARTITIONS,
     updatedMs: nowMs,
   });
+}
+
+/** An estimate of its memory; 0 for none. */
+export function transactionBytes(transaction: Transaction | undefined): number {
+  if (transaction === undefined) return 0;
+  let bytes = 500 + 2 * transaction.transactionalId.length;
+  for (const [topic, indexes] of transaction.partitions) bytes += 250 + 2 * topic.length + 40 * indexes.size;
+  return bytes;
 }

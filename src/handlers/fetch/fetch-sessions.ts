@@ -5,8 +5,11 @@
  * Two settings limit the memory: the number of sessions and of partitions. A client without a session is told
  * id 0, and names all its partitions in every request.
  */
+
 import assert from 'node:assert/strict';
 import { asOffset, ErrorCode, type FetchRequest } from '../../../protocol';
+import type { BrokerConfig } from '../../config/broker-config';
+import { type HeapHost, heapLimitOf } from '../../config/memory-limits';
 import {
   type AnsweredPartition,
   EVICTABLE_AFTER_MS,
@@ -16,6 +19,19 @@ import {
 
 /** The id for a client without a session. */
 export const NO_SESSION_ID = 0;
+
+/** Of a partition in a session, with its topic's name. */
+const PARTITION_BYTES = 400;
+const HEAP_SHARE = 0.05;
+/** Longer names belong to no topic, and would make a partition cost up to 64 KiB. */
+const TOPIC_NAME_LENGTH_MAX = 249;
+
+/** The configured limit on partitions; by default no more than fit into a share of the heap. */
+export function sessionPartitionsMax(config: BrokerConfig, host: HeapHost): number {
+  const key = 'max.incremental.fetch.session.partitions';
+  const fitting = Math.floor((heapLimitOf(host) * HEAP_SHARE) / PARTITION_BYTES);
+  return config.isSet(key) ? config.int(key) : Math.min(config.int(key), fitting);
+}
 
 export interface FetchSessionsOptions {
   /** Limit on sessions; 0: none are created. */
@@ -93,7 +109,7 @@ export class FetchSessions {
       // A full fetch closes the earlier session.
       const closed = this.#sessions.get(sessionId);
       if (closed !== undefined) this.#remove(closed);
-      return sessionEpoch === 0 ? full : sessionless;
+      return sessionEpoch === 0 && !hasOverlongName(request) ? full : sessionless;
     }
     const session = this.#sessions.get(sessionId);
     if (session === undefined) return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
@@ -104,7 +120,7 @@ export class FetchSessions {
       this.#remove(session);
       return sessionless;
     }
-    if (this.#partitionCount > this.#options.partitionsMax) {
+    if (this.#partitionCount > this.#options.partitionsMax || hasOverlongName(request)) {
       // As if another session had evicted it: the client sends a full fetch next, and learns then that there
       // is no room.
       this.#remove(session);
@@ -204,6 +220,9 @@ export class FetchSessions {
     }
   }
 }
+
+const hasOverlongName = ({ topics }: SessionRequest): boolean =>
+  topics.some(({ topic }) => topic.length > TOPIC_NAME_LENGTH_MAX);
 
 function refused(errorCode: ErrorCode): FetchPlan {
   return { kind: 'refused', errorCode };

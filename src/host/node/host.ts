@@ -2,12 +2,14 @@
  * The production host: Node's timers, sockets and random numbers. Only this file with its directory,
  * disk-node.ts and main.ts use them.
  */
+
 import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { nodeCodecs } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
+import { heapLimitBytes } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
@@ -36,6 +38,7 @@ export function nodeHost(disk: Disk): Host {
     files: ownersFiles,
     web,
     codecs: nodeCodecs(),
+    heapLimitBytes,
     endOfTurn: (run) => void setImmediate(run),
     afterCall: (run) => process.nextTick(run),
   };

@@ -188,12 +188,13 @@ function added(parts: readonly string[], more: readonly string[]): readonly stri
 
 /** Each part of `less` removes one occurrence. */
 function removed(parts: readonly string[], less: readonly string[]): readonly string[] {
-  const left = [...parts];
-  for (const part of less) {
-    const at = left.indexOf(part);
-    if (at >= 0) left.splice(at, 1);
-  }
-  return left;
+  const counts = new Map<string, number>();
+  for (const part of less) counts.set(part, (counts.get(part) ?? 0) + 1);
+  return parts.filter((part) => {
+    const count = counts.get(part) ?? 0;
+    if (count > 0) counts.set(part, count - 1);
+    return count === 0;
+  });
 }
 
 function withLayer(

@@ -1,4 +1,5 @@
 /** The Metadata of one broker: the committed image, and changes, decided here or by the controller. */
+
 import { ErrorCode } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
@@ -34,6 +35,7 @@ import {
   topicDeletion,
   voterChange,
 } from '../controller/changes';
+import { MetadataMemory } from '../controller/memory';
 import type { ReplicaReport } from '../controller/reassignments';
 import { checkReleases } from '../controller/releases';
 import type { ControllerContext } from '../controller/state';
@@ -92,7 +94,7 @@ export interface Transfer extends PartitionName {
 export interface MetadataOptions {
   readonly nodeId: number;
   readonly config: BrokerConfig;
-  readonly host: Pick<Host, 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'heapLimitBytes' | 'monotonic' | 'random'>;
   readonly logger: Logger;
   readonly runtime: Runtime<MetadataMachine>;
   /** Leader of the metadata log. */
@@ -134,6 +136,7 @@ export class BrokerMetadata implements Metadata {
   readonly #options: MetadataOptions;
   readonly #runtime: Runtime<MetadataMachine>;
   readonly #context: ControllerContext;
+  readonly #memory: MetadataMemory;
   readonly #producerIds: ProducerIdStock;
   readonly #deadlines = new Set<RequestDeadline>();
 
@@ -141,6 +144,7 @@ export class BrokerMetadata implements Metadata {
     const { charge, config, configuredVoterIds, host, nodeId, peers, runtime } = options;
     this.#options = options;
     this.#runtime = runtime;
+    this.#memory = new MetadataMemory(options);
     const highestEpoch = (topic: TopicImage): number => this.#highestEpoch(topic);
     const isAlive = (id: number): boolean => id === nodeId || peers?.isAlive(id) === true;
     this.#context = { config, random: host.random, charge, highestEpoch, configuredVoterIds, isAlive };
@@ -484,8 +488,8 @@ export class BrokerMetadata implements Metadata {
         const use = change.fullDiskUse?.(request) ?? 'all';
         if (records.length > 0 && !hasSpaceFor(use))
           return { records: [], response: change.refuse(request, diskFull(nodeId)) };
-        const tooNew = checkReleases(machine.image, records);
-        if (tooNew !== null) return { records: [], response: change.refuse(request, tooNew) };
+        const error = checkReleases(machine.image, records) ?? this.#memory.check(machine.image, records);
+        if (error !== null) return { records: [], response: change.refuse(request, error) };
         isChanged = records.length > 0;
         return {
           records: records.map((record) => ({ key: null, value: encodeMetadataRecord(record) })),

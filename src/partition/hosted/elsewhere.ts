@@ -103,6 +103,10 @@ export class PartitionElsewhere implements Partition {
     done({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, lowWatermark: -1 });
   }
 
+  admitProducer(): null {
+    return null;
+  }
+
   describeProducers(): Iterable<ProducerDescription> {
     return [];
   }

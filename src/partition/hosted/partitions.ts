@@ -12,6 +12,7 @@ import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
 import { answerRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
 import { parkFetch } from '../log/purgatory';
+import type { ProducerMemory } from '../producers/producer-memory';
 import { EarlyMessages } from '../raft/early-messages';
 import { Liveness } from '../raft/liveness';
 import type { RaftMembership } from '../raft/membership';
@@ -34,6 +35,8 @@ export interface RegistryOptions {
   readonly raftConfig?: RaftConfig;
   /** Bytes of entries, over all partitions, that may wait for their commit. Above it appends are refused. */
   readonly uncommittedSizeBytesMax?: number;
+  /** Absent: the number of producers has no limit. */
+  readonly producerMemory?: ProducerMemory;
   /** The other brokers; left out: there are none. Their messages go to `PartitionRegistry.peerListener`. */
   readonly peers?: Peers;
   /** `replica.lag.time.max.ms`. */
@@ -127,6 +130,7 @@ export class PartitionRegistry implements Partitions {
       raftConfig: options.raftConfig ?? defaultRaftConfig,
       memberships: new SharedMemberships(),
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,
+      producerMemory: options.producerMemory,
     };
     this.rollbackGuard =
       options.peers === undefined

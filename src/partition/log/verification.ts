@@ -33,6 +33,10 @@ export class Verifications {
     this.#log = log;
   }
 
+  get count(): number {
+    return this.#byProducer.size;
+  }
+
   /** A `verification` of null: the transaction is open in this log, and the coordinator need not be asked. */
   begin(
     writer: TransactionalWriter,

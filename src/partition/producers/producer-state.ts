@@ -6,11 +6,13 @@
  *
  * Everything is keyed by the index of the log entry: some entries span no offsets.
  */
+
 import assert from 'node:assert/strict';
 import { type AbortedTransaction, added, type LastOfProducer, NOTHING } from '../../../storage';
 import type { ProducerDescription } from '../types';
 import type { BatchFacts, ProducerEntry, ProducerVerdict } from './producer-entry';
 import { checkFacts, copyEntry, newEntry, noteFacts } from './producer-entry';
+import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
 import type { ProducerSnapshot } from './producer-snapshot';
 import { decodeSnapshot, encodeSnapshot } from './producer-snapshot';
 import { TransactionIndex } from './transaction-index';
@@ -88,6 +90,12 @@ export class ProducerState {
   /** True when there is nothing that a snapshot would have to keep. */
   get isEmpty(): boolean {
     return this.applied.size === 0 && this.transactions.allAborted().length === 0;
+  }
+
+  /** An estimate of its memory. */
+  get sizeBytes(): number {
+    const abortedBytes = this.transactions.allAborted().length * ABORTED_TRANSACTION_BYTES;
+    return (this.applied.size + this.appended.size) * PRODUCER_BYTES + abortedBytes;
   }
 
   private lastOf(producerId: number): ProducerEntry | null {

@@ -1,6 +1,7 @@
 /**
  * Appends to one partition: checks a batch, gives it its place in the log, and proposes it to the Raft group.
  */
+
 import { ErrorCode } from '../../../protocol';
 import {
   type BatchVerdict,
@@ -24,6 +25,7 @@ import { noteAppended } from '../log/recovery';
 import { Verifications } from '../log/verification';
 import { notAppended } from '../outcomes';
 import { type BatchFacts, factsOf, type ProducerVerdict } from '../producers/producer-entry';
+import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES, type ProducerMemory } from '../producers/producer-memory';
 import type { RaftMembership } from '../raft/membership';
 import { validationOf } from '../settings';
 import type {
@@ -49,6 +51,7 @@ export interface AppendContext extends ReplicaContext {
   readonly driver: Pick<PartitionDriver, 'proposed' | 'uncommittedSizeBytes'>;
   /** Above so many bytes of entries that are not applied yet, over all partitions of the broker, appends are refused. */
   readonly uncommittedSizeBytesMax: number;
+  readonly producerMemory?: ProducerMemory | undefined;
 }
 
 /** Is told when an entry that no client wrote is applied here and has its copies, or why that failed. */
@@ -202,6 +205,11 @@ export class Appends {
         acks.expectDuplicate(awaitingOf(request.acks), first, timeoutMs, listener);
         return;
       }
+      const full = request.origin === 'coordinator' ? null : this.admitProducer(facts.producerId);
+      if (full !== null) {
+        listener.done(this.#refused(ErrorCode.POLICY_VIOLATION, full));
+        return;
+      }
     }
 
     const member = this.#membership.member!;
@@ -234,6 +242,16 @@ export class Appends {
   #detached(batch: Buffer): Buffer {
     const isKept = this.#membership.replicas.length > 1 || this.#side.config.writeCaching !== null;
     return isKept && batch.length * SHARED_PART_MIN < batch.buffer.byteLength ? Buffer.from(batch) : batch;
+  }
+
+  /** See `Partition.admitProducer`. */
+  admitProducer(producerId: number): string | null {
+    if (this.#log.producers.epochOf(producerId) >= 0) return null;
+    return this.#context.producerMemory?.admit(PRODUCER_BYTES, false) ?? null;
+  }
+
+  get producerSizeBytes(): number {
+    return this.#log.producers.sizeBytes + (this.#verifications?.count ?? 0) * PRODUCER_BYTES;
   }
 
   /** See `MachinePartition.propose`. */
@@ -284,6 +302,13 @@ export class Appends {
   verify(writer: TransactionalWriter): ReturnType<MachinePartition['verify']> {
     const refusal = this.#refusal(-1);
     if (refusal !== ErrorCode.NONE) return { errorCode: refusal, verification: null };
+    if (!this.#log.producers.hasOpenTransaction(writer.producerId)) {
+      // A transaction that aborts stays in memory for as long as its records are in the log.
+      const full =
+        this.admitProducer(writer.producerId) ??
+        this.#context.producerMemory?.admit(ABORTED_TRANSACTION_BYTES, true);
+      if (full) return { errorCode: ErrorCode.POLICY_VIOLATION, verification: null };
+    }
     this.#verifications ??= new Verifications(this.#log);
     return this.#verifications.begin(writer, this.#membership.leaderEpoch, this.#nowMs());
   }

@@ -507,6 +507,14 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     return endOffsetForEpoch(this, epoch);
   }
 
+  admitProducer(producerId: number): string | null {
+    return this.appends.admitProducer(producerId);
+  }
+
+  get producerSizeBytes(): number {
+    return this.appends.producerSizeBytes;
+  }
+
   describeProducers(): Iterable<ProducerDescription> {
     return this.producers.describe();
   }

@@ -37,6 +37,7 @@ export function assignSimply(group: GroupToShare): Assigned {
     partitionsOf(topicId).map((partition) => ({ topicId, partition }));
   const all = members.map((_, at) => at);
   const [first] = members;
+  const subscriptions = isAlike ? [] : members.map(({ topicIds }) => new Set(topicIds));
   const pools: readonly Pool[] = isAlike
     ? [
         {
@@ -47,7 +48,7 @@ export function assignSimply(group: GroupToShare): Assigned {
       ]
     : [...new Set(members.flatMap(({ topicIds }) => topicIds))].map((topicId) => ({
         places: placesOf(topicId),
-        members: all.filter((at) => members[at]!.topicIds.includes(topicId)),
+        members: all.filter((at) => subscriptions[at]!.has(topicId)),
         hashOf: ({ partition }) => numberHash(partition),
       }));
   const drafts = members.map(() => new Draft(new Map()));

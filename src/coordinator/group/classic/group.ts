@@ -11,7 +11,7 @@ import type { GroupContext } from '../context';
 import type { Group } from '../group';
 import type { CommittedOffset } from '../offset-records';
 import type { CommitOffsets } from '../types';
-import { type ClassicMember, metadataOf } from './member';
+import { type ClassicMember, commonProtocols, metadataOf } from './member';
 import type { ClassicGroupState, JoinedGroup, SyncedGroup } from './types';
 
 /** The protocol type of ordinary consumers, the only one whose metadata the broker reads. */
@@ -90,6 +90,10 @@ export class ClassicGroup implements Group {
     let timeoutMs = 0;
     for (const member of this.members.values()) timeoutMs = Math.max(timeoutMs, member.rebalanceTimeoutMs);
     return timeoutMs;
+  }
+
+  retained(): readonly unknown[] {
+    return [...Object.values(this), this.#pending];
   }
 
   isLeader(memberId: string): boolean {
@@ -195,16 +199,16 @@ export class ClassicGroup implements Group {
   supports(protocolType: string, protocols: readonly { readonly name: string }[]): boolean {
     if (this.state === 'Empty') return protocolType !== '' && protocols.length > 0;
     if (this.protocolType !== protocolType) return false;
-    return protocols.some(({ name }) => this.#isKnownToAll(name));
+    return this.#commonProtocols(protocols).size > 0;
   }
 
   /** Each member votes for its first protocol that all support; the most votes win. Needs a member. */
   selectProtocol(): string {
     const votes = new Map<string, number>();
     const [first] = this.members.values();
-    const candidates = first!.protocols.map(({ name }) => name).filter((name) => this.#isKnownToAll(name));
+    const candidates = this.#commonProtocols(first!.protocols);
     for (const { protocols } of this.members.values()) {
-      const choice = protocols.find(({ name }) => candidates.includes(name));
+      const choice = protocols.find(({ name }) => candidates.has(name));
       assert(choice !== undefined, `the members of ${this.groupId} have no protocol in common`);
       votes.set(choice.name, (votes.get(choice.name) ?? 0) + 1);
     }
@@ -320,11 +324,11 @@ export class ClassicGroup implements Group {
     return topics;
   }
 
-  #isKnownToAll(protocolName: string): boolean {
-    for (const { protocols } of this.members.values()) {
-      if (!protocols.some(({ name }) => name === protocolName)) return false;
-    }
-    return true;
+  #commonProtocols(candidates: readonly { readonly name: string }[]): ReadonlySet<string> {
+    return commonProtocols(
+      candidates,
+      Array.from(this.members.values(), ({ protocols }) => protocols),
+    );
   }
 }
 

@@ -56,11 +56,11 @@ export function keptProtocols(
   known: readonly MemberProtocol[] = [],
 ): readonly MemberProtocol[] {
   if (sameProtocols(protocols, known)) return known;
-  const kept: MemberProtocol[] = [];
+  const kept = new Map<string, MemberProtocol>();
   for (const { name, metadata } of protocols) {
-    if (!kept.some((other) => other.name === name)) kept.push({ name, metadata: keptBytes(metadata) });
+    if (!kept.has(name)) kept.set(name, { name, metadata: keptBytes(metadata) });
   }
-  return kept;
+  return [...kept.values()];
 }
 
 /** A copy that does not keep the request's buffer in memory. */
@@ -87,4 +87,19 @@ export function metadataOf(member: ClassicMember, name: string): Buffer {
 /** A member that waits for a response needs no heartbeats. */
 export function isAliveWaiting({ isNew, parkedJoin, parkedSync }: ClassicMember): boolean {
   return !isNew && (parkedJoin !== null || parkedSync !== null);
+}
+
+/** The protocols of `candidates` that every member supports. The names of one member must be distinct. */
+export function commonProtocols(
+  candidates: readonly { readonly name: string }[],
+  members: Iterable<readonly { readonly name: string }[]>,
+): ReadonlySet<string> {
+  let common = new Set(candidates.map(({ name }) => name));
+  for (const protocols of members) {
+    const known = common;
+    // Nearly always the members have the same protocols, and no new set is needed.
+    if (protocols.length === known.size && protocols.every(({ name }) => known.has(name))) continue;
+    common = new Set(protocols.map(({ name }) => name).filter((name) => known.has(name)));
+  }
+  return common;
 }

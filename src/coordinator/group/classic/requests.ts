@@ -1,9 +1,11 @@
 /** Requests of the classic protocol, on the groups that this node coordinates. */
+
 import { ErrorCode } from '../../../../protocol';
+import { estimateBytes } from '../../../config/memory-estimate';
 import type { Outcome } from '../../../replicated/machine';
 import { coordinatorErrorOf } from '../../errors';
 import { inOrder } from '../../in-order';
-import { nothingToWrite } from '../context';
+import { nothingToWrite, type Step } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupShard } from '../shard';
 import type { ParkedRequest } from '../types';
@@ -56,9 +58,11 @@ export class LocalClassicGroups implements ClassicGroups {
     this.#all.step(
       runtime,
       (shard, context) =>
-        this.#elsewhere.serves(shard.groups.get(groupId))
-          ? this.#elsewhere.join(shard, request, parked.answer)
-          : joinGroup(context, shard, request, parked.answer),
+        this.#withinMemory(shard, request, request, () =>
+          this.#elsewhere.serves(shard.groups.get(groupId))
+            ? this.#elsewhere.join(shard, request, parked.answer)
+            : joinGroup(context, shard, request, parked.answer),
+        ) ?? reject(parked, joinError(request.memberId, ErrorCode.GROUP_MAX_SIZE_REACHED)),
       (errorCode) => parked.answer(joinError('', errorCode)),
     );
     return parked;
@@ -75,9 +79,11 @@ export class LocalClassicGroups implements ClassicGroups {
     this.#all.step(
       runtime,
       (shard, context) =>
-        this.#elsewhere.serves(shard.groups.get(groupId))
-          ? this.#elsewhere.sync(shard, request, parked.answer)
-          : syncGroup(context, groupOf(shard, groupId), request, parked.answer),
+        this.#withinMemory(shard, request, request.assignments, () =>
+          this.#elsewhere.serves(shard.groups.get(groupId))
+            ? this.#elsewhere.sync(shard, request, parked.answer)
+            : syncGroup(context, groupOf(shard, groupId), request, parked.answer),
+        ) ?? reject(parked, syncError(ErrorCode.GROUP_MAX_SIZE_REACHED)),
       (errorCode) => parked.answer(syncError(errorCode)),
     );
     return parked;
@@ -148,6 +154,32 @@ export class LocalClassicGroups implements ClassicGroups {
       done,
     );
   }
+
+  /** Runs an operation that keeps `payload` in the group without a replay. Returns null if that does not fit. */
+  #withinMemory(
+    { groups, sizes }: GroupShard,
+    { groupId, memberId }: JoinGroup | SyncGroup,
+    payload: unknown,
+    operation: () => Step,
+  ): Step | null {
+    const bytes = estimateBytes(payload);
+    if (this.#all.memory.check(bytes, groups.get(groupId)?.members.has(memberId) === true) !== null)
+      return null;
+    const step = operation();
+    // An assignment enters the group only when its record is committed.
+    const settled = (errorCode: ErrorCode): void => {
+      step.settled(errorCode);
+      sizes.changed(groups.get(groupId), bytes);
+    };
+    if (step.records.length > 0) return { ...step, settled };
+    sizes.changed(groups.get(groupId), bytes);
+    return step;
+  }
+}
+
+function reject<Answer>(parked: Parked<Answer>, answer: Answer): Step {
+  parked.answer(answer);
+  return nothingToWrite;
 }
 
 /** Groups of other kinds do not exist for this protocol. */

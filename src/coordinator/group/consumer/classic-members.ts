@@ -1,4 +1,5 @@
 /** Members of consumer groups that still speak the classic protocol (KIP-848). The broker assigns to them too. */
+
 import {
   type ConsumerProtocolSubscription,
   DecodeError,
@@ -10,7 +11,7 @@ import type { MetadataImage } from '../../../metadata/types';
 import { coordinatorErrorOf } from '../../errors';
 import type { ClassicMembersElsewhere } from '../classic/elsewhere';
 import { joinError, syncError } from '../classic/group';
-import { keptProtocols } from '../classic/member';
+import { commonProtocols, keptProtocols } from '../classic/member';
 import type {
   GroupHeartbeat,
   JoinedGroup,
@@ -115,10 +116,10 @@ function join(table: GroupTable, request: JoinGroup, answer: (joined: JoinedGrou
 /** Has the member a protocol that all other classic members know? */
 function supports({ members }: ConsumerGroup, { protocols, protocolType }: JoinGroup): boolean {
   if (protocolType !== PROTOCOL_TYPE) return false;
-  const others = [...members.values()].flatMap(({ classic }) => (classic === null ? [] : [classic]));
-  return protocols.some(({ name }) =>
-    others.every(({ supportedProtocols }) => supportedProtocols.some((protocol) => protocol.name === name)),
+  const others = [...members.values()].flatMap(({ classic }) =>
+    classic === null ? [] : [classic.supportedProtocols],
   );
+  return commonProtocols(protocols, others).size > 0;
 }
 
 function enter(

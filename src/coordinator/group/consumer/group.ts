@@ -38,6 +38,10 @@ export class ConsumerGroup extends ReconcilingGroup<ConsumerMember, Assignment> 
     return this.#patternCount > 0;
   }
 
+  override retained(): readonly unknown[] {
+    return [...super.retained(), this.matches, this.#owners, this.#subscribed];
+  }
+
   get state(): ConsumerGroupState {
     return this.memberCount === 0 ? 'Empty' : this.rebalanceState;
   }

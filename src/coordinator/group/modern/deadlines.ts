@@ -26,6 +26,10 @@ export class MemberDeadlines {
     context.deadlines.set(deadline, delayMs);
   }
 
+  retained(): readonly unknown[] {
+    return [this.#members];
+  }
+
   has(memberId: string, kind: TimeoutKind): boolean {
     return this.#members.get(memberId)?.get(kind)?.isWaiting === true;
   }

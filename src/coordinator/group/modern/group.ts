@@ -67,6 +67,11 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
     return this.#members.size;
   }
 
+  /** Subclasses add their own state, but not the metadata image that all groups share. */
+  retained(): readonly unknown[] {
+    return [this.groupId, this.targets, this.deadlines, this.#members, this.#instances];
+  }
+
   /** The static member that currently holds the instance id. */
   memberOf(instanceId: string | null = null): Member | undefined {
     return instanceId === null ? undefined : this.#members.get(this.#instances.get(instanceId) ?? '');

@@ -1,10 +1,42 @@
 import { ErrorCode } from '../../../../protocol';
+import { estimateBytes } from '../../../config/memory-estimate';
 import { coordinatorErrorOf } from '../../errors';
 import { inOrder } from '../../in-order';
 import type { Change } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupTable } from '../group';
 import { Refusal } from './refusal';
+
+interface Heartbeat {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly memberEpoch: number;
+  readonly clientId: string;
+}
+
+/** What a group keeps of a heartbeat. Each is null or absent unless it has changed. */
+const STORED_FIELDS = [
+  'subscribedTopicNames',
+  'subscribedTopicRegex',
+  'rackId',
+  'processId',
+  'userEndpoint',
+  'clientTags',
+  'taskOffsets',
+  'taskEndOffsets',
+] as const;
+const ORDINARY_CLIENT_ID_LENGTH = 255;
+
+/** By how much a heartbeat may grow its group; 0 for one that only keeps the session alive, or leaves. */
+function payloadBytes(
+  request: Heartbeat & { readonly [Field in (typeof STORED_FIELDS)[number]]?: unknown },
+): number {
+  if (request.memberEpoch < 0) return 0;
+  if (request.memberEpoch === 0) return estimateBytes(request);
+  let bytes = request.clientId.length > ORDINARY_CLIENT_ID_LENGTH ? estimateBytes(request.clientId) : 0;
+  for (const field of STORED_FIELDS) if (request[field]) bytes += estimateBytes(request[field]);
+  return bytes;
+}
 
 /** The heartbeat and describe APIs of one group type. */
 export interface GroupProtocol<Request, Response, Description> {
@@ -15,7 +47,7 @@ export interface GroupProtocol<Request, Response, Description> {
 }
 
 /** Runs heartbeat and describe requests on the shard that owns the group, and turns failures into error responses. */
-export class GroupRequests<Request extends { readonly groupId: string }, Response, Description> {
+export class GroupRequests<Request extends Heartbeat, Response, Description> {
   readonly #operations: GroupOperations;
   readonly #protocol: GroupProtocol<Request, Response, Description>;
 
@@ -29,7 +61,15 @@ export class GroupRequests<Request extends { readonly groupId: string }, Respons
     this.#operations.change(
       request.groupId,
       (shard, nowMs) => {
-        const change = protocol.heartbeat(shard, request, nowMs);
+        const { groupId, memberId } = request;
+        const bytes = payloadBytes(request);
+        const isMember = bytes > 0 && shard.groups.get(groupId)?.members.has(memberId) === true;
+        const full = this.#operations.memory.check(bytes, isMember);
+        const change =
+          full === null
+            ? protocol.heartbeat(shard, request, nowMs)
+            : new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, full);
+        if (bytes > 0 && full === null) shard.sizes.changed(shard.groups.get(groupId), bytes);
         if (!(change instanceof Refusal)) return change;
         const response = protocol.heartbeatError(change.errorCode, change.errorMessage);
         return { records: [], response, replayed: () => {} };

@@ -22,6 +22,10 @@ export class ShareGroup extends ModernGroup<ShareMember, Assignment> {
   /** Since when this coordinator waits for the states of `topics.initializing`; null: it does not. */
   #beginningSinceMs: number | null = null;
 
+  override retained(): readonly unknown[] {
+    return [...super.retained(), this.topics];
+  }
+
   get state(): ShareGroupState {
     return this.memberCount === 0 ? 'Empty' : 'Stable';
   }

@@ -34,6 +34,9 @@ import type {
 /** In Kafka's words, which its tool prints. */
 const NO_SUCH_TOPIC = 'This server does not host this topic-partition.';
 
+/** Each state's key has the group id. States beyond this total length stay pending, and a later heartbeat retries them. */
+const BEGIN_ID_LENGTH_MAX = 8_000_000;
+
 const failed = (errorCode: ErrorCode, errorMessage: string | null = textOf(errorCode)) => ({
   errorCode,
   errorMessage,
@@ -73,12 +76,14 @@ export class LocalShareGroups implements ShareGroups {
   }
 
   #begin({ groupId, places, stateEpoch }: StatesToBegin): void {
-    const asked = places.map(({ partition, startOffset, topicId }) => ({
-      groupId,
-      topicId,
-      partition,
-      asked: { stateEpoch, startOffset, keepsBegun: true },
-    }));
+    const asked = places
+      .slice(0, Math.ceil(BEGIN_ID_LENGTH_MAX / groupId.length))
+      .map(({ partition, startOffset, topicId }) => ({
+        groupId,
+        topicId,
+        partition,
+        asked: { stateEpoch, startOffset, keepsBegun: true },
+      }));
     askAll(this.#states, 'initialize', asked, (answers) => {
       const found = succeeded(asked, answers);
       this.#change(groupId, (shard) => begun(shard, groupId, found));

@@ -70,7 +70,8 @@ export function without(topics: TopicStates, removed: Assignment): TopicStates {
   for (const [topicId, partitions] of removed) {
     const topic = topics.get(topicId);
     if (topic === undefined) continue;
-    const kept = topic.partitions.filter((partition) => !partitions.includes(partition));
+    const gone = new Set(partitions);
+    const kept = topic.partitions.filter((partition) => !gone.has(partition));
     if (kept.length === 0) left.delete(topicId);
     else left.set(topicId, { ...topic, partitions: kept });
   }

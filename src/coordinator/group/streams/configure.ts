@@ -1,7 +1,8 @@
 /** How many tasks a topology has with the topics that exist, and which topics the broker must create for it. */
+import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import { Refusal } from '../modern/refusal';
-import { decidePartitionCounts } from './partition-counts';
+import { decidePartitionCounts, largest } from './partition-counts';
 import { bySubtopologyId, readTopics } from './topology';
 import {
   type InternalTopic,
@@ -36,6 +37,8 @@ export const troubled = (statusCode: StreamsStatus, statusDetail: string): Confi
   missingTopics: [],
 });
 
+/** Each subtopology has a task for each partition that it reads, so a small topology can ask for millions. */
+const TASKS_MAX = 100_000;
 const SHOWN_MAX = 3;
 
 function summary(names: readonly string[]): string {
@@ -62,12 +65,12 @@ export function configureTopics(
   const subtopologies = [...topology.subtopologies]
     .sort(bySubtopologyId)
     .map((subtopology) => configured(subtopology, (name) => existing(name) ?? decided.get(name)!, decided));
-  const missingTopics: InternalTopic[] = [];
+  const missingByName = new Map<string, InternalTopic>();
   for (const { repartitionSourceTopics, stateChangelogTopics } of subtopologies) {
     for (const topic of [...repartitionSourceTopics, ...stateChangelogTopics]) {
       const found = existing(topic.name);
       if (found === undefined) {
-        if (!missingTopics.some(({ name }) => name === topic.name)) missingTopics.push(topic);
+        if (!missingByName.has(topic.name)) missingByName.set(topic.name, topic);
       } else if (found !== topic.partitionCount) {
         return troubled(
           StreamsStatus.incorrectlyPartitionedTopics,
@@ -76,6 +79,12 @@ export function configureTopics(
       }
     }
   }
+  const taskCount = subtopologies.reduce((sum, subtopology) => sum + subtopology.taskCount, 0);
+  if (taskCount > TASKS_MAX) {
+    const message = `The topology has ${taskCount} tasks; the limit is ${TASKS_MAX}.`;
+    return new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
+  }
+  const missingTopics = [...missingByName.values()];
   const names = missingTopics.map(({ name }) => name);
   return {
     subtopologies: new Map(subtopologies.map((subtopology) => [subtopology.subtopologyId, subtopology])),
@@ -103,7 +112,7 @@ function configured(
   });
   return {
     subtopologyId: subtopology.subtopologyId,
-    taskCount: Math.max(...readTopics(subtopology).map(countOf)),
+    taskCount: largest(readTopics(subtopology).map(countOf)),
     isStateful: subtopology.stateChangelogTopics.length > 0,
     sourceTopics: subtopology.sourceTopics,
     repartitionSinkTopics: subtopology.repartitionSinkTopics,

@@ -43,6 +43,10 @@ export class StreamsGroup extends ReconcilingGroup<StreamsMember, TargetTasks> {
     return this.rebalanceState;
   }
 
+  override retained(): readonly unknown[] {
+    return [...super.retained(), this.stored, this.softState, this.#topology, this.#readers, this.#processes];
+  }
+
   /** The process that runs a task, or has yet to give it up. */
   runnerOf(subtopologyId: string, partition: number): string | undefined {
     const [runner] = this.#processes.active.get(taskKey(subtopologyId, partition))?.keys() ?? [];

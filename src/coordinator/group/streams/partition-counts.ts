@@ -10,6 +10,13 @@ type Existing = (topic: string) => number | undefined;
 
 const invalid = (message: string): Refusal => new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
 
+/** Unlike a spread into `Math.max`, it takes any number of counts. */
+export const largest = (counts: readonly number[]): number =>
+  counts.reduce((most, count) => Math.max(most, count), 0);
+
+/** Each pass over the topology resolves at least one level of repartitioning. This limits passes times size. */
+const STEPS_MAX = 2_000_000;
+
 /** All source topics exist. Returns a text if topics do not fit together. */
 export function decidePartitionCounts(topology: Topology, existing: Existing): Counts | string | Refusal {
   const counts = repartitionCounts(topology.subtopologies, existing);
@@ -20,7 +27,8 @@ export function decidePartitionCounts(topology: Topology, existing: Existing): C
   for (const subtopology of topology.subtopologies) {
     const read = readTopics(subtopology).map((topic) => countOf(topic)!);
     if (read.length === 0) return invalid(`Subtopology ${subtopology.subtopologyId} reads no topic.`);
-    for (const { name } of subtopology.stateChangelogTopics) counts.set(name, Math.max(...read));
+    const count = largest(read);
+    for (const { name } of subtopology.stateChangelogTopics) counts.set(name, count);
   }
   return counts;
 }
@@ -35,20 +43,25 @@ function repartitionCounts(
     if (partitions !== 0) counts.set(name, partitions);
   }
   let isAnyLeft = true;
+  let steps = 0;
   while (isAnyLeft) {
     isAnyLeft = false;
     const before = counts.size;
     for (const { repartitionSinkTopics, repartitionSourceTopics, sourceTopics } of subtopologies) {
-      for (const sink of repartitionSinkTopics) {
-        if (counts.has(sink)) continue;
-        const read = [
-          ...repartitionSourceTopics.flatMap(({ name }) => counts.get(name) ?? []),
-          ...sourceTopics.flatMap((name) => existing(name) ?? []),
-        ];
-        if (read.length === 0) isAnyLeft = true;
-        else counts.set(sink, Math.max(...read));
-      }
+      steps += 1 + repartitionSinkTopics.length + repartitionSourceTopics.length + sourceTopics.length;
+      const sinks = repartitionSinkTopics.filter((sink) => !counts.has(sink));
+      if (sinks.length === 0) continue;
+      const count = largest([
+        ...repartitionSourceTopics.map(({ name }) => counts.get(name) ?? 0),
+        ...sourceTopics.map((name) => existing(name) ?? 0),
+      ]);
+      if (count === 0) isAnyLeft = true;
+      else for (const sink of sinks) counts.set(sink, count);
     }
+    if (isAnyLeft && steps > STEPS_MAX)
+      return invalid(
+        `The chain of repartition topics is too long: it takes more than ${STEPS_MAX} steps to resolve.`,
+      );
     if (isAnyLeft && counts.size === before) {
       return invalid(
         'Partition counts of repartition topics cannot be computed: the topology may have a loop of them.',
@@ -70,6 +83,7 @@ function copartition(
 ): string | null {
   const internal = subtopologies.flatMap(({ repartitionSourceTopics }) => repartitionSourceTopics);
   const fixed = new Set(internal.filter(({ partitions }) => partitions !== 0).map(({ name }) => name));
+  const fixedCounts = new Set([...fixed].map((topic) => countOf(topic)!));
   const isInternal = new Set(internal.map(({ name }) => name));
   for (const { copartitionGroups, repartitionSourceTopics, sourceTopics } of subtopologies) {
     for (const group of copartitionGroups) {
@@ -81,11 +95,10 @@ function copartition(
       const ours = [...joined].filter((topic) => isInternal.has(topic));
       const others = [...joined].filter((topic) => !isInternal.has(topic));
       // Kafka compares all fixed topics of the topology where no other kind is joined.
-      const leading = others.length > 0 ? others : [...fixed];
-      const wanted = new Set(leading.map((topic) => countOf(topic)!));
+      const wanted = others.length > 0 ? new Set(others.map((topic) => countOf(topic)!)) : fixedCounts;
       if (wanted.size > 1) return unequal(others.length > 0 ? others : ours, countOf);
       const [same] = wanted;
-      const count = same ?? Math.max(0, ...ours.map((topic) => countOf(topic)!));
+      const count = same ?? largest(ours.map((topic) => countOf(topic)!));
       for (const topic of ours) {
         if (fixed.has(topic) && countOf(topic) !== count) {
           return `Number of partitions [${countOf(topic)}] of repartition topic [${topic}] doesn't match number of partitions [${count}] of the source topic.`;

@@ -70,8 +70,9 @@ function next(member: StreamsMember, aim: ReconcileTarget, epoch: number): Strea
   const moves = byRole((role): Moves => {
     const parts = { kept: new TaskDraft(), leaving: new TaskDraft(), coming: new TaskDraft() };
     const target = aim.target[role];
+    const wanted = setsOf(target);
     eachTask(assigned[role], (subtopologyId, partition, since) => {
-      const isWanted = target.get(subtopologyId)?.includes(partition) === true;
+      const isWanted = wanted.get(subtopologyId)?.has(partition) === true;
       (isWanted ? parts.kept : parts.leaving).add(subtopologyId, partition, since);
     });
     for (const [subtopologyId, partitions] of target) {
@@ -164,10 +165,11 @@ function keepUntilActive(
   aim: ReconcileTarget,
   moves: Readonly<Record<Role, Moves>>,
 ): boolean {
+  const active = setsOf(aim.target.active);
   const copies = (visit: (role: 'standby' | 'warmup', subtopologyId: string, partition: number) => void) => {
     for (const role of ['standby', 'warmup'] as const) {
       eachTask(assigned[role], (subtopologyId, partition) => {
-        const isToRun = aim.target.active.get(subtopologyId)?.includes(partition) === true;
+        const isToRun = active.get(subtopologyId)?.has(partition) === true;
         if (isToRun) visit(role, subtopologyId, partition);
       });
     }
@@ -181,3 +183,6 @@ function keepUntilActive(
   });
   return isRevoking;
 }
+
+const setsOf = (tasks: ReadonlyMap<string, readonly number[]>): ReadonlyMap<string, ReadonlySet<number>> =>
+  new Map([...tasks].map(([subtopologyId, partitions]) => [subtopologyId, new Set(partitions)]));

@@ -39,6 +39,10 @@ export class SoftState {
     return this.#endpointsEpoch;
   }
 
+  retained(): readonly unknown[] {
+    return [this.#offsets, this.#configured?.topology];
+  }
+
   offsetsOf(memberId: string): ReportedOffsets {
     return this.#offsets.get(memberId) ?? NOTHING_REPORTED;
   }

@@ -1,0 +1,83 @@
+/**
+ * Applies `max.request.memory.bytes`. The size of a frame says little about the cost of its request: four bytes that
+ * name a partition become objects of a hundred times that size.
+ */
+import { decode, type Message } from '../../protocol';
+import { MemoryLimit, type MemoryLimitOptions } from '../config/memory-limits';
+
+/** An array element: decoded, in the handler's maps, and in the response. */
+const ELEMENT_BYTES = 400;
+/** Requests with no more elements always pass, so that large ones cannot lock ordinary clients out. */
+const FREE_ELEMENTS = 256;
+/** Longer than any topic name. Shorter strings are part of `ELEMENT_BYTES`. */
+const LONG_STRING_LENGTH = 256;
+
+export class RequestMemoryError extends Error {
+  override readonly name = 'RequestMemoryError';
+  readonly code = 'REQUEST_MEMORY';
+}
+
+export class RequestMemory {
+  readonly #limit: MemoryLimit;
+  #usedBytes = 0;
+  #elementCount = 0;
+  /** Of the request that was decoded last; 0 for nearly all. */
+  costBytes = 0;
+
+  constructor(options: MemoryLimitOptions) {
+    this.#limit = new MemoryLimit('max.request.memory.bytes', options);
+  }
+
+  /** @throws DecodeError, RequestMemoryError */
+  decode(message: Message, version: number, buffer: Buffer, position: number): unknown {
+    this.#elementCount = 0;
+    this.costBytes = 0;
+    const body = decode(message, version, buffer, position, this.#beforeDecoding);
+    if (this.#elementCount > FREE_ELEMENTS) this.#add(2 * repeatedLength(body as object, 0));
+    return body;
+  }
+
+  /** Counts a request as in progress. Returns `sent` extended by the release of its memory. */
+  hold(bytes: number, sent: (() => void) | undefined): (() => void) | undefined {
+    if (bytes === 0) return sent;
+    this.#usedBytes += bytes;
+    return () => {
+      this.#usedBytes -= bytes;
+      sent?.();
+    };
+  }
+
+  readonly #beforeDecoding = (elementCount: number): void => {
+    this.#elementCount = elementCount;
+    if (elementCount > FREE_ELEMENTS) this.#add(elementCount * ELEMENT_BYTES);
+  };
+
+  #add(bytes: number): void {
+    this.costBytes += bytes;
+    const message = this.#limit.check(this.#usedBytes, this.costBytes);
+    if (message !== null) throw new RequestMemoryError(message);
+  }
+}
+
+/**
+ * Handlers copy a group id or topic name into a record, key or error message for each partition below it. Returns
+ * the total length of such copies for the long strings of a structure.
+ */
+function repeatedLength(struct: object, inheritedLength: number): number {
+  const values: readonly unknown[] = Object.values(struct);
+  let length = inheritedLength;
+  for (const value of values)
+    if (typeof value === 'string' && value.length >= LONG_STRING_LENGTH) length += value.length;
+  let total = 0;
+  for (const value of values) {
+    if (isStruct(value)) total += repeatedLength(value, length);
+    if (!Array.isArray(value)) continue;
+    total += value.length * length;
+    if (isStruct(value[0]) && Object.values(value[0]).some((field) => Array.isArray(field) || field === null))
+      for (const element of value) total += repeatedLength(element, length);
+  }
+  return total;
+}
+
+const isStruct = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value);
