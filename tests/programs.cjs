@@ -27,6 +27,12 @@ const COMMANDS = {
       about: 'an embedded broker',
     },
     security: { file: 'tests/bench/security/run.ts', build: true, about: 'the cost of TLS, SASL and ACLs' },
+    scaling: {
+      file: 'tests/bench/scaling/run.ts',
+      build: true,
+      options: '--only WORD,WORD --size N',
+      about: 'growth of each API with its arrays; memory limits',
+    },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
       file: 'compat-tests/kafka-tools/start-times.ts',

@@ -1,0 +1,41 @@
+/**
+ * Checks that no request costs the broker more than its size explains, and that its memory limits hold.
+ *
+ * 1. Growth: every array of every request with N and 10 N elements (existing, unknown and repeated names), without
+ *    and with an authorizer that denies every tenth name. Each line has the broker's CPU time and allocation for both
+ *    sizes, and the first error of the larger response. `--size` is N, at most 1000.
+ * 2. Amplification: small requests that ask for much, against a heap of 256 MiB.
+ * 3. Tables: each is filled to its limit, which is compared with the live heap.
+ *
+ * `--only` takes `growth`, `amplification`, `tables` and API names. Exits with 1 after clearly superlinear growth, an
+ * API without a case, an exit of the broker, or a limit that does not hold.
+ */
+import { parseArgs } from 'node:util';
+import { apis } from '../../../protocol';
+import { measureAmplification } from './amplification';
+import { measureGrowth } from './growth';
+import { measureTables } from './tables';
+
+const PARTS = ['growth', 'amplification', 'tables'];
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({ options: { only: { type: 'string' }, size: { type: 'string' } } });
+  const selected = values.only?.split(',') ?? PARTS;
+  const unknown = selected.find((word) => !PARTS.includes(word) && !apis.some(({ name }) => name === word));
+  if (unknown !== undefined)
+    throw new Error(`--only: ${unknown} is neither an API nor one of ${PARTS.join(', ')}`);
+  const size = Number(values.size ?? 1_000);
+  if (size < 1 || size > 1_000) throw new Error('--size must be between 1 and 1000');
+  const failures = [
+    ...(await measureGrowth(size, (name) => selected.includes('growth') || selected.includes(name))),
+    ...(selected.includes('amplification') ? await measureAmplification() : []),
+    ...(selected.includes('tables') ? await measureTables() : []),
+  ];
+  console.log(`\n${failures.length} failures${failures.map((line) => `\n${line}`).join('')}`);
+  process.exit(failures.length === 0 ? 0 : 1);
+}
+
+main().catch((error: unknown) => {
+  console.error(error);
+  process.exit(1);
+});
