@@ -14,7 +14,7 @@ import {
 } from './java/suite';
 import { kafkaJavascriptSuite } from './kafka-javascript/suite';
 import { kafkaPythonSuite } from './kafka-python/suite';
-import { kafkaToolsSuite, securedKafkaToolsSuite } from './kafka-tools/suite';
+import { adminKafkaToolsSuite, kafkaToolsSuite, securedKafkaToolsSuite } from './kafka-tools/suite';
 import { kafkajsSuite } from './kafkajs/suite';
 import { kcatSuite } from './kcat/suite';
 import { createdAgainSuite } from './librdkafka/created-again';
@@ -51,6 +51,7 @@ const suites: readonly Suite[] = [
   telemetrySuite,
   prometheusSuite,
   securedKafkaToolsSuite,
+  adminKafkaToolsSuite,
   securitySuite,
   testingSuite,
 ];

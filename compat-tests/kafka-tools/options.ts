@@ -6,8 +6,10 @@ export async function optionsOf(server: ToolServer, names: readonly string[]): P
   const lines: string[] = [];
   for (const name of names) {
     const help = await helpOf(server, name);
-    const parts = /^ *\{([\w,-]+)\}$/m.exec(help)?.[1]?.split(',') ?? [];
-    if (parts.length === 0) lines.push(lineOf(name, help));
+    const listed = help.split(/^commands:$/m)[1]?.match(/(?<=^ {4})\w[\w-]*/gm);
+    const parts = /^ *\{([\w,-]+)\}$/m.exec(help)?.[1]?.split(',') ?? listed ?? [];
+    // A tool with subcommands has a line of its own if it has options that precede them.
+    if (parts.length === 0 || lineOf(name, help) !== `${name}\n`) lines.push(lineOf(name, help));
     for (const part of parts) lines.push(lineOf(`${name} ${part}`, await helpOf(server, name, part)));
   }
   return lines.join('');
@@ -23,6 +25,6 @@ function lineOf(called: string, help: string): string {
     ...line!.matchAll(/(?:^|, )(--?[a-z][\w.-]*)/gi),
   ]);
   const options = new Set(written.map(([, option]) => option!));
-  for (const common of ['-h', '--help', '--version']) options.delete(common);
+  for (const common of ['-h', '-v', '--help', '--version']) options.delete(common);
   return `${[called, ...[...options].sort()].join(' ')}\n`;
 }

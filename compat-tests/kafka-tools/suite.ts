@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replayOnCluster } from '../../tests/support/admin-cluster';
 import { securedListener } from '../../tests/support/secured-listener';
 import { replay, runOwn, withoutApis } from '../../tests/support/tool-script';
 import { fetchJars } from '../jvm';
@@ -26,14 +27,6 @@ export const kafkaToolsSuite: Suite = {
   prepare: () => fetchJars('java'),
   run: (context) =>
     withServer(async (server) => {
-      const options = await optionsOf(server, comparedTools);
-      if (isRecording) writeFileSync(optionsFile, options);
-      await context.report.case(
-        "the options of Kafka's tools are those that are compared with ours",
-        async () => {
-          assert.equal(options, readFileSync(optionsFile, 'utf8'));
-        },
-      );
       const scripts = readdirSync(join(folder, 'testdata')).filter((file) => file.startsWith('kafka-'));
       for (const name of scripts) await compare(server, join('testdata', name), context);
     }),
@@ -46,6 +39,30 @@ export const securedKafkaToolsSuite: Suite = {
   broker: Object.entries(securedListener).flatMap(([key, value]) => ['--override', `${key}=${value}`]),
   run: (context) => withServer((server) => compare(server, 'secured.txt', context)),
 };
+
+/** The options of all tools, and the admin tools. Each side gets a new cluster, because the script changes all of it. */
+export const adminKafkaToolsSuite: Suite = {
+  ...kafkaToolsSuite,
+  name: 'kafka-tools-admin',
+  broker: null,
+  run: ({ report }) =>
+    withServer(async (server) => {
+      const options = await optionsOf(server, comparedTools);
+      if (isRecording) writeFileSync(optionsFile, options);
+      await report.case("the options of Kafka's tools are those that are compared with ours", async () => {
+        assert.equal(options, readFileSync(optionsFile, 'utf8'));
+      });
+      const file = join(folder, 'admin.txt');
+      const script = readFileSync(file, 'utf8');
+      const theirs = await replayOnCluster(script, (...args) => server.run(...args));
+      if (isRecording) writeFileSync(file, theirs);
+      const wanted = blocksOf(theirs);
+      for (const [at, block] of blocksOf(await replayOnCluster(script, runOwn)).entries())
+        await report.case(`admin.txt: ${block.split('\n')[0]}`, async () => assert.equal(block, wanted[at]));
+    }),
+};
+
+const blocksOf = (text: string): readonly string[] => text.split(/^(?=[$%#] )/m);
 
 async function withServer(work: (server: ToolServer) => Promise<void>): Promise<void> {
   const server = new ToolServer();
@@ -78,9 +95,8 @@ async function compare(server: ToolServer, name: string, { bootstrap, report }: 
       return outcome;
     },
   });
-  const split = (text: string): readonly string[] => text.split(/^(?=[$%#] )/m);
-  const wanted = split(theirs);
-  for (const [at, block] of split(ours).entries())
+  const wanted = blocksOf(theirs);
+  for (const [at, block] of blocksOf(ours).entries())
     await report.case(`${name}: ${block.split('\n')[0]}`, async () => {
       if (block !== wanted[at]) console.log(`What our tools have logged:\n${logged.join('')}`);
       assert.equal(block, wanted[at]);

@@ -232,17 +232,22 @@ export class Cluster {
 
   /** A connection to the coordinator of a group. */
   async coordinator(groupId: string): Promise<ClientConnection> {
-    return this.retrying(async () => {
-      const connection = await this.any();
-      const answer = await connection.send(coordinatorExchange, {
-        key: groupId,
-        keyType: 0,
-        coordinatorKeys: [groupId],
-      });
-      const found = answer.coordinators[0] ?? answer;
-      check(found.errorCode, `Group ${groupId}`, found.errorMessage);
-      return this.#connect(found);
+    return (await this.retrying(() => this.findCoordinator('group', groupId))).connection;
+  }
+
+  /** One attempt to reach the coordinator of a group or a transactional id. */
+  async findCoordinator(
+    type: 'group' | 'transaction',
+    key: string,
+  ): Promise<{ readonly nodeId: number; readonly connection: ClientConnection }> {
+    const response = await (await this.any()).send(coordinatorExchange, {
+      key,
+      keyType: type === 'group' ? 0 : 1,
+      coordinatorKeys: [key],
     });
+    const found = response.coordinators[0] ?? response;
+    check(found.errorCode, `${type === 'group' ? 'Group' : 'Transactional id'} ${key}`, found.errorMessage);
+    return { nodeId: found.nodeId, connection: await this.#connect(found) };
   }
 
   /**

@@ -141,7 +141,7 @@ export async function listConfigured(cluster: Cluster, type: Resource['type']): 
 const nouns: Readonly<Record<number, string>> = {
   [ResourceType.topic]: 'Topic',
   [ResourceType.broker]: 'Broker',
-  [ResourceType.brokerLogger]: 'Loggers of broker',
+  [ResourceType.brokerLogger]: 'Broker loggers',
   [ResourceType.clientMetrics]: 'Client metrics',
   [ResourceType.group]: 'Group',
 };
@@ -162,6 +162,12 @@ async function byBroker(
   const common = resources.filter((resource) => !own.includes(resource));
   const groups: (readonly [Connection, readonly Resource[]])[] = [];
   if (common.length > 0) groups.push([await cluster.any(), common]);
-  for (const resource of own) groups.push([await cluster.broker(Number(resource.name)), [resource]]);
+  for (const resource of own) {
+    const nodeId = Number(resource.name);
+    // The active controller stores the dynamic settings of brokers that are not controllers themselves.
+    const isElsewhere =
+      cluster.usesControllers && !(await cluster.describeOnce([])).brokers.some(({ id }) => id === nodeId);
+    groups.push([await (isElsewhere ? cluster.any() : cluster.broker(nodeId)), [resource]]);
+  }
   return groups;
 }

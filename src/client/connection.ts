@@ -132,7 +132,7 @@ export class ClientConnection {
       const api = exchange.request.name.replace(/Request$/, '');
       throw new BrokerConnectionError(
         'UNSUPPORTED',
-        `${this.#at} serves no version of ${api} that is known here`,
+        `${this.#at} supports no version of ${api} that this client knows`,
       );
     }
     if (this.#isAccepted) return this.#exchange(exchange, version, body, waitMs);
@@ -204,7 +204,7 @@ export class ClientConnection {
       const timer = setTimeout(() => {
         const api = request.name.replace(/Request$/, '');
         // Answers come in order, so later requests would wait behind this one.
-        this.#fail('TIMED_OUT', `no answer to ${api} within ${timeoutMs} ms`);
+        this.#fail('TIMED_OUT', `no response to ${api} within ${timeoutMs} ms`);
       }, timeoutMs);
       this.#waiting.set(correlationId, {
         take: (frame) => {
@@ -254,7 +254,7 @@ export class ClientConnection {
       if (this.#chunks[0]!.length < LENGTH_PREFIX_BYTES) this.#chunks = [Buffer.concat(this.#chunks)];
       const sizeBytes = this.#chunks[0]!.readInt32BE(0);
       if (sizeBytes < CORRELATION_ID_BYTES || sizeBytes > RESPONSE_SIZE_BYTES_MAX) {
-        this.#fail('CLOSED', `what it sends is no answer of a broker: a size of ${sizeBytes} bytes`);
+        this.#fail('CLOSED', `not a Kafka response: it announces a size of ${sizeBytes} bytes`);
         return;
       }
       if (this.#receivedBytes - LENGTH_PREFIX_BYTES < sizeBytes) return;
@@ -314,7 +314,7 @@ export function whenConnected<S extends Socket>(
     const at = addressText({ host, port });
     const timer = setTimeout(() => {
       socket.destroy();
-      reject(new BrokerConnectionError('UNREACHABLE', `Cannot reach ${at}: nothing within ${timeoutMs} ms`));
+      reject(new BrokerConnectionError('UNREACHABLE', `Cannot reach ${at}: timed out after ${timeoutMs} ms`));
     }, timeoutMs);
     const failed = (error: NodeJS.ErrnoException): void => {
       clearTimeout(timer);
@@ -337,14 +337,14 @@ export function whenConnected<S extends Socket>(
 
 const adviceOn = ({ code = '' }: NodeJS.ErrnoException): string =>
   /^(?:DEPTH_ZERO_)?SELF_SIGNED|^UNABLE_TO/.test(code)
-    ? '; ssl.truststore.location names the authority of the broker (--ca)'
+    ? '; set ssl.truststore.location (--ca) to the CA certificate of the broker'
     : '';
 
 const isUnknownHost = ({ code }: NodeJS.ErrnoException): boolean =>
   code === 'ENOTFOUND' || code === 'EAI_AGAIN';
 
 function reasonOf(error: NodeJS.ErrnoException): string {
-  if (error.code === 'ECONNREFUSED') return 'connection refused, nothing listens there';
+  if (error.code === 'ECONNREFUSED') return 'connection refused';
   if (isUnknownHost(error)) return 'no such host';
   return error.message === '' ? (error.code ?? 'unknown reason') : error.message;
 }

@@ -28,18 +28,18 @@ export async function diagnosis(
     const names = mechanisms.join(', ');
     return refused(
       'SASL',
-      `the broker wants a login with ${names}: security.protocol=${protocol} (--sasl USER)`,
+      `the broker requires authentication with ${names}: set security.protocol=${protocol} (--sasl USER)`,
     );
   }
   if (hasTls) {
     const hasNone = (await mechanismsOf(address, undefined)) !== null;
     return hasNone
-      ? refused('TLS', 'the broker has no TLS here: leave out --tls, or SSL in security.protocol')
+      ? refused('TLS', 'this listener does not use TLS: omit --tls, or remove SSL from security.protocol')
       : null;
   }
   const wantsTls = await speaksTls(address);
   return wantsTls
-    ? refused('TLS', 'the broker wants TLS here: security.protocol=SSL or SASL_SSL (--tls)')
+    ? refused('TLS', 'this listener requires TLS: set security.protocol=SSL or SASL_SSL (--tls)')
     : null;
 }
 

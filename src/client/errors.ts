@@ -13,7 +13,7 @@ export class RefusedError extends Error {
     readonly words: string | null = null,
   ) {
     const code = errorName(errorCode);
-    super(`${about}: ${words ?? errorOf(errorCode)?.description ?? 'refused'} (${code})`);
+    super(`${about}: ${words ?? errorOf(errorCode)?.description ?? 'rejected'} (${code})`);
     this.code = code;
   }
 

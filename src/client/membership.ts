@@ -1,33 +1,8 @@
 /** The brokers and voters of a cluster, and where its replicas are. Every function throws RefusedError. */
-import {
-  AddRaftVoterRequest,
-  AddRaftVoterResponse,
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-  ApiVersionsRequest,
-  ApiVersionsResponse,
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-  DescribeLogDirsRequest,
-  DescribeLogDirsResponse,
-  DescribeQuorumRequest,
-  DescribeQuorumResponse,
-  ElectLeadersRequest,
-  ElectLeadersResponse,
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
-  RemoveRaftVoterRequest,
-  RemoveRaftVoterResponse,
-  UnregisterBrokerRequest,
-  UnregisterBrokerResponse,
-  UnregisterControllerRequest,
-  UnregisterControllerResponse,
-  UpdateFeaturesRequest,
-  UpdateFeaturesResponse,
-} from '../../protocol';
-import { version } from '../version';
 import type { Cluster, TopicPartition } from './cluster';
-import { check } from './errors';
+import { describeFeatures, updateFeatures } from './features';
+import { addVoter, describeQuorum, removeVoter, unregisterBroker, unregisterController } from './quorum';
+import { alterReassignments, describeLogDirs, electLeaders, listReassignments } from './replicas';
 
 export interface ClusterNode {
   readonly id: number;
@@ -86,19 +61,11 @@ export function describeLayout(cluster: Cluster): Promise<Layout> {
 async function listMoves(
   cluster: Cluster,
 ): Promise<Map<string, Pick<PlacedPartition, 'adding' | 'removing' | 'replicas'>>> {
-  const exchange = {
-    request: ListPartitionReassignmentsRequest,
-    response: ListPartitionReassignmentsResponse,
-  };
-  const { errorCode, errorMessage, topics } = await (await cluster.any()).send(exchange, {});
-  check(errorCode, 'Moves', errorMessage);
   return new Map(
-    topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ addingReplicas: adding, partitionIndex, removingReplicas: removing, replicas }) => [
-        keyOf(name, partitionIndex),
-        { adding, removing, replicas },
-      ]),
-    ),
+    (await listReassignments(cluster)).map(({ partition, topic, ...move }) => [
+      keyOf(topic, partition),
+      move,
+    ]),
   );
 }
 
@@ -106,12 +73,10 @@ async function describeDisks(
   cluster: Cluster,
   nodeIds: readonly number[],
 ): Promise<Pick<Layout, 'spaces'> & { readonly sizes: Map<string, Map<number, number>> }> {
-  const exchange = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
   const sizes = new Map<string, Map<number, number>>();
   const spaces = new Map<number, { totalBytes: number; usableBytes: number }>();
   for (const nodeId of nodeIds) {
-    const { errorCode, results } = await (await cluster.broker(nodeId)).send(exchange, { topics: null });
-    check(errorCode, `Broker ${nodeId}`);
+    const results = await describeLogDirs(cluster, nodeId);
     for (const { totalBytes, usableBytes } of results) spaces.set(nodeId, { totalBytes, usableBytes });
     for (const { name, partitions } of results.flatMap(({ topics }) => topics)) {
       for (const { partitionIndex, partitionSize } of partitions) {
@@ -127,28 +92,15 @@ async function describeNodes(
   cluster: Cluster,
   aliveIds: readonly number[],
 ): Promise<Omit<Layout, 'partitions' | 'spaces'>> {
-  const connection = await cluster.any();
-  const { brokers } = await connection.send(
-    { request: DescribeClusterRequest, response: DescribeClusterResponse },
-    { includeClusterAuthorizedOperations: false, includeFencedBrokers: true },
-  );
-  const answer = await connection.send(
-    { request: DescribeQuorumRequest, response: DescribeQuorumResponse },
-    { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-  );
-  check(answer.errorCode, 'Metadata quorum');
-  const { currentVoters, errorCode, errorMessage, leaderId, observers } = answer.topics[0]!.partitions[0]!;
-  check(errorCode, 'Metadata quorum', errorMessage);
+  const { brokers } = await cluster.endpoints(true);
+  const { currentVoters, leaderId, observers } = await describeQuorum(cluster);
   // A node with a new disk is an observer, beside the voter that it was.
   const members = [...observers, ...currentVoters];
-  const ids = new Set([
-    ...brokers.map(({ brokerId }) => brokerId),
-    ...members.map(({ replicaId }) => replicaId),
-  ]);
+  const ids = new Set([...brokers.map(({ id }) => id), ...members.map(({ replicaId }) => replicaId)]);
   const nodes = [...ids]
     .sort((left, right) => left - right)
     .map((id): ClusterNode => {
-      const broker = brokers.find(({ brokerId }) => brokerId === id);
+      const broker = brokers.find((one) => one.id === id);
       const member = members.find(({ replicaId }) => replicaId === id);
       const isAlive = broker === undefined ? member!.lastFetchTimestamp >= 0 : aliveIds.includes(id);
       return {
@@ -163,95 +115,43 @@ async function describeNodes(
   return { controllerId: leaderId, nodes };
 }
 
-/** Begins a move; `replicas` null calls it off. */
+/** Starts a reassignment; `replicas` null cancels it. */
 export async function reassign(
   cluster: Cluster,
-  name: string,
-  partitionIndex: number,
+  topic: string,
+  partition: number,
   replicas: readonly number[] | null,
 ): Promise<void> {
-  const { timeoutMs } = cluster;
-  const answer = await (await cluster.any()).send(
-    { request: AlterPartitionReassignmentsRequest, response: AlterPartitionReassignmentsResponse },
-    { timeoutMs, topics: [{ name, partitions: [{ partitionIndex, replicas }] }] },
-    timeoutMs,
-  );
-  const { errorCode, errorMessage } = answer.responses[0]?.partitions[0] ?? answer;
-  check(errorCode, `Partition ${keyOf(name, partitionIndex)}`, errorMessage);
+  const [result] = await alterReassignments(cluster, [{ topic, partition, replicas }]);
+  if (result?.error) throw result.error;
 }
 
-/** Of all partitions, where they are in sync. */
+/** For all partitions whose preferred leader is in sync. */
 export async function electPreferredLeaders(cluster: Cluster): Promise<void> {
-  const { timeoutMs } = cluster;
-  const exchange = { request: ElectLeadersRequest, response: ElectLeadersResponse };
-  const answer = await (await cluster.any()).send(
-    exchange,
-    { electionType: 0, topicPartitions: null, timeoutMs },
-    timeoutMs,
-  );
-  check(answer.errorCode, 'Leaders');
+  await electLeaders(cluster, 'PREFERRED', null);
 }
 
-export async function setVoter(
+export function setVoter(
   cluster: Cluster,
   { directoryId, id }: ClusterNode,
   isVoter: boolean,
 ): Promise<void> {
-  const { timeoutMs } = cluster;
-  const connection = await cluster.any();
-  const voter = { clusterId: null, voterId: id, voterDirectoryId: directoryId! };
-  const { errorCode, errorMessage } = await (isVoter
-    ? connection.send(
-        { request: AddRaftVoterRequest, response: AddRaftVoterResponse },
-        { ...voter, timeoutMs, listeners: [] },
-        timeoutMs,
-      )
-    : connection.send(
-        { request: RemoveRaftVoterRequest, response: RemoveRaftVoterResponse },
-        voter,
-        timeoutMs,
-      ));
-  check(errorCode, `Node ${id}`, errorMessage);
+  const voter = { voterId: id, voterDirectoryId: directoryId! };
+  return isVoter ? addVoter(cluster, voter, []) : removeVoter(cluster, voter);
 }
 
-export async function unregister(cluster: Cluster, { address, id }: ClusterNode): Promise<void> {
-  const connection = await cluster.any();
-  const { errorCode, errorMessage } = await (address === null
-    ? connection.send(
-        { request: UnregisterControllerRequest, response: UnregisterControllerResponse },
-        { controllerId: id },
-      )
-    : connection.send(
-        { request: UnregisterBrokerRequest, response: UnregisterBrokerResponse },
-        { brokerId: id },
-      ));
-  check(errorCode, `Node ${id}`, errorMessage);
-}
+export const unregister = (cluster: Cluster, { address, id }: ClusterNode): Promise<void> =>
+  (address === null ? unregisterController : unregisterBroker)(cluster, id);
 
-/** Raises every feature to the highest level of the broker that is asked. Returns those that were lower. */
+/** Raises every feature to the highest level that the connected broker supports. Returns those that were lower. */
 export async function upgradeFeatures(
   cluster: Cluster,
 ): Promise<readonly { readonly feature: string; readonly level: number }[]> {
-  const { timeoutMs } = cluster;
-  const connection = await cluster.any();
-  const { finalizedFeatures, supportedFeatures } = await connection.send(
-    { request: ApiVersionsRequest, response: ApiVersionsResponse, versionMax: 4 },
-    { clientSoftwareName: 'pyralog', clientSoftwareVersion: version },
-  );
-  const raised = supportedFeatures
-    .map(({ name, maxVersion }) => ({ feature: name, level: maxVersion }))
-    .filter(
-      ({ feature, level }) =>
-        level > (finalizedFeatures.find(({ name }) => name === feature)?.maxVersionLevel ?? 0),
-    );
-  if (raised.length === 0) return raised;
-  const featureUpdates = raised.map(({ feature, level }) => ({ feature, maxVersionLevel: level }));
-  const exchange = { request: UpdateFeaturesRequest, response: UpdateFeaturesResponse };
-  const { errorCode, errorMessage } = await connection.send(
-    exchange,
-    { timeoutMs, featureUpdates },
-    timeoutMs,
-  );
-  check(errorCode, 'Features', errorMessage);
+  const { features } = await describeFeatures(await cluster.any());
+  const raised = features
+    .filter(({ level, maxVersion }) => maxVersion > level)
+    .map(({ maxVersion, name }) => ({ feature: name, level: maxVersion }));
+  if (raised.length > 0)
+    await updateFeatures(cluster, new Map(raised.map(({ feature, level }) => [feature, level])));
   return raised;
 }

@@ -18,6 +18,20 @@ export type Offsets = ReadonlyMap<string, number>;
 
 export const partitionKey = ({ partition, topic }: TopicPartition): string => `${topic} ${partition}`;
 
+/** As Kafka prints it: `orders-3`. */
+export const partitionName = ({ partition, topic }: TopicPartition): string => `${topic}-${partition}`;
+
+export function byTopic<T extends TopicPartition>(
+  partitions: readonly T[],
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of partitions) {
+    if (!groups.has(one.topic)) groups.set(one.topic, []);
+    groups.get(one.topic)!.push(one);
+  }
+  return groups;
+}
+
 export const comparePartitions = (left: TopicPartition, right: TopicPartition): number =>
   left.topic === right.topic ? left.partition - right.partition : left.topic < right.topic ? -1 : 1;
 

@@ -11,9 +11,11 @@ import type { Cluster, Topic } from './cluster';
 import { check, RefusedError } from './errors';
 import { partitionOf } from './partitioner';
 import { describeTopicConfig } from './topics';
+import { TRANSACTIONAL_PRODUCE_VERSION_MAX, type TransactionSession } from './transaction-session';
 
 // From version 13 on topics are named by id; names work with brokers of every version.
 const exchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
+const transactionalExchange = { ...exchange, versionMax: TRANSACTIONAL_PRODUCE_VERSION_MAX };
 const producerIdExchange = {
   request: InitProducerIdRequest,
   response: InitProducerIdResponse,
@@ -27,6 +29,10 @@ export interface ProducerOptions {
   /** The partition for all records; null: by key, round robin without one. */
   readonly partition: number | null;
   readonly allowAutoTopicCreation: boolean;
+  /** With acks -1 the producer is idempotent unless this is false. */
+  readonly isIdempotent?: boolean;
+  /** Writes within the transactions of this session, which the caller commits. Needs acks -1. */
+  readonly transaction?: TransactionSession | undefined;
   /** Goes on where a producer with this id has ended; by default the broker gives a new id. */
   readonly identity?: {
     readonly producerId: number;
@@ -101,19 +107,22 @@ export class Producer {
         `there is no partition ${partition}, only 0 to ${count - 1}`,
       );
     }
-    const { identity } = this.#options;
-    if (identity !== undefined) {
+    const { identity, isIdempotent = true, transaction } = this.#options;
+    if (transaction !== undefined) {
+      this.#producerId = transaction.producerId;
+      this.#producerEpoch = transaction.producerEpoch;
+    } else if (identity !== undefined) {
       this.#producerId = identity.producerId;
       this.#producerEpoch = 0;
       for (const [index, sequence] of identity.sequences) this.#sequences.set(index, sequence);
     }
     // Without idempotence a retry after a lost answer would write twice. It needs acks -1.
-    else if (acks === -1) await this.#becomeIdempotent();
+    else if (acks === -1 && isIdempotent) await this.#becomeIdempotent();
   }
 
   /**
    * Resolves when all records are written as `acks` demands. Keeps their order within a
-   * partition. One call at a time. @throws RecordTooLargeError, RefusedError, BrokerConnectionError
+   * partition. Concurrent calls must not share a partition. @throws RecordTooLargeError, RefusedError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
     const byPartition = new Map<number, ProducedRecord[]>();
@@ -148,6 +157,8 @@ export class Producer {
   }
 
   async #writeTo(partition: number, records: readonly ProducedRecord[]): Promise<Written> {
+    const { topic, transaction } = this.#options;
+    await transaction?.include({ topic, partition });
     const baseSequence = this.#producerId < 0 ? -1 : (this.#sequences.get(partition) ?? 0);
     const batch = buildBatch({
       records,
@@ -155,6 +166,7 @@ export class Producer {
       producerId: this.#producerId,
       producerEpoch: this.#producerEpoch,
       baseSequence,
+      isTransactional: transaction !== undefined,
     });
     // A broker closes the connection at a request that is far too large, and says nothing.
     if (batch.length > ASK_SIZE_BYTES) await this.#checkSize(records[0]!, batch.length);
@@ -168,7 +180,7 @@ export class Producer {
             await this.#checkSize(records[0]!, batch.length);
           if (this.#cluster.isReplaceable(error) || (error instanceof RefusedError && error.isRetriable)) {
             isKnown = false;
-            this.#topic = await this.#cluster.topic(this.#options.topic);
+            this.#topic = await this.#cluster.topic(topic);
             isKnown = true;
           }
           throw error;
@@ -194,12 +206,13 @@ export class Producer {
   }
 
   async #send(partition: number, batch: Buffer): Promise<number> {
-    const { topic, acks } = this.#options;
+    const { topic, acks, transaction } = this.#options;
     const about = `Topic ${topic}, partition ${partition}`;
     const leaderId = this.#topic!.partitions[partition]!.leaderId;
     if (leaderId < 0) throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, about);
     const connection = await this.#cluster.broker(leaderId);
     const request = {
+      transactionalId: transaction?.transactionalId ?? null,
       acks,
       timeoutMs: this.#cluster.timeoutMs,
       topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
@@ -208,7 +221,11 @@ export class Producer {
       await connection.sendOnly(exchange, request);
       return -1;
     }
-    const answer = await connection.send(exchange, request, this.#cluster.timeoutMs);
+    const answer = await connection.send(
+      transaction ? transactionalExchange : exchange,
+      request,
+      this.#cluster.timeoutMs,
+    );
     const result = answer.responses[0]!.partitionResponses[0]!;
     const words = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage;
     check(result.errorCode, about, words);
@@ -223,7 +240,7 @@ export class Producer {
         transactionalId: null,
         transactionTimeoutMs: this.#cluster.timeoutMs,
       });
-      check(result.errorCode, 'A producer id');
+      check(result.errorCode, 'Producer id request');
       return result;
     });
     this.#producerId = answer.producerId;

@@ -26,10 +26,28 @@ export interface Quotas {
   readonly values: readonly { readonly key: string; readonly value: number }[];
 }
 
-/** Quotas of exactly these types. @param filter  A name that is undefined stands for all names and the default. */
+const clientKeys: readonly string[] = [
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'request_percentage',
+  'controller_mutation_rate',
+];
+
+/** The quotas that an entity of each type can have. */
+export const quotaKeys: Readonly<Record<EntityType, readonly string[]>> = {
+  user: clientKeys,
+  'client-id': clientKeys,
+  ip: ['connection_creation_rate'],
+};
+
+/**
+ * @param filter  A name that is undefined stands for all names and the default.
+ * @param strict  Omits entities that also have a type that the filter lacks.
+ */
 export async function describeQuotas(
   cluster: Cluster,
   filter: readonly { readonly type: EntityType; readonly name: string | null | undefined }[],
+  strict = true,
 ): Promise<readonly Quotas[]> {
   const connection = await cluster.any();
   const answer = await connection.send(
@@ -40,7 +58,7 @@ export async function describeQuotas(
         matchType: name === undefined ? 2 : name === null ? 1 : 0,
         match: name ?? null,
       })),
-      strict: true,
+      strict,
     },
   );
   check(answer.errorCode, 'Quotas', answer.errorMessage);

@@ -42,6 +42,8 @@ export interface ReaderOptions {
   readonly isolation: 'read_uncommitted' | 'read_committed';
   /** Longest wait of a poll for the first record. */
   readonly waitMs: number;
+  /** Limit for one partition in one fetch; 1 MiB by default. */
+  readonly partitionSizeBytesMax?: number;
 }
 
 const FETCH_SIZE_BYTES_MAX = 8 * 1024 * 1024;
@@ -151,14 +153,14 @@ export class Reader {
       {
         maxWaitMs: waitMs,
         minBytes: 1,
-        maxBytes: FETCH_SIZE_BYTES_MAX,
+        maxBytes: Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
         isolationLevel: this.#options.isolation === 'read_committed' ? 1 : 0,
         topics: [...byTopic].map(([topic, list]) => ({
           topic,
           partitions: list.map(({ partition, offset }) => ({
             partition,
             fetchOffset: offset,
-            partitionMaxBytes: PARTITION_SIZE_BYTES_MAX,
+            partitionMaxBytes: this.#options.partitionSizeBytesMax ?? PARTITION_SIZE_BYTES_MAX,
           })),
         })),
       },

@@ -32,9 +32,9 @@ export function recordOfJson(json: unknown, nowMs: number): ProducedRecord {
   const unknown = Object.keys(object).find((name) => !fields.has(name));
   if (unknown !== undefined) throw new Error(`unknown field ${unknown}`);
   const { headers = [], partition = null, timestamp = nowMs } = object;
-  if (partition !== null && !isCount(partition)) throw new Error('partition is no whole number');
-  if (!Number.isSafeInteger(timestamp)) throw new Error('timestamp is no whole number');
-  if (!Array.isArray(headers)) throw new Error('headers is no list');
+  if (partition !== null && !isCount(partition)) throw new Error('partition must be an integer');
+  if (!Number.isSafeInteger(timestamp)) throw new Error('timestamp must be an integer');
+  if (!Array.isArray(headers)) throw new Error('headers must be an array');
   return {
     timestamp: timestamp as number,
     partition,
@@ -53,10 +53,10 @@ function bytesOfJson(name: string, object: Readonly<Record<string, unknown>>): B
   const encoded = object[`${name}Base64`];
   if (encoded !== undefined) {
     if (typeof encoded !== 'string' || !/^[A-Za-z0-9+/]*={0,2}$/.test(encoded))
-      throw new Error(`${name}Base64 is no base64`);
+      throw new Error(`${name}Base64 is not valid base64`);
     return Buffer.from(encoded, 'base64');
   }
   const text = object[name] ?? null;
-  if (text !== null && typeof text !== 'string') throw new Error(`${name} is no text`);
+  if (text !== null && typeof text !== 'string') throw new Error(`${name} must be a string`);
   return text === null ? null : Buffer.from(text);
 }

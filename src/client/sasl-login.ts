@@ -21,7 +21,7 @@ export async function logIn(connection: ClientConnection, login: SaslLogin, nonc
   const { mechanism } = login;
   const { errorCode, mechanisms } = await connection.send(handshake, { mechanism });
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE)
-    throw refused('the broker takes no login here: security.protocol=SSL or PLAINTEXT (without --sasl)');
+    throw refused('this listener does not use SASL: set security.protocol=SSL or PLAINTEXT (omit --sasl)');
   if (errorCode !== ErrorCode.NONE)
     throw refused(
       `Client SASL mechanism '${mechanism}' not enabled in the server, enabled mechanisms are [${mechanisms.join(', ')}]`,

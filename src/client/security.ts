@@ -84,7 +84,7 @@ function saslOf(settings: ClientSettings, jaasFile: string | null, account: Acco
   const mechanism = settings.get('sasl.mechanism') ?? 'GSSAPI';
   if (!mechanisms.includes(mechanism))
     throw new ClientSecurityError(
-      `sasl.mechanism=${mechanism} is not served by Pyralog: of the mechanisms there are ${mechanisms.join(', ')}`,
+      `sasl.mechanism=${mechanism} is not supported by Pyralog. Supported mechanisms: ${mechanisms.join(', ')}`,
     );
   if (account !== null) return { mechanism, ...account };
   const options = jaasOptions(settings.get('sasl.jaas.config') ?? null, jaasFile);
@@ -101,7 +101,7 @@ function jaasOptions(line: string | null, file: string | null): ReadonlyMap<stri
   try {
     if (line !== null) return parseJaasLine(line).options;
     const [module] = parseJaasFile(readFileSync(source, 'utf8')).get('KafkaClient') ?? [];
-    if (module === undefined) throw new Error('it has no section KafkaClient');
+    if (module === undefined) throw new Error('the file has no KafkaClient section');
     return module.options;
   } catch (error) {
     throw new ClientSecurityError(`${source}: ${(error as Error).message}`);

@@ -1,7 +1,11 @@
 /** A broker and a client for the tests of admin requests and commands. */
 import type { Argv } from 'yargs';
 import yargs from 'yargs/yargs';
+import { ProduceRequest, ProduceResponse } from '../../protocol';
+import { buildBatch } from '../../protocol/batch';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
+import { Producer } from '../../src/client/producer';
+import { TransactionSession } from '../../src/client/transaction-session';
 import { Broker } from '../../src/embedded';
 import { authorizerSettings } from './secured-listener';
 
@@ -17,7 +21,16 @@ export function useAdminBroker(): AdminBroker {
   let broker: Broker;
   let cluster: Cluster;
   beforeAll(async () => {
-    broker = await Broker.start({ config: authorizerSettings });
+    broker = await Broker.start({
+      config: {
+        ...authorizerSettings,
+        'transaction.state.log.num.partitions': '1',
+        'offsets.topic.num.partitions': '1',
+        'group.initial.rebalance.delay.ms': '0',
+        // Lets tests create hanging transactions.
+        'transaction.partition.verification.enable': 'false',
+      },
+    });
     const bootstrap = parseBootstrap(broker.bootstrapServers)!;
     cluster = new Cluster({ bootstrap, clientId: 'test', timeoutMs: 10_000 });
   });
@@ -52,4 +65,48 @@ async function runCommand(declare: (command: Argv) => Argv, args: readonly strin
     process.exitCode = 0;
     for (const spy of spies) spy.mockRestore();
   }
+}
+
+const record = () => ({ timestamp: Date.now(), key: null, value: Buffer.from('v') });
+
+/** Writes one record to partition 0 in a transaction, and leaves it open. */
+export async function openTransaction(
+  cluster: Cluster,
+  id: string,
+  topic: string,
+): Promise<TransactionSession> {
+  const transaction = await TransactionSession.open(cluster, id, 60_000);
+  const producer = new Producer(cluster, {
+    topic,
+    acks: -1,
+    compression: 0,
+    partition: 0,
+    allowAutoTopicCreation: true,
+    transaction,
+  });
+  await producer.start();
+  await producer.write([record()]);
+  return transaction;
+}
+
+/** Like `openTransaction`, but without telling the coordinator of the partition. The topic must exist. */
+export async function hangTransaction(cluster: Cluster, id: string, topic: string): Promise<void> {
+  const { producerEpoch, producerId } = await TransactionSession.open(cluster, id, 60_000);
+  const records = buildBatch({
+    records: [record()],
+    producerId,
+    producerEpoch,
+    baseSequence: 0,
+    isTransactional: true,
+  });
+  const { responses } = await (await cluster.any()).send(
+    { request: ProduceRequest, response: ProduceResponse, versionMax: 11 },
+    {
+      transactionalId: id,
+      acks: -1,
+      timeoutMs: 10_000,
+      topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
+    },
+  );
+  expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
 }

@@ -8,7 +8,7 @@ export interface ToolOptions {
   readonly called: string;
   /** As Kafka's `--help` lists them, with their dashes. */
   readonly ofKafka: readonly string[];
-  /** null: this part is not served. */
+  /** null: this subcommand is not supported. */
   readonly ours: OptionTable | null;
 }
 
@@ -28,7 +28,7 @@ const listed = (names: readonly string[]): string => names.map((name) => `\`--${
 /** A table for the manual. One-letter names of options are left out. */
 export function renderToolOptions(): string {
   const rows = readToolOptions().map(({ called, ofKafka, ours }) => {
-    if (ours === null) return `| \`${called}\` | not served | | | |`;
+    if (ours === null) return `| \`${called}\` | not supported | | | |`;
     const names = ofKafka.filter((name) => name.startsWith('--')).map((name) => name.slice(2));
     const refused = names.filter((name) => ours[name]?.refused !== undefined);
     const idle = names.filter((name) => /^Has no effect/.test(ours[name]?.describe ?? ''));
@@ -39,7 +39,7 @@ export function renderToolOptions(): string {
     return `| \`${called}\` | ${cells.join(' | ')} |`;
   });
   return [
-    '| tool | options that work | taken without effect | refused | also taken, from older versions |',
+    '| Tool | Options that work | Accepted without effect | Rejected | Also accepted, for older scripts |',
     '| --- | --- | --- | --- | --- |',
     ...rows,
   ].join('\n');

@@ -13,6 +13,8 @@
  * `$` adds the address of the broker, `%` runs the line as it stands. `@` stands for what begins the names of one run, so
  * that two runs share a broker. BROKER is its address, CERTIFICATES the folder with those of tests, CLOSED an address
  * on which nothing listens. `> name` after the words writes the output to a file, which later lines call `./name`.
+ * `| masked` replaces the numbers in the output, for tools that print times and rates. LAST_HMAC is the HMAC of the
+ * last delegation token that was printed.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,6 +36,8 @@ export interface ScriptWorld {
   /** Begins the names of topics and groups. */
   readonly prefix: string;
   readonly run: RunTool;
+  /** More addresses, by their placeholders. */
+  readonly addresses?: Readonly<Record<string, string>>;
 }
 
 /** Runs a tool of this project in this process. */
@@ -64,25 +68,36 @@ export async function replay(script: string, world: ScriptWorld): Promise<string
   try {
     const blocks = script.split(/^(?=[$%#] )/m);
     const played: string[] = [];
+    const state = { folder, hmac: '' };
     for (const block of blocks)
-      played.push(isCommand(block) ? await play(block.split('\n')[0]!, world, folder) : block);
+      played.push(isCommand(block) ? await play(block.split('\n')[0]!, world, state) : block);
     return played.join('');
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function play(line: string, world: ScriptWorld, folder: string): Promise<string> {
-  const match = /^([$%]) (?:printf '([^']*)' \| )?(.*?)(?: > (\S+))?$/.exec(line)!;
-  const [, sigil, input = '', command, file] = match;
+const HMAC = /[A-Za-z0-9+/]{86}==/g;
+
+async function play(
+  line: string,
+  world: ScriptWorld,
+  state: { readonly folder: string; hmac: string },
+): Promise<string> {
+  const { folder } = state;
+  const addresses = Object.entries(world.addresses ?? {});
+  const match = /^([$%]) (?:printf '([^']*)' \| )?(.*?)(?: > (\S+))?( \| masked)?$/.exec(line)!;
+  const [, sigil, input = '', command, file, mask] = match;
   const closed = line.includes('CLOSED') ? `127.0.0.1:${await freePort()}` : 'CLOSED';
   const named = (text: string): string =>
-    text
+    addresses
+      .reduce((all, [name, address]) => all.replaceAll(name, address), text)
       .replaceAll('CLOSED', closed)
       .replaceAll('@', world.prefix)
       .replaceAll('./', `${folder}/`)
       .replaceAll('BROKER', world.bootstrap)
-      .replaceAll('CERTIFICATES', resolve('tests/support/certificates'));
+      .replaceAll('CERTIFICATES', resolve('tests/support/certificates'))
+      .replace('LAST_HMAC', state.hmac);
   const [name, ...words] = command!
     .match(/(?:'[^']*'|[^\s'])+/g)!
     .map((word) => named(word.replaceAll("'", '')));
@@ -94,8 +109,21 @@ async function play(line: string, world: ScriptWorld, folder: string): Promise<s
   const address = sigil === '$' ? ['--bootstrap-server', world.bootstrap] : [];
   const outcome = await world.run(name!, [...words, ...address], text);
   if (file !== undefined) writeFileSync(join(folder, file), outcome.stdout);
-  return `${line}\n${settled(outcome, world, folder).replaceAll(closed, 'CLOSED')}\n`;
+  state.hmac = outcome.stdout.match(HMAC)?.at(-1) ?? state.hmac;
+  const stdout = mask === undefined ? outcome.stdout : masked(outcome.stdout);
+  return `${line}\n${settled({ ...outcome, stdout }, world, folder).replaceAll(closed, 'CLOSED')}\n`;
 }
+
+/** Without ids, numbers and the padding that depends on them. The number of decimals remains. */
+const masked = (text: string): string =>
+  text
+    .replace(/(?<![\w-])(?!LatestCoordinatorEpoch)[\w-]{22}(?![\w-])/g, 'ID')
+    .replaceAll('127.0.0.1', 'HOST')
+    .replace(
+      /-?\b\d+(?:\.(\d+))?\b/g,
+      (_, decimals = '') => `N${decimals && `.${'n'.repeat(decimals.length)}`}`,
+    )
+    .replace(/ +(?=\t)/g, '');
 
 /** Without what changes from run to run, and without the text that helps a person only. */
 function settled({ code, stderr, stdout }: ToolOutcome, world: ScriptWorld, folder: string): string {
@@ -110,11 +138,19 @@ function settled({ code, stderr, stdout }: ToolOutcome, world: ScriptWorld, fold
       .replace(/^Bootstrap metadata: .*\n/gm, '')
       // The loggers are the broker's own.
       .replace(/^ {2}(?!root=)\w+=INFO sensitive=false synonyms=\{\}\n/gm, '')
-      .replace(/((?:Create|LogAppend)Time:)\d+/g, '$1TIME');
+      .replace(/((?:Create|LogAppend)Time:)\d+/g, '$1TIME')
+      .replace(/[\w-]{22}(?= [A-Za-z0-9+/]{86}==)|(?<=tokenId : )[\w-]{22}/g, 'ID')
+      .replace(HMAC, 'HMAC')
+      .replace(/\d{4}-\d\d-\d\dT\d\d:\d\d(?!:)/g, 'DATE');
   const errors = withoutLogs(withoutUsage(anonymous(stderr)))
     .map((line) => `! ${line}\n`)
     .join('');
-  const output = inOrder(anonymous(stdout).replace(/^(?:Option|Warning:) \S+ is deprecated .*\n/gm, ''));
+  const output = inOrder(
+    withoutTraces(anonymous(stdout)).replace(
+      /^(?:Option|Warning:) \S+ (?:is|has been) deprecated\b.*\n/gm,
+      '',
+    ),
+  );
   const end = output === '' || output.endsWith('\n') ? '' : '\n';
   return `${output}${end}${errors}${code === 0 ? '' : `exit ${code}\n`}`;
 }
@@ -128,9 +164,24 @@ const withoutUsage = (text: string): string =>
     .replace(/^Option (?:\(\* = required\))? +Description\b[\s\S]*$/m, '')
     .replace(/^usage: [\s\S]*$/m, 'usage\n');
 
+/** Some tools print a stack trace to standard output, after the message. */
+const withoutTraces = (text: string): string =>
+  text.replace(/^(Error(?: while executing ACL command)?: .*\n)(?:\w+\.)+\w+Exception\b[\s\S]*/m, '$1');
+
 /** Java prints the rows of a plan, and the members of a set, in the order of their hashes. */
 function inOrder(text: string): string {
   return text
+    .replace(
+      /(?:^ ?\t\(principal=.*\n)+/gm,
+      (rows) => (rows.startsWith(' ') ? ' ' : '') + rows.replace(/^ /, '').split(/^/m).sort().join(''),
+    )
+    .replace(/(?:^(?:Current|Adding) ACLs for .*\n(?:.+\n)+\n)+/gm, (blocks) =>
+      blocks
+        .split(/(?<=\n\n)/)
+        .sort()
+        .join(''),
+    )
+    .replace(/(?<=only supports operations \[).*(?=\])/, (set) => set.split(', ').sort().join(', '))
     .replace(/(?:^Formatting .*\n)+/gm, (directories) => directories.split(/^/m).sort().join(''))
     .replace(/(Log directory ).*( is already formatted)/, '$1DIRECTORY$2')
     .replace(/(?:^"?@.*\n)+/gm, (rows) => rows.split(/^/m).sort().join(''))
@@ -148,7 +199,8 @@ function inOrder(text: string): string {
 /** Advice about newer options, which older scripts do not expect. */
 const isAdvice = (line: string): boolean => /is deprecated and will be removed|production-ready/.test(line);
 
-const isTrace = (line: string): boolean => /^\s+at |^\s+\.\.\. \d+ more|^Caused by: | \([\w.]+\)$/.test(line);
+const isTrace = (line: string): boolean =>
+  /^\s+at |^\s+\.\.\. \d+ more|^Caused by: |^\tSuppressed: | \([\w.]+\)$/.test(line);
 const isException = (line: string): boolean => /^(?:\w+\.)+\w+(?:Exception|Error)\b/.test(line);
 
 /** Lines without those of a log and of Java's stack traces. Exceptions are without their classes. */

@@ -200,6 +200,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     'streams',
     'configs',
     'admin',
+    'perf',
     '.',
   ],
 };
@@ -289,7 +290,12 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:http': [...worldFiles.http, 'src/host/node/'],
   'node:https': ['src/host/node/'],
   'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
-  'node:perf_hooks': [...worldFiles.http, 'src/cli/start/heap-growth.ts', 'src/host/node/globals.ts'],
+  'node:perf_hooks': [
+    'src/client/perf/',
+    ...worldFiles.http,
+    'src/cli/start/heap-growth.ts',
+    'src/host/node/globals.ts',
+  ],
   'node:timers': ['src/host/node/globals.ts'],
   'crc-32': ['protocol/batch/'],
   'crc-32/crc32c': ['protocol/batch/'],

@@ -7,10 +7,13 @@ import { consumeCommand, runConsume } from './consume';
 import { groupCommand } from './group';
 import { healthCommand, runHealth } from './health';
 import { logCommand } from './log';
+import { perfCommand } from './perf';
 import { produceCommand, runProduce } from './produce';
+import { quotaCommand } from './quota';
 import { strayCommand } from './stray';
 import { testCommand } from './test';
 import { topicCommand } from './topic';
+import { transactionCommand } from './transaction';
 import { userCommand } from './user';
 
 interface Command {
@@ -25,6 +28,9 @@ const commands: Readonly<Record<string, Command>> = {
   cluster: { declare: clusterCommand, run: null },
   user: { declare: userCommand, run: null },
   acl: { declare: aclCommand, run: null },
+  quota: { declare: quotaCommand, run: null },
+  transaction: { declare: transactionCommand, run: null },
+  perf: { declare: perfCommand, run: null },
   produce: { declare: produceCommand, run: runProduce },
   consume: { declare: consumeCommand, run: runConsume },
   certificates: { declare: certificatesCommand, run: runCertificates },

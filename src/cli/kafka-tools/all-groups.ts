@@ -8,12 +8,12 @@ import { padded, type Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
 const options = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'command-config': text('file', 'A properties file with settings of the client'),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
+  'command-config': text('file', 'A properties file with client settings'),
   list: flag('List the groups'),
   'group-type': text('type', 'Only groups of this type: classic, consumer, share or streams'),
   protocol: text('protocol', 'Only groups of this protocol'),
-  consumer: flag('Only groups of consumers, of any type'),
+  consumer: flag('Only consumer groups, of any type'),
   share: flag('Only share groups'),
   streams: flag('Only streams groups'),
 } as const;

@@ -9,8 +9,8 @@ import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
 const options = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'command-config': text('file', 'A properties file with settings of the client'),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
+  'command-config': text('file', 'A properties file with client settings'),
 } as const;
 
 export const brokerApiVersionsTool: Tool = {
@@ -49,7 +49,7 @@ const failedRequest = (servers: string): JavaError =>
 const exchange = { request: ApiVersionsRequest, response: ApiVersionsResponse };
 
 export async function printApiVersions(cluster: Cluster, terminal: Terminal): Promise<void> {
-  const { brokers } = await cluster.describe(null);
+  const { brokers } = await cluster.describe([]);
   for (const { host, id, port, rack } of brokers) {
     const node = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`;
     try {

@@ -1,53 +1,43 @@
-/** `kafka-cluster`: the id of the cluster, its brokers, and what they serve. */
-import { UnregisterBrokerRequest, UnregisterBrokerResponse } from '../../../protocol';
+/** `kafka-cluster`: the cluster id, the endpoints and API versions of its nodes, and their registrations. */
 import type { Cluster } from '../../client/cluster';
-import { check } from '../../client/errors';
+import { unregisterBroker, unregisterController } from '../../client/quorum';
 import { printApiVersions } from './broker-api-versions';
-import { sentenceOf, traceText, wrapped } from './java/errors';
-import { adminOf, awaitAdmin, patienceOf, readSettings } from './shell/connect';
-import { flag, type Given, text, whole } from './shell/options';
+import { illegal } from './java/errors';
+import { adminPart, serverOrControllerOptions, withAdmin } from './shell/admin';
+import { flag, type Given, type OptionTable, text, whole } from './shell/options';
 import type { Subcommand, ToolOfParts } from './shell/subcommands';
-import type { Terminal } from './shell/terminal';
-
-const CONTROLLER = 'every broker answers, name one with --bootstrap-server';
+import { padded, type Terminal } from './shell/terminal';
 
 const options = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
+  ...serverOrControllerOptions,
   b: text('host:port,...', '', { means: 'bootstrap-server' }),
-  'bootstrap-controller': text('host:port,...', '', { refused: CONTROLLER }),
-  C: text('host:port,...', '', { means: 'bootstrap-controller', refused: CONTROLLER }),
-  'command-config': text('file', 'A properties file with settings of the client'),
+  C: text('host:port,...', '', { means: 'bootstrap-controller' }),
   c: text('file', '', { means: 'command-config' }),
-  config: text('file', 'The older name of --command-config', { means: 'command-config' }),
+  config: text('file', 'Deprecated name of --command-config', { means: 'command-config' }),
 } as const;
 
 type Work = (cluster: Cluster, given: Given, terminal: Terminal) => Promise<void>;
 
-const part = (about: string, work: Work, more: Subcommand['options'] = {}): Subcommand => ({
-  about,
-  options: { ...options, ...more },
-  required: ['bootstrap-server', ...(more.id === undefined ? [] : ['id'])],
-  run: async (given, terminal) => {
-    let cluster: Cluster | null = null;
-    try {
-      const settings = await readSettings(given.text('command-config'));
-      cluster = await adminOf(given.text('bootstrap-server')!, settings);
-      await awaitAdmin(cluster, terminal, 'listNodes', patienceOf(settings));
-      await work(cluster, given, terminal);
-      return 0;
-    } catch (error) {
-      terminal.tell(`${sentenceOf(error)}\n${traceText(wrapped(error))}`);
-      return 1;
-    } finally {
-      await cluster?.close();
-    }
-  },
-});
+const part = (about: string, work: Work, more: OptionTable = {}): Subcommand =>
+  adminPart(about, { ...options, ...more }, more.id === undefined ? [] : ['id'], (given, terminal) =>
+    withAdmin(given, terminal, 'listNodes', (cluster) => work(cluster, given, terminal)),
+  );
+
+const unregisterPart = (kind: 'Broker' | 'Controller'): Subcommand =>
+  part(
+    `Unregister a ${kind.toLowerCase()} that will not return`,
+    async (cluster, given, terminal) => {
+      const id = given.whole('id')!;
+      await (kind === 'Broker' ? unregisterBroker : unregisterController)(cluster, id);
+      await terminal.print(`${kind} ${id} is no longer registered.\n`);
+    },
+    { id: whole('id', 'REQUIRED: the node id'), i: whole('id', '', { means: 'id' }) },
+  );
 
 export const clusterTool: ToolOfParts = {
   about: 'The Kafka cluster tool.',
   parts: {
-    'cluster-id': part('Print the id of the cluster', async (cluster, _, terminal) => {
+    'cluster-id': part('Print the cluster id', async (cluster, _, terminal) => {
       const { clusterId } = await cluster.describe([]);
       await terminal.print(
         clusterId === null
@@ -55,39 +45,32 @@ export const clusterTool: ToolOfParts = {
           : `Cluster ID: ${clusterId}\n`,
       );
     }),
-    unregister: part('Remove a broker that is gone for good', unregister, {
-      id: whole('id', 'REQUIRED: the id of the broker'),
-      i: whole('id', '', { means: 'id' }),
+    unregister: unregisterPart('Broker'),
+    'unregister-controller': unregisterPart('Controller'),
+    'list-endpoints': part('List the addresses of the brokers or controllers', listEndpoints, {
+      'include-fenced-brokers': flag('Also list registered brokers that are down'),
     }),
-    'list-endpoints': part('List the brokers with their addresses', listEndpoints, {
-      'include-fenced-brokers': flag('Has no effect: brokers that are away are not told'),
-    }),
-    'api-versions': part('Print what each broker serves', (cluster, _, terminal) =>
+    'api-versions': part('Print the API versions of each node', (cluster, _, terminal) =>
       printApiVersions(cluster, terminal),
     ),
   },
 };
 
-async function unregister(cluster: Cluster, given: Given, terminal: Terminal): Promise<void> {
-  const brokerId = given.whole('id')!;
-  const connection = await cluster.any();
-  const { errorCode, errorMessage } = await connection.send(
-    { request: UnregisterBrokerRequest, response: UnregisterBrokerResponse },
-    { brokerId },
+async function listEndpoints(cluster: Cluster, given: Given, terminal: Terminal): Promise<void> {
+  const { usesControllers } = cluster;
+  if (usesControllers && given.has('include-fenced-brokers'))
+    throw illegal('The option --include-fenced-brokers is only supported with --bootstrap-server option');
+  const { brokers } = await cluster.endpoints(given.has('include-fenced-brokers'));
+  const hostWidth = Math.max(0, ...brokers.map(({ host }) => host.length));
+  const rackWidth = Math.max(0, ...brokers.map(({ rack }) => rack?.length ?? 0)) || 10;
+  const row = (cells: readonly (string | number)[], state: string, type: string): string =>
+    `${padded(cells, [10, hostWidth, 10, rackWidth])} ${usesControllers ? '' : state.padEnd(11)}${type.padEnd(15)}\n`;
+  const rows = brokers.map(({ host, id, isFenced, port, rack }) =>
+    row(
+      [id, host, port, rack ?? 'null'],
+      isFenced ? 'fenced' : 'unfenced',
+      usesControllers ? 'controller' : 'broker',
+    ),
   );
-  check(errorCode, `Broker ${brokerId}`, errorMessage);
-  await terminal.print(`Broker ${brokerId} is no longer registered.\n`);
-}
-
-async function listEndpoints(cluster: Cluster, _: Given, terminal: Terminal): Promise<void> {
-  const { brokers } = await cluster.describe([]);
-  const widest = Math.max(10, ...brokers.map(({ host }) => host.length)) - 1;
-  const row = (cells: readonly unknown[]): string => {
-    const widths = [10, widest, 10, 10, 10, 15];
-    return `${cells.map((cell, at) => String(cell).padEnd(widths[at]!)).join(' ')}\n`;
-  };
-  await terminal.print(
-    row(['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE']) +
-      brokers.map(({ host, id, port, rack }) => row([id, host, port, rack, 'unfenced', 'broker'])).join(''),
-  );
+  await terminal.print(row(['ID', 'HOST', 'PORT', 'RACK'], 'STATE', 'ENDPOINT_TYPE') + rows.join(''));
 }

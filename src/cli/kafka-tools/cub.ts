@@ -7,33 +7,33 @@ import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
 const ready = {
-  'bootstrap-server': text('host:port,...', 'The brokers to begin with'),
+  'bootstrap-server': text('host:port,...', 'The brokers to connect to'),
   b: text('host:port,...', '', { means: 'bootstrap-server' }),
   bootstrap_broker_list: text('host:port,...', '', { means: 'bootstrap-server' }),
-  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+  zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
   z: text('host:port', '', { means: 'zookeeper' }),
   zookeeper_connect: text('host:port', '', { means: 'zookeeper' }),
-  config: text('file', 'A properties file with settings of the client'),
+  config: text('file', 'A properties file with client settings'),
   c: text('file', '', { means: 'config' }),
   security: text('protocol', 'PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL'),
   s: text('protocol', '', { means: 'security' }),
 } as const;
 
 export const cubTool: ToolOfParts = {
-  about: 'Confluent Platform Utility Belt: waits until brokers are there.',
+  about: 'Confluent Platform Utility Belt: waits until the brokers are up.',
   parts: {
     'kafka-ready': {
-      about: 'kafka-ready -b HOST:PORT BROKERS SECONDS: wait for so many brokers',
+      about: 'kafka-ready -b HOST:PORT BROKERS SECONDS: wait for this many brokers',
       options: ready,
       required: [],
       run: kafkaReady,
     },
     'zk-ready': {
-      about: 'zk-ready HOST:PORT SECONDS: is content at once, since Kafka has no ZooKeeper',
+      about: 'zk-ready HOST:PORT SECONDS: succeeds immediately, because Kafka no longer uses ZooKeeper',
       options: { retries: whole('number', 'Has no effect'), wait: whole('seconds', 'Has no effect') },
       required: [],
       run: async (_, terminal) => {
-        await terminal.print('Kafka has no ZooKeeper any more: there is nothing to wait for\n');
+        await terminal.print('Kafka no longer uses ZooKeeper: there is nothing to wait for\n');
         return 0;
       },
     },

@@ -1,18 +1,19 @@
 /** `kafka-delete-records`: deletes what lies before the offsets that a file names. */
-import { readFile } from 'node:fs/promises';
 import { ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { RefusedError } from '../../client/errors';
+import { partitionName } from '../../client/offsets';
 import { deleteRecords } from '../../client/topics';
-import { exceptionText, JavaError, sentenceOf, traceText } from './java/errors';
+import { exceptionText, sentenceOf, traceText } from './java/errors';
 import { adminOf, awaitAdmin, patienceOf, readSettings } from './shell/connect';
+import { commandFailure, duplicatesOf, JsonValue } from './shell/input-files';
 import { type Given, OptionError, require, text, UsageError } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
 const options = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'command-config': text('file', 'A properties file with settings of the client'),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
+  'command-config': text('file', 'A properties file with client settings'),
   'offset-json-file': text(
     'file',
     'REQUIRED: {"partitions": [{"topic": "foo", "partition": 1, "offset": 1}], "version": 1}; -1 deletes all',
@@ -48,36 +49,17 @@ interface Wanted {
   readonly offset: number;
 }
 
-const refused = (message: string): JavaError =>
-  new JavaError('org.apache.kafka.tools.AdminOperationException', message);
-
 /** @throws JavaError */
 async function wantedOf(file: string): Promise<readonly Wanted[]> {
-  const bytes = await readFile(file, 'utf8').catch(() => {
-    throw new JavaError('java.io.IOException', `Unable to read file ${file}`);
-  });
-  let json: { readonly version?: unknown; readonly partitions?: unknown } | null;
-  try {
-    json = JSON.parse(bytes) as typeof json;
-  } catch {
-    throw refused('The input string is not a valid JSON');
-  }
-  if (json?.version !== undefined && json.version !== 1)
-    throw refused(`Not supported version field value ${json.version}`);
-  if (!Array.isArray(json?.partitions)) throw refused('Missing partitions field');
-  const wanted = (json.partitions as readonly (Partial<Wanted> | null)[]).map((one) => {
-    const { offset, partition, topic } = one ?? {};
-    if (typeof topic !== 'string' || !Number.isSafeInteger(partition) || !Number.isSafeInteger(offset))
-      throw refused(`Expected topic, partition and offset in ${JSON.stringify(one)}`);
-    return { topic, partition: partition!, offset: offset! };
-  });
-  const names = wanted.map(({ partition, topic }) => `${topic}-${partition}`);
-  const twice = new Set(names.filter((name, at) => names.indexOf(name) !== at));
-  if (twice.size > 0)
-    throw new JavaError(
-      'org.apache.kafka.tools.AdminCommandFailedException',
-      `Offset json file contains duplicate topic partitions: ${[...twice].join(',')}`,
-    );
+  const json = await JsonValue.read(file);
+  if (!json.has('partitions')) throw json.error('Missing partitions field');
+  const wanted = json
+    .get('partitions')
+    .items()
+    .map((item) => ({ ...item.topicPartition(), offset: item.get('offset').integer(64) }));
+  const duplicates = duplicatesOf(wanted.map(partitionName));
+  if (duplicates.length > 0)
+    throw commandFailure(`Offset json file contains duplicate topic partitions: ${duplicates.join()}`);
   return wanted;
 }
 

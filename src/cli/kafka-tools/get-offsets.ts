@@ -11,21 +11,20 @@ import type { Tool } from './shell/tool';
 import { patternOf } from './topics/names';
 
 const options = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'broker-list': text('host:port,...', 'The older name of --bootstrap-server', { means: 'bootstrap-server' }),
-  'command-config': text('file', 'A properties file with settings of the client'),
-  topic: text('topic', 'The topic, or a regular expression; all topics without it'),
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
+  'broker-list': text('host:port,...', 'Deprecated name of --bootstrap-server', {
+    means: 'bootstrap-server',
+  }),
+  'command-config': text('file', 'A properties file with client settings'),
+  topic: text('topic', 'The topic, or a regular expression; default: all topics'),
   partitions: text('0,1', 'Only these partitions'),
-  'topic-partitions': text(
-    'topic:0,topic:1-3',
-    'Topics with their partitions; the end of a range is no part of it',
-  ),
+  'topic-partitions': text('topic:0,topic:1-3', 'Topics with their partitions; ranges exclude their end'),
   time: text(
     'time',
     'latest, earliest, max-timestamp, or Unix milliseconds: the first record at or after them',
   ),
-  'exclude-internal-topics': flag('Leave out internal topics'),
-  offsets: whole('number', 'Has no effect: there is one offset for a time'),
+  'exclude-internal-topics': flag('Exclude internal topics'),
+  offsets: whole('number', 'Has no effect: a timestamp has one offset'),
   'max-wait-ms': whole('ms', 'Has no effect'),
 } as const;
 

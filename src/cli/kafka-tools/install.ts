@@ -38,7 +38,7 @@ export function installTools(
     const path = join(directory, link);
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found !== undefined && !(found.isSymbolicLink() && /pyralog/.test(readlinkSync(path))))
-      throw new OccupiedError(`${path} exists and is no link to Pyralog: remove it first`);
+      throw new OccupiedError(`${path} exists and is not a link to Pyralog: remove it first`);
     if (found !== undefined) rmSync(path);
     symlinkSync(target, path);
   }

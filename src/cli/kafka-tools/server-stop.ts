@@ -52,7 +52,9 @@ function entriesOf(folder: string): readonly string[] {
 export async function stopServers(words: readonly string[], terminal: Terminal): Promise<number> {
   const [option] = words;
   if (option !== undefined) {
-    terminal.tell(`Option "${option}" is not served by Pyralog: all brokers of this user are stopped\n`);
+    terminal.tell(
+      `Option "${option}" is not supported by Pyralog: this tool stops all brokers of this user\n`,
+    );
     return 1;
   }
   const ids = brokersIn(processesHere(), process.getuid?.() ?? -1).filter((id) => id !== process.pid);

@@ -5,6 +5,7 @@ import { saltPassword } from '../../client/passwords';
 import { randomOctets } from '../../client/random';
 import { firstUserText, parseFirstUser } from '../../config/first-users';
 import { parseProperties } from '../../config/properties';
+import { featureLookupParts } from './admin/feature-levels';
 import { JavaError, traceText } from './java/errors';
 import { readSettings, type Settings } from './shell/connect';
 import { flag, type Given, text } from './shell/options';
@@ -20,24 +21,24 @@ export const storageTool: ToolOfParts = {
   about: 'The Kafka storage tool.',
   parts: {
     info: {
-      about: 'Show whose the directories of a broker are',
+      about: 'Show which cluster and node the log directories belong to',
       options: config,
       required: ['config'],
       run: (given, terminal) => withSettings(given, terminal, info),
     },
     format: {
-      about: 'Give the directories of a broker to a cluster. A start does that too, with a new id',
+      about: 'Format the log directories for a cluster. Without it, the first start generates an id',
       options: {
         ...config,
         'cluster-id': text('id', 'REQUIRED: the id of the cluster'),
         t: text('id', '', { means: 'cluster-id' }),
-        'ignore-formatted': flag('A directory that has an id is no error'),
+        'ignore-formatted': flag('Skip directories that are already formatted'),
         g: flag('', { means: 'ignore-formatted' }),
         'release-version': text('version', 'Has no effect: there is one format'),
         r: text('version', '', { means: 'release-version' }),
         feature: text('name=level', 'Has no effect: the cluster decides'),
         f: text('name=level', '', { means: 'feature' }),
-        standalone: flag('Has no effect: the settings of the broker say which brokers form the cluster'),
+        standalone: flag('Has no effect: the broker configuration defines the quorum'),
         s: flag('', { means: 'standalone' }),
         'no-initial-controllers': flag('Has no effect, as --standalone'),
         N: flag('', { means: 'no-initial-controllers' }),
@@ -45,15 +46,16 @@ export const storageTool: ToolOfParts = {
         I: text('id@host:port:directory', '', { means: 'initial-controllers' }),
         'add-scram': text(
           'SCRAM-SHA-512=[name=alice,password=SECRET]',
-          'A user with which the cluster begins; may be repeated',
+          'An initial user of the cluster; may be repeated',
         ),
         S: text('credential', '', { means: 'add-scram' }),
       },
       required: ['config', 'cluster-id'],
       run: (given, terminal) => withSettings(given, terminal, format),
     },
+    ...featureLookupParts,
     'random-uuid': {
-      about: 'Print a new id for a cluster',
+      about: 'Print a new cluster id',
       options: {},
       required: [],
       run: async (_, terminal) => {

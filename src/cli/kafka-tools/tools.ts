@@ -1,5 +1,12 @@
 /** Kafka's command line tools by name, each over the client of this project. Loaded on demand. */
 import { aclsTool } from './admin/acls';
+import { delegationTokensTool } from './admin/delegation-tokens';
+import { featuresTool } from './admin/features';
+import { leaderElectionTool } from './admin/leader-election';
+import { logDirsTool } from './admin/log-dirs';
+import { metadataQuorumTool } from './admin/metadata-quorum';
+import { reassignPartitionsTool } from './admin/reassign-partitions';
+import { transactionsTool } from './admin/transactions';
 import { allGroupsTool } from './all-groups';
 import { brokerApiVersionsTool } from './broker-api-versions';
 import { clusterTool } from './cluster';
@@ -11,12 +18,14 @@ import { deleteRecordsTool } from './delete-records';
 import { getOffsetsTool } from './get-offsets';
 import { consumerGroupsTool } from './groups/groups';
 import { installTools } from './install';
+import { consumerPerfTool } from './perf/consumer-perf-test';
+import { producerPerfTool } from './perf/producer-perf-test';
 import { runnableClasses, toolOfClass } from './run-class';
 import { startServer } from './server-start';
 import { stopServers } from './server-stop';
 import { shareGroupsTool } from './shares/share-groups';
 import type { OptionTable } from './shell/options';
-import { runPart, type ToolOfParts } from './shell/subcommands';
+import { runCommand, runPart, type ToolOfParts } from './shell/subcommands';
 import { ownTerminal, type Terminal } from './shell/terminal';
 import { runTool, type Tool } from './shell/tool';
 import { storageTool } from './storage';
@@ -24,7 +33,6 @@ import { streamsGroupsTool } from './streams/streams-groups';
 import { topicsTool } from './topics/topics';
 
 const tools: Readonly<Record<string, Tool>> = {
-  'kafka-acls': aclsTool,
   'kafka-topics': topicsTool,
   'kafka-console-producer': consoleProducerTool,
   'kafka-console-consumer': consoleConsumerTool,
@@ -36,11 +44,22 @@ const tools: Readonly<Record<string, Tool>> = {
   'kafka-get-offsets': getOffsetsTool,
   'kafka-delete-records': deleteRecordsTool,
   'kafka-broker-api-versions': brokerApiVersionsTool,
+  'kafka-acls': aclsTool,
+  'kafka-reassign-partitions': reassignPartitionsTool,
+  'kafka-leader-election': leaderElectionTool,
+  'kafka-log-dirs': logDirsTool,
+  'kafka-delegation-tokens': delegationTokensTool,
+  'kafka-consumer-perf-test': consumerPerfTool,
 };
+
+const PRODUCER_PERF = 'kafka-producer-perf-test';
 
 const toolsOfParts: Readonly<Record<string, ToolOfParts>> = {
   'kafka-cluster': clusterTool,
   'kafka-storage': storageTool,
+  'kafka-metadata-quorum': metadataQuorumTool,
+  'kafka-features': featuresTool,
+  'kafka-transactions': transactionsTool,
   cub: cubTool,
 };
 
@@ -49,6 +68,7 @@ export const toolNames: readonly string[] = [
   ...[
     ...Object.keys(tools),
     ...Object.keys(toolsOfParts),
+    PRODUCER_PERF,
     'kafka-run-class',
     'kafka-server-start',
     'kafka-server-stop',
@@ -58,6 +78,8 @@ export const toolNames: readonly string[] = [
 /** What a tool takes, or a part of it, by the words that call it: `kafka-topics`, `kafka-storage format`. */
 export const optionTables: ReadonlyMap<string, OptionTable> = new Map([
   ...Object.entries(tools).map(([name, { options }]) => [name, options] as const),
+  [PRODUCER_PERF, producerPerfTool.options],
+  ...Object.entries(toolsOfParts).flatMap(([name, { common }]) => (common ? [[name, common] as const] : [])),
   ...Object.entries(toolsOfParts).flatMap(([name, { parts }]) =>
     Object.entries(parts).map(([part, { options }]) => [`${name} ${part}`, options] as const),
   ),
@@ -71,10 +93,11 @@ export async function runNamed(
 ): Promise<number> {
   if (Object.hasOwn(tools, name)) return runTool(tools[name]!, words, terminal);
   if (Object.hasOwn(toolsOfParts, name)) return runPart(name, toolsOfParts[name]!, words, terminal);
+  if (name === PRODUCER_PERF) return runCommand(name, producerPerfTool, words, terminal);
   if (name === 'kafka-run-class') return runClass(words, terminal);
   if (name === 'kafka-server-stop') return stopServers(words, terminal);
   if (name === 'kafka-server-start') return startServer(words, terminal);
-  terminal.tell(`pyralog: there is no ${name} here, only ${toolNames.join(', ')}\n`);
+  terminal.tell(`pyralog: ${name} is not included. Available tools: ${toolNames.join(', ')}\n`);
   return 1;
 }
 
@@ -85,7 +108,7 @@ function runClass(
   const name = toolOfClass(className);
   if (name !== null) return runNamed(name, words, terminal);
   terminal.tell(
-    `Error: Could not find or load main class ${className}; of the classes there are ${runnableClasses.join(', ')}\n`,
+    `Error: Could not find or load main class ${className}. Available classes: ${runnableClasses.join(', ')}\n`,
   );
   return 1;
 }
@@ -103,7 +126,7 @@ export async function runToolsCommand(what: string, directories: readonly string
   }
   try {
     if (directories.length === 0)
-      throw new Error('Name a directory, for instance: pyralog tools install /opt/kafka/bin');
+      throw new Error('Specify a directory, for example: pyralog tools install /opt/kafka/bin');
     for (const directory of directories) {
       const links = installTools(directory, toolNames);
       await ownTerminal.print(`${links.length} tools in ${directory}\n`);

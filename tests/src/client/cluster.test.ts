@@ -77,7 +77,7 @@ test('the first bootstrap server that answers is used; if none does, the error n
   expect((await clusterOf([1, port]).describe([])).clusterId).toBe('c');
   await expect(clusterOf([1, 2]).any()).rejects.toMatchObject({
     code: 'UNREACHABLE',
-    message: 'Cannot reach 127.0.0.1:2: connection refused, nothing listens there',
+    message: 'Cannot reach 127.0.0.1:2: connection refused',
   });
 });
 
@@ -110,7 +110,7 @@ test('timeouts, closed connections and unsupported APIs are errors that name bro
   const silent = await oneBroker({ 3: () => null });
   await expect(clusterOf([silent.port], 100).describe([])).rejects.toMatchObject({
     code: 'TIMED_OUT',
-    message: `127.0.0.1:${silent.port}: no answer to Metadata within 100 ms`,
+    message: `127.0.0.1:${silent.port}: no response to Metadata within 100 ms`,
   });
   const rude = await oneBroker({ 3: () => 'close' });
   await expect(clusterOf([rude.port]).describe([])).rejects.toMatchObject({
@@ -122,7 +122,7 @@ test('timeouts, closed connections and unsupported APIs are errors that name bro
   const topic = (await cluster.describe(['t'])).topics[0]!;
   await expect(listOffsets(cluster, topic, -1)).rejects.toMatchObject({
     code: 'UNSUPPORTED',
-    message: `127.0.0.1:${small.port} serves no version of ListOffsets that is known here`,
+    message: `127.0.0.1:${small.port} supports no version of ListOffsets that this client knows`,
   });
 });
 

@@ -94,7 +94,7 @@ test.each([
 
 test.each([
   ['Invalid value TLS for configuration security.protocol', { 'security.protocol': 'TLS' }],
-  ['sasl.mechanism=GSSAPI is not served by Pyralog', { 'security.protocol': 'SASL_SSL' }],
+  ['sasl.mechanism=GSSAPI is not supported by Pyralog', { 'security.protocol': 'SASL_SSL' }],
   ['sasl.jaas.config is missing', trusting],
   ['needs username and password', { ...trusting, 'sasl.jaas.config': `${PLAIN} username="alice";` }],
   ['expected ; at the end', { ...trusting, 'sasl.jaas.config': `${PLAIN} password="hidden"` }],
@@ -109,19 +109,19 @@ test.each([
 });
 
 test.each([
-  ['SASL_SSL', {}, 'TLS', 'the broker wants TLS here'],
+  ['SASL_SSL', {}, 'TLS', 'this listener requires TLS'],
   [
     'SASL_SSL',
     { ...trusting, 'security.protocol': 'SSL' },
     'SASL',
-    'wants a login with PLAIN, SCRAM-SHA-512',
+    'requires authentication with PLAIN, SCRAM-SHA-512',
   ],
-  ['PLAINTEXT', { ...trusting, 'security.protocol': 'SSL' }, 'TLS', 'the broker has no TLS here'],
+  ['PLAINTEXT', { ...trusting, 'security.protocol': 'SSL' }, 'TLS', 'this listener does not use TLS'],
   [
     'PLAINTEXT',
     { ...plain('alice', 'secret'), 'security.protocol': 'SASL_PLAINTEXT' },
     'SASL',
-    'takes no login',
+    'does not use SASL',
   ],
 ])('a client that differs from the listener %s is told how: %#', async (listener, settings, code, words) => {
   const server = listener === 'PLAINTEXT' ? await Broker.start() : broker;

@@ -35,9 +35,10 @@ export const configsTool: Tool = {
     try {
       checkActions(given);
       const entities = entitiesOf(given);
-      const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+      const controllers = given.text('bootstrap-controller');
+      const servers = controllers ?? given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
       const settings = await readSettings(given.text('command-config'));
-      cluster = await adminOf(servers, settings);
+      cluster = await adminOf(servers, settings, controllers !== null);
       if (given.has('alter')) {
         const changes = await changesOf(given);
         await awaitAdmin(cluster, terminal, 'incrementalAlterConfigs', patienceOf(settings));
@@ -135,7 +136,8 @@ async function describe(
     await describeClientConfigs(cluster, entities, terminal);
     return;
   }
-  const known = await namesOf(cluster, type);
+  // Controllers cannot list topics or groups, and do not count brokers among their nodes.
+  const known = cluster.usesControllers && name !== undefined ? [name] : await namesOf(cluster, type);
   if (name && !known.includes(name)) {
     await terminal.print(`The ${singular(type)} '${name}' doesn't exist and doesn't have dynamic config.\n`);
     return;

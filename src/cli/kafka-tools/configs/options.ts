@@ -1,13 +1,10 @@
 /** The options of `kafka-configs`, and the entities that they name. */
 import { illegal } from '../java/errors';
+import { serverOrControllerOptions } from '../shell/admin';
 import { flag, type Given, text, UsageError } from '../shell/options';
 
 export const configOptions = {
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'bootstrap-controller': text('host:port,...', 'Controllers to begin with', {
-    refused: 'every broker takes settings, name one with --bootstrap-server',
-  }),
-  'command-config': text('file', 'A properties file with settings of the client'),
+  ...serverOrControllerOptions,
   alter: flag('Change settings'),
   describe: flag('Show settings'),
   all: flag('Show static settings and defaults too'),
@@ -15,8 +12,8 @@ export const configOptions = {
     'type',
     'topics, brokers, broker-loggers, groups, client-metrics, users, clients or ips',
   ),
-  'entity-name': text('name', 'Whose settings: the name of the topic, the id of the broker, and so on'),
-  'entity-default': flag('The settings of all entities of the type that have none of their own'),
+  'entity-name': text('name', 'The topic name, broker id, user name, and so on'),
+  'entity-default': flag('The defaults for all entities of the type'),
   'add-config': text('k=v,k=[v,v]', 'Settings to set; brackets keep a value with commas together'),
   'add-config-file': text('file', 'A properties file with settings to set'),
   'delete-config': text('k,k', 'Settings to remove'),
@@ -27,13 +24,13 @@ export const configOptions = {
   'user-defaults': flag('The defaults of all users'),
   broker: text('id', 'The broker'),
   'broker-defaults': flag('The defaults of all brokers'),
-  'broker-logger': text('id', 'The broker whose loggers are meant'),
+  'broker-logger': text('id', 'The broker whose loggers to describe or change'),
   ip: text('address', 'The address'),
   'ip-defaults': flag('The defaults of all addresses'),
   group: text('id', 'The group'),
-  'client-metrics': text('name', 'The subscription to metrics of clients'),
+  'client-metrics': text('name', 'The client metrics subscription'),
   force: flag('Has no effect'),
-  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+  zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
 } as const;
 
 export type ConfigsOption = keyof typeof configOptions;
@@ -131,7 +128,9 @@ function checkName({ name, type }: Entity, given: ConfigsGiven): void {
 export function checkActions(given: ConfigsGiven): void {
   if (given.has('alter') === given.has('describe'))
     throw new UsageError('Command must include exactly one action: --describe, --alter');
-  if (!given.has('bootstrap-server') && !given.has('zookeeper'))
+  if (given.has('bootstrap-server') && given.has('bootstrap-controller'))
+    throw illegal('Only one of --bootstrap-server or --bootstrap-controller can be specified');
+  if (!given.has('bootstrap-server') && !given.has('bootstrap-controller') && !given.has('zookeeper'))
     throw illegal('Either --bootstrap-server or --bootstrap-controller must be specified.');
   if (!given.has('alter')) return;
   if (given.has('add-config') && given.has('add-config-file'))

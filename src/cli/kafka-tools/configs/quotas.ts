@@ -9,6 +9,7 @@ import {
   describeQuotas,
   type EntityType,
   type QuotaEntity,
+  quotaKeys,
 } from '../../../client/quotas';
 import { doubleText } from '../java/deserializers';
 import { illegal, JavaError, sentenceOf, wrapped } from '../java/errors';
@@ -19,12 +20,6 @@ const entityTypes: Readonly<Partial<Record<ConfigType, EntityType>>> = {
   users: 'user',
   clients: 'client-id',
   ips: 'ip',
-};
-
-const quotaKeys: Readonly<Record<EntityType, readonly string[]>> = {
-  user: ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate'],
-  'client-id': ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate'],
-  ip: ['connection_creation_rate'],
 };
 
 /** The user stands first. */

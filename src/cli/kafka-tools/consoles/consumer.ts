@@ -25,35 +25,35 @@ const FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter';
 
 const options = {
   topic: text('topic', 'The topic to read'),
-  include: text('pattern', 'A regular expression of the topics to read'),
-  whitelist: text('pattern', 'The older name of --include', { means: 'include' }),
+  include: text('pattern', 'A regular expression for the topics to read'),
+  whitelist: text('pattern', 'Deprecated name of --include', { means: 'include' }),
   partition: whole('number', 'Read only this partition'),
   offset: text(
     'offset',
-    'Where to begin in the partition: earliest, latest, or a number; latest is the default',
+    'Where to start in the partition: earliest, latest, or a number; latest is the default',
   ),
-  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to begin with'),
-  'command-property': text('name=value', 'A setting of the client; may be repeated'),
-  'consumer-property': text('name=value', 'The older name of --command-property', {
+  'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
+  'command-property': text('name=value', 'A client setting; may be repeated'),
+  'consumer-property': text('name=value', 'Deprecated name of --command-property', {
     means: 'command-property',
   }),
-  'command-config': text('file', 'A properties file with settings of the client'),
-  'consumer.config': text('file', 'The older name of --command-config', { means: 'command-config' }),
+  'command-config': text('file', 'A properties file with client settings'),
+  'consumer.config': text('file', 'Deprecated name of --command-config', { means: 'command-config' }),
   formatter: text('class', `${FORMATTER} is the default`),
   'formatter-property': text('name=value', 'How a record is printed: print.key, key.separator and others'),
-  property: text('name=value', 'The older name of --formatter-property', { means: 'formatter-property' }),
-  'formatter-config': text('file', 'A properties file with the same'),
-  'from-beginning': flag('Begin with the earliest record, where the group has no position'),
-  'max-messages': whole('number', 'End after so many records'),
-  'timeout-ms': whole('ms', 'End after so long without a record'),
-  'skip-message-on-error': flag('Go on after a record that cannot be printed'),
-  'key-deserializer': text('class', "The class that reads keys, of Kafka's own"),
-  'value-deserializer': text('class', "The class that reads values, of Kafka's own"),
+  property: text('name=value', 'Deprecated name of --formatter-property', { means: 'formatter-property' }),
+  'formatter-config': text('file', 'A file with the same properties'),
+  'from-beginning': flag('Start at the earliest record if the group has no committed offset'),
+  'max-messages': whole('number', 'Exit after this many records'),
+  'timeout-ms': whole('ms', 'Exit after this long without a record'),
+  'skip-message-on-error': flag('Skip records that cannot be printed'),
+  'key-deserializer': text('class', "The key deserializer; one of Kafka's built-in classes"),
+  'value-deserializer': text('class', "The value deserializer; one of Kafka's built-in classes"),
   'enable-systest-events': flag('Print shutdown_complete at the end'),
   'isolation-level': text('level', 'read_committed or read_uncommitted, the default'),
-  group: text('group', 'Join this group and commit its positions'),
+  group: text('group', 'Join this group and commit its offsets'),
   'new-consumer': flag('Has no effect'),
-  zookeeper: text('host:port', 'Taken from older scripts: asks $PYRALOG_BOOTSTRAP, else localhost:9092'),
+  zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
 } as const;
 
 type ConsumerGiven = Given<keyof typeof options>;
@@ -182,7 +182,9 @@ function readingOf(given: ConsumerGiven, settings: Settings): Reading {
   if (group !== null && partition !== null)
     throw new UsageError('Options group and partition cannot be specified together.');
   if (settings.get('group.protocol')?.toLowerCase() === 'consumer')
-    throw new UsageError('group.protocol=consumer is not served by Pyralog: it joins classic groups');
+    throw new UsageError(
+      'group.protocol=consumer is not supported by Pyralog: this tool joins classic groups',
+    );
   const isolation = given.text('isolation-level') ?? settings.get('isolation.level') ?? 'read_uncommitted';
   if (isolation !== 'read_committed' && isolation !== 'read_uncommitted')
     throw new JavaError(

@@ -24,7 +24,7 @@ export function formatOf(
   if (name === undefined || !Object.hasOwn(formats, name))
     throw new JavaError(
       'java.lang.ClassNotFoundException',
-      `${className} is not served by Pyralog: of the formatters there are ${Object.keys(formats).join(', ')}`,
+      `${className} is not supported by Pyralog. Supported formatters: ${Object.keys(formats).join(', ')}`,
     );
   return formats[name]!(properties, warn);
 }

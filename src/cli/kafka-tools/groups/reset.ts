@@ -225,7 +225,7 @@ async function fromFile(
       if (more.length > 0 || !numbers.every((number) => Number.isSafeInteger(number)))
         throw new JavaError(
           'java.lang.RuntimeException',
-          `${file}: expected lines as topic,partition,offset, or with the group before them`,
+          `${file}: expected lines of topic,partition,offset or group,topic,partition,offset`,
         );
       return { name, topic: topic!, partition: numbers[0], offset: numbers[1] };
     })

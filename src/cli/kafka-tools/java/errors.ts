@@ -18,6 +18,10 @@ const names: Readonly<Record<number, string>> = {
   [ErrorCode.KAFKA_STORAGE_ERROR]: 'KafkaStorageException',
   [ErrorCode.SASL_AUTHENTICATION_FAILED]: 'SaslAuthenticationException',
   [ErrorCode.NON_EMPTY_GROUP]: 'GroupNotEmptyException',
+  [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED]: 'TransactionalIdAuthorizationException',
+  [ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED]: 'DelegationTokenDisabledException',
+  [ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]: 'UnsupportedByAuthenticationException',
+  [ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED]: 'DelegationTokenAuthorizationException',
 };
 
 /** What the Java clients say where a broker sends the number alone. */
@@ -35,6 +39,15 @@ const sentences: Readonly<Record<number, string>> = {
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: 'Topic authorization failed.',
   [ErrorCode.GROUP_AUTHORIZATION_FAILED]: 'Group authorization failed.',
   [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'Cluster authorization failed.',
+  [ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED]: 'Transactional Id authorization failed.',
+  [ErrorCode.LOG_DIR_NOT_FOUND]: 'The user-specified log directory is not found in the broker config.',
+  [ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED]: 'Delegation Token feature is not enabled.',
+  [ErrorCode.DELEGATION_TOKEN_NOT_FOUND]: 'Delegation Token is not found on server.',
+  [ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH]: 'Specified Principal is not valid Owner/Renewer.',
+  [ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED]:
+    'Delegation Token requests are not allowed on PLAINTEXT/1-way SSL channels and on delegation token authenticated channels.',
+  [ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED]: 'Delegation Token authorization failed.',
+  [ErrorCode.DELEGATION_TOKEN_EXPIRED]: 'Delegation Token is expired.',
   [ErrorCode.NON_EMPTY_GROUP]: 'The group is not empty.',
   [ErrorCode.GROUP_ID_NOT_FOUND]: 'The group id does not exist.',
   [ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC]:

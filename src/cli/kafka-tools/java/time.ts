@@ -1,5 +1,5 @@
 /** Times and durations as Java reads them. */
-import { JavaError } from './errors';
+import { illegal, JavaError } from './errors';
 
 const refused = (message: string): JavaError =>
   new JavaError('java.lang.RuntimeException', `java.text.ParseException: ${message}`);
@@ -38,4 +38,26 @@ export function durationOf(text: string): number {
       Number(seconds ?? 0)) *
     1000;
   return Math.round(sign === '-' ? -total : total);
+}
+
+/** Formats local time with the numeric fields of a `SimpleDateFormat` pattern. @throws JavaError */
+export function dateFormatOf(pattern: string): (timeMs: number) => string {
+  const fields: Readonly<Record<string, (date: Date) => number>> = {
+    y: (date) => date.getFullYear(),
+    M: (date) => date.getMonth() + 1,
+    d: (date) => date.getDate(),
+    H: (date) => date.getHours(),
+    m: (date) => date.getMinutes(),
+    s: (date) => date.getSeconds(),
+    S: (date) => date.getMilliseconds(),
+  };
+  const parts = (pattern.match(/'(?:[^']|'')*'|([A-Za-z])\1*|./gs) ?? []).map((part) => {
+    if (part.length > 1 && part.startsWith("'")) return () => part.slice(1, -1).replaceAll("''", "'") || "'";
+    if (!/^[A-Za-z']/.test(part)) return () => part;
+    const field = fields[part[0]!];
+    if (field === undefined || part.startsWith('MMM'))
+      throw illegal(`Unsupported date pattern ${part}: Pyralog supports y, M, d, H, m, s and S as numbers`);
+    return (date: Date) => String(part === 'yy' ? field(date) % 100 : field(date)).padStart(part.length, '0');
+  });
+  return (timeMs) => parts.map((part) => part(new Date(timeMs))).join('');
 }

@@ -15,7 +15,7 @@ const {
 export const shareOptions = {
   ...common,
   'all-groups': flag('Describe or delete all share groups'),
-  'dry-run': flag('Show the new positions and set none'),
+  'dry-run': flag('Show the new offsets without applying them'),
 } as const;
 
 type ShareOption = keyof typeof shareOptions;

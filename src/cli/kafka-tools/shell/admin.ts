@@ -3,7 +3,8 @@ import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, BrokerConnectionError, RefusedError } from '../../../client/errors';
 import { JavaError, sentenceOf, TerseError, traceText, wrapped } from '../java/errors';
 import { adminOf, awaitAdmin, patienceOf, readSettings, type Settings } from './connect';
-import { type Given, OptionError, text, UsageError } from './options';
+import { type Given, OptionError, type OptionTable, text, UsageError } from './options';
+import { requireOneOf, type Subcommand } from './subcommands';
 import type { Terminal } from './terminal';
 
 export const serverOptions = {
@@ -68,3 +69,21 @@ export async function exitCodeOf(
     return 1;
   }
 }
+
+/** A subcommand that connects to brokers or controllers. */
+export const adminPart = (
+  about: string,
+  options: OptionTable,
+  required: readonly string[],
+  work: (given: Given, terminal: Terminal) => Promise<unknown>,
+  report?: (error: unknown, terminal: Terminal) => unknown,
+): Subcommand => ({
+  about,
+  options,
+  required,
+  rejectsArguments: true,
+  run: (given, terminal) => {
+    requireOneOf(given, 'bootstrap-server', 'bootstrap-controller');
+    return exitCodeOf(terminal, () => work(given, terminal), report);
+  },
+});

@@ -17,7 +17,7 @@ const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
 export function bootstrapWithoutZookeeper(terminal: Terminal): string {
   const bootstrap = process.env[BOOTSTRAP_VARIABLE] || 'localhost:9092';
   terminal.tell(
-    `Kafka has no ZooKeeper any more: asking the broker at ${bootstrap} ($${BOOTSTRAP_VARIABLE})\n`,
+    `Kafka no longer uses ZooKeeper: connecting to the broker at ${bootstrap} ($${BOOTSTRAP_VARIABLE})\n`,
   );
   return bootstrap;
 }
@@ -78,7 +78,7 @@ export interface Connecting {
   readonly servers: string;
   readonly settings: Settings;
   readonly clientId: string;
-  /** How long to wait for an answer. */
+  /** How long to wait for a response. */
   readonly timeoutMs: number;
   readonly usesControllers?: boolean;
 }

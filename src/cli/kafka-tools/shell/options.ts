@@ -4,8 +4,8 @@
  */
 
 export interface Option {
-  /** `optional`: the value may be missing. */
-  readonly takes: 'nothing' | 'text' | 'whole' | 'optional';
+  /** `optional`: the value may be missing. `several`: all arguments up to the next option are values. */
+  readonly takes: 'nothing' | 'text' | 'whole' | 'optional' | 'several';
   /** What stands for the value in the help. */
   readonly value: string;
   readonly describe: string;
@@ -41,6 +41,12 @@ export const whole = (value: string, describe: string, more: More = {}): Option 
 });
 export const optional = (value: string, describe: string, more: More = {}): Option => ({
   takes: 'optional',
+  value,
+  describe,
+  ...more,
+});
+export const several = (value: string, describe: string, more: More = {}): Option => ({
+  takes: 'several',
   value,
   describe,
   ...more,
@@ -87,7 +93,7 @@ export class Given<Name extends string = string> {
       const [name, written] = this.#split(word);
       const option = this.#options[name]!;
       if (option.refused !== undefined)
-        throw new OptionError(`Option "[${name}]" is not served by Pyralog: ${option.refused}`);
+        throw new OptionError(`Option "[${name}]" is not supported by Pyralog: ${option.refused}`);
       let value = written;
       if (option.takes === 'nothing') value = null;
       else if (value === null && option.takes === 'optional') {
@@ -100,6 +106,8 @@ export class Given<Name extends string = string> {
       const own = option.means ?? name;
       const values = this.#values.get(own) ?? [];
       values.push(value);
+      while (option.takes === 'several' && at + 1 < words.length && !isOption(words[at + 1]!))
+        values.push(words[++at]!);
       this.#values.set(own, values);
       this.#order.push([own, value]);
     }
@@ -187,7 +195,7 @@ export function usage(options: OptionTable): string {
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .map(([name, { describe, refused, takes, value }]) => {
       const written = takes === 'nothing' ? '' : takes === 'optional' ? ` [${value}]` : ` <${value}>`;
-      return [`--${name}${written}`, refused === undefined ? describe : `Not served: ${refused}`] as const;
+      return [`--${name}${written}`, refused === undefined ? describe : `Not supported: ${refused}`] as const;
     });
   const width = Math.max(...rows.map(([option]) => option.length));
   const line = (left: string, right: string): string => `${left.padEnd(width)}  ${right}`.trimEnd();

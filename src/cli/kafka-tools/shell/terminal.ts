@@ -45,3 +45,16 @@ export async function* inputLines(terminal: Terminal): AsyncGenerator<string, vo
   for await (const chunk of terminal.input) yield* texts(splitter.add(Buffer.from(chunk)));
   yield* texts(splitter.end());
 }
+
+/** A table in which every cell is padded to the width of its column and followed by a tab. */
+export function tabbedTable(
+  headers: readonly string[],
+  rows: readonly (readonly (string | number)[])[],
+): string {
+  const widths = headers.map((header, at) =>
+    rows.reduce((width, row) => Math.max(width, String(row[at]).length), header.length),
+  );
+  return [headers, ...rows]
+    .map((row) => `${row.map((cell, at) => `${String(cell).padEnd(widths[at]!)}\t`).join('')}\n`)
+    .join('');
+}

@@ -59,7 +59,7 @@ function check(given: TopicsGiven, terminal: Terminal): void {
     if (!given.has('topic') && !given.has('topic-id'))
       throw new UsageError('--topic or --topic-id is required to describe a topic');
     if (given.has('topic') && given.has('topic-id'))
-      terminal.tell('Only the topic id counts when both --topic and --topic-id are given\n');
+      terminal.tell('Only the topic id is used when both --topic and --topic-id are given\n');
   }
   if (!given.has('list') && !given.has('describe')) require(given, 'topic');
   if (given.has('alter')) {

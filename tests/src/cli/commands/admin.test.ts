@@ -1,6 +1,9 @@
 // The admin commands, run in this process against one broker.
 import { aclCommand } from '../../../../src/cli/commands/acl';
-import { useAdminBroker } from '../../../support/admin-broker';
+import { perfCommand } from '../../../../src/cli/commands/perf';
+import { quotaCommand } from '../../../../src/cli/commands/quota';
+import { transactionCommand } from '../../../../src/cli/commands/transaction';
+import { hangTransaction, openTransaction, useAdminBroker } from '../../../support/admin-broker';
 
 const admin = useAdminBroker();
 
@@ -41,4 +44,68 @@ describe('acl', () => {
   ])('%s fails: %s', async (line, message) => {
     expect(lines(await acl(line))).toEqual([expect.stringContaining(`! pyralog: ${message}`), 'exit 1']);
   });
+});
+
+describe('quota', () => {
+  const quota = (line: string): Promise<string> => admin.run(quotaCommand, line);
+
+  test('list includes combined entities, and remove takes only the named one', async () => {
+    await quota('set --user alice producer_byte_rate=1000 request_percentage=12.5');
+    await quota('set --user alice --default-client-id consumer_byte_rate=2000');
+    await quota('remove --user alice producer_byte_rate');
+    expect(lines(await quota('list --user alice'))).toEqual([
+      'USER CLIENT-ID IP QUOTA VALUE',
+      'alice <default> - consumer_byte_rate 2000',
+      'alice - - request_percentage 12.5',
+    ]);
+    await quota('remove --user alice');
+    expect(JSON.parse(await quota('list --json'))).toEqual([
+      { user: 'alice', clientId: null, key: 'consumer_byte_rate', value: 2000 },
+    ]);
+  });
+
+  test.each([
+    ['set producer_byte_rate=1', 'Specify --user'],
+    ['set --user a producer_byte_rate=1MB', 'producer_byte_rate=1MB: expected a positive number'],
+    ['set --default-ip producer_byte_rate=1', 'producer_byte_rate is not a quota for --ip'],
+    ['set --default-ip --user a producer_byte_rate=1', 'An IP address cannot be combined'],
+    ['remove --user nobody', 'No quota is set'],
+  ])('%s fails: %s', async (line, message) => {
+    expect(lines(await quota(line))).toEqual([expect.stringContaining(`! pyralog: ${message}`), 'exit 1']);
+  });
+});
+
+test('transaction aborts an open transaction by its id, and a hanging one by its partition', async () => {
+  const run = (line: string): Promise<string> => admin.run(transactionCommand, line);
+  const json = async (line: string): Promise<unknown> => JSON.parse(await run(`${line} --json`));
+  const session = await openTransaction(admin.cluster, 'open', 'payments');
+  await hangTransaction(admin.cluster, 'lost', 'payments');
+  expect(await json('list --state Ongoing')).toMatchObject([{ transactionalId: 'open' }]);
+  expect(await run('describe open')).toMatch(/^open +Ongoing .* payments-0$/m);
+  expect(await json('hanging')).toEqual([]);
+  expect(await json('hanging --idle 0 --abort')).toMatchObject([
+    { transactionStartOffset: 1, result: 'aborted' },
+  ]);
+  expect(lines(await run('abort unknown lost open'))).toEqual([
+    expect.stringContaining('TRANSACTIONAL_ID_NOT_FOUND'),
+    expect.stringContaining('lost has no open transaction'),
+    'open aborted',
+    'exit 1',
+  ]);
+  await expect(session.commit()).rejects.toThrow('PRODUCER_FENCED');
+  expect(await json('producers payments')).toMatchObject([
+    { transactionStartOffset: null },
+    { transactionStartOffset: null },
+  ]);
+});
+
+test('perf measures the records after the warm-up, and rejects bad input', async () => {
+  const perf = (line: string): Promise<string> => admin.run(perfCommand, line);
+  expect(JSON.parse(await perf('produce load -n 20 --warmup 5 --size 10 --json'))).toMatchObject({
+    records: 20,
+    bytes: 200,
+  });
+  expect(JSON.parse(await perf('consume load --json'))).toMatchObject({ records: 25, bytes: 250 });
+  expect(await perf('produce load --rate 0')).toBe('! pyralog: --rate 0: expected at least 1\nexit 1\n');
+  expect(await perf('consume missing')).toMatch(/UNKNOWN_TOPIC_OR_PARTITION\)\nexit 1/);
 });

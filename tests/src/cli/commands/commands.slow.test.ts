@@ -137,8 +137,10 @@ test('commands reach a broker that wants TLS and a login', async () => {
     'done',
     'done',
     'pyralog: --sasl alice needs a password: in --sasl-password-file or $PYRALOG_PASSWORD\n',
-    expect.stringMatching(/^pyralog: \S+: the broker wants TLS here: .*--tls\)\n$/),
-    expect.stringMatching(/^pyralog: \S+: the broker wants a login with PLAIN, SCRAM-SHA-512: .*\n$/),
+    expect.stringMatching(/^pyralog: \S+: this listener requires TLS: .*--tls\)\n$/),
+    expect.stringMatching(
+      /^pyralog: \S+: the broker requires authentication with PLAIN, SCRAM-SHA-512: .*\n$/,
+    ),
     'pyralog: --sasl-mechanism needs --sasl USER\n',
     expect.stringMatching(/^pyralog: --command-config \S+: ENOENT.*\n$/),
   ]);

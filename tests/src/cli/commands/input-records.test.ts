@@ -82,11 +82,11 @@ test.each([
   ['{"value":', 'JSON'],
   ['"v"', 'expected an object'],
   ['{"value":"v","id":1}', 'unknown field id'],
-  ['{"value":1}', 'value is no text'],
-  ['{"valueBase64":"%"}', 'valueBase64 is no base64'],
-  ['{"value":"v","partition":-1}', 'partition is no whole number'],
-  ['{"value":"v","timestamp":"now"}', 'timestamp is no whole number'],
-  ['{"value":"v","headers":{}}', 'headers is no list'],
+  ['{"value":1}', 'value must be a string'],
+  ['{"valueBase64":"%"}', 'valueBase64 is not valid base64'],
+  ['{"value":"v","partition":-1}', 'partition must be an integer'],
+  ['{"value":"v","timestamp":"now"}', 'timestamp must be an integer'],
+  ['{"value":"v","headers":{}}', 'headers must be an array'],
   ['{"value":"v","headers":[null]}', 'a header has no name'],
 ])('among records %s is refused with its line', (line, reason) => {
   expect(() => read(['{"value":"v"}', line], { json: true })).toThrow(

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../../../protocol';
 import { deserializerOf } from '../../../../src/cli/kafka-tools/java/deserializers';
 import { exceptionText } from '../../../../src/cli/kafka-tools/java/errors';
-import { durationOf, timeOf } from '../../../../src/cli/kafka-tools/java/time';
+import { dateFormatOf, durationOf, timeOf } from '../../../../src/cli/kafka-tools/java/time';
 import { RefusedError } from '../../../../src/client/errors';
 
 test.each([
@@ -62,4 +62,9 @@ test('an error has the name of its class, and what the broker says', () => {
   expect(exceptionText(bare)).toBe(
     'org.apache.kafka.common.errors.GroupIdNotFoundException: The group id does not exist.',
   );
+});
+
+test('a date pattern formats local time, and keeps quoted text', () => {
+  const timeMs = new Date(2026, 4, 1, 9, 5, 7, 42).getTime();
+  expect(dateFormatOf("yy/M/dd'T'HH:mm:ss.SSS 'o''clock'")(timeMs)).toBe("26/5/01T09:05:07.042 o'clock");
 });

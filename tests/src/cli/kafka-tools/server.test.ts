@@ -52,7 +52,7 @@ test('a tool of Kafka is not replaced', () => {
   const program = join(folder, 'pyralog.js');
   writeFileSync(program, '');
   expect(() => installTools(folder, ['kafka-topics'], [program], 'linux')).toThrow(
-    `${own} exists and is no link to Pyralog: remove it first`,
+    `${own} exists and is not a link to Pyralog: remove it first`,
   );
   expect(readFileSync(own, 'utf8')).toBe('exec java');
 });

@@ -69,7 +69,7 @@ test('broken lines are named with file, line and field', () => {
     'a.jsonl:6: partitions: expected a whole number of at least 1, not 0',
     'a.jsonl:7: partition_count: unknown field; expected topic, partitions, replicas, configs',
     'a.jsonl:8: configs: cleanup.policy: expected a string, a number or a boolean',
-    'a.jsonl:9: partition is no whole number',
+    'a.jsonl:9: partition must be an integer',
     'a.jsonl:10: offset: expected a whole number of at least 0',
     'a.jsonl:11: topic: a is already defined at a.jsonl:1',
   ]);

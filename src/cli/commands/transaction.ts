@@ -1,0 +1,221 @@
+/** `pyralog transaction …`: inspects transactions and producers, and aborts transactions. */
+import type { Argv } from 'yargs';
+import { partitionName } from '../../client/offsets';
+import { TransactionSession } from '../../client/transaction-session';
+import {
+  describeProducers,
+  describeTransaction,
+  hangingAmong,
+  listTransactions,
+  type ProducerState,
+  partitionsToSearch,
+  writeAbortMarker,
+} from '../../client/transactions';
+import { ArgumentError } from './output';
+import { inSession, type Session, withSessionOptions } from './session';
+
+const states = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+  'PrepareEpochFence',
+] as const;
+
+const withIds = <T>(command: Argv<T>) =>
+  command.positional('id', {
+    type: 'string',
+    array: true,
+    demandOption: true,
+    describe: 'Transactional ids',
+  });
+
+/** The default of `transaction.max.timeout.ms`. */
+const IDLE_MS_DEFAULT = 900_000;
+
+export function transactionCommand(command: Argv): Argv {
+  return withSessionOptions(command)
+    .usage('$0 transaction <what>')
+    .command(
+      'list',
+      'List transactional ids and their states',
+      (own) =>
+        own.option('state', {
+          choices: states,
+          array: true,
+          nargs: 1,
+          describe: 'Only this state; may be repeated',
+        }),
+      (argv) => inSession(argv, (session) => list(session, argv.state ?? [])),
+    )
+    .command(
+      'describe <id...>',
+      'Show the producer, the age and the partitions of transactions',
+      (own) => withIds(own),
+      (argv) => inSession(argv, (session) => describe(session, argv.id)),
+    )
+    .command(
+      'abort <id...>',
+      'Abort open transactions and fence their producers',
+      (own) => withIds(own),
+      (argv) => inSession(argv, (session) => abort(session, argv.id)),
+    )
+    .command(
+      'producers <topic>',
+      'List the producers of a topic and where their open transactions start',
+      (own) => own.positional('topic', { type: 'string', demandOption: true, describe: 'Topic' }),
+      (argv) =>
+        inSession(argv, async (session) => printProducers(session, await producersOf(session, argv.topic))),
+    )
+    .command(
+      'hanging [topic]',
+      'Find open transactions that no coordinator will end',
+      (own) =>
+        own
+          .positional('topic', { type: 'string', describe: 'Topic', defaultDescription: 'all topics' })
+          .option('idle', {
+            type: 'number',
+            default: IDLE_MS_DEFAULT,
+            describe: 'Minimum milliseconds since the last write',
+          })
+          .option('abort', {
+            type: 'boolean',
+            default: false,
+            describe: 'Abort the transactions that are found',
+          }),
+      (argv) => inSession(argv, (session) => hanging(session, argv.topic ?? null, argv.idle, argv.abort)),
+    )
+    .demandCommand(1, 'Specify a subcommand, for example: pyralog transaction list') as Argv;
+}
+
+async function list({ cluster, show, table }: Session, stateFilters: readonly string[]): Promise<void> {
+  const listed = await listTransactions(cluster, { stateFilters });
+  await show(listed, () =>
+    table(
+      ['TRANSACTIONAL-ID', 'STATE', 'PRODUCER', 'COORDINATOR'],
+      listed.map((one) => [one.transactionalId, one.state, one.producerId, one.coordinatorId]),
+    ),
+  );
+}
+
+/** Reports each failure and continues with the next item. */
+async function each<T, R>(
+  session: Session,
+  items: readonly T[],
+  work: (item: T) => Promise<R>,
+): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (const item of items) await work(item).then((result) => results.push(result), session.failed);
+  return results;
+}
+
+async function describe(session: Session, ids: readonly string[]): Promise<void> {
+  const described = await each(session, ids, (id) => describeTransaction(session.cluster, id));
+  await session.show(described, () =>
+    session.table(
+      [
+        'TRANSACTIONAL-ID',
+        'STATE',
+        'PRODUCER',
+        'EPOCH',
+        'COORDINATOR',
+        'TIMEOUT-MS',
+        'STARTED',
+        'PARTITIONS',
+      ],
+      described.map((one) => [
+        one.transactionalId,
+        one.state,
+        one.producerId,
+        one.producerEpoch,
+        one.coordinatorId,
+        one.timeoutMs,
+        timeText(one.startTimeMs),
+        one.partitions.map(partitionName).join() || null,
+      ]),
+    ),
+  );
+}
+
+/** Clients choose the timestamps of records, so one may be outside the range of a date. */
+const timeText = (timeMs: number | null): string | null =>
+  timeMs === null || timeMs < 0 ? null : (new Date(timeMs).toJSON() ?? String(timeMs));
+
+async function abort(session: Session, ids: readonly string[]): Promise<void> {
+  const { cluster } = session;
+  const results = await each(session, ids, async (transactionalId) => {
+    const { state, timeoutMs } = await describeTransaction(cluster, transactionalId);
+    if (state !== 'Ongoing')
+      throw new ArgumentError(
+        `Transactional id ${transactionalId} has no open transaction: its state is ${state}`,
+      );
+    await TransactionSession.open(cluster, transactionalId, timeoutMs);
+    return { transactionalId, result: 'aborted' };
+  });
+  await session.show(results, async () => {
+    for (const { transactionalId } of results) await session.line(`${transactionalId} aborted`);
+  });
+}
+
+const producersOf = async ({ cluster }: Session, topic: string | null): Promise<readonly ProducerState[]> =>
+  describeProducers(cluster, await partitionsToSearch(cluster, topic));
+
+async function printProducers(
+  session: Session,
+  producers: readonly ProducerState[],
+  result?: string,
+): Promise<void> {
+  const rows = producers.map(({ currentTxnStartOffset, ...rest }) => ({
+    ...rest,
+    transactionStartOffset: currentTxnStartOffset < 0 ? null : currentTxnStartOffset,
+    result,
+  }));
+  const columns = [
+    'TOPIC',
+    'PARTITION',
+    'PRODUCER',
+    'EPOCH',
+    'LAST-SEQUENCE',
+    'LAST-WRITE',
+    'TRANSACTION-START',
+  ];
+  await session.show(rows, () =>
+    session.table(
+      result === undefined ? columns : [...columns, 'RESULT'],
+      rows.map((one) => [
+        one.topic,
+        one.partition,
+        one.producerId,
+        one.producerEpoch,
+        one.lastSequence,
+        timeText(one.lastTimestamp),
+        one.transactionStartOffset,
+        result ?? null,
+      ]),
+    ),
+  );
+}
+
+async function hanging(
+  session: Session,
+  topic: string | null,
+  idleMs: number,
+  aborts: boolean,
+): Promise<void> {
+  const { cluster } = session;
+  if (idleMs < 0) throw new ArgumentError(`--idle ${idleMs}: expected 0 or more milliseconds`);
+  const idle = (await producersOf(session, topic)).filter(
+    ({ lastTimestamp }) => Date.now() - lastTimestamp >= idleMs,
+  );
+  const suspects = await hangingAmong(cluster, idle);
+  // A transaction that ended normally in the meantime is also unknown to its coordinator.
+  const keyOf = (one: ProducerState): string =>
+    `${partitionName(one)} ${one.producerId} ${one.currentTxnStartOffset}`;
+  const stillOpen = new Set(suspects.length === 0 ? [] : (await producersOf(session, topic)).map(keyOf));
+  const found = suspects.filter((one) => stillOpen.has(keyOf(one)));
+  if (!aborts) return printProducers(session, found);
+  const aborted = await each(session, found, (one) => writeAbortMarker(cluster, one).then(() => one));
+  return printProducers(session, aborted, 'aborted');
+}
