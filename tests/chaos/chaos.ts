@@ -31,6 +31,7 @@ const LED_WITHIN_MS = 5_000;
 const WHOLE_WITHIN_MS = 60_000;
 const DRAIN_WITHIN_MS = 30_000;
 const CONTROL_ROUNDS_MAX = 5;
+const SILENCE_MS_MAX = 6_000;
 
 interface Options {
   readonly nodes: number;
@@ -118,8 +119,14 @@ class Chaos implements Scene {
       for (const nodeId of this.fleet.nodeIds) {
         const directions = this.fleet.wires.of(nodeId);
         await delay(300);
+        const other = this.fleet.nodeIds.find((one) => one !== nodeId)!;
+        const lostCount = (): number => this.fleet.countOf(`Lost node ${nodeId} `, other);
+        const lostBefore = lostCount();
         for (const direction of directions) direction.isCut = true;
-        await delay(700);
+        // The silence limit depends on the load of the machine.
+        for (let waitedMs = 0; lostCount() === lostBefore && waitedMs < SILENCE_MS_MAX; waitedMs += 50)
+          await delay(50);
+        await delay(450);
         for (const direction of directions) direction.isCut = false;
         await this.#health.led(WHOLE_WITHIN_MS);
       }
