@@ -267,8 +267,9 @@ export class HostedTopics {
     const spec = { topicId: topic.id, topicName: topic.name, index, replicas, voters, config, epochFloor };
     const fullDiskUse = topic.isInternal ? 'half' : 'none';
     registry.create({ ...spec, assignment, fullDiskUse }, (error) => {
-      // The replica may have been deleted meanwhile: then the error does not matter.
-      if (error !== null && this.#isLocal(image().topicsById.get(topic.id)?.partitions[index]))
+      // The replica may have been deleted or replaced meanwhile: then the error does not matter.
+      const now = image().topicsById.get(topic.id)?.partitions[index];
+      if (error !== null && this.#isLocal(now) && now.epochFloor === partition.epochFloor)
         logger.error(`${name} is not served: ${error.message}`);
       opened();
     });

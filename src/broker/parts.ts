@@ -225,6 +225,7 @@ export class BrokerParts {
         const { committedImage: image, deletedTopics } = this.#machine!;
         return { nodeId: config.nodeId, image, deletedTopics };
       },
+      whenLed: (topicId, index, done) => this.#leaders.whenLed(topicId, index, done),
       schedule: () => driver.schedule(),
     });
     this.#topics = new HostedTopics({
@@ -290,8 +291,9 @@ export class BrokerParts {
       voters: [{ nodeId: store.identity.nodeId, incarnation: store.identity.incarnation }],
     };
     const found = store.log({ topicId: METADATA_TOPIC_ID, partition: 0 });
+    const namesNoVoters = this.#options.config.cluster?.voters.length === 0;
     if (this.#cluster !== null && found?.quarantine === null)
-      this.#cluster.meet(await new Promise((fulfil) => readUnappliedNodes(found, fulfil)));
+      this.#cluster.meet(await new Promise((fulfil) => readUnappliedNodes(found, namesNoVoters, fulfil)));
     if (this.#isClosed) return;
     this.#machine = new MetadataMachine(clusterId, (_image, delta) => this.#onImage(delta));
     await this.#loadMetadata(voters);

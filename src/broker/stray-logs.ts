@@ -14,6 +14,8 @@ export interface StrayLogsOptions {
   readonly host: Pick<Host, 'random'>;
   readonly logger: Logger;
   readonly metadata: () => LocalMetadata;
+  /** See `LeaderTable`. */
+  readonly whenLed: (topicId: string, index: number, done: () => void) => void;
   /** Has the store flushed at the end of the turn. */
   readonly schedule: () => void;
 }
@@ -21,6 +23,8 @@ export interface StrayLogsOptions {
 export class StrayLogs {
   readonly #options: StrayLogsOptions;
   readonly #logs = new Set<StoredLog>();
+  /** Logs that have moved away, and are kept until their partitions have leaders. */
+  readonly #moved = new Set<StoredLog>();
   /** Displaced logs that are being copied, and who waits for their keys. */
   readonly #vacating = new Map<StoredLog, ((error: Error | null) => void)[]>();
 
@@ -38,11 +42,16 @@ export class StrayLogs {
   }
 
   /** The same for one log that is not open. */
-  review(log: StoredLog): void {
-    const { metadata, schedule, store } = this.#options;
+  review(log: StoredLog, isLed = false): void {
+    const { metadata, schedule, store, whenLed } = this.#options;
     const status = statusOf(log, metadata());
     if (status === 'assigned') return;
-    if (status === 'obsolete') store.delete(log.key);
+    if (status === 'moved' && !isLed) {
+      this.#moved.add(log);
+      whenLed(log.key.topicId, log.key.partition, () => {
+        if (this.#moved.delete(log) && !store.isClosing) this.review(log, true);
+      });
+    } else if (status === 'obsolete' || status === 'moved') store.delete(log.key);
     else if (status === 'stray') this.#setAside(log, this.#topicName(log));
     schedule();
   }
@@ -55,6 +64,7 @@ export class StrayLogs {
     const { logger, metadata, store } = this.#options;
     const log = store.log(key);
     if (log === undefined) return true;
+    this.#moved.delete(log);
     const waiting = this.#vacating.get(log);
     waiting?.push(done);
     if (waiting !== undefined) return false;

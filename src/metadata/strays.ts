@@ -9,8 +9,11 @@ import { METADATA_TOPIC_ID } from './topic-names';
 import { hostsOf } from './transitions';
 import type { MetadataImage, PartitionImage } from './types';
 
-/** `displaced`: a stray in the place of a replica that this broker is to have. */
-export type LogStatus = 'assigned' | 'obsolete' | 'stray' | 'displaced';
+/**
+ * `moved`: obsolete, provided that the replicas to which it has moved still have their disks.
+ * `displaced`: a stray in the place of a replica that this broker is to have.
+ */
+export type LogStatus = 'assigned' | 'obsolete' | 'moved' | 'stray' | 'displaced';
 
 export type JudgedLog = Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'lastIndex' | 'lastTerm'>;
 
@@ -54,7 +57,7 @@ export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: Local
   }
   if (name !== null) return 'stray';
   if (log.endOffset === 0 || deletedTopics.has(topicId)) return 'obsolete';
-  return partition !== undefined && hasMovedAway(log, partition) ? 'obsolete' : 'stray';
+  return partition !== undefined && hasMovedAway(log, partition) ? 'moved' : 'stray';
 }
 
 /** The present replicas have committed an entry that is not before the end of this log. */

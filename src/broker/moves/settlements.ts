@@ -186,12 +186,14 @@ export class Settlements {
 
   /** A newer move, of which this broker has not heard, may have made the replica a voter again. */
   #retire(replica: PartitionReplica, over: () => void): void {
-    const { host, nodeId, remove } = this.#options;
+    const { host, metadata, nodeId, remove } = this.#options;
     const askedMs = host.monotonic.nowMs();
     this.#catchUps.add(null, (isNewest) => {
       over();
       const partition = this.#imageOf(replica);
       if (!isNewest || partition === undefined || hostsOf(partition).includes(nodeId)) return;
+      // Without a leader, this may be the last copy.
+      if (metadata().leadership(replica.topicId, replica.index).leaderId < 0) return;
       if (replica.membership.member?.hasHeardLeaderSince(askedMs) !== true) remove(replica);
     });
   }

@@ -1,7 +1,7 @@
 /** Controller operations on brokers and feature levels. */
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
-import { INTER_BROKER_ENDPOINT } from '../../config/quorum';
+import { INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
 import { initialFeatureLevels } from '../features';
 import type { MetadataRecord } from '../records';
 import { refused } from '../refused';
@@ -28,11 +28,12 @@ export interface BrokerRegistration {
  */
 export function registerBroker(
   state: ControllerState,
-  registration: BrokerRegistration,
+  request: BrokerRegistration,
   nextOffset: number,
   firstUsers: () => readonly MetadataRecord[] = () => [],
 ): ControllerOutcome<{ readonly epoch: number }> {
-  const known = state.image.nodes.get(registration.id);
+  const known = state.image.nodes.get(request.id);
+  const registration = withKnownPeerHost(request, known);
   if (known !== undefined && saysTheSame(known, registration)) {
     return { records: [], response: { epoch: known.epoch } };
   }
@@ -44,6 +45,18 @@ export function registerBroker(
   const epoch = nextOffset + records.length;
   records.push({ kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } });
   return { records, response: { epoch } };
+}
+
+/**
+ * The controller sees no address when it registers itself. It keeps the one at which its peers have reached it:
+ * otherwise two voters that have both been the controller could not find each other.
+ */
+function withKnownPeerHost(request: BrokerRegistration, known: BrokerImage | undefined): BrokerRegistration {
+  const host = known?.endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER)?.host ?? '';
+  const endpoints = request.endpoints.map((endpoint) =>
+    endpoint.listenerName === PEER_LISTENER && endpoint.host === '' ? { ...endpoint, host } : endpoint,
+  );
+  return { ...request, endpoints };
 }
 
 /** Clients do not learn of a fenced broker, and it gets new replicas only where other brokers are too few. */

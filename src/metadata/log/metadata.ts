@@ -411,12 +411,22 @@ export class BrokerMetadata implements Metadata {
 
   /**
    * Handles a change from another broker, which takes this one for the controller. Response `null`: this
-   * broker is not the controller, or does not know the change, and nothing was changed.
+   * broker is not the controller, or does not know the change, and nothing was changed. A registration is
+   * forwarded: a new node may know no other than its bootstrap server until the controller dials it.
    */
   decideFor(name: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void {
     const change = changes.get(name);
-    if (change === undefined || !this.#runtime.isReady) done(null);
-    else this.#change(change, request, timeoutMs, done);
+    const { nodeId, peers } = this.#options;
+    const { controllerId } = this;
+    if (change !== undefined && this.#runtime.isReady) this.#change(change, request, timeoutMs, done);
+    else if (
+      name === brokerRegistration.name &&
+      peers !== null &&
+      controllerId >= 0 &&
+      controllerId !== nodeId
+    )
+      peers.decide(name, request, timeoutMs, (response) => done(response === 'lost' ? null : response));
+    else done(null);
   }
 
   /** See `ControllerContext`. */

@@ -9,8 +9,14 @@ const PIECE_SIZE_BYTES = 1 << 20;
 /**
  * The registrations at the end of the metadata log, which a start does not know to be committed. Voters that the
  * configuration does not name must be reached before any of them is.
+ *
+ * @param isWhole  Reads the earlier ones too. The image may not have them until a leader has been heard.
  */
-export function readUnappliedNodes(log: StoredLog, done: (nodes: Iterable<BrokerImage>) => void): void {
+export function readUnappliedNodes(
+  log: StoredLog,
+  isWhole: boolean,
+  done: (nodes: Iterable<BrokerImage>) => void,
+): void {
   const nodes = new Map<number, BrokerImage>();
   const visit = ({ bytes, kind }: LogEntry): void => {
     if (kind !== EntryKind.batch) return;
@@ -20,7 +26,7 @@ export function readUnappliedNodes(log: StoredLog, done: (nodes: Iterable<Broker
       else if (record.kind === 'unregister-broker') nodes.delete(record.broker.id);
     }
   };
-  const fromIndex = Math.max(log.firstIndex, (log.savedState?.index ?? 0) + 1);
+  const fromIndex = isWhole ? log.firstIndex : Math.max(log.firstIndex, (log.savedState?.index ?? 0) + 1);
   // The replay reports what cannot be read.
   visitEntries(
     log,

@@ -81,3 +81,11 @@ test.each([
   await cluster.until(cluster.launch(1, { [key]: value, 'offsets.topic.replication.factor': '1' }));
   expect(cluster.world.scheduler.nowMs).toBeLessThan(200);
 });
+
+test('a new node registers through a bootstrap server that is not the controller', async () => {
+  const cluster = world('10.0.0.1:9093', [1, 2, 3]);
+  await cluster.until(cluster.launch(2));
+  await cluster.until(cluster.launch(1));
+  const { services } = await cluster.until(cluster.launch(3));
+  expect([founders(cluster), services.metadata.controllerId]).toEqual([[2], 2]);
+});
