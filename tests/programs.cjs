@@ -54,6 +54,11 @@ const COMMANDS = {
       about: 'the same while replicas move',
     },
     shares: { file: 'tests/sim/shares-sim.ts', options: SEEDS, about: 'the same with share groups' },
+    operator: {
+      file: 'tests/sim/operator-sim.ts',
+      options: SEEDS,
+      about: 'clusters whose disks are wiped, rolled back, cloned and recovered',
+    },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
       options: `${SEEDS} --damage`,

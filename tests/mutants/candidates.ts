@@ -5,6 +5,7 @@ import { LINK_MUTANTS } from './link-mutants';
 import { METADATA_MUTANTS } from './metadata-mutants';
 import { MOVE_MUTANTS } from './move-mutants';
 import type { Mutant } from './mutant';
+import { OPERATOR_MUTANTS } from './operator-mutants';
 import { PARTITION_MUTANTS } from './partition-mutants';
 import { QUOTA_MUTANTS } from './quota-mutants';
 import { RAFT_MUTANTS } from './raft-mutants';
@@ -31,6 +32,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...SHARE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...STREAMS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 1 })),
   ...PARTITION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 2_000 })),
+  ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   // Found by tests, which have seeds of their own.
   ...[
     ...REPLICA_MUTANTS,

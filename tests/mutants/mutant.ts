@@ -1,5 +1,6 @@
 /** The rules that mutants break. `npm run mutants -- --only WORD` takes a part of one. */
 export type Rule =
+  | 'a cluster has one identity'
   | 'a contact has no gaps'
   | 'a full disk loses nothing'
   | 'a right ends with its token'
@@ -28,6 +29,7 @@ export type Rule =
   | 'producers write each batch once'
   | 'progress after every fault'
   | 'reads see what was committed before'
+  | 'records are served or reported'
   | 'records have one holder, and an end'
   | 'removed entries stay removed'
   | 'rights are asked first'

@@ -68,6 +68,13 @@ export class Directory {
     return this.#copyLive(copies);
   }
 
+  /** An independent copy of the tree as processes see it, all of it durable. */
+  snapshot(): Directory {
+    const copy = new Directory();
+    for (const [name, node] of this.names) copy.#adopt(name, node.snapshot(), true);
+    return copy;
+  }
+
   /** The tree as a power cut leaves it; files without a durable name are gone. */
   afterPowerCut(random: SeededRandom, losses: DirectoryLosses): Directory {
     const bias = random.pick([0, 0.3, 0.7, 1]);

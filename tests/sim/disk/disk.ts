@@ -101,6 +101,12 @@ export class SimulatedDisk implements Disk, FileHost {
     return next;
   }
 
+  /** A snapshot of the volume, on a disk of its own. */
+  snapshot(): SimulatedDisk {
+    const options = { scheduler: this.#scheduler, random: this.#random, alignmentBytes: this.alignmentBytes };
+    return new SimulatedDisk(options, this.#root.snapshot());
+  }
+
   /** Operations submitted from now on complete only after `durationMs`. */
   getStuck(durationMs: number): void {
     this.faults.stuckUntilMs = this.#scheduler.nowMs + durationMs;

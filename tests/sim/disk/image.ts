@@ -197,6 +197,16 @@ export class FileImage {
     return image;
   }
 
+  /** An independent copy of what readers see, all of it durable. */
+  snapshot(): FileImage {
+    const image = new FileImage();
+    image.sizeBytes = image.#durableSizeBytes = this.sizeBytes;
+    image.#bytes = image.#durableBytes = Buffer.from(this.#bytes);
+    image.#pages = Buffer.from(this.#pages);
+    image.#pageCount = this.#pageCount;
+    return image;
+  }
+
   /** The file as a power cut leaves it. */
   afterPowerCut(random: SeededRandom, losses: Losses): FileImage {
     if (this.#changes.length > 0) {

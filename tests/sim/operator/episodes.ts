@@ -1,0 +1,211 @@
+/** What operators do to a healthy cluster, by intent or by mistake. Each episode ends with the documented remedy. */
+import { zeroUuid } from '../../../protocol';
+import { check } from '../violation';
+import type { Episode } from './plan';
+import type { Records } from './records';
+import type { Remedies } from './remedies';
+import { Server, type Site } from './site';
+
+/** After this long without progress the operator reaches for `cluster recover`. */
+const HEALS_WITHIN_MS = 3_000;
+/** Under steady load, peers know of a write to a directory after this time. */
+const WITNESSED_AFTER_MS = 3_500;
+/** Nodes that dial each other have met by then. */
+const MEETING_MS = 2_500;
+
+export class Episodes implements Record<Episode, () => Promise<void>> {
+  readonly #site: Site;
+  readonly #records: Records;
+  readonly #remedies: Remedies;
+
+  constructor(site: Site, records: Records, remedies: Remedies) {
+    this.#site = site;
+    this.#records = records;
+    this.#remedies = remedies;
+  }
+
+  get #random() {
+    return this.#site.world.random;
+  }
+
+  #some(servers: readonly Server[], countMax = servers.length): Server[] {
+    return this.#site.draw(servers, this.#random.between(1, countMax));
+  }
+
+  async found(): Promise<void> {
+    const site = this.#site;
+    const { isFounderLate, layout } = site.plan;
+    if (isFounderLate) {
+      site.servers[1]!.start();
+      await site.pause(12_000);
+    }
+    await site.startInAnyOrder(site.servers);
+    await this.#remedies.settle('the first start');
+    if (layout.laterVoters !== undefined) await this.#remedies.appointVoters(layout.laterVoters);
+    for (let count = 1; count <= Math.min(3, site.brokers.length); count++)
+      await this.#remedies.createTopic(site.draw(site.brokers, count));
+  }
+
+  async restart(): Promise<void> {
+    const servers = this.#some(this.#site.servers);
+    await this.#site.stopAll(servers);
+    await this.#site.startInAnyOrder(servers);
+  }
+
+  async move(): Promise<void> {
+    const { topics } = this.#remedies;
+    if (topics.length > 0)
+      await this.#remedies.move(this.#random.pick(topics), this.#some(this.#site.brokers));
+  }
+
+  /** One node returns with an empty disk while the others run. No command is needed if it was not the only voter. */
+  async wipe(): Promise<void> {
+    const server = this.#random.pick(this.#site.servers);
+    const isOnlyVoter = this.#isOnlyVoter(server);
+    const { cluster } = server;
+    await this.#records.destroying(() => server.replaceDisk());
+    await this.#site.pause(this.#random.pick([0, 300, 2_000]));
+    server.start();
+    await this.#site.until(() => server.cluster !== null, MEETING_MS);
+    check(
+      server.cluster === cluster,
+      () => `one-cluster: node ${server.nodeId} has not joined the running cluster`,
+    );
+    if (isOnlyVoter) await this.#remedies.recover([server]);
+  }
+
+  /** Any nodes but all lose their disks, while replicas move or a survivor is behind. */
+  async disaster(): Promise<void> {
+    const site = this.#site;
+    const lost = this.#some(site.servers, site.servers.length - 1);
+    const survivors = site.servers.filter((server) => !lost.includes(server));
+    const { cluster } = survivors[0]!;
+    if (this.#random.chance(0.4)) await this.#leaveBehind(this.#random.pick(survivors));
+    if (this.#random.chance(0.5)) {
+      await site.stopAll(lost.filter(({ nodeId }) => !this.#remedies.metadata?.voterIds.includes(nodeId)));
+      if (this.#random.chance(0.5)) await lost[0]!.stop();
+      await this.move();
+    }
+    if (this.#random.chance(0.5)) return this.#remedies.recover(lost);
+    if (this.#random.chance(0.6)) await site.stopAll();
+    await this.#records.destroying(() => {
+      for (const server of lost) server.replaceDisk();
+    });
+    await site.startInAnyOrder(site.servers);
+    if (this.#random.chance(0.3)) await this.restart();
+    if (await this.#remedies.heals(HEALS_WITHIN_MS)) return;
+    for (const server of lost.filter((one) => one.cluster !== null && one.cluster !== cluster)) {
+      site.count('second clusters');
+      check(
+        site.servers.every((one) => one !== server || one.hasLogged(/Refus/)) &&
+          survivors.some((one) => one.hasLogged(/Refus/)),
+        () => `one-cluster: node ${server.nodeId} has founded a second cluster, which is not refused`,
+      );
+    }
+    await this.#remedies.recover(lost);
+  }
+
+  /** The others create a topic and move one while this node is down. */
+  async #leaveBehind(server: Server): Promise<void> {
+    await server.stop();
+    const others = this.#site.brokers.filter((other) => other !== server);
+    if (others.length === 0) return;
+    await this.#remedies.createTopic(this.#some(others));
+    await this.#remedies.move(this.#random.pick(this.#remedies.topics), this.#some(others));
+    await this.#site.pause(300);
+    await this.#records.write();
+  }
+
+  /** A node is restored from a snapshot of its volume. No command is needed where the manual promises detection. */
+  async oldDisk(): Promise<void> {
+    const site = this.#site;
+    const server = this.#random.pick(site.servers);
+    const snapshot = server.machine.disk.snapshot();
+    if (this.#random.chance(0.3)) await this.#remedies.createTopic(this.#some(site.brokers));
+    await this.#remedies.settle('a snapshot');
+    const isWitnessed = this.#random.chance(0.8);
+    const isDetected = isWitnessed && !this.#isOnlyVoter(server);
+    if (isWitnessed && this.#random.chance(0.3)) await site.pause(WITNESSED_AFTER_MS);
+    else if (isWitnessed) await server.stop(true);
+    if (this.#random.chance(0.5)) await site.stopAll(site.servers, isWitnessed || undefined);
+    await this.#records.destroying(() => server.replaceDisk(snapshot));
+    const linesBefore = site.lines.length;
+    await site.startInAnyOrder(site.servers);
+    if (isDetected) return;
+    const forgetTruncated = (): void => this.#records.forgetTruncated(site.lines.slice(linesBefore));
+    const fenced = (): Server[] => site.servers.filter((one) => one.hasLogged(/is fenced on this node/));
+    const needsRemedy = async (): Promise<boolean> => {
+      const isHealthy = await this.#remedies.heals(HEALS_WITHIN_MS);
+      forgetTruncated();
+      return !isHealthy && fenced().length > 0;
+    };
+    if (!(await needsRemedy())) return;
+    site.count('fenced');
+    await this.#remedies.recover([server]);
+    if (await needsRemedy()) await this.#remedies.recover(fenced());
+  }
+
+  #isOnlyVoter({ nodeId }: Server): boolean {
+    return this.#remedies.metadata!.voterIds.join() === String(nodeId);
+  }
+
+  /** A second process runs on a copy of the disk. */
+  async clone(): Promise<void> {
+    const site = this.#site;
+    const original = this.#random.pick(site.servers);
+    const clone = new Server(site, original.nodeId, original.roles, '10.0.0.99');
+    clone.replaceDisk(original.machine.disk);
+    const losses = () =>
+      site.servers.flatMap(({ lines }) => lines).filter((line) => /Lost node/.test(line)).length;
+    const before = losses();
+    clone.start();
+    await site.pause(MEETING_MS);
+    check(losses() === before, () => `one-process: the clone of node ${original.nodeId} has displaced it`);
+    check(
+      clone.hasLogged(/Refus/),
+      () => `one-process: the clone of node ${original.nodeId} logs no refusal`,
+    );
+    clone.kill();
+  }
+
+  /** A broker is restarted as a controller only, without a drain. */
+  async role(): Promise<void> {
+    const candidates = this.#site.servers.filter(({ roles }) => roles === 'broker,controller');
+    if (candidates.length === 0) return;
+    const server = this.#random.pick(candidates);
+    await server.stop();
+    server.roles = 'controller';
+    server.start();
+    await this.#site.pause(MEETING_MS);
+    const led = [...(server.broker?.services.partitions.all() ?? [])].find(
+      ({ isLeader, topicName }) => isLeader && !topicName.startsWith('__'),
+    );
+    check(led === undefined, () => `progress: controller ${server.nodeId} leads ${led?.topicName}`);
+    await server.stop();
+    server.roles = 'broker,controller';
+    server.start();
+  }
+
+  /** A topic is deleted while a broker is down. Its space is freed there too. */
+  async deletion(): Promise<void> {
+    const site = this.#site;
+    const name = await this.#remedies.createTopic(site.brokers);
+    await this.#remedies.settle('a new topic');
+    const { voterIds } = this.#remedies.metadata!;
+    const absent = site.brokers.filter(({ nodeId }) => voterIds.length > 1 || nodeId !== voterIds[0]);
+    await this.#random.pick(absent).stop();
+    this.#records.forgetTopic(name);
+    const topics = [{ name, topicId: zeroUuid }];
+    await site.until(async () => {
+      await this.#remedies.request((metadata, done) =>
+        metadata.deleteTopics({ topics, timeoutMs: 1_000 }, done),
+      );
+      return this.#remedies.topics.every((topic) => topic.name !== name);
+    }, HEALS_WITHIN_MS);
+    this.#records.forgetTopic(name);
+    await site.startInAnyOrder(site.servers);
+    await this.#remedies.settle('a deletion');
+    const isFreed = await site.until(async () => !(await this.#records.isStored(name)), 500);
+    check(isFreed, () => `freed: a disk still has records of the deleted topic ${name}`);
+  }
+}

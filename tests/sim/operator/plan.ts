@@ -1,0 +1,63 @@
+/** What a seed of the operator simulation draws: the layout of the cluster, and what is done to it. */
+import type { SeededRandom } from '../random';
+
+export type Roles = 'broker' | 'controller' | 'broker,controller';
+
+export interface Layout {
+  readonly name: string;
+  /** Of the nodes 1, 2, 3 and so on. */
+  readonly roles: readonly Roles[];
+  /** `controller.quorum.voters`; null: node 1 is the only bootstrap server. */
+  readonly staticVoters: readonly number[] | null;
+  /** The voters that the operator appoints once the cluster runs. */
+  readonly laterVoters?: readonly number[];
+}
+
+const both = 'broker,controller';
+
+const LAYOUTS: readonly Layout[] = [
+  { name: 'three voters', roles: [both, both, both], staticVoters: [1, 2, 3] },
+  { name: 'three voters and a broker', roles: [both, both, both, 'broker'], staticVoters: [1, 2, 3] },
+  { name: 'one controller', roles: ['controller', 'broker', 'broker', 'broker'], staticVoters: [1] },
+  { name: 'one voter', roles: [both, 'broker', 'broker'], staticVoters: [1] },
+  { name: 'one bootstrap server', roles: [both, both, both], staticVoters: null, laterVoters: [1, 2, 3] },
+  {
+    name: 'a founder without a vote',
+    roles: [both, 'controller', 'controller', 'controller'],
+    staticVoters: null,
+    laterVoters: [2, 3, 4],
+  },
+];
+
+export const EPISODES = [
+  'restart',
+  'wipe',
+  'disaster',
+  'oldDisk',
+  'clone',
+  'role',
+  'deletion',
+  'move',
+] as const;
+export type Episode = (typeof EPISODES)[number];
+
+export interface OperatorPlan {
+  readonly layout: Layout;
+  readonly clusterId: string | null;
+  /** Node 1 starts long after the others, which may then found the cluster without it. */
+  readonly isFounderLate: boolean;
+  readonly snapshotsOften: boolean;
+  readonly episodes: readonly Episode[];
+}
+
+export function drawOperatorPlan(random: SeededRandom): OperatorPlan {
+  const layout = random.pick(LAYOUTS);
+  const weighted: readonly Episode[] = [...EPISODES, 'wipe', 'disaster', 'disaster', 'oldDisk'];
+  return {
+    layout,
+    clusterId: random.chance(0.5) ? 'AAAAAAAAAAAAAAAAAAAAAQ' : null,
+    isFounderLate: layout.name === 'one bootstrap server' && random.chance(0.3),
+    snapshotsOften: random.chance(0.3),
+    episodes: Array.from({ length: random.between(1, 4) }, () => random.pick(weighted)),
+  };
+}

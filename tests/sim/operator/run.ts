@@ -1,0 +1,69 @@
+/** One seed of the operator simulation: a cluster is founded, and goes through some episodes while a client writes. */
+import { createWorld } from '../host';
+import type { SeedReport } from '../seed-program';
+import { check, Violation } from '../violation';
+import { Episodes } from './episodes';
+import { drawOperatorPlan } from './plan';
+import { Records } from './records';
+import { Remedies } from './remedies';
+import { Site } from './site';
+
+const EVENTS_MAX = 3_000_000;
+const WRITE_EVERY_MS = 250;
+
+async function play(site: Site): Promise<void> {
+  const records = new Records(site);
+  const remedies = new Remedies(site, records);
+  const episodes = new Episodes(site, records, remedies);
+  const client = async (): Promise<void> => {
+    for (;;) {
+      await site.pause(site.world.random.exponential(WRITE_EVERY_MS));
+      if (!records.isPaused) await records.write();
+    }
+  };
+  client().catch((error) => site.fail(error));
+  await episodes.found();
+  await remedies.settle('the first topics');
+  for (const episode of site.plan.episodes) {
+    site.note(`--- ${episode}`);
+    site.count(episode);
+    await episodes[episode]();
+    await remedies.settle(episode);
+  }
+  await remedies.restoreStrays();
+}
+
+export async function runOperator(seed: number): Promise<SeedReport> {
+  const world = createWorld(seed);
+  const { scheduler } = world;
+  const site = new Site(world, drawOperatorPlan(world.random.split()));
+  const fail = (error: unknown): void => site.fail(error);
+  let isDone = false;
+  site.note(JSON.stringify(site.plan));
+  process.on('unhandledRejection', fail);
+  play(site).then(() => {
+    isDone = true;
+  }, fail);
+  try {
+    while (!isDone && site.failure === null) {
+      // The callbacks of settled promises run between two events, as in Node.
+      await new Promise((resolve) => process.nextTick(resolve));
+      check(scheduler.step() && scheduler.eventCount < EVENTS_MAX, () => 'progress: the run does not end');
+    }
+  } catch (error) {
+    fail(error);
+  }
+  await new Promise((resolve) => setImmediate(resolve));
+  process.off('unhandledRejection', fail);
+  return {
+    counts: site.counts,
+    failure: textOf(site.failure),
+    lines: site.lines,
+    traceHash: scheduler.traceHash,
+  };
+}
+
+function textOf(failure: unknown): string | null {
+  if (failure === null) return null;
+  return failure instanceof Violation ? String(failure) : `crash: ${(failure as Error).stack ?? failure}`;
+}
