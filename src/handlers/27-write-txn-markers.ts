@@ -6,6 +6,7 @@ import {
   type WriteTxnMarkersResponse,
 } from '../../protocol';
 import { buildEndMarker } from '../../protocol/batch';
+import { inOrder } from '../coordinator/in-order';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { ownedMemory } from '../partition/types';
 import type { AnswersWhen, TransactionEnd } from '../replicated/machine';
@@ -51,24 +52,20 @@ export function writeMarkers(
   answersWhen: AnswersWhen = 'committed',
 ): void {
   const codes = markers.map(({ topics }) => topics.map(() => new Map<number, ErrorCode>()));
-  let missing = 1;
-  const written = (): void => {
-    missing--;
-    if (missing > 0) return;
-    done({ markers: merged(markers, (at, nth, index) => codes[at]![nth]!.get(index)!) });
-  };
-  for (const [at, marker] of markers.entries()) {
-    for (const [nth, { name, partitionIndexes }] of marker.topics.entries()) {
-      for (const index of partitionIndexes) {
-        missing++;
-        write(marker, name, index, answersWhen, broker, (errorCode) => {
-          codes[at]![nth]!.set(index, errorCode);
-          written();
-        });
-      }
-    }
-  }
-  written();
+  const writes = markers.flatMap((marker, at) =>
+    marker.topics.flatMap(({ name, partitionIndexes }, nth) =>
+      partitionIndexes.map((index) => ({ marker, name, index, results: codes[at]![nth]! })),
+    ),
+  );
+  inOrder(
+    writes,
+    ({ index, marker, name, results }, written: (result: null) => void) =>
+      write(marker, name, index, answersWhen, broker, (errorCode) => {
+        results.set(index, errorCode);
+        written(null);
+      }),
+    () => done({ markers: merged(markers, (at, nth, index) => codes[at]![nth]!.get(index)!) }),
+  );
 }
 
 function write(

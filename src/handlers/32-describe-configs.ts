@@ -8,6 +8,7 @@ import { describeAllBrokers, describeBroker } from '../config/broker-description
 import { describeClientMetrics } from '../config/client-metrics-config';
 import { type ConfigEntry, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
+import { MemoryLimit } from '../config/memory-limits';
 import { topicDescriber } from '../config/topic-config';
 import { configsOf } from '../metadata/image';
 import { clipped } from '../metadata/refused';
@@ -55,7 +56,7 @@ function answerAll(request: DescribeConfigsRequest, { broker }: RequestContext):
     withDocumentation: includeDocumentation,
     ofBroker: isAsked(ResourceType.broker) ? describeBroker(broker.config, includeDocumentation) : [],
     describeTopic: isAsked(ResourceType.topic) ? topicDescriber(broker.config, 'understood') : () => [],
-    entriesLeft: broker.config.int('max.describe.configs.entries'),
+    entriesLeft: entriesMax(broker),
   };
   return { throttleTimeMs: 0, results: resources.map((resource) => describe(resource, request, source)) };
 }
@@ -153,4 +154,14 @@ function answer(
     configType: entry.type,
     documentation: includeDocumentation ? entry.documentation : null,
   };
+}
+
+/** One setting in the response, with its synonyms. */
+const ENTRY_BYTES = 400;
+
+/** The configured limit; by default no more than fit into `max.request.memory.bytes`. */
+function entriesMax(broker: BrokerServices): number {
+  const key = 'max.describe.configs.entries';
+  const fitting = Math.floor(new MemoryLimit('max.request.memory.bytes', broker).bytes / ENTRY_BYTES);
+  return broker.config.isSet(key) ? broker.config.int(key) : Math.min(broker.config.int(key), fitting);
 }

@@ -85,6 +85,7 @@ import {
   distinctProducerPartitions,
   distinctResources,
   distinctShareOffsets,
+  distinctShareStates,
 } from './repeats';
 
 /** All handlers, sorted by API key. */
@@ -157,7 +158,7 @@ export const handlers: readonly Handler[] = [
   addRaftVoter,
   removeRaftVoter,
   initializeShareGroupState,
-  readShareGroupState,
+  boundingRepeats(distinctShareStates, readShareGroupState),
   writeShareGroupState,
   deleteShareGroupState,
   readShareGroupStateSummary,

@@ -8,6 +8,7 @@ import {
   type DescribeShareGroupOffsetsRequest,
   ErrorCode,
   type OffsetFetchRequest,
+  type ReadShareGroupStateRequest,
 } from '../../protocol';
 import { estimateBytes } from '../config/memory-estimate';
 import { MemoryLimit } from '../config/memory-limits';
@@ -92,6 +93,26 @@ export const distinctShareOffsets: Deduplicate<DescribeShareGroupOffsetsRequest>
     distinctTopics(topics, 'partitions', ({ topicName }) => topicName),
   );
   return { distinct: { ...request, groups: distinct }, repeats };
+};
+
+export const distinctShareStates: Deduplicate<ReadShareGroupStateRequest> = (request) => {
+  const { distinct, repeats } = merged(
+    request.topics,
+    ({ topicId }) => topicId,
+    (topics) => {
+      const partitions = merged(
+        topics.flatMap((topic) => topic.partitions),
+        ({ partition }) => `${partition}`,
+        // Only the highest epoch is sure not to be fenced, and it is the one that the request leaves behind.
+        (same) => ({
+          distinct: same.reduce((one, other) => (other.leaderEpoch > one.leaderEpoch ? other : one)),
+          repeats: same.length,
+        }),
+      );
+      return { distinct: { ...topics[0]!, partitions: partitions.distinct }, repeats: partitions.repeats };
+    },
+  );
+  return { distinct: { ...request, topics: distinct }, repeats };
 };
 
 function distinctValues<Value>(values: readonly Value[]): Deduplicated<Value[]> {

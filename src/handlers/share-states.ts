@@ -1,7 +1,8 @@
 /** The requests with which brokers of Kafka ask each other for the states of share partitions have one form. */
 
 import { ErrorCode, errorOf } from '../../protocol';
-import type { StateAnswer, StateCall, StateCalls } from '../coordinator/share-state/types';
+import { inOrder } from '../coordinator/in-order';
+import type { StateCall, StateCalls } from '../coordinator/share-state/types';
 import type { Handler } from './handler';
 
 export interface AskedStates<Partition extends { readonly partition: number }> {
@@ -32,27 +33,31 @@ export function stateHandler<
   return {
     apiKey,
     handle: ({ groupId, topics }, { broker }) => ({
-      response: new Promise((fulfil) => {
-        const results: Results<Result>['results'] = [];
-        let missing = 1;
-        const answered = (): void => {
-          if (--missing === 0) fulfil({ results });
-        };
-        for (const { partitions, topicId } of topics) {
-          const answers: Result[] = [];
-          results.push({ topicId, partitions: answers });
-          for (const [at, asked] of partitions.entries()) {
+      response: new Promise((resolve) => {
+        inOrder(
+          topics.flatMap(({ partitions, topicId }) => partitions.map((asked) => ({ asked, topicId }))),
+          ({ asked, topicId }, take: (result: Result) => void) => {
             const { partition } = asked;
-            missing++;
-            const take = ({ errorCode, errorMessage, found }: StateAnswer<Call>): void => {
-              const message = errorCode === ErrorCode.NONE ? null : errorMessage;
-              answers[at] = resultOf({ partition, errorCode, errorMessage: message }, found);
-              answered();
-            };
-            broker.shareStates.ask(call, { groupId, topicId, partition }, askedOf(asked), take);
-          }
-        }
-        answered();
+            broker.shareStates.ask(
+              call,
+              { groupId, topicId, partition },
+              askedOf(asked),
+              ({ errorCode, errorMessage, found }) => {
+                const message = errorCode === ErrorCode.NONE ? null : errorMessage;
+                take(resultOf({ partition, errorCode, errorMessage: message }, found));
+              },
+            );
+          },
+          (all) => {
+            let next = 0;
+            resolve({
+              results: topics.map(({ partitions, topicId }) => ({
+                topicId,
+                partitions: partitions.map(() => all[next++]!),
+              })),
+            });
+          },
+        );
       }),
     }),
     refuse: ({ topics }, errorCode) => ({

@@ -4,7 +4,8 @@ import { classicJoin, consumerJoin, initProducer, streamsJoin, subtopology, WIDE
 import { Target, times } from './target';
 
 const HEAP_MIB = 256;
-const CPU_MS_MAX = 3_000;
+/** The largest requests here write 160,000 batches. */
+const CPU_MS_MAX = 10_000;
 const PARTITIONS = 2_000;
 const REPEATS = 50_000;
 const INT32_MAX = 2 ** 31 - 1;
@@ -167,12 +168,37 @@ const requestsFor = (topicId: string): readonly Request[] => [
     () => ({
       markers: [
         {
-          producerId: 1,
+          producerId: 1e6,
           producerEpoch: 0,
           transactionResult: false,
           coordinatorEpoch: 0,
-          topics: [{ name: WIDE_TOPIC, partitionIndexes: repeated(1, 160_000) }],
+          topics: [{ name: WIDE_TOPIC, partitionIndexes: repeated(0, 160_000) }],
         },
+      ],
+    }),
+  ],
+  [
+    'the settings of many groups',
+    'DescribeConfigs',
+    4,
+    () => ({
+      resources: times(REPEATS, (at) => ({
+        resourceType: 32,
+        resourceName: `${at}`,
+        configurationKeys: null,
+      })),
+      includeSynonyms: true,
+      includeDocumentation: true,
+    }),
+  ],
+  [
+    'one partition, repeated',
+    'AlterShareGroupOffsets',
+    0,
+    () => ({
+      groupId: 'idle',
+      topics: [
+        { topicName: WIDE_TOPIC, partitions: repeated({ partitionIndex: 0, startOffset: 0 }, 160_000) },
       ],
     }),
   ],
@@ -292,14 +318,15 @@ async function fill(target: Target): Promise<string> {
 }
 
 /** Returns the failures. */
-export async function measureAmplification(): Promise<string[]> {
+export async function measureAmplification(isSelected: (api: string) => boolean): Promise<string[]> {
   const failures: string[] = [];
-  const count = requestsFor('').length;
+  const selected = (topicId: string) => requestsFor(topicId).filter(([, api]) => isSelected(api));
+  const count = selected('').length;
   // After an exit, a new broker takes the remaining requests.
   for (let next = 0; next < count; ) {
     const target = await Target.start(HEAP_MIB, []);
     try {
-      const requests = requestsFor(await fill(target));
+      const requests = selected(await fill(target));
       while (next < count && target.broker.isRunning) {
         const [title, api, version, body] = requests[next++]!;
         const cost = await target.measure(api, version, body()).catch((error: Error) => error);

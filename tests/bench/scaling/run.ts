@@ -7,7 +7,8 @@
  * 2. Amplification: small requests that ask for much, against a heap of 256 MiB.
  * 3. Tables: each is filled to its limit, which is compared with the live heap.
  *
- * `--only` takes `growth`, `amplification`, `tables` and API names. Exits with 1 after clearly superlinear growth, an
+ * `--only` takes parts (`growth`, `amplification`, `tables`), API names, or both.
+ * Exits with 1 after clearly superlinear growth, an
  * API without a case, an exit of the broker, or a limit that does not hold.
  */
 import { parseArgs } from 'node:util';
@@ -26,10 +27,13 @@ async function main(): Promise<void> {
     throw new Error(`--only: ${unknown} is neither an API nor one of ${PARTS.join(', ')}`);
   const size = Number(values.size ?? 1_000);
   if (size < 1 || size > 1_000) throw new Error('--size must be between 1 and 1000');
+  const parts = selected.filter((word) => PARTS.includes(word));
+  const runs = (part: string): boolean => parts.length === 0 || parts.includes(part);
+  const isSelected = (api: string): boolean => parts.length === selected.length || selected.includes(api);
   const failures = [
-    ...(await measureGrowth(size, (name) => selected.includes('growth') || selected.includes(name))),
-    ...(selected.includes('amplification') ? await measureAmplification() : []),
-    ...(selected.includes('tables') ? await measureTables() : []),
+    ...(await measureGrowth(size, (api) => runs('growth') && isSelected(api))),
+    ...(runs('amplification') ? await measureAmplification(isSelected) : []),
+    ...(runs('tables') ? await measureTables(isSelected) : []),
   ];
   console.log(`\n${failures.length} failures${failures.map((line) => `\n${line}`).join('')}`);
   process.exit(failures.length === 0 ? 0 : 1);

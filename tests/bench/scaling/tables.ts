@@ -8,7 +8,7 @@ const LIMIT_BYTES = 16 * 2 ** 20;
 /** Existing clients may exceed a limit by a quarter, and compiled code and caches take some memory too. */
 const LIVE_BYTES_MAX = 1.5 * LIMIT_BYTES;
 const PARTITIONS = 200;
-const PIPELINED = 10;
+const PIPELINED_MIN = 10;
 const REQUESTS_MAX = 100_000;
 
 interface Table {
@@ -159,9 +159,12 @@ async function fill({ accepted = 'NONE', api, body, limit, title, version }: Tab
     });
     const beforeBytes = await target.liveBytes();
     let count = 0;
+    let batchSize = 0;
     let outcome = accepted;
-    for (; outcome === accepted && count < REQUESTS_MAX; count += PIPELINED) {
-      const bodies = times(PIPELINED, (at) => body(`id-${count + at}`, count + at, topicId));
+    for (; outcome === accepted && count < REQUESTS_MAX; count += batchSize) {
+      // Few requests beyond the limit, and few round trips where each one adds little.
+      batchSize = Math.max(PIPELINED_MIN, Math.floor(count / 20));
+      const bodies = times(batchSize, (at) => body(`id-${count + at}`, count + at, topicId));
       outcome = outcomeOf((await target.sendAll(api, version, bodies)).at(-1));
     }
     const liveBytes = (await target.liveBytes()) - beforeBytes;
@@ -176,8 +179,8 @@ async function fill({ accepted = 'NONE', api, body, limit, title, version }: Tab
 }
 
 /** Returns the failures. */
-export async function measureTables(): Promise<string[]> {
+export async function measureTables(isSelected: (api: string) => boolean): Promise<string[]> {
   const failures: string[] = [];
-  for (const one of tables) failures.push(...(await fill(one)));
+  for (const one of tables.filter(({ api }) => isSelected(api))) failures.push(...(await fill(one)));
   return failures;
 }

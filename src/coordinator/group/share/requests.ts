@@ -1,6 +1,8 @@
 /** Requests of the share protocol, on the groups that this node coordinates. */
+
 import { ErrorCode, zeroUuid } from '../../../../protocol';
 import { coordinatorErrorOf } from '../../errors';
+import { keyOf } from '../../share-state/shard';
 import type { ShareStates } from '../../share-state/types';
 import type { GroupOperations } from '../coordinator';
 import { Refusal } from '../modern/refusal';
@@ -179,10 +181,13 @@ export class LocalShareGroups implements ShareGroups {
 
   #restart(
     groupId: string,
-    { answer, places }: Alteration,
+    { answer, places: named }: Alteration,
     done: (answer: AlteredShareOffsets) => void,
   ): void {
+    // Of a partition that is named several times, only the last offset is written.
+    const places = [...new Map(named.map((place) => [keyOf(place), place])).values()];
     askAll(this.#states, 'initialize', places, (answers) => {
+      const answerOf = new Map(places.map((place, at) => [keyOf(place), answers[at]!]));
       const found = succeeded(places, answers);
       if (found.size > 0) this.#change(groupId, (shard) => begun(shard, groupId, found));
       let next = 0;
@@ -190,7 +195,7 @@ export class LocalShareGroups implements ShareGroups {
         ...topic,
         partitions: topic.partitions.map((partition) => {
           if (partition.errorCode !== ErrorCode.NONE) return partition;
-          const { errorCode, errorMessage } = answers[next++]!;
+          const { errorCode, errorMessage } = answerOf.get(keyOf(named[next++]!))!;
           return { ...partition, errorCode, errorMessage };
         }),
       }));
