@@ -84,7 +84,7 @@ export const ROLLBACK_MUTANTS: readonly Mutant[] = [
     file: 'raft/progress.ts',
     find: 'progress.matchIndex = 0;',
     replace: '',
-    simulation: generations,
+    simulation: node,
   },
   {
     name: 'a follower accepts a leader that lacks committed entries',

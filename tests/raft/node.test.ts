@@ -125,6 +125,19 @@ describe('a message that contradicts the history of a replica', () => {
   });
 });
 
+test('a leader goes back for a follower that has lost what it had acknowledged', () => {
+  const base = options(1, [0, 1, 1], 2);
+  const node = new Node({ ...base, host: { ...base.host, isConnected: () => true } });
+  node.campaign();
+  step(node, { kind: 'pre-vote-response', term: 3, granted: true });
+  node.hardStateStored({ term: 3, votedFor: 1, votedForIncarnation: '1' });
+  step(node, { kind: 'vote-response', term: 3, granted: true });
+  step(node, { kind: 'append-accepted', term: 3, matchIndex: 4 });
+  node.contactMade(other.nodeId);
+  step(node, { kind: 'append-rejected', term: 3, rejectedIndex: 4, hintIndex: 2, hintTerm: 1 });
+  expect(node.state.progress[1]).toMatchObject({ id: other, matchIndex: 0, lostIndex: 4, nextIndex: 3 });
+});
+
 test('a replica that abstains from a term votes only in later ones', () => {
   const node = new Node(options(1, [0, 1], 2));
   node.abstain(5);

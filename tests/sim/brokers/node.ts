@@ -134,7 +134,9 @@ export class SimulatedNode {
     const line = (level: string) => (first: object | string, message?: string) => {
       const text = typeof first === 'string' ? first : `${message} ${JSON.stringify(first)}`;
       this.note(() => `${level}: ${text}`);
-      if (level !== 'error' || life !== this.#life || this.hasDiskTrouble) return;
+      // No fault of a disk makes two histories contradict each other.
+      const isExcused = this.hasDiskTrouble && !text.includes(' is fenced on this node');
+      if (level !== 'error' || life !== this.#life || isExcused) return;
       this.#failure ??= new Violation(`node ${this.plan.nodeId} logs an error without a cause: ${text}`);
     };
     const logger: Logger = {

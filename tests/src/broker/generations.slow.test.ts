@@ -52,6 +52,12 @@ describe('one of two replicas that is rolled back', () => {
     await start(cluster, 4);
     await cluster.pass(1_000);
     expect(cluster.leaders).toEqual([]);
+    // Node 5 only tells where its log ends, and fails again before it is elected.
+    void cluster.launch(5);
+    await cluster.eventually(() => cluster.replicaOn(4)!.membership.floor?.term !== Number.POSITIVE_INFINITY);
+    cluster.crash(5);
+    await cluster.pass(1_000);
+    expect([cluster.leaders, cluster.replicaOn(4)!.endOffset]).toEqual([[], 1]);
     await start(cluster, 5);
     expect([await cluster.write('d'), await cluster.read()]).toEqual(['NONE', 'a b c d']);
     await cluster.settled();
