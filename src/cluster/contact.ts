@@ -542,6 +542,11 @@ export class Contact implements PeerState, AcceptedLinkEvents {
     this.#context.listener.onPeerDown(this.identity);
   }
 
+  /** See `Questions.abandon`. */
+  abandonQuestions(): void {
+    this.#questions.abandon();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#retry?.cancel();

@@ -233,7 +233,10 @@ export class PeerLinks implements Peers {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
-    for (const contact of this.#contacts.values()) contact.close();
+    for (const contact of this.#contacts.values()) {
+      contact.close();
+      contact.abandonQuestions();
+    }
     for (const seeker of this.#seekers) seeker.close();
   }
 

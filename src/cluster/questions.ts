@@ -48,6 +48,12 @@ export class Questions {
       this.#settle(id, this.#error('LOST', topic, 'the contact broke before the answer'), null);
   }
 
+  /** This node stops: no callback follows, and no timer keeps the process alive. */
+  abandon(): void {
+    for (const { late } of this.#pending.values()) late.cancel();
+    this.#pending.clear();
+  }
+
   #settle(id: number, error: PeerRequestError | null, answer: Buffer | null): void {
     const pending = this.#pending.get(id);
     if (pending === undefined) return;

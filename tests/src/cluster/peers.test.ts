@@ -478,3 +478,16 @@ test('a body that its handler cannot decode closes the link, and the contact sta
   expect(two.news()).toEqual([expect.stringContaining('message of type "json": invalid JSON'), 'up 1.1']);
   expect(cluster.isConnected()).toBe(true);
 });
+
+// Its timer would keep a process alive after an embedded cluster has stopped.
+test('a request in flight does not time out after the links are closed', () => {
+  const cluster = new Cluster(5, [1, 2]);
+  const [one, two] = cluster.nodes;
+  two!.links.onAsked('never', () => {});
+  cluster.advance(100);
+  const outcomes: unknown[] = [];
+  one!.links.ask(2, 'never', Buffer.alloc(0), 100, (error) => outcomes.push(error?.code));
+  one!.links.close();
+  cluster.advance(200);
+  expect(outcomes).toEqual([]);
+});
