@@ -1,4 +1,5 @@
 /** Client metrics subscriptions (KIP-714): which clients report which metrics, and how often. */
+import { compileJavaPattern } from '../text/regex/re2';
 import { type ConfigEntry, ConfigSource } from './config-entry';
 import { type ConfigKey, checkValue, configTypeCode, integerValue, listElements, shownValue } from './keys';
 
@@ -72,26 +73,21 @@ export function checkClientMetricsConfigs(values: ReadonlyMap<string, string>): 
       };
     }
     if (name !== 'match') continue;
-    const odd = elements.find((element) => !isPattern(element));
-    if (odd !== undefined) {
-      return {
-        isRequest: false,
-        message: `Invalid value ${odd} for configuration ${name}: expected <property>=<pattern> with one of ${matchable.join(', ')}`,
-      };
+    for (const element of elements) {
+      const problem = problemOfMatch(element);
+      if (problem === null) continue;
+      return { isRequest: false, message: `Invalid value ${element} for configuration ${name}: ${problem}` };
     }
   }
   return null;
 }
 
-function isPattern(element: string): boolean {
+function problemOfMatch(element: string): string | null {
   const [name, pattern, ...rest] = element.split('=');
-  if (pattern === undefined || rest.length > 0 || !matchable.includes(name!.trim())) return false;
-  try {
-    new RegExp(pattern.trim());
-    return true;
-  } catch {
-    return false;
-  }
+  if (pattern === undefined || rest.length > 0 || !matchable.includes(name!.trim()))
+    return `expected <property>=<pattern> with one of ${matchable.join(', ')}`;
+  const compiled = compileJavaPattern(pattern.trim());
+  return typeof compiled === 'string' ? compiled : null;
 }
 
 /** All settings of a subscription; one that does not exist has the defaults. */

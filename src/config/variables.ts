@@ -1,4 +1,5 @@
 /** Fills in `${provider:path:key}` in settings, as the providers do that `config.providers` names. */
+import { JavaPattern } from '../text/regex/java-pattern';
 import { listElements } from './keys';
 import { parseProperties } from './properties';
 
@@ -27,8 +28,8 @@ type ProviderClass = (sources: ConfigSources, param: (name: string) => string | 
 const classes: Readonly<Record<string, ProviderClass>> = {
   'org.apache.kafka.common.config.provider.EnvVarConfigProvider': (sources, param) => (path, key) => {
     if (path !== '') throw new Error(`an environment variable has no path ${path}`);
-    const allowed = new RegExp(`^(?:${param('allowlist.pattern') ?? '.*'})$`);
-    return allowed.test(key) ? sources.variable(key) : undefined;
+    const allowed = new JavaPattern(param('allowlist.pattern') ?? '.*');
+    return allowed.matches(key) ? sources.variable(key) : undefined;
   },
   'org.apache.kafka.common.config.provider.FileConfigProvider': (sources, param) => (path, key) =>
     parseProperties(sources.file(allowedPath(path, param))).get(key),

@@ -31,6 +31,13 @@ export class DeadlineHeap {
   readonly #heap: Deadline[] = [];
   #timer: Timer | null = null;
   #timerMs = Number.POSITIVE_INFINITY;
+  /** See `inOwnTurn`. */
+  readonly #tasks: (() => void)[] = [];
+  readonly #nextTask = new Deadline(() => {
+    const task = this.#tasks.shift()!;
+    if (this.#tasks.length > 0) this.set(this.#nextTask, 0);
+    task();
+  });
   readonly #onTimer = (): void => this.#advance();
 
   constructor(time: BrokerTime) {
@@ -59,6 +66,12 @@ export class DeadlineHeap {
     this.#arm();
   }
 
+  /** Runs expensive tasks in order, one for each turn of the event loop, however many groups have one. */
+  inOwnTurn(task: () => void): void {
+    this.#tasks.push(task);
+    if (!this.#nextTask.isWaiting) this.set(this.#nextTask, 0);
+  }
+
   /** No effect on a deadline that expired or was cancelled. */
   cancel(deadline: Deadline): void {
     if (deadline.position !== NOT_WAITING) this.#remove(deadline);
@@ -68,6 +81,7 @@ export class DeadlineHeap {
   close(): void {
     for (const deadline of this.#heap) deadline.position = NOT_WAITING;
     this.#heap.length = 0;
+    this.#tasks.length = 0;
     this.#timer?.cancel();
     this.#timer = null;
   }

@@ -6,10 +6,13 @@ import {
   type ListTransactionsResponse,
   saturate,
 } from '../../protocol';
-import type { Handler } from './handler';
-import { matching } from './pattern';
+import type { Host } from '../host/host';
+import { Operation, Resource } from '../security/authorizer/actions';
+import { compilePattern, MATCH_STEPS_MAX, matchForOneTurn, matchSteps } from '../text/regex/re2';
+import type { BrokerServices, Handler } from './handler';
 
 type Response = InputOf<typeof ListTransactionsResponse>;
+type Listed = Parameters<Parameters<BrokerServices['transactions']['list']>[1]>[0];
 
 /** All state names of Kafka, including those that transactions of this broker never have. */
 const stateNames: ReadonlySet<string> = new Set([
@@ -27,7 +30,8 @@ const stateNames: ReadonlySet<string> = new Set([
  * ListTransactions: v0-2.
  *
  * Behaviour: lists the transactional ids that this broker coordinates; clients ask all brokers. State filters
- * that are unknown match nothing and are returned.
+ * that are unknown match nothing and are returned. The pattern has RE2's syntax and sees only the ids that the client
+ * may describe; one that is too large or too expensive for them gets INVALID_REGULAR_EXPRESSION.
  * Versions: v1 minimum duration (KIP-994); v2 a pattern that must match the whole id (KIP-1152).
  */
 export const listTransactions: Handler<ListTransactionsRequest, Response> = {
@@ -39,27 +43,40 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
       producerIds: producerIdFilters.map(asProducerId),
       durationMs: saturate(durationFilter),
     };
+    const { broker, rights } = context;
+    let isCancelled = false;
+    const respond = async (): Promise<Response> => {
+      const { errorCode, transactions } = await new Promise<Listed>((resolve) =>
+        broker.transactions.list(filter, resolve),
+      );
+      let listed = transactions;
+      if (transactionalIdPattern) {
+        // Whether the pattern is too expensive must not depend on ids that are hidden from the client.
+        const ids = transactions
+          .map(({ transactionalId }) => transactionalId)
+          .filter((id) => rights.sees(Operation.describe, Resource.transactionalId, id));
+        const matched = await matching(transactionalIdPattern, ids, broker.host, () => isCancelled);
+        if (matched === null)
+          return listTransactions.refuse(request, ErrorCode.INVALID_REGULAR_EXPRESSION, context);
+        listed = transactions.filter(({ transactionalId }) => matched.has(transactionalId));
+      }
+      return {
+        throttleTimeMs: 0,
+        errorCode,
+        unknownStateFilters:
+          errorCode === ErrorCode.NONE ? stateFilters.filter((name) => !stateNames.has(name)) : [],
+        transactionStates: listed.map(({ producerId, state, transactionalId }) => ({
+          transactionalId,
+          producerId,
+          transactionState: state,
+        })),
+      };
+    };
     return {
-      response: new Promise((fulfil) => {
-        context.broker.transactions.list(filter, ({ errorCode, transactions }) => {
-          const listed = matching(transactionalIdPattern, transactions, idOf);
-          if (listed === null) {
-            fulfil(listTransactions.refuse(request, ErrorCode.INVALID_REGULAR_EXPRESSION, context));
-            return;
-          }
-          fulfil({
-            throttleTimeMs: 0,
-            errorCode,
-            unknownStateFilters:
-              errorCode === ErrorCode.NONE ? stateFilters.filter((name) => !stateNames.has(name)) : [],
-            transactionStates: listed.map(({ producerId, state, transactionalId }) => ({
-              transactionalId,
-              producerId,
-              transactionState: state,
-            })),
-          });
-        });
-      }),
+      response: respond(),
+      cancelled: () => {
+        isCancelled = true;
+      },
     };
   },
   refuse: (_request, errorCode) => ({
@@ -70,6 +87,25 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
   }),
 };
 
-function idOf({ transactionalId }: { readonly transactionalId: string }): string {
-  return transactionalId;
+/** Spreads the work over turns of the event loop. null: the expression is invalid or too expensive. */
+async function matching(
+  expression: string,
+  ids: readonly string[],
+  host: Pick<Host, 'endOfTurn'>,
+  isCancelled: () => boolean,
+): Promise<ReadonlySet<string> | null> {
+  const matched = new Set<string>();
+  /** Returns the index at which to continue, or null. The compiled pattern does not outlive the call. */
+  const matchFrom = (start: number): number | null => {
+    const pattern = compilePattern(expression);
+    if (typeof pattern === 'string') return null;
+    if (start === 0 && ids.some((id) => matchSteps(pattern, id) > MATCH_STEPS_MAX)) return null;
+    return matchForOneTurn(pattern, ids, start, (id) => matched.add(id));
+  };
+  for (let next = matchFrom(0); next !== null; next = matchFrom(next)) {
+    if (next === ids.length) return matched;
+    await new Promise<void>((resolve) => host.endOfTurn(resolve));
+    if (isCancelled()) break;
+  }
+  return null;
 }

@@ -3,8 +3,8 @@
 import { ResourceType } from '../config/config-entry';
 import type { ReportingClient, Wanted } from '../telemetry/client-metrics/client-metrics';
 import { wantedOf } from '../telemetry/client-metrics/subscriptions';
+import { compileJavaPattern, MATCH_STEPS_MAX, matchSteps } from '../text/regex/re2';
 import type { RequestContext } from './handler';
-import { matching } from './pattern';
 
 export function reportingClient(
   instanceId: string,
@@ -30,7 +30,11 @@ export function wantedFrom({ properties }: ReportingClient, { broker }: RequestC
     .filter(({ type }) => type === ResourceType.clientMetrics)
     .map(({ configs }) => configs);
   return wantedOf(subscriptions, properties, (expression, text) => {
-    const found = matching(expression, [text], (one) => one);
-    return found !== null && found.length > 0;
+    // An empty pattern matches every client.
+    if (expression === '') return true;
+    const pattern = compileJavaPattern(expression);
+    return (
+      typeof pattern !== 'string' && matchSteps(pattern, text) <= MATCH_STEPS_MAX && pattern.matches(text)
+    );
   });
 }

@@ -4,7 +4,8 @@
  *     npm run differential [-- --only SCENARIO,... --keep --kafka HOST:PORT --kafka-only --program FILE
  *                              --triples --show --seed NUMBER --steps NUMBER --walk NUMBER --shares]
  *
- * `npm run differential -- configs` compares properties files instead, see `configs/run.ts`.
+ * `npm run differential -- configs` compares properties files instead, see `configs/run.ts`. Likewise `patterns`
+ * compares regular expressions, and `tls` key stores and altered TLS settings.
  *
  * First the scenarios, then random walks (`--only walks` for them alone), by default with the seed of the CI gate.
  * With `--shares` the walks are those of a share group.
@@ -13,6 +14,7 @@
  * expectations about Kafka, or too few comparisons. Without Java, Maven or Kafka's jars the run is skipped, or
  * fails if CI is set. A broker named by --kafka must have the settings of `broker.properties`.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,11 +25,13 @@ import { Connection } from './client';
 import { compareConfigs } from './configs/run';
 import { type Pair, runScenario } from './interpreter';
 import { apisOf, parseScenario, type Scenario } from './language';
+import { comparePatterns } from './patterns/run';
 import { type Broker, NoPeerError, runningKafka, startKafka, startOurs } from './peer';
 import { compareQuotas, QUOTAS_CONFIG } from './quotas';
 import { Report } from './report';
 import { servedBy, untilCoordinators, untilTogether } from './served';
 import { Side } from './side';
+import { compareTls } from './tls/run';
 import { Walks } from './walk/walk';
 
 /** Scenarios that run in parallel: they mostly wait. */
@@ -264,7 +268,16 @@ function open({ addresses: [first] }: Broker): Promise<Connection> {
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 
 const words = process.argv.slice(2);
-(words[0] === 'configs' ? compareConfigs(words).catch(withoutPeer) : main()).then(
+const others = new Map([
+  ['configs', compareConfigs],
+  ['patterns', comparePatterns],
+  ['tls', compareTls],
+]);
+(
+  others
+    .get(words[0] ?? '')?.(words)
+    .catch(withoutPeer) ?? main()
+).then(
   (code) => process.exit(code),
   (error: unknown) => {
     console.error(error instanceof Error ? error.stack : error);

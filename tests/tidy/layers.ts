@@ -27,7 +27,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Decides; knows no disk, no network, no Kafka.
   raft: [],
   version: [],
-  // Spelling suggestions, and escaping of users' text for terminals.
+  // Spelling suggestions, regular expressions of Java and RE2, and escaping of users' text for terminals.
   text: [],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
@@ -44,11 +44,12 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   partition: [...ground, 'cluster'],
   replicated: [...ground, 'partition'],
   metadata: [...ground, 'quotas', 'security', 'cluster', 'partition', 'replicated'],
-  coordinator: [...ground, 'replicated', 'metadata'],
+  coordinator: [...ground, 'text', 'replicated', 'metadata'],
   // Share partitions, on the partition's leader; the coordinator stores their state.
   share: [...ground, 'partition', 'metadata', 'coordinator'],
   handlers: [
     ...ground,
+    'text',
     'quotas',
     'security',
     'cluster',
@@ -144,7 +145,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'test-controls',
   ],
   // The command lines of Kafka's own tools, over the same client.
-  'cli/kafka-tools': ['protocol', 'protocol/batch', 'config', 'client', 'cli/commands'],
+  'cli/kafka-tools': ['protocol', 'text', 'protocol/batch', 'config', 'client', 'cli/commands'],
   main: ['version', 'text', 'cli/parse', 'cli/start', 'cli/commands', 'cli/kafka-tools'],
 };
 
@@ -278,12 +279,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/http/auth.ts',
     ...worldFiles.lock,
   ],
-  // Expressions that clients send are stopped when they take too long; a library is loaded a second time.
-  'node:vm': [
-    'src/cli/start/code-cache.ts',
-    'src/handlers/pattern.ts',
-    'protocol/batch/compression/zstd-library.ts',
-  ],
+  // The code cache; a library is loaded a second time.
+  'node:vm': ['src/cli/start/code-cache.ts', 'protocol/batch/compression/zstd-library.ts'],
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
@@ -311,7 +308,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/asn1-x509': ['src/security/tls/authority.ts'],
   pino: ['src/telemetry/logger.ts'],
   'pino-pretty': ['src/telemetry/logger.ts'],
-  re2js: ['src/coordinator/pattern.ts'],
+  re2js: ['src/text/regex/re2.ts'],
   // Lists that people write.
   yaml: ['src/test-controls/'],
   yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],

@@ -1,4 +1,5 @@
-/** `ssl.principal.mapping.rules`: makes names of users out of the names of certificates. */
+/** `ssl.principal.mapping.rules`: maps the subjects of certificates to principal names. */
+import { JavaPattern } from '../../text/regex/java-pattern';
 
 /** The name for a distinguished name; null if no rule applies, so that the client is refused. */
 export type PrincipalRules = (distinguishedName: string) => string | null;
@@ -13,9 +14,14 @@ export function parsePrincipalRules(text: string): PrincipalRules {
   for (const [, one] of text.trim().matchAll(listPattern)) {
     if (one === '') continue;
     const match = rulePattern.exec(one!);
-    if (match === null) throw new Error(`${one} is no rule`);
+    if (match === null)
+      throw new Error(`${one} is not a rule: expected DEFAULT or RULE:pattern/replacement/[LU]`);
     const [, isDefault, pattern, replacement, letters] = match;
-    rules.push(isDefault === undefined ? ruleOf(pattern!, replacement!, letters!) : (name) => name);
+    try {
+      rules.push(isDefault === undefined ? ruleOf(pattern!, replacement!, letters!) : (name) => name);
+    } catch (error) {
+      throw new Error(`${one}: ${(error as Error).message}`);
+    }
   }
   return (name) => {
     for (const apply of rules) {
@@ -26,31 +32,18 @@ export function parsePrincipalRules(text: string): PrincipalRules {
   };
 }
 
-function ruleOf(pattern: string, replacement: string, letters: string): PrincipalRules {
-  const whole = new RegExp(`^(?:${pattern})$`);
-  const each = new RegExp(pattern, 'g');
+function ruleOf(source: string, replacement: string, letters: string): PrincipalRules {
+  const pattern = new JavaPattern(source);
+  // As in Kafka, a reference to a group that does not exist is literal text, unless the pattern has no groups.
+  const escaped = replacement.replace(/\\.|\$([1-9])/gs, (text, digit: string | undefined) =>
+    pattern.groupCount > 0 && Number(digit) > pattern.groupCount ? `\\${text}` : text,
+  );
+  // As in Kafka, a pattern such as `.*` also matches the empty end, and the replacement appears twice.
+  const replace = pattern.replacer(escaped);
   return (name) => {
-    if (!whole.test(name)) return null;
-    // As Java does: a pattern such as `.*` also matches the empty end, and the replacement comes twice.
-    const found = name.replace(each, (...match) => filledIn(replacement, groupsOf(match)));
+    if (!pattern.matches(name)) return null;
+    const found = replace(name);
     if (letters === 'L') return found.toLowerCase();
     return letters === 'U' ? found.toUpperCase() : found;
   };
-}
-
-/** The arguments of a replacer without position, whole text and named groups. */
-function groupsOf(match: readonly unknown[]): readonly (string | undefined)[] {
-  const position = match.findIndex((part) => typeof part === 'number');
-  return match.slice(0, position) as (string | undefined)[];
-}
-
-/** As in Java, `$12` is group 12 if there are as many, else group 1 and a 2. */
-function filledIn(replacement: string, groups: readonly (string | undefined)[]): string {
-  return replacement.replace(/\\(.)|\$(\d+)/g, (text, character: string | undefined, digits: string) => {
-    if (character !== undefined) return character;
-    let length = digits.length;
-    while (length > 1 && Number(digits.slice(0, length)) >= groups.length) length--;
-    const group = Number(digits.slice(0, length));
-    return group < groups.length ? (groups[group] ?? '') + digits.slice(length) : text;
-  });
 }

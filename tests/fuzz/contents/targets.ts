@@ -2,6 +2,9 @@ import type { TargetModule } from './target';
 
 /** The parsers, by the name that `--only` takes. Each is loaded only in the process that fuzzes it. */
 export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
+  'certificate-name': () => import('./certificate-name'),
+  'java-pattern': () => import('./java-pattern'),
+  're2-pattern': () => import('./re2-pattern'),
   plain: () => import('./plain'),
   scram: () => import('./scram'),
   oauthbearer: () => import('./oauthbearer'),

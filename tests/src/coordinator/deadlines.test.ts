@@ -117,3 +117,10 @@ test.each([-3_600_000, 3_600_000])('a wall clock that is set by %i ms delays and
   rig.pass(10_000);
   expect(rig.passed).toEqual(['rebalance at 3000', 'session at 11000']);
 });
+
+test('expensive tasks run in order, each in a turn of its own', () => {
+  const rig = new Rig();
+  for (const name of ['a', 'b', 'c']) rig.heap.inOwnTurn(rig.deadline(name).run);
+  rig.pass(10);
+  expect(rig.passed).toEqual(['a at 1', 'b at 2', 'c at 3']);
+});

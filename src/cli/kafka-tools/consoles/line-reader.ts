@@ -1,5 +1,7 @@
 /** Records from lines, as `kafka-console-producer` divides them: headers, key and value. */
+
 import type { NewHeader } from '../../../../protocol/batch';
+import { JavaPattern } from '../../../text/regex/java-pattern';
 import { JavaError } from '../java/errors';
 
 export interface LineRecord {
@@ -29,6 +31,7 @@ export class LineReader {
   readonly #is: (key: Key) => boolean;
   readonly #nullMarker: string | undefined;
   #line = 0;
+  #headersSeparator: JavaPattern | null = null;
 
   /** @throws JavaError  for separators that could not be told apart */
   constructor(properties: ReadonlyMap<string, string>) {
@@ -79,7 +82,8 @@ export class LineReader {
 
   #headersOf(text: string): readonly NewHeader[] {
     const separator = this.#text('headers.key.separator')!;
-    return text.split(new RegExp(this.#text('headers.separator')!)).map((pair) => {
+    this.#headersSeparator ??= new JavaPattern(this.#text('headers.separator')!);
+    return this.#headersSeparator.split(text).map((pair) => {
       const at = pair.indexOf(separator);
       if (at < 0) {
         if (this.#is('ignore.error')) return { key: pair, value: null };

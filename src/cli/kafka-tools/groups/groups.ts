@@ -1,6 +1,8 @@
 /** `kafka-consumer-groups`: lists, describes, deletes and resets groups. */
+
 import type { Cluster } from '../../../client/cluster';
 import { deleteGroup } from '../../../client/groups';
+import { compilePattern } from '../../../text/regex/re2';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
 import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
 import { exclude, require, UsageError } from '../shell/options';
@@ -109,13 +111,12 @@ function checkExecution(given: GroupsGiven, terminal: Terminal): void {
 }
 
 async function validateRegex(pattern: string, terminal: Terminal): Promise<number> {
-  try {
-    new RegExp(pattern, 'u');
-    await terminal.print(`The regular expression \`${pattern}\` is valid.\n`);
-  } catch (error) {
-    const reason = (error as Error).message.replace(/^.*: /, '').toLowerCase();
-    await terminal.print(`The regular expression \`${pattern}\` is invalid: ${reason}.\n`);
-  }
+  // Subscriptions have RE2's syntax, not Java's.
+  const compiled = compilePattern(pattern);
+  const reason =
+    typeof compiled === 'string' ? compiled.replace(/^error parsing regexp: |: `.*`$/gs, '') : null;
+  const result = reason === null ? 'valid' : `invalid: ${reason}`;
+  await terminal.print(`The regular expression \`${pattern}\` is ${result}.\n`);
   return 0;
 }
 

@@ -1,5 +1,8 @@
 /** The options of `kafka-topics`, and the topics that they name. */
+
 import type { Cluster } from '../../../client/cluster';
+import { UnsupportedPatternError } from '../../../text/regex/java-parser';
+import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
 import { flag, type Given, text, whole } from '../shell/options';
 
@@ -56,10 +59,11 @@ export function patternOf(list: string | null): (name: string) => boolean {
     .replaceAll(' ', '')
     .replace(/^["']+|["']+$/g, '');
   try {
-    const pattern = new RegExp(`^(?:${source})$`);
-    return (name) => pattern.test(name);
-  } catch {
-    throw new JavaError('java.lang.RuntimeException', `${source} is an invalid regex.`);
+    const pattern = new JavaPattern(source);
+    return (name) => pattern.matches(name);
+  } catch (error) {
+    const reason = error instanceof UnsupportedPatternError ? ` Here, ${error.message}.` : '';
+    throw new JavaError('java.lang.RuntimeException', `${source} is an invalid regex.${reason}`);
   }
 }
 

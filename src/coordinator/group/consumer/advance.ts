@@ -5,7 +5,7 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
-import { compilePattern } from '../../pattern';
+import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
 import type { GroupTable } from '../group';
 import { membersWith } from '../modern/members';
@@ -121,6 +121,6 @@ function changePattern(
   if (typeof compiled !== 'string') return { hasChanged: true, isKnown: false, records };
   return new Refusal(
     ErrorCode.INVALID_REGULAR_EXPRESSION,
-    `RE2 does not take the expression ${after}: ${compiled}.`,
+    `Invalid regular expression ${after.slice(0, 200)}: ${compiled.slice(0, 400)}.`,
   );
 }

@@ -1,7 +1,6 @@
 /** Finds the topics that match the expressions of a group, beside its heartbeats. */
 import type { MachineRecord } from '../../../replicated/machine';
-import { Deadline } from '../../deadlines';
-import { compilePattern, type Pattern } from '../../pattern';
+import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
 import type { GroupTable } from '../group';
 import { hashOfTopics, sameNames } from '../modern/topics';
@@ -11,19 +10,18 @@ import type { ConsumerHeartbeat } from './types';
 
 /** The pause between two searches of one group. */
 const PAUSE_MS = 10_000;
-/** Names that are matched in one turn of the event loop; the rest follow in later turns. */
-const NAMES_MAX = 500;
 
 interface Search {
   readonly patterns: readonly {
     readonly text: string;
-    readonly pattern: Pattern;
     readonly topics: string[];
   }[];
   readonly names: readonly string[];
   readonly version: number;
   readonly timestampMs: number;
-  next: number;
+  /** Where the next turn continues. */
+  nextPattern: number;
+  nextName: number;
 }
 
 /**
@@ -53,14 +51,12 @@ export function matchPatterns(
   group.isMatching = true;
   group.matchedTopics = image.topicsByName;
   const search: Search = {
-    patterns: [...texts].flatMap((text) => {
-      const pattern = compilePattern(text);
-      return typeof pattern === 'string' ? [] : [{ text, pattern, topics: [] }];
-    }),
+    patterns: [...texts].map((text) => ({ text, topics: [] })),
     names: [...image.topicsByName.keys()].filter(seesTopic),
     version: image.endOffset,
     timestampMs: nowMs,
-    next: 0,
+    nextPattern: 0,
+    nextName: 0,
   };
   searchOn(table, group, search);
 }
@@ -73,20 +69,31 @@ function patternsOf(group: ConsumerGroup): ReadonlySet<string> {
 function searchOn(table: GroupTable, group: ConsumerGroup, search: Search): void {
   const { context } = table;
   const goOn = (): Step => {
-    const { names, patterns } = search;
-    const end = Math.min(names.length, search.next + NAMES_MAX);
-    for (const name of names.slice(search.next, end)) {
-      for (const { pattern, topics } of patterns) if (pattern.matches(name)) topics.push(name);
-    }
-    search.next = end;
-    if (end < names.length) {
+    const isCurrent = table.groups.get(group.groupId) === group;
+    if (isCurrent && !matchOn(group, search)) {
       searchOn(table, group, search);
       return nothingToWrite;
     }
     group.isMatching = false;
-    return table.groups.get(group.groupId) === group ? keep(table, group, search) : nothingToWrite;
+    return isCurrent ? keep(table, group, search) : nothingToWrite;
   };
-  context.deadlines.set(new Deadline(() => context.run(goOn)), 0);
+  context.deadlines.inOwnTurn(() => context.run(goOn));
+}
+
+/** Does the work of one turn. Returns whether the search is complete. */
+function matchOn(group: ConsumerGroup, search: Search): boolean {
+  const { names, patterns } = search;
+  const { text, topics } = patterns[search.nextPattern]!;
+  const pattern = compilePattern(text);
+  if (typeof pattern === 'string') {
+    // An older version, without the limit on size, has accepted it. Its members keep their topics.
+    for (const name of group.matches.get(text)?.topics ?? []) topics.push(name);
+  } else {
+    search.nextName = matchForOneTurn(pattern, names, search.nextName, (name) => topics.push(name));
+    if (search.nextName < names.length) return false;
+  }
+  search.nextName = 0;
+  return ++search.nextPattern === patterns.length;
 }
 
 /** Other topics than before begin a new epoch. */

@@ -14,11 +14,20 @@ test.each([
   ['RULE:^CN=(.*?),.*$/$12/', 'Alice2'],
   [String.raw`RULE:^CN=(.*?),.*$/a\/\$1/`, 'a/$1'],
   ['RULE:.*/x/', 'xx'],
+  [`RULE:^CN=(?<user>[^,]+),.*$/\${user}/`, 'Alice'],
+  [String.raw`RULE:(?i)^cn=(\p{Alnum}+),.*$/$1/`, 'Alice'],
   ['RULE:^UID=(.*)$/$1/', null],
 ])('%s', (rules, expected) => {
   expect(parsePrincipalRules(rules)(name)).toBe(expected);
 });
 
-test.each(['default', 'RULE:^CN=(.*)$', 'RULE:a/b/X', 'RULE:(/b/'])('refuses %s', (rules) => {
+test.each([
+  'default',
+  'RULE:^CN=(.*)$',
+  'RULE:a/b/X',
+  'RULE:(/b/',
+  'RULE:CN=.*/$1/',
+  String.raw`RULE:\X+/a/`,
+])('refuses %s', (rules) => {
   expect(() => parsePrincipalRules(rules)).toThrow();
 });
