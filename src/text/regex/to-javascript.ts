@@ -58,7 +58,8 @@ export function toJavaScript({ root }: ParsedPattern): Translation {
 
   const emitRepeat = (node: RegexNode & { kind: 'repeat' }, scope: Scope): string => {
     const { body, isLazy, max, min } = node;
-    if (scope.isInLookbehind && body.kind !== 'set' && max !== 1) throw unsupported('a repeated group in a lookbehind');
+    if (scope.isInLookbehind && body.kind !== 'set' && max !== 1)
+      throw unsupported('a repeated group in a lookbehind');
     // JavaScript backtracks into an iteration that matched nothing; Java accepts it and leaves the loop.
     const [shortest, longest] = lengthsOf(body);
     if (max > 1 && shortest === 0 && mayPreferEmpty(body))

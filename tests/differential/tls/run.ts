@@ -15,7 +15,8 @@ import {
   IncrementalAlterConfigsResponse,
 } from '../../../protocol';
 import { certificatePath, certificateText } from '../../support/certificates';
-import { freePorts } from '../../support/ports';
+import { canConnect, freePorts } from '../../support/ports';
+import { waitUntil } from '../../support/wait';
 import { type Broker, startKafka, startOurs } from '../peer';
 import { sendOnce, servedCertificate } from './client';
 
@@ -86,6 +87,9 @@ function configOf(ports: ReadonlyMap<string, number>): readonly string[] {
     ),
   ];
 }
+
+/** Kafka opens its listeners one after the other. */
+const untilListening = (port: number) => waitUntil(`port ${port} to open`, () => canConnect(port));
 
 async function principalAt(port: number, client: string): Promise<string> {
   const own = certificateText(client);
@@ -164,6 +168,7 @@ async function observeAltering(
   while ((await servedCertificate(port)) === first && Date.now() < deadlineMs);
   await observeState('after altering');
   await broker.restart();
+  await untilListening(port);
   await observeState('after a restart');
 }
 
@@ -178,6 +183,7 @@ async function observeBroker(
   const broker = await start(configOf(ports));
   try {
     for (const [name, port] of ports) {
+      await untilListening(port);
       if (listeners[name]!['client.auth'] !== 'required')
         observe(`certificate of ${name}`, await servedCertificate(port));
       else {

@@ -57,15 +57,25 @@ test('a pattern that would backtrack is matched in linear time, and a large one 
 test('a pattern that needs several turns finds all ids', async () => {
   const ids = [1, 2, 3].map((number) => `${'x'.repeat(1_000)}${number}`);
   for (const id of ids) await new TransactionalWriter(broker, id).init();
-  expect(await list(2, { transactionalIdPattern: 'x{1000}[13]' })).toEqual([0, `${ids[0]} Empty`, `${ids[2]} Empty`]);
+  expect(await list(2, { transactionalIdPattern: 'x{1000}[13]' })).toEqual([
+    0,
+    `${ids[0]} Empty`,
+    `${ids[2]} Empty`,
+  ]);
 });
 
 test('the cost of a pattern does not reveal ids that the client may not describe', async () => {
-  const { asAlice, asBob, broker: secured } = await startWithAuthorizer({ 'transaction.state.log.num.partitions': '1' });
+  const {
+    asAlice,
+    asBob,
+    broker: secured,
+  } = await startWithAuthorizer({ 'transaction.state.log.num.partitions': '1' });
   const transactionalId = 'x'.repeat(3_000);
   await asBob(10, 3, { key: transactionalId, keyType: 1 });
   await elapse(secured.world, 1_000);
-  expect(await asBob(22, 1, { transactionalId, transactionTimeoutMs: 60_000 })).toMatchObject({ errorCode: 0 });
+  expect(await asBob(22, 1, { transactionalId, transactionTimeoutMs: 60_000 })).toMatchObject({
+    errorCode: 0,
+  });
   const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'x{1000}' };
   expect(await asBob(66, 2, request)).toMatchObject({ errorCode: 128 });
   expect(await asAlice(66, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
