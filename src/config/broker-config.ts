@@ -117,7 +117,7 @@ export const brokerKeys: ReadonlyMap<string, ConfigKey> = new Map(
 export const DEFAULT_ADMIN_PORT = '9644';
 
 /** Values for a start without a file. */
-const shippedValues: ReadonlyMap<string, string> = new Map([
+export const shippedValues: ReadonlyMap<string, string> = new Map([
   ...sampleValues,
   ['node.id', '1'],
   ['log.dirs', './data'],

@@ -7,7 +7,7 @@ interface ClientMetricsKey extends ConfigKey {
   readonly documentation: string;
 }
 
-const keys: readonly ClientMetricsKey[] = [
+export const clientMetricsKeys: readonly ClientMetricsKey[] = [
   {
     name: 'interval.ms',
     type: 'INT',
@@ -35,7 +35,9 @@ const keys: readonly ClientMetricsKey[] = [
   },
 ];
 
-const keyByName: ReadonlyMap<string, ClientMetricsKey> = new Map(keys.map((key) => [key.name, key]));
+const keyByName: ReadonlyMap<string, ClientMetricsKey> = new Map(
+  clientMetricsKeys.map((key) => [key.name, key]),
+);
 
 const matchable: readonly string[] = [
   'client_instance_id',
@@ -95,7 +97,7 @@ export function describeClientMetrics(
   overrides: ReadonlyMap<string, string>,
   withDocumentation: boolean,
 ): readonly ConfigEntry[] {
-  return keys.map((key) => {
+  return clientMetricsKeys.map((key) => {
     const own = overrides.get(key.name);
     const value = shownValue(key, own ?? key.defaultValue!);
     const source = own === undefined ? ConfigSource.default : ConfigSource.clientMetrics;

@@ -16,11 +16,13 @@ export interface Scrape {
   readonly types: ReadonlyMap<string, string>;
 }
 
-export function scrape(...brokers: readonly RunningBroker[]): Scrape {
+export const scrape = (...brokers: readonly RunningBroker[]): Scrape => readScrape(scrapeText(...brokers));
+
+export function scrapeText(...brokers: readonly RunningBroker[]): string {
   const watch = new ProcessWatch();
   const text = [...metrics({ brokers: () => brokers, process: watch }).body].join('');
   watch.stop();
-  return readScrape(text);
+  return text;
 }
 
 export function readScrape(text: string): Scrape {
