@@ -199,7 +199,7 @@ max.group.memory.bytes Memory limit for groups, their members and their offsets;
 max.incremental.fetch.session.cache.slots Most fetch sessions that are remembered.
 max.incremental.fetch.session.partitions Most partitions that all remembered fetch sessions have together.
 max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 15% of the heap limit.
-max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 10% of the heap limit.
+max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 15% of the heap limit.
 max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 25% of the heap limit.
 max.request.partition.size.limit Most partitions that one answer about topic partitions lists.
 max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: 2.5% of the heap limit.

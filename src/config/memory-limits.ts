@@ -7,7 +7,7 @@ const HEAP_SHARES = {
   'max.topic.memory.bytes': 0.25,
   'max.metadata.memory.bytes': 0.15,
   'max.group.memory.bytes': 0.15,
-  'max.producer.memory.bytes': 0.1,
+  'max.producer.memory.bytes': 0.15,
   'max.transaction.memory.bytes': 0.05,
   'max.share.state.memory.bytes': 0.025,
   'max.share.session.memory.bytes': 0.025,

@@ -5,7 +5,7 @@ import type { GroupShard } from './shard';
 
 /** Near the limit, each shard measures so much of its groups at a time, at a rate that costs little CPU time. */
 const REFRESH_BYTES = 256 * 1024;
-const REFRESH_BYTES_PER_MS = 50_000;
+const REFRESH_BYTES_PER_MS = 10_000;
 
 type Shards = Iterable<{ readonly runtime: { readonly machine: GroupShard } }>;
 
@@ -24,11 +24,10 @@ export class GroupMemory {
   /** See `MemoryLimit.check`. */
   check(addedBytes: number, mayUseReserve: boolean): string | null {
     if (addedBytes <= 0 || this.#usedBytes() + addedBytes <= this.#limit.bytes / 2) return null;
-    const nowMs = this.#clock.nowMs();
-    if (nowMs >= this.#nextRefreshMs) {
+    if (this.#clock.nowMs() >= this.#nextRefreshMs) {
       let measuredBytes = 0;
       for (const { runtime } of this.#shards) measuredBytes += runtime.machine.sizes.refresh(REFRESH_BYTES);
-      this.#nextRefreshMs = nowMs + measuredBytes / REFRESH_BYTES_PER_MS;
+      this.#nextRefreshMs = this.#clock.nowMs() + measuredBytes / REFRESH_BYTES_PER_MS;
     }
     return this.#limit.check(this.#usedBytes(), addedBytes, mayUseReserve);
   }

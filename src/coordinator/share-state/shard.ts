@@ -34,7 +34,7 @@ export const keyOf = ({ groupId, partition, topicId }: SharePlace): string =>
 export const BATCH_BYTES = 80;
 
 /** An estimate of the memory of a state without its batches. The group id is in the state and in its key. */
-export const stateBytes = ({ groupId }: SharePlace): number => 600 + 4 * groupId.length;
+export const stateBytes = ({ groupId }: SharePlace): number => 800 + 4 * groupId.length;
 
 const bytesOf = (state: KeptState | undefined): number =>
   state === undefined ? 0 : stateBytes(state.place) + BATCH_BYTES * state.batches.length;

@@ -3,7 +3,7 @@ import { MemoryLimit, type MemoryLimitOptions } from '../../config/memory-limits
 import type { MonotonicClock } from '../../host/host';
 
 /** One producer in one partition, with its last five batches. */
-export const PRODUCER_BYTES = 600;
+export const PRODUCER_BYTES = 1_000;
 export const ABORTED_TRANSACTION_BYTES = 80;
 /** Measuring visits every partition. In between, admitted growth is added, and replicated growth is missed. */
 const MEASURE_INTERVAL_MS = 1_000;

@@ -93,15 +93,15 @@ beforeEach(async () => {
 });
 
 test('a default is a share of the heap limit, and the message names the setting', () => {
-  const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 1_000 };
+  const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 400 };
   const lines: string[] = [];
-  const limit = new MemoryLimit('max.producer.memory.bytes', {
+  const limit = new MemoryLimit('max.topic.memory.bytes', {
     config: defaultBrokerConfig(),
     host,
     logger: { warn: (line) => lines.push(line) },
   });
   const message =
-    'Memory limit reached: max.producer.memory.bytes is 100, about 90 bytes are in use, and the request needs 11 more.';
+    'Memory limit reached: max.topic.memory.bytes is 100, about 90 bytes are in use, and the request needs 11 more.';
   expect([limit.check(90, 10), limit.check(90, 11), limit.check(90, 35, true), limit.check(500, 0)]).toEqual([
     null,
     message,
@@ -137,7 +137,7 @@ test.each<[string, string, number, number, (id: string, at: number) => Promise<n
         protocols: [{ name: 'n', metadata: Buffer.alloc(1_000) }],
       }),
   ],
-  ['producers', 'producer', 3_000, POLICY_VIOLATION, (_id, at) => produce(at, 0)],
+  ['producers', 'producer', 5_000, POLICY_VIOLATION, (_id, at) => produce(at, 0)],
   ['transactional ids', 'transaction', 3_000, POLICY_VIOLATION, initProducer],
   [
     'share partitions',
