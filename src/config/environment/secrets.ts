@@ -40,15 +40,19 @@ const tlsListeners = (settings: ReadonlyMap<string, string>): readonly string[] 
 
 /** Names of the listeners whose protocol matches. */
 export function listenersWith(settings: ReadonlyMap<string, string>, protocol: RegExp): readonly string[] {
+  return listElements(settings.get('listeners') ?? '')
+    .map((listener) => listener.replace(/:.*/, ''))
+    .filter((name) => protocol.test(protocolOfListener(settings, name)));
+}
+
+export function protocolOfListener(settings: ReadonlyMap<string, string>, listener: string): string {
   const protocols = new Map(
     listElements(settings.get('listener.security.protocol.map') ?? '').map((pair) => {
       const [name = '', protocol = ''] = pair.split(':').map((part) => part.trim());
       return [name, protocol];
     }),
   );
-  return listElements(settings.get('listeners') ?? '')
-    .map((listener) => listener.replace(/:.*/, ''))
-    .filter((name) => protocol.test(protocols.get(name) ?? name));
+  return protocols.get(listener) ?? listener;
 }
 
 const textOf = (bytes: Uint8Array | null): string =>
@@ -85,8 +89,9 @@ export function addMountedCertificates(
   const add = (setting: string, value: string, variable: string): void => {
     if (!found.settings.has(setting)) addSetting(found, setting, value, variable);
   };
+  const placesOf = (name: string) => [mounted, IMAGE_FOLDER].map((folder) => `${folder}/certs/${name}`);
   const pathOf = (name: string): string => {
-    const paths = [mounted, IMAGE_FOLDER].map((folder) => `${folder}/certs/${name}`);
+    const paths = placesOf(name);
     const path = paths.find((one) => file(one) !== null);
     if (path === undefined)
       problems.push(`Listener ${listeners[0]} has TLS, and there is no file ${paths.join(' or ')}`);
@@ -104,10 +109,15 @@ export function addMountedCertificates(
       add('ssl.keystore.certificate.chain', textOf(file(pathOf('kafka.keystore.pem'))), 'KAFKA_TLS_TYPE');
     } else add('ssl.keystore.location', pathOf('kafka.keystore.jks'), 'KAFKA_TLS_TYPE');
   }
-  if (found.settings.get('ssl.client.auth') !== 'none' && !found.settings.has('ssl.truststore.location')) {
+  if (!found.settings.has('ssl.truststore.location')) {
+    const name = `kafka.truststore.${isText ? 'pem' : 'jks'}`;
+    const named = variables.get('KAFKA_TLS_TRUSTSTORE_FILE') ?? '';
+    // Without client certificates it is optional, but brokers still verify each other with it.
     const trusted =
-      variables.get('KAFKA_TLS_TRUSTSTORE_FILE') || pathOf(`kafka.truststore.${isText ? 'pem' : 'jks'}`);
-    add('ssl.truststore.location', trusted, 'KAFKA_TLS_TRUSTSTORE_FILE');
+      found.settings.get('ssl.client.auth') === 'none'
+        ? [named, ...placesOf(name)].find((path) => path !== '' && file(path) !== null)
+        : named || pathOf(name);
+    add('ssl.truststore.location', trusted ?? '', 'KAFKA_TLS_TRUSTSTORE_FILE');
   }
   const password = valueOrFile(sources, 'KAFKA_CERTIFICATE_PASSWORD', problems);
   const ofStores = isText ? [] : ['ssl.keystore.password', 'ssl.truststore.password'];

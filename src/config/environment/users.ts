@@ -2,7 +2,7 @@
 import { firstUserText } from '../first-users';
 import { javaProperty } from '../java-options';
 import { listElements } from '../keys';
-import { IMAGE_FOLDER, listenersWith, valueOrFile } from './secrets';
+import { IMAGE_FOLDER, listenersWith, protocolOfListener, valueOrFile } from './secrets';
 import { addSetting, type ContainerSources, type NamedSettings } from './variables';
 
 export const LOGIN_FILE = 'java.security.auth.login.config';
@@ -39,7 +39,12 @@ export function addUsers(
 ): void {
   const { settings } = found;
   const listeners = listenersWith(settings, /^SASL_/);
-  if (listeners.length === 0) return;
+  const ofControllers = listElements(settings.get('controller.listener.names') ?? '');
+  // A node with only the broker role logs in to a controller listener that it does not have itself.
+  const dialled = ofControllers.filter(
+    (name) => !listeners.includes(name) && protocolOfListener(settings, name).startsWith('SASL_'),
+  );
+  if (listeners.length + dialled.length === 0) return;
   const add = (setting: string, value: string, variable: string): void => {
     if (!settings.has(setting)) addSetting(found, setting, value, variable);
   };
@@ -52,34 +57,43 @@ export function addUsers(
   const files = [mounted, IMAGE_FOLDER].map((folder) => `${folder}/kafka_jaas.conf`);
   const file = loginFileOf(sources) || files.find((path) => sources.file(path) !== null);
   if (file !== undefined) add(LOGIN_FILE, file, 'KAFKA_OPTS');
-  const ofControllers = listElements(settings.get('controller.listener.names') ?? '');
-  for (const listener of listeners) {
+  const ofBrokers = interBrokerListener(settings);
+  for (const listener of [...listeners, ...(controllers.users.length > 0 ? dialled : [])]) {
     const own = `listener.name.${listener.toLowerCase()}`;
     const isOfControllers = ofControllers.includes(listener);
-    if (isOfControllers) {
-      const variable = 'KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL';
-      const mechanism = settings.get('sasl.mechanism.controller.protocol') ?? '';
-      add(`${own}.sasl.enabled.mechanisms`, mechanism, variable);
-    }
+    const role = isOfControllers ? 'controller' : 'inter.broker';
+    const mechanism = settings.get(`sasl.mechanism.${role}.protocol`)?.trim() ?? '';
+    if (isOfControllers)
+      add(`${own}.sasl.enabled.mechanisms`, mechanism, 'KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL');
+    if (file !== undefined) continue;
+    const logins = isOfControllers ? controllers : listener.toUpperCase() === ofBrokers ? brokers : null;
+    const login = logins?.users[0];
+    if (login !== undefined && isScram(mechanism))
+      add(`${own}.${mechanism.toLowerCase()}.sasl.jaas.config`, scramModule(login), logins!.variables[0]);
     const enabled =
       settings.get(`${own}.sasl.enabled.mechanisms`) ?? settings.get('sasl.enabled.mechanisms')!;
     const key = `${own}.plain.sasl.jaas.config`;
-    if (file !== undefined || settings.has(key) || !listElements(enabled).includes('PLAIN')) continue;
-    const isOfBrokers = listener === (settings.get('inter.broker.listener.name') ?? 'INTERNAL');
-    const logins = isOfControllers ? controllers : isOfBrokers ? brokers : null;
+    if (settings.has(key) || !listElements(enabled).includes('PLAIN')) continue;
     const users = [...(isOfControllers ? [] : clients.users), ...(logins?.users ?? [])];
     const { variables } = isOfControllers ? controllers : clients;
-    if (users.length > 0) add(key, plainModule(users, logins?.users[0]), variables[0]);
+    if (users.length > 0) add(key, plainModule(users, login), variables[0]);
     else problems.push(`Listener ${listener} has SASL and no users: set ${variables.join(' and ')}`);
   }
   const first = listElements(settings.get('sasl.enabled.mechanisms')!)
-    .filter((name) => name === 'SCRAM-SHA-256' || name === 'SCRAM-SHA-512')
+    .filter(isScram)
     .flatMap((mechanism) =>
       [...clients.users, ...brokers.users].map((user) =>
         firstUserText({ ...user, mechanism, iterations: null, salt: null }),
       ),
     );
   add('initial.scram.users', first.join(';'), clients.variables[0]);
+}
+
+const isScram = (name: string) => name === 'SCRAM-SHA-256' || name === 'SCRAM-SHA-512';
+
+function interBrokerListener(settings: ReadonlyMap<string, string>): string {
+  const name = settings.get('inter.broker.listener.name') ?? settings.get('security.inter.broker.protocol');
+  return name?.trim().toUpperCase() ?? 'INTERNAL';
 }
 
 interface Users {
@@ -105,12 +119,18 @@ function usersIn(pairs: readonly Users['variables'][], sources: ContainerSources
   return { users: [], variables: pairs.at(-1)! };
 }
 
+const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+const loginOptions = ({ name, password }: User): string =>
+  `username=${quoted(name)} password=${quoted(password)}`;
+
 /** The value of `sasl.jaas.config`. @param login  With which this broker logs in to others. */
 function plainModule(users: readonly User[], login: User | undefined): string {
-  const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
-  const words = [
-    ...(login === undefined ? [] : [`username=${quoted(login.name)} password=${quoted(login.password)}`]),
+  const options = [
+    ...(login === undefined ? [] : [loginOptions(login)]),
     ...users.map(({ name, password }) => `user_${name}=${quoted(password)}`),
   ];
-  return `org.apache.kafka.common.security.plain.PlainLoginModule required ${words.join(' ')};`;
+  return `org.apache.kafka.common.security.plain.PlainLoginModule required ${options.join(' ')};`;
 }
+
+const scramModule = (login: User): string =>
+  `org.apache.kafka.common.security.scram.ScramLoginModule required ${loginOptions(login)};`;
