@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
 import { type BrokerConfig, defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { checkTls } from '../../../../src/host/node/secure-server';
 import { readTlsSettings } from '../../../../src/security/tls/settings';
@@ -88,8 +89,14 @@ protocol: ssl.enabled.protocols=TLSv1.2,SSLv3: expected some of TLSv1, TLSv1.1, 
   expect(() => config({ 'listener.name.ssl.ssl.client.auth': 'yes' })).toThrow('required, requested, none');
 });
 
-test('a certificate signed with SHA-1 is rejected with its file and the remedy', () => {
-  expect(refused({ 'ssl.keystore.location': certificatePath('chain/sha1') })).toMatch(
-    /^ssl\.keystore\.location=.*sha1\.pem: .*signed with SHA-1.*reissued with SHA-256$/,
-  );
+// OpenSSL 3.0 rejects such a certificate; 3.5 serves it, as Kafka does.
+test('a certificate signed with SHA-1 is served, or rejected with its file and the remedy if OpenSSL rejects it', () => {
+  const pem = certificateText('chain/sha1');
+  let expected = /^taken$/;
+  try {
+    createSecureContext({ key: pem, cert: pem });
+  } catch {
+    expected = /^ssl\.keystore\.location=.*sha1\.pem: .*signed with SHA-1.*reissued with SHA-256$/;
+  }
+  expect(refused({ 'ssl.keystore.location': certificatePath('chain/sha1') })).toMatch(expected);
 });
