@@ -13,6 +13,8 @@ export interface Pattern {
 }
 
 export const PATTERN_LENGTH_MAX = 16_384;
+/** Translating takes longer than parsing RE2's syntax. */
+const JAVA_PATTERN_LENGTH_MAX = 4_096;
 export const PATTERN_SIZE_MAX = 10_000;
 /** The work of one turn of the event loop, in steps. Real patterns need a small part of their bound. */
 const TURN_STEPS = 1_000_000;
@@ -68,6 +70,8 @@ export function compilePattern(expression: string): Pattern | string {
 
 /** The same for Java's syntax, as far as RE2 can express it. */
 export function compileJavaPattern(expression: string): Pattern | string {
+  if (expression.length > JAVA_PATTERN_LENGTH_MAX)
+    return `it is longer than ${JAVA_PATTERN_LENGTH_MAX} characters`;
   try {
     return compilePattern(toRe2(parseJavaPattern(expression)));
   } catch (error) {

@@ -31,5 +31,6 @@ test('a turn matches fewer texts the more each one may cost', () => {
 test("Java's syntax is translated, except for what needs backtracking", () => {
   const pattern = compileJavaPattern('\\p{Alpha}+[\\d&&[^0]]') as Pattern;
   expect(['ab1', 'ab0'].map(pattern.matches)).toEqual([true, false]);
+  expect(compileJavaPattern('.'.repeat(50_000))).toBe('it is longer than 4096 characters');
   expect(compileJavaPattern('(?!a).*')).toBe('a lookahead or lookbehind is not supported');
 });
