@@ -1,9 +1,9 @@
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
 import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
+import { delayed, unlessFatal } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { withoutRepeats } from './repeated-partitions';
-import { resolveWith } from './resolve-with';
 import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
 import {
   type JoinedBatches,
@@ -53,9 +53,12 @@ export const produce: Handler<ProduceRequest, Response> = {
       return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     if (acks !== -1 && acks !== 0 && acks !== 1) return refuse(ErrorCode.INVALID_REQUIRED_ACKS);
     if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES).run();
-    const appended = new Promise<Handled<Response>>((resolve) => {
-      joinBatches(request, batches, context, (joined) =>
-        resolveWith(resolve, () => new Produce(request, acks, context, joined).run()),
+    const appended = delayed<Handled<Response>>((respond) => {
+      joinBatches(
+        request,
+        batches,
+        context,
+        respond((joined) => new Produce(request, acks, context, joined).run()),
       );
     });
     return {
@@ -147,7 +150,7 @@ class Produce {
     } catch (error) {
       // A later call comes from a commit, which has other requests to complete.
       if (this.#resolve === null) throw error;
-      this.#resolve(Promise.reject(error));
+      this.#resolve(Promise.reject(unlessFatal(error)));
     }
   }
 

@@ -2,6 +2,7 @@ import { asOffset, ErrorCode, type FetchRequest, type FetchResponse, type InputO
 import type { TopicImage } from '../metadata/types';
 import type { FetchOutcome, Isolation, ParkedFetch, Partition } from '../partition/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { unlessFatal } from './delayed';
 import type {
   AnsweredPartition,
   AskedPartition,
@@ -248,6 +249,13 @@ class Fetch {
       if (!isLooping) loop();
     };
     const loop = (): void => {
+      try {
+        readParts();
+      } catch (error) {
+        this.#fail(error);
+      }
+    };
+    const readParts = (): void => {
       isLooping = true;
       while (!isWaiting && next < this.#parts.length) {
         const part = this.#parts[next++]!;
@@ -351,10 +359,14 @@ class Fetch {
       this.#response = response;
       this.#fulfil?.(response);
     } catch (error) {
-      // A later call comes from a timer or a commit, which has other requests to complete.
-      if (this.#fulfil === null) throw error;
-      this.#fulfil(Promise.reject(error));
+      this.#fail(error);
     }
+  }
+
+  #fail(error: unknown): void {
+    // A later call comes from a timer, a read or a commit, which has other requests to complete.
+    if (this.#fulfil === null) throw error;
+    this.#fulfil(Promise.reject(unlessFatal(error)));
   }
 
   #quotaSizeBytes(): number {

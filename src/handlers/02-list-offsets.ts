@@ -6,6 +6,7 @@ import {
   type ListOffsetsResponse,
 } from '../../protocol';
 import type { Isolation, OffsetOutcome, Partition } from '../partition/types';
+import { delayed, type Protect } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -57,6 +58,8 @@ class ListOffsets {
   readonly #repeated: ReadonlySet<string>;
   #pending = 1;
   #fulfil: (() => void) | null = null;
+  /** Until `run` returns, an exception reaches the dispatcher. */
+  #protect: Protect = (step) => step;
 
   constructor(request: ListOffsetsRequest, context: RequestContext) {
     this.#request = request;
@@ -74,8 +77,9 @@ class ListOffsets {
     const response: Response = { topics };
     if (--this.#pending === 0) return { response };
     return {
-      response: new Promise((fulfil) => {
-        this.#fulfil = () => fulfil(response);
+      response: delayed((respond, protect) => {
+        this.#fulfil = respond(() => response);
+        this.#protect = protect;
       }),
     };
   }
@@ -91,10 +95,12 @@ class ListOffsets {
       return;
     }
     this.#pending++;
-    partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) => {
-      into[at] = this.#answer(partitionIndex, outcome);
-      if (--this.#pending === 0) this.#fulfil?.();
-    });
+    partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) =>
+      this.#protect(() => {
+        into[at] = this.#answer(partitionIndex, outcome);
+        if (--this.#pending === 0) this.#fulfil?.();
+      })(),
+    );
   }
 
   #refusal(

@@ -8,6 +8,7 @@ import {
 import { automaticTopic } from '../metadata/internal-topics';
 import type { CreatedTopic, TopicImage } from '../metadata/types';
 import { clusterOperations, topicOperations } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { mutationOrigin } from './quota-client';
 import { reachableBrokers, topicNameProblem } from './topics';
@@ -54,8 +55,12 @@ export const metadata: Handler<MetadataRequest, Response> = {
     const missing = asked.filter((topic) => mayBeCreated(topic, request, context));
     if (missing.length === 0) return { response: answerAsked(asked, request, context, new Map()) };
     return {
-      response: new Promise((fulfil) => {
-        create(missing, context, (failures) => fulfil(answerAsked(asked, request, context, failures)));
+      response: delayed((respond) => {
+        create(
+          missing,
+          context,
+          respond((failures) => answerAsked(asked, request, context, failures)),
+        );
       }),
     };
   },

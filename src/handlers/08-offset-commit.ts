@@ -5,6 +5,7 @@ import {
   type OffsetCommitResponse,
   saturate,
 } from '../../protocol';
+import { delayed } from './delayed';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { findTopic, topicMissing } from './topics';
@@ -32,15 +33,15 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         context.broker.groups.commitOffsets(
           { groupId, generationId, memberId, groupInstanceId, retentionTimeMs, canMissGroup, topics },
-          (committed) => {
+          respond((committed) => {
             const codes: ErrorCode[] = [];
             for (const { partitions } of committed.topics)
               for (const one of partitions) codes.push(one.errorCode);
-            fulfil(answer(sorted, codes, context));
-          },
+            return answer(sorted, codes, context);
+          }),
         );
       }),
     };

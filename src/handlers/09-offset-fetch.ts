@@ -6,6 +6,7 @@ import {
   zeroUuid,
 } from '../../protocol';
 import type { FetchedOffsets } from '../coordinator/group/types';
+import { delayed, type Protect } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof OffsetFetchResponse>;
@@ -42,13 +43,13 @@ export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
     const answers: GroupResponse[] = new Array(groups.length);
     if (groups.length === 0) return { response: answer(answers, context) };
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond, protect) => {
         let missing = groups.length;
+        const finish = respond(() => answer(answers, context));
         groups.forEach((group, at) => {
-          fetchGroup(group, request.requireStable, context, (fetched) => {
+          fetchGroup(group, request.requireStable, context, protect, (fetched) => {
             answers[at] = fetched;
-            missing--;
-            if (missing === 0) fulfil(answer(answers, context));
+            if (--missing === 0) finish();
           });
         });
       }),
@@ -71,16 +72,20 @@ function fetchGroup(
   group: AskedGroup,
   requireStable: boolean,
   context: RequestContext,
+  protect: Protect,
   done: (answer: GroupResponse) => void,
 ): void {
   const { groupId, memberId, memberEpoch } = group;
   const named = group.topics === null ? null : group.topics.map((topic) => nameOf(topic, context));
   const topics = named?.filter(isNamed) ?? null;
-  context.broker.groups.fetchOffsets({ groupId, memberId, memberEpoch, requireStable, topics }, (fetched) => {
-    if (fetched.errorCode !== ErrorCode.NONE) done(failed(group, fetched.errorCode, context));
-    else if (named === null) done({ groupId, topics: withIds(fetched.topics, context) });
-    else done({ groupId, topics: merge(named, fetched.topics) });
-  });
+  context.broker.groups.fetchOffsets(
+    { groupId, memberId, memberEpoch, requireStable, topics },
+    protect((fetched) => {
+      if (fetched.errorCode !== ErrorCode.NONE) done(failed(group, fetched.errorCode, context));
+      else if (named === null) done({ groupId, topics: withIds(fetched.topics, context) });
+      else done({ groupId, topics: merge(named, fetched.topics) });
+    }),
+  );
 }
 
 /** `name` is null if no topic has this id. */

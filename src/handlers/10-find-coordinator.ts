@@ -9,6 +9,7 @@ import {
   SHARE_STATE_TOPIC_NAME,
   TRANSACTION_STATE_TOPIC_NAME,
 } from '../metadata/internal-topics';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 
@@ -57,8 +58,12 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
         : coordinatorOf(key, topicName, context);
     if (keys.length === 0) return { response: answer(keys, find, context) };
     return {
-      response: new Promise((fulfil) => {
-        whenInternalTopic(topicName, context.broker, () => fulfil(answer(keys, find, context)));
+      response: delayed((respond) => {
+        whenInternalTopic(
+          topicName,
+          context.broker,
+          respond(() => answer(keys, find, context)),
+        );
       }),
     };
   },

@@ -1,6 +1,7 @@
 import type { InputOf, JoinGroupRequest, JoinGroupResponse } from '../../protocol';
 import type { JoinedGroup } from '../coordinator/group/classic/types';
 import type { ParkedRequest } from '../coordinator/group/types';
+import { delayed } from './delayed';
 import { groupClient } from './groups';
 import type { Handler, RequestContext } from './handler';
 
@@ -19,7 +20,7 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
   handle(request, context) {
     const { apiVersion } = context.header;
     let parked: ParkedRequest | null = null;
-    const response = new Promise<Response>((fulfil) => {
+    const response = delayed<Response>((respond) => {
       parked = context.broker.groups.classic.join(
         {
           ...groupClient(context),
@@ -34,7 +35,7 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
           canSkipAssignment: apiVersion >= 9,
           reason: request.reason,
         },
-        (answer) => fulfil(responseOf(answer, context)),
+        respond((answer) => responseOf(answer, context)),
       );
     });
     return { response, cancelled: () => parked?.cancel() };

@@ -1,4 +1,5 @@
 import type { HeartbeatRequest, HeartbeatResponse, InputOf } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof HeartbeatResponse>;
@@ -13,9 +14,10 @@ type Response = InputOf<typeof HeartbeatResponse>;
 export const heartbeat: Handler<HeartbeatRequest, Response> = {
   apiKey: 12,
   handle: ({ groupId, generationId, memberId, groupInstanceId }, { broker }) => ({
-    response: new Promise((fulfil) => {
-      broker.groups.classic.heartbeat({ groupId, generationId, memberId, groupInstanceId }, (errorCode) =>
-        fulfil({ errorCode }),
+    response: delayed((respond) => {
+      broker.groups.classic.heartbeat(
+        { groupId, generationId, memberId, groupInstanceId },
+        respond((errorCode) => ({ errorCode })),
       );
     }),
   }),

@@ -1,5 +1,6 @@
 import { ErrorCode, type InputOf, type LeaveGroupRequest, type LeaveGroupResponse } from '../../protocol';
 import type { LeaveGroup } from '../coordinator/group/classic/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof LeaveGroupResponse>;
@@ -16,13 +17,13 @@ export const leaveGroup: Handler<LeaveGroupRequest, Response> = {
   handle(request, { broker, header }) {
     const isSingle = header.apiVersion < 3;
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         broker.groups.classic.leave(
           { groupId: request.groupId, members: isSingle ? [onlyMember(request)] : request.members },
-          ({ errorCode, members }) => {
-            if (!isSingle) fulfil({ errorCode, members });
-            else fulfil({ errorCode: errorCode === ErrorCode.NONE ? members[0]!.errorCode : errorCode });
-          },
+          respond(({ errorCode, members }) => {
+            if (!isSingle) return { errorCode, members };
+            return { errorCode: errorCode === ErrorCode.NONE ? members[0]!.errorCode : errorCode };
+          }),
         );
       }),
     };

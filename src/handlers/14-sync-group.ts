@@ -1,5 +1,6 @@
 import { ErrorCode, type InputOf, type SyncGroupRequest, type SyncGroupResponse } from '../../protocol';
 import type { ParkedRequest } from '../coordinator/group/types';
+import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof SyncGroupResponse>;
@@ -22,10 +23,10 @@ export const syncGroup: Handler<SyncGroupRequest, Response> = {
       return { response: syncGroup.refuse(request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, context) };
     }
     let parked: ParkedRequest | null = null;
-    const response = new Promise<Response>((fulfil) => {
+    const response = delayed<Response>((respond) => {
       parked = context.broker.groups.classic.sync(
         { groupId, generationId, memberId, groupInstanceId, protocolType, protocolName, assignments },
-        fulfil,
+        respond(asIs),
       );
     });
     return { response, cancelled: () => parked?.cancel() };

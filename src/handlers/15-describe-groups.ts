@@ -6,6 +6,7 @@ import {
 } from '../../protocol';
 import type { DescribedGroup } from '../coordinator/group/classic/types';
 import { groupOperations } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof DescribeGroupsResponse>;
@@ -24,12 +25,13 @@ export const describeGroups: Handler<DescribeGroupsRequest, Response> = {
   handle(request, context) {
     const { groups, includeAuthorizedOperations } = request;
     return {
-      response: new Promise((fulfil) => {
-        context.broker.groups.classic.describe(groups, (described) => {
-          fulfil({
+      response: delayed((respond) => {
+        context.broker.groups.classic.describe(
+          groups,
+          respond((described) => ({
             groups: described.map((group) => responseOf(group, includeAuthorizedOperations, context)),
-          });
-        });
+          })),
+        );
       }),
     };
   },

@@ -1,4 +1,5 @@
 import type { InputOf, ListGroupsRequest, ListGroupsResponse } from '../../protocol';
+import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof ListGroupsResponse>;
@@ -12,10 +13,10 @@ type Response = InputOf<typeof ListGroupsResponse>;
 export const listGroups: Handler<ListGroupsRequest, Response> = {
   apiKey: 16,
   handle: ({ statesFilter, typesFilter }, { broker }) => ({
-    response: new Promise((fulfil) => {
+    response: delayed((respond) => {
       // As in Kafka, spaces around states are ignored, but not around types.
       const states = statesFilter.map((state) => state.trim());
-      broker.groups.list({ states, types: typesFilter }, fulfil);
+      broker.groups.list({ states, types: typesFilter }, respond(asIs));
     }),
   }),
   refuse: (_request, errorCode) => ({ errorCode, groups: [] }),

@@ -2,6 +2,7 @@ import { type CreateTopicsRequest, type CreateTopicsResponse, ErrorCode, type In
 import type { ConfigEntry } from '../config/config-entry';
 import { topicDescriber } from '../config/topic-config';
 import type { CreatableTopic, CreatedTopic } from '../metadata/types';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
 
@@ -24,16 +25,16 @@ export const createTopics: Handler<CreateTopicsRequest, Response> = {
     const refused = twice.map((name) => failed(name, ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'));
     if (once.length === 0) return { response: { throttleTimeMs: 0, topics: refused } };
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         const { validateOnly, timeoutMs } = request;
         const topics = once.map(creatable);
         context.broker.metadata.createTopics(
           { topics, validateOnly, timeoutMs, isAutomatic: false, origin: mutationOrigin(context, 6) },
-          (results) => {
+          respond((results) => {
             const answer = answering(once, context);
             const answers = results.map(answer);
-            fulfil({ throttleTimeMs: longestWaitMs(results), topics: [...answers, ...refused] });
-          },
+            return { throttleTimeMs: longestWaitMs(results), topics: [...answers, ...refused] };
+          }),
         );
       }),
     };

@@ -6,6 +6,7 @@ import {
   zeroUuid,
 } from '../../protocol';
 import type { DeletedTopic } from '../metadata/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
 
@@ -41,15 +42,16 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
     }
     if (topics.length === 0) return { response: { throttleTimeMs: 0, responses: refused } };
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         const { timeoutMs } = request;
         const origin = mutationOrigin(context, 5);
-        context.broker.metadata.deleteTopics({ topics, timeoutMs, origin }, (results) => {
-          fulfil({
+        context.broker.metadata.deleteTopics(
+          { topics, timeoutMs, origin },
+          respond((results) => ({
             throttleTimeMs: longestWaitMs(results),
             responses: [...refused, ...results.map(withoutTimeoutMessage)],
-          });
-        });
+          })),
+        );
       }),
     };
   },

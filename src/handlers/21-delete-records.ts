@@ -5,6 +5,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -54,8 +55,8 @@ class DeleteRecords {
     const response: Response = { topics };
     if (--this.#pending === 0) return { response };
     return {
-      response: new Promise((fulfil) => {
-        this.#fulfil = () => fulfil(response);
+      response: delayed((respond) => {
+        this.#fulfil = respond(() => response);
       }),
     };
   }

@@ -5,6 +5,7 @@ import {
   type InitProducerIdResponse,
   type InputOf,
 } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { fencedAs } from './transactions';
 
@@ -30,20 +31,27 @@ export const initProducerId: Handler<InitProducerIdRequest, Response> = {
     const { metadata, transactions } = context.broker;
     if (transactionalId === null) {
       return {
-        response: new Promise((fulfil) => {
-          metadata.allocateProducerId(({ errorCode, producerId: allocated }) => {
-            const epoch = errorCode === ErrorCode.NONE ? 0 : -1;
-            fulfil({ throttleTimeMs: 0, errorCode, producerId: allocated, producerEpoch: epoch });
-          });
+        response: delayed((respond) => {
+          metadata.allocateProducerId(
+            respond(({ errorCode, producerId: allocated }) => {
+              const epoch = errorCode === ErrorCode.NONE ? 0 : -1;
+              return { throttleTimeMs: 0, errorCode, producerId: allocated, producerEpoch: epoch };
+            }),
+          );
         }),
       };
     }
     const present = producerId === -1 ? null : { producerId, producerEpoch };
     const knowsFenced = context.header.apiVersion >= 4;
     return {
-      response: new Promise((fulfil) => {
-        transactions.initProducer({ transactionalId, timeoutMs, present }, ({ errorCode, ...producer }) =>
-          fulfil({ throttleTimeMs: 0, errorCode: fencedAs(errorCode, knowsFenced), ...producer }),
+      response: delayed((respond) => {
+        transactions.initProducer(
+          { transactionalId, timeoutMs, present },
+          respond(({ errorCode, ...producer }) => ({
+            throttleTimeMs: 0,
+            errorCode: fencedAs(errorCode, knowsFenced),
+            ...producer,
+          })),
         );
       }),
     };

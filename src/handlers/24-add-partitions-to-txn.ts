@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import type { AddPartitions, TopicPartition } from '../coordinator/transaction/types';
 import type { AnswersWhen } from '../replicated/machine';
+import { asIs, delayed, type Protect } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 import { fencedAs } from './transactions';
 
@@ -26,7 +27,9 @@ type Broker = Pick<BrokerServices, 'metadata' | 'transactions'>;
 export const addPartitionsToTxn: Handler<AddPartitionsToTxnRequest, Response> = {
   apiKey: 24,
   handle: (request, { broker, header }) => ({
-    response: new Promise((fulfil) => joinTransactions(request, header.apiVersion, broker, fulfil)),
+    response: delayed((respond, protect) =>
+      joinTransactions(request, header.apiVersion, broker, respond(asIs), 'committed', protect),
+    ),
   }),
   refuse(request, errorCode, { header }) {
     const transactions = transactionsOf(request, header.apiVersion);
@@ -42,17 +45,24 @@ export function joinTransactions(
   broker: Broker,
   done: (response: Response) => void,
   answersWhen: AnswersWhen = 'committed',
+  protect: Protect = (step) => step,
 ): void {
   const transactions = transactionsOf(request, apiVersion);
   const results: TopicResults[] = new Array(transactions.length);
   let missing = transactions.length;
   if (missing === 0) done(answer(transactions, results, apiVersion));
   for (const [at, transaction] of transactions.entries()) {
-    join(transaction, apiVersion, answersWhen, broker, (codes) => {
-      results[at] = resultsOf(transaction, codes);
-      missing--;
-      if (missing === 0) done(answer(transactions, results, apiVersion));
-    });
+    join(
+      transaction,
+      apiVersion,
+      answersWhen,
+      broker,
+      protect((codes) => {
+        results[at] = resultsOf(transaction, codes);
+        missing--;
+        if (missing === 0) done(answer(transactions, results, apiVersion));
+      }),
+    );
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 import { fencedAs } from './transactions';
@@ -24,19 +25,25 @@ export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
     const { groupId, producerEpoch, transactionalId } = request;
     const { transactions } = context.broker;
     return {
-      response: new Promise((fulfil) => {
-        const done = (errorCode: ErrorCode): void =>
-          fulfil({ throttleTimeMs: 0, errorCode: fencedAs(errorCode, context.header.apiVersion >= 2) });
-        whenInternalTopic(CONSUMER_OFFSETS_TOPIC_NAME, context.broker, () => {
-          const partition = keptIn(CONSUMER_OFFSETS_TOPIC_NAME, groupId, context.broker);
-          if (partition === null) return done(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-          const producerId = asProducerId(request.producerId);
-          const partitions = [{ topic: CONSUMER_OFFSETS_TOPIC_NAME, partition }];
-          transactions.addPartitions(
-            { transactionalId, producerId, producerEpoch, partitions, transactionVersion: 0 },
-            done,
-          );
-        });
+      response: delayed((respond, protect) => {
+        const done = respond((errorCode: ErrorCode) => ({
+          throttleTimeMs: 0,
+          errorCode: fencedAs(errorCode, context.header.apiVersion >= 2),
+        }));
+        whenInternalTopic(
+          CONSUMER_OFFSETS_TOPIC_NAME,
+          context.broker,
+          protect(() => {
+            const partition = keptIn(CONSUMER_OFFSETS_TOPIC_NAME, groupId, context.broker);
+            if (partition === null) return done(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+            const producerId = asProducerId(request.producerId);
+            const partitions = [{ topic: CONSUMER_OFFSETS_TOPIC_NAME, partition }];
+            transactions.addPartitions(
+              { transactionalId, producerId, producerEpoch, partitions, transactionVersion: 0 },
+              done,
+            );
+          }),
+        );
       }),
     };
   },

@@ -1,4 +1,5 @@
 import { asProducerId, type EndTxnRequest, type EndTxnResponse, type InputOf } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { fencedAs } from './transactions';
 
@@ -19,11 +20,14 @@ export const endTxn: Handler<EndTxnRequest, Response> = {
     const producerId = asProducerId(request.producerId);
     const transactionVersion = header.apiVersion >= 5 ? 2 : 0;
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         broker.transactions.end(
           { transactionalId, producerId, producerEpoch, isCommit, transactionVersion },
-          ({ errorCode, ...next }) =>
-            fulfil({ throttleTimeMs: 0, errorCode: fencedAs(errorCode, header.apiVersion >= 2), ...next }),
+          respond(({ errorCode, ...next }) => ({
+            throttleTimeMs: 0,
+            errorCode: fencedAs(errorCode, header.apiVersion >= 2),
+            ...next,
+          })),
         );
       }),
     };

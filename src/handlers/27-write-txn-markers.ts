@@ -10,6 +10,7 @@ import { inOrder } from '../coordinator/in-order';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { ownedMemory } from '../partition/types';
 import type { AnswersWhen, TransactionEnd } from '../replicated/machine';
+import { asIs, delayed, type Protect } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 
 type Response = InputOf<typeof WriteTxnMarkersResponse>;
@@ -29,7 +30,9 @@ export const writeTxnMarkers: Handler<WriteTxnMarkersRequest, Response> = {
   apiKey: 27,
   handle: (request, context) => ({
     response: request.markers.every((marker) => fitsInMemory(marker, context.broker))
-      ? new Promise((resolve) => writeMarkers(request, context.broker, resolve))
+      ? delayed((respond, protect) =>
+          writeMarkers(request, context.broker, respond(asIs), 'committed', protect),
+        )
       : writeTxnMarkers.refuse(request, ErrorCode.POLICY_VIOLATION, context),
   }),
   refuse: ({ markers }, errorCode) => ({ markers: merged(markers, () => errorCode) }),
@@ -50,6 +53,7 @@ export function writeMarkers(
   broker: Broker,
   done: (response: Response) => void,
   answersWhen: AnswersWhen = 'committed',
+  protect: Protect = (step) => step,
 ): void {
   const codes = markers.map(({ topics }) => topics.map(() => new Map<number, ErrorCode>()));
   const writes = markers.flatMap((marker, at) =>
@@ -60,10 +64,17 @@ export function writeMarkers(
   inOrder(
     writes,
     ({ index, marker, name, results }, written: (result: null) => void) =>
-      write(marker, name, index, answersWhen, broker, (errorCode) => {
-        results.set(index, errorCode);
-        written(null);
-      }),
+      write(
+        marker,
+        name,
+        index,
+        answersWhen,
+        broker,
+        protect((errorCode) => {
+          results.set(index, errorCode);
+          written(null);
+        }),
+      ),
     () => done({ markers: merged(markers, (at, nth, index) => codes[at]![nth]!.get(index)!) }),
   );
 }

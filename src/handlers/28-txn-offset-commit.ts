@@ -9,6 +9,7 @@ import { coordinatorErrorOf } from '../coordinator/errors';
 import type { CommitOffsets, CommittedOffsets } from '../coordinator/group/types';
 import type { JoiningClient } from '../coordinator/transaction/joining';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
+import { delayed } from './delayed';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { keptIn } from './internal-topics';
@@ -34,28 +35,35 @@ export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
     const topics = offsetsToCommit(sorted);
     if (topics.length === 0) return { response: answer(sorted, () => ErrorCode.NONE, context) };
     return {
-      response: new Promise((fulfil) => {
-        const refuse = (errorCode: ErrorCode): void => fulfil(answer(sorted, () => errorCode, context));
+      response: delayed((respond, protect) => {
+        const refuse = respond((errorCode: ErrorCode) => answer(sorted, () => errorCode, context));
         if (request.groupId === '') return refuse(ErrorCode.INVALID_GROUP_ID);
-        join(request, context, ({ errorCode, verification }) => {
-          if (errorCode !== ErrorCode.NONE) return refuse(coordinatorErrorOf(errorCode));
-          const { groupId, groupInstanceId, memberId, producerEpoch } = request;
-          const producerId = asProducerId(request.producerId);
-          const commit: CommitOffsets = {
-            groupId,
-            groupInstanceId,
-            memberId,
-            generationId: request.generationIdOrMemberEpoch,
-            retentionTimeMs: -1,
-            canMissGroup: hasTopicIds,
-            transaction: { producerId, producerEpoch, verification },
-            topics,
-          };
-          context.broker.groups.commitOffsets(commit, (committed) => {
-            const codes = codesOf(committed);
-            fulfil(answer(sorted, (at) => codes[at]!, context));
-          });
-        });
+        join(
+          request,
+          context,
+          protect(({ errorCode, verification }) => {
+            if (errorCode !== ErrorCode.NONE) return refuse(coordinatorErrorOf(errorCode));
+            const { groupId, groupInstanceId, memberId, producerEpoch } = request;
+            const producerId = asProducerId(request.producerId);
+            const commit: CommitOffsets = {
+              groupId,
+              groupInstanceId,
+              memberId,
+              generationId: request.generationIdOrMemberEpoch,
+              retentionTimeMs: -1,
+              canMissGroup: hasTopicIds,
+              transaction: { producerId, producerEpoch, verification },
+              topics,
+            };
+            context.broker.groups.commitOffsets(
+              commit,
+              respond((committed) => {
+                const codes = codesOf(committed);
+                return answer(sorted, (at) => codes[at]!, context);
+              }),
+            );
+          }),
+        );
       }),
     };
   },

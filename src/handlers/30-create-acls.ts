@@ -3,6 +3,7 @@ import { refused } from '../metadata/refused';
 import type { Verdict } from '../metadata/types';
 import { CLUSTER_NAME, Resource } from '../security/authorizer/actions';
 import { NO_AUTHORIZER } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof CreateAclsResponse>;
@@ -26,16 +27,19 @@ export const createAcls: Handler<CreateAclsRequest, Response> = {
       .map(({ resourcePatternType: patternType, ...acl }) => ({ ...acl, patternType }));
     if (acls.length === 0) return { response: { results: problems.map((problem) => problem!) } };
     return {
-      response: new Promise((fulfil) => {
-        broker.metadata.createAcls({ acls }, (verdicts) => {
-          const next = verdicts.values();
-          fulfil({
-            // As in Kafka, success has an empty message.
-            results: problems
-              .map((problem) => problem ?? next.next().value!)
-              .map((verdict) => ({ ...verdict, errorMessage: verdict.errorMessage ?? '' })),
-          });
-        });
+      response: delayed((respond) => {
+        broker.metadata.createAcls(
+          { acls },
+          respond((verdicts) => {
+            const next = verdicts.values();
+            return {
+              // As in Kafka, success has an empty message.
+              results: problems
+                .map((problem) => problem ?? next.next().value!)
+                .map((verdict) => ({ ...verdict, errorMessage: verdict.errorMessage ?? '' })),
+            };
+          }),
+        );
       }),
     };
   },

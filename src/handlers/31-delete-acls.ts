@@ -1,6 +1,7 @@
 import { type DeleteAclsRequest, type DeleteAclsResponse, ErrorCode, type InputOf } from '../../protocol';
 import { filterOf } from './29-describe-acls';
 import { NO_AUTHORIZER } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof DeleteAclsResponse>;
@@ -20,15 +21,16 @@ export const deleteAcls: Handler<DeleteAclsRequest, Response> = {
       return { response: { filterResults: filters.map(() => ({ ...disabled, matchingAcls: [] })) } };
     }
     return {
-      response: new Promise((fulfil) => {
-        broker.metadata.deleteAcls({ filters: filters.map(filterOf) }, (removed) =>
-          fulfil({
+      response: delayed((respond) => {
+        broker.metadata.deleteAcls(
+          { filters: filters.map(filterOf) },
+          respond((removed) => ({
             filterResults: removed.map(({ acls, errorCode, errorMessage }) => ({
               errorCode,
               errorMessage,
               matchingAcls: acls.map((acl) => ({ ...acl, errorCode: ErrorCode.NONE, errorMessage: null })),
             })),
-          }),
+          })),
         );
       }),
     };

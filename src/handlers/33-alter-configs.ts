@@ -23,9 +23,7 @@ export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
       replacesAll: true,
     }));
     return {
-      response: new Promise((fulfil) => {
-        alterSettings(broker, resources, validateOnly, (verdicts) => fulfil(answer(request, verdicts)));
-      }),
+      response: alterSettings(broker, resources, validateOnly).then((verdicts) => answer(request, verdicts)),
     };
   },
   refuse: (request, errorCode) =>

@@ -6,6 +6,7 @@ import {
 } from '../../protocol';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { Partition } from '../partition/types';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -24,19 +25,21 @@ export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
   handle(request, context) {
     const { disk } = context.broker.host;
     return {
-      response: new Promise((fulfil) => {
-        disk.space((error, space) => {
-          const { totalBytes, usableBytes } = error === null ? space : { totalBytes: -1, usableBytes: -1 };
-          const directory = {
-            errorCode: ErrorCode.NONE,
-            logDir: disk.location,
-            topics: describeTopics(request, context),
-            totalBytes,
-            usableBytes,
-            isCordoned: false,
-          };
-          fulfil({ errorCode: ErrorCode.NONE, results: [directory] });
-        });
+      response: delayed((respond) => {
+        disk.space(
+          respond((error, space) => {
+            const { totalBytes, usableBytes } = error === null ? space : { totalBytes: -1, usableBytes: -1 };
+            const directory = {
+              errorCode: ErrorCode.NONE,
+              logDir: disk.location,
+              topics: describeTopics(request, context),
+              totalBytes,
+              usableBytes,
+              isCordoned: false,
+            };
+            return { errorCode: ErrorCode.NONE, results: [directory] };
+          }),
+        );
       }),
     };
   },

@@ -5,6 +5,7 @@ import {
   type SaslAuthenticateResponse,
 } from '../../protocol';
 import type { TokenAnswer } from '../security/listeners/session';
+import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof SaslAuthenticateResponse>;
@@ -23,17 +24,25 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     const { sasl } = connection.session;
     if (sasl?.isExchanging !== true)
       return { response: refused(ErrorCode.ILLEGAL_SASL_STATE, 'No authentication has begun.') };
-    const respond = (answer: TokenAnswer): Response | Promise<Response> => {
+    const responseOf = (answer: TokenAnswer): Response | Promise<Response> => {
       const { errorCode, errorMessage, failure, lifetimeMs, token } = answer;
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
       if (failure === null) return response;
       broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);
-      return new Promise((resolve) => {
-        broker.host.monotonic.after(sasl.failureDelayMs, () => resolve(response));
+      return delayed((respond) => {
+        broker.host.monotonic.after(
+          sasl.failureDelayMs,
+          respond(() => response),
+        );
       });
     };
     const result = sasl.authenticate(Buffer.from(authBytes));
-    return { response: typeof result === 'function' ? new Promise(result).then(respond) : respond(result) };
+    return {
+      response:
+        typeof result === 'function'
+          ? delayed<TokenAnswer>((respond) => result(respond(asIs))).then(responseOf)
+          : responseOf(result),
+    };
   },
   refuse: (_request, errorCode) => refused(errorCode, null),
 };

@@ -1,5 +1,6 @@
 import type { CreatePartitionsRequest, CreatePartitionsResponse, ErrorCode, InputOf } from '../../protocol';
 import type { Verdict } from '../metadata/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
 
@@ -24,10 +25,11 @@ export const createPartitions: Handler<CreatePartitionsRequest, Response> = {
       assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null,
     }));
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         const origin = mutationOrigin(context, 3);
-        context.broker.metadata.createPartitions({ topics, validateOnly, timeoutMs, origin }, (verdicts) =>
-          fulfil(answer(request.topics, verdicts)),
+        context.broker.metadata.createPartitions(
+          { topics, validateOnly, timeoutMs, origin },
+          respond((verdicts) => answer(request.topics, verdicts)),
         );
       }),
     };

@@ -7,6 +7,7 @@ import {
 import { randomUuid, uuidToBase64 } from '../metadata/topic-id';
 import { Operation, Resource } from '../security/authorizer/actions';
 import type { DelegationToken } from '../security/sasl/delegation-token';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { asNamed, asText, requesterOf, tokenProblem } from './tokens';
 
@@ -29,19 +30,21 @@ export const createDelegationToken: Handler<CreateDelegationTokenRequest, Respon
       return { response: refusal(request, ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, context, 0) };
     const token = newToken(request, context);
     return {
-      response: new Promise((fulfil) => {
-        metadata.alterTokens({ created: [token], changed: [], removed: [] }, ({ errorCode }) => {
-          if (errorCode !== ErrorCode.NONE) fulfil(refusal(request, errorCode, context, 0));
-          else
-            fulfil({
+      response: delayed((respond) => {
+        metadata.alterTokens(
+          { created: [token], changed: [], removed: [] },
+          respond(({ errorCode }) => {
+            if (errorCode !== ErrorCode.NONE) return refusal(request, errorCode, context, 0);
+            return {
               ...refusal(request, errorCode, context, 0),
               issueTimestampMs: token.issuedMs,
               expiryTimestampMs: token.endsMs,
               maxTimestampMs: token.latestMs,
               tokenId: token.id,
               hmac: tokens.hmacOf(token.id),
-            });
-        });
+            };
+          }),
+        );
       }),
     };
   },

@@ -5,6 +5,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import { isOver } from '../security/sasl/delegation-token';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 
@@ -34,9 +35,13 @@ export const expireDelegationToken: Handler<ExpireDelegationTokenRequest, Respon
     if (!mayRenew(token, requesterOf(context))) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     if (periodMs < 0) {
       return {
-        response: new Promise((fulfil) => {
-          metadata.alterTokens({ created: [], changed: [], removed: [token.id] }, ({ errorCode }) =>
-            fulfil({ errorCode, expiryTimestampMs: errorCode === ErrorCode.NONE ? nowMs : 0 }),
+        response: delayed((respond) => {
+          metadata.alterTokens(
+            { created: [], changed: [], removed: [token.id] },
+            respond(({ errorCode }) => ({
+              errorCode,
+              expiryTimestampMs: errorCode === ErrorCode.NONE ? nowMs : 0,
+            })),
           );
         }),
       };

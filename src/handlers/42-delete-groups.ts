@@ -1,4 +1,5 @@
 import type { DeleteGroupsRequest, DeleteGroupsResponse, InputOf } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof DeleteGroupsResponse>;
@@ -13,8 +14,11 @@ type Response = InputOf<typeof DeleteGroupsResponse>;
 export const deleteGroups: Handler<DeleteGroupsRequest, Response> = {
   apiKey: 42,
   handle: ({ groupsNames }, { broker }) => ({
-    response: new Promise((fulfil) => {
-      broker.groups.deleteGroups([...new Set(groupsNames)], (results) => fulfil({ results }));
+    response: delayed((respond) => {
+      broker.groups.deleteGroups(
+        [...new Set(groupsNames)],
+        respond((results) => ({ results })),
+      );
     }),
   }),
   refuse: ({ groupsNames }, errorCode) => ({

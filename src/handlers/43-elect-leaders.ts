@@ -1,5 +1,6 @@
 import { type ElectLeadersRequest, type ElectLeadersResponse, ErrorCode, type InputOf } from '../../protocol';
 import type { TopicImage, Verdict } from '../metadata/types';
+import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
 
@@ -95,14 +96,14 @@ async function electOne(
   if (electionType === preferred ? leaderId === nodeId : leaderId >= 0)
     return result(index, ErrorCode.ELECTION_NOT_NEEDED, `${name} has the leader that it should have.`);
   if (electionType === unclean) {
-    const { errorCode, errorMessage } = await new Promise<Verdict>((resolve) => {
-      broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, resolve);
+    const { errorCode, errorMessage } = await delayed<Verdict>((respond) => {
+      broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, respond(asIs));
     });
     return result(index, errorCode, errorMessage);
   }
   const noneAble = `No replica of ${name} can be made its leader now.`;
-  const errorCode = await new Promise<ErrorCode>((fulfil) => {
-    broker.metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs }, fulfil);
+  const errorCode = await delayed<ErrorCode>((respond) => {
+    broker.metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs }, respond(asIs));
   });
   if (errorCode === ErrorCode.NONE) return result(index, errorCode, null);
   const isLate = errorCode === ErrorCode.REQUEST_TIMED_OUT;

@@ -32,15 +32,13 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     const loggers = alterLoggers(resources.filter(isLoggers), broker, validateOnly);
     const settings = resources.filter((resource) => !isLoggers(resource)).map(asked);
     return {
-      response: new Promise((fulfil) => {
-        alterSettings(broker, settings, validateOnly, (verdicts) => {
-          const ofLoggers = loggers.values();
-          const ofSettings = verdicts.values();
-          const inOrder = resources.map(
-            (resource) => (isLoggers(resource) ? ofLoggers : ofSettings).next().value!,
-          );
-          fulfil(answer(request, inOrder));
-        });
+      response: alterSettings(broker, settings, validateOnly).then((verdicts) => {
+        const ofLoggers = loggers.values();
+        const ofSettings = verdicts.values();
+        const inOrder = resources.map(
+          (resource) => (isLoggers(resource) ? ofLoggers : ofSettings).next().value!,
+        );
+        return answer(request, inOrder);
       }),
     };
   },

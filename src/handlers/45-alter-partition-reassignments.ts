@@ -5,6 +5,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import type { Verdict } from '../metadata/types';
+import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof AlterPartitionReassignmentsResponse>;
@@ -37,10 +38,10 @@ async function answer(
   const asked = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: index, replicas }) => ({ name, index, replicas })),
   );
-  const verdicts = await new Promise<readonly Verdict[]>((fulfil) =>
+  const verdicts = await delayed<readonly Verdict[]>((respond) =>
     broker.metadata.reassign(
       { partitions: asked, mayChangeFactor: allowReplicationFactorChange, timeoutMs },
-      fulfil,
+      respond(asIs),
     ),
   );
   let at = 0;

@@ -1,4 +1,5 @@
 import { ErrorCode, type InputOf, type OffsetDeleteRequest, type OffsetDeleteResponse } from '../../protocol';
+import { delayed } from './delayed';
 import { mergeCodes, sortOut } from './groups';
 import type { Handler } from './handler';
 import { findTopic } from './topics';
@@ -21,19 +22,19 @@ export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
       partitions: partitions.filter((_, at) => isThere[at]),
     }));
     return {
-      response: new Promise((fulfil) => {
-        context.broker.groups.deleteOffsets({ groupId, topics }, (deleted) => {
-          if (deleted.errorCode !== ErrorCode.NONE) {
-            fulfil({ errorCode: deleted.errorCode, topics: [] });
-            return;
-          }
-          const codes = deleted.topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
-          const merged = mergeCodes(sorted, codes, () => ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
-          fulfil({
-            errorCode: ErrorCode.NONE,
-            topics: merged.map(({ asked: { name }, partitions }) => ({ name, partitions })),
-          });
-        });
+      response: delayed((respond) => {
+        context.broker.groups.deleteOffsets(
+          { groupId, topics },
+          respond((deleted) => {
+            if (deleted.errorCode !== ErrorCode.NONE) return { errorCode: deleted.errorCode, topics: [] };
+            const codes = deleted.topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
+            const merged = mergeCodes(sorted, codes, () => ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+            return {
+              errorCode: ErrorCode.NONE,
+              topics: merged.map(({ asked: { name }, partitions }) => ({ name, partitions })),
+            };
+          }),
+        );
       }),
     };
   },

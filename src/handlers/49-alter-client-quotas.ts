@@ -7,6 +7,7 @@ import {
 import { refused } from '../metadata/refused';
 import type { AlteredQuotas, Verdict } from '../metadata/types';
 import { entityKey, entityOf, namesOf } from '../quotas/entity';
+import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof AlterClientQuotasResponse>;
@@ -33,10 +34,12 @@ async function alter(
 ): Promise<Response> {
   const asked = await Promise.all(entries.map((entry) => read(entry, context)));
   const quotas = asked.flatMap((one) => ('errorCode' in one ? [] : [one]));
-  const verdicts = await new Promise<readonly Verdict[]>((fulfil) => {
-    if (quotas.length === 0) fulfil([]);
-    else context.broker.metadata.alterQuotas({ quotas, validateOnly }, fulfil);
-  });
+  const verdicts =
+    quotas.length === 0
+      ? []
+      : await delayed<readonly Verdict[]>((respond) =>
+          context.broker.metadata.alterQuotas({ quotas, validateOnly }, respond(asIs)),
+        );
   const answers = new Map<string, Response['entries'][number]>();
   for (const [at, { entity }] of quotas.entries())
     answers.set(entityKey(entity), { ...verdicts[at]!, entity: namesOf(entity) });
@@ -55,8 +58,8 @@ async function read(
   if (typeof entity === 'string') return invalid(`Unhandled client quota entity type: ${entity}`);
   const host = entity.ip ?? '';
   if (host !== '') {
-    const addresses = await new Promise<readonly string[]>((fulfil) => {
-      broker.host.network.lookup(host, fulfil);
+    const addresses = await delayed<readonly string[]>((respond) => {
+      broker.host.network.lookup(host, respond(asIs));
     });
     if (addresses.length === 0) return invalid(`${host} is not a valid IP or resolvable host.`);
   }

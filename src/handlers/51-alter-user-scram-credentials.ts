@@ -3,6 +3,7 @@ import type {
   AlterUserScramCredentialsResponse,
   InputOf,
 } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof AlterUserScramCredentialsResponse>;
@@ -27,8 +28,11 @@ export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest
       })),
     };
     return {
-      response: new Promise((fulfil) => {
-        broker.metadata.alterCredentials(request, (results) => fulfil({ results }));
+      response: delayed((respond) => {
+        broker.metadata.alterCredentials(
+          request,
+          respond((results) => ({ results })),
+        );
       }),
     };
   },

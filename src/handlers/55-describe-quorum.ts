@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import type { QuorumImage } from '../metadata/types';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { controllerAddress, isAtController } from './voters';
 
@@ -28,11 +29,14 @@ export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {
       return { response: refused(request, errorCode, 'No such partition has a quorum.') };
     }
     return {
-      response: new Promise((fulfil) => {
-        context.broker.metadata.describeQuorum((quorum) => {
-          if (quorum !== null) fulfil(describe(quorum, context));
-          else fulfil(refused(request, ErrorCode.NOT_LEADER_OR_FOLLOWER, NO_LEADER));
-        });
+      response: delayed((respond) => {
+        context.broker.metadata.describeQuorum(
+          respond((quorum) =>
+            quorum === null
+              ? refused(request, ErrorCode.NOT_LEADER_OR_FOLLOWER, NO_LEADER)
+              : describe(quorum, context),
+          ),
+        );
       }),
     };
   },

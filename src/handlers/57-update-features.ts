@@ -5,6 +5,7 @@ import {
   type UpdateFeaturesResponse,
 } from '../../protocol';
 import type { FeatureUpdate, FeatureUpgradeType } from '../metadata/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof UpdateFeaturesResponse>;
@@ -36,13 +37,13 @@ export const updateFeatures: Handler<UpdateFeaturesRequest, Response> = {
       };
     });
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         broker.metadata.updateFeatures(
           { updates, validateOnly, timeoutMs },
-          ({ errorCode, errorMessage }) => {
+          respond(({ errorCode, errorMessage }) => {
             const results = errorCode === ErrorCode.NONE ? featureUpdates.map(updated) : [];
-            fulfil({ throttleTimeMs: 0, errorCode, errorMessage, results });
-          },
+            return { throttleTimeMs: 0, errorCode, errorMessage, results };
+          }),
         );
       }),
     };

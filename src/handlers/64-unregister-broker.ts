@@ -1,4 +1,5 @@
 import type { InputOf, UnregisterBrokerRequest, UnregisterBrokerResponse } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof UnregisterBrokerResponse>;
@@ -12,9 +13,10 @@ type Response = InputOf<typeof UnregisterBrokerResponse>;
 export const unregisterBroker: Handler<UnregisterBrokerRequest, Response> = {
   apiKey: 64,
   handle: ({ brokerId }, { broker }) => ({
-    response: new Promise((fulfil) =>
-      broker.metadata.unregisterBroker({ brokerId }, ({ errorCode, errorMessage }) =>
-        fulfil({ errorCode, errorMessage: errorMessage ?? '' }),
+    response: delayed((respond) =>
+      broker.metadata.unregisterBroker(
+        { brokerId },
+        respond(({ errorCode, errorMessage }) => ({ errorCode, errorMessage: errorMessage ?? '' })),
       ),
     ),
   }),

@@ -1,5 +1,6 @@
 import type { DescribeTransactionsRequest, DescribeTransactionsResponse, InputOf } from '../../protocol';
 import type { DescribedTransaction } from '../coordinator/transaction/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof DescribeTransactionsResponse>;
@@ -14,9 +15,10 @@ type TransactionResponse = Response['transactionStates'][number];
 export const describeTransactions: Handler<DescribeTransactionsRequest, Response> = {
   apiKey: 65,
   handle: ({ transactionalIds }, { broker }) => ({
-    response: new Promise((fulfil) => {
-      broker.transactions.describe(transactionalIds, (transactions) =>
-        fulfil({ throttleTimeMs: 0, transactionStates: transactions.map(stateOf) }),
+    response: delayed((respond) => {
+      broker.transactions.describe(
+        transactionalIds,
+        respond((transactions) => ({ throttleTimeMs: 0, transactionStates: transactions.map(stateOf) })),
       );
     }),
   }),

@@ -9,6 +9,7 @@ import {
 import type { Host } from '../host/host';
 import { Operation, Resource } from '../security/authorizer/actions';
 import { compilePattern, MATCH_STEPS_MAX, matchForOneTurn, matchSteps } from '../text/regex/re2';
+import { asIs, delayed } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 
 type Response = InputOf<typeof ListTransactionsResponse>;
@@ -45,9 +46,9 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
     };
     const { broker, rights } = context;
     let isCancelled = false;
-    const respond = async (): Promise<Response> => {
-      const { errorCode, transactions } = await new Promise<Listed>((resolve) =>
-        broker.transactions.list(filter, resolve),
+    const listMatching = async (): Promise<Response> => {
+      const { errorCode, transactions } = await delayed<Listed>((respond) =>
+        broker.transactions.list(filter, respond(asIs)),
       );
       let listed = transactions;
       if (transactionalIdPattern) {
@@ -73,7 +74,7 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
       };
     };
     return {
-      response: respond(),
+      response: listMatching(),
       cancelled: () => {
         isCancelled = true;
       },
@@ -104,7 +105,7 @@ async function matching(
   };
   for (let next = matchFrom(0); next !== null; next = matchFrom(next)) {
     if (next === ids.length) return matched;
-    await new Promise<void>((resolve) => host.endOfTurn(resolve));
+    await delayed<void>((respond) => host.endOfTurn(respond(() => {})));
     if (isCancelled()) break;
   }
   return null;

@@ -5,8 +5,10 @@ import {
   type InputOf,
 } from '../../protocol';
 import type { Assignment } from '../coordinator/group/assignors/assignment';
+import type { ConsumerHeartbeatAnswer } from '../coordinator/group/consumer/types';
 import { GROUP_VERSION } from '../metadata/features';
 import { Operation, Resource } from '../security/authorizer/actions';
+import { delayed } from './delayed';
 import { groupClient, isKindServed } from './groups';
 import type { Handler } from './handler';
 
@@ -48,23 +50,25 @@ export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Resp
     };
     // Most heartbeats write nothing, and are answered within the call.
     let response: Response | undefined;
-    let fulfil = (answered: Response): void => {
-      response = answered;
+    let take = (answer: ConsumerHeartbeatAnswer): void => {
+      response = responseOf(answer);
     };
-    broker.groups.consumer.heartbeat(asked, (answer) => {
-      const { errorCode, errorMessage, heartbeatIntervalMs, memberEpoch, memberId } = answer;
-      const assignment = answer.assignment === null ? null : { topicPartitions: topicsOf(answer.assignment) };
-      fulfil({ errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, assignment });
-    });
+    broker.groups.consumer.heartbeat(asked, (answer) => take(answer));
     if (response !== undefined) return { response };
     return {
-      response: new Promise((later) => {
-        fulfil = later;
+      response: delayed((respond) => {
+        take = respond(responseOf);
       }),
     };
   },
   refuse: (_request, errorCode) => refused(errorCode),
 };
+
+function responseOf(answer: ConsumerHeartbeatAnswer): Response {
+  const { errorCode, errorMessage, heartbeatIntervalMs, memberEpoch, memberId } = answer;
+  const assignment = answer.assignment === null ? null : { topicPartitions: topicsOf(answer.assignment) };
+  return { errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, assignment };
+}
 
 const NOT_SERVED = `Groups of the consumer protocol are off: ${GROUP_VERSION} must be 1, and group.coordinator.rebalance.protocols name it.`;
 

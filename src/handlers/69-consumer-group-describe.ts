@@ -8,6 +8,7 @@ import type { Assignment } from '../coordinator/group/assignors/assignment';
 import type { DescribedConsumer, DescribedConsumerGroup } from '../coordinator/group/consumer/types';
 import type { MetadataImage } from '../metadata/types';
 import { groupOperations } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof ConsumerGroupDescribeResponse>;
@@ -26,11 +27,12 @@ const CONSUMER_MEMBER = 1;
 export const consumerGroupDescribe: Handler<ConsumerGroupDescribeRequest, Response> = {
   apiKey: 69,
   handle: ({ groupIds, includeAuthorizedOperations }, context) => ({
-    response: new Promise((fulfil) => {
-      context.broker.groups.consumer.describe(groupIds, (groups) =>
-        fulfil({
+    response: delayed((respond) => {
+      context.broker.groups.consumer.describe(
+        groupIds,
+        respond((groups) => ({
           groups: groups.map((group) => responseOf(group, includeAuthorizedOperations, context)),
-        }),
+        })),
       );
     }),
   }),

@@ -10,6 +10,7 @@ import type { CompressionCode } from '../../protocol/batch';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { isWanted } from '../telemetry/client-metrics/subscriptions';
 import { reportingClient, wantedFrom } from './client-metrics';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof PushTelemetryResponse>;
@@ -46,24 +47,29 @@ export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
       return { errorCode: errorAfter };
     };
     return {
-      response: new Promise((resolve) => {
+      response: delayed((respond) => {
         // The codec takes the memory; the frame is only lent.
         const own = Buffer.from(metrics);
-        host.codecs.decompress(compressionType as CompressionCode, own, sizeBytesMax, (error, plain) => {
-          if (error !== null) {
-            const isTooLarge = (error as { readonly code?: unknown }).code === 'TOO_LARGE';
-            return resolve(done(isTooLarge ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD));
-          }
-          try {
-            clientMetrics.take(
-              clientInstanceId,
-              decodeClientMetrics(plain, (name) => isWanted(wanted, name)),
-            );
-            resolve(done(ErrorCode.NONE));
-          } catch {
-            resolve(done(ErrorCode.INVALID_RECORD));
-          }
-        });
+        host.codecs.decompress(
+          compressionType as CompressionCode,
+          own,
+          sizeBytesMax,
+          respond((error, plain) => {
+            if (error !== null) {
+              const isTooLarge = (error as { readonly code?: unknown }).code === 'TOO_LARGE';
+              return done(isTooLarge ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD);
+            }
+            try {
+              clientMetrics.take(
+                clientInstanceId,
+                decodeClientMetrics(plain, (name) => isWanted(wanted, name)),
+              );
+              return done(ErrorCode.NONE);
+            } catch {
+              return done(ErrorCode.INVALID_RECORD);
+            }
+          }),
+        );
       }),
     };
   },

@@ -4,6 +4,7 @@ import {
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
 } from '../../protocol';
+import { delayed } from './delayed';
 import { groupClient } from './groups';
 import type { Handler } from './handler';
 import { areSharesServed, isMemberId, NOT_SERVED } from './share-groups';
@@ -23,14 +24,17 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
     if (!isMemberId(request.memberId))
       return { response: refused(ErrorCode.INVALID_REQUEST, 'Invalid member id in the request.') };
     return {
-      response: new Promise((fulfil) => {
-        context.broker.groups.share.heartbeat({ ...request, ...groupClient(context) }, (answer) => {
-          const topicPartitions = [...(answer.assignment ?? [])].map(([topicId, partitions]) => ({
-            topicId,
-            partitions: [...partitions],
-          }));
-          fulfil({ ...answer, assignment: answer.assignment === null ? null : { topicPartitions } });
-        });
+      response: delayed((respond) => {
+        context.broker.groups.share.heartbeat(
+          { ...request, ...groupClient(context) },
+          respond((answer) => {
+            const topicPartitions = [...(answer.assignment ?? [])].map(([topicId, partitions]) => ({
+              topicId,
+              partitions: [...partitions],
+            }));
+            return { ...answer, assignment: answer.assignment === null ? null : { topicPartitions } };
+          }),
+        );
       }),
     };
   },

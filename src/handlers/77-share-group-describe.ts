@@ -6,6 +6,7 @@ import {
 } from '../../protocol';
 import type { DescribedShareGroup } from '../coordinator/group/share/types';
 import { groupOperations } from './authorized-operations';
+import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { areSharesServed } from './share-groups';
 
@@ -24,11 +25,12 @@ export const shareGroupDescribe: Handler<ShareGroupDescribeRequest, Response> = 
     if (!areSharesServed(context))
       return { response: shareGroupDescribe.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     return {
-      response: new Promise((fulfil) => {
-        context.broker.groups.share.describe(groupIds, (groups) =>
-          fulfil({
+      response: delayed((respond) => {
+        context.broker.groups.share.describe(
+          groupIds,
+          respond((groups) => ({
             groups: groups.map((group) => responseOf(group, includeAuthorizedOperations, context)),
-          }),
+          })),
         );
       }),
     };

@@ -9,9 +9,9 @@ import type { ParkedFetch } from '../partition/types';
 import { ShareRefusal } from '../share/partition/types';
 import { type Fetched, unfetched } from '../share/share-fetch';
 import { CLOSES, OPENS, type TopicPartitionId } from '../share/share-sessions';
+import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { quotaClient } from './quota-client';
-import { resolveWith } from './resolve-with';
 import {
   type Acknowledged,
   acknowledgeAll,
@@ -93,11 +93,12 @@ class ShareFetching {
     const errorCode = this.#enterSession();
     if (errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) return this.#refuseLater(errorCode);
     if (errorCode !== ErrorCode.NONE) return { response: refused(errorCode) };
-    const response = new Promise<Response>((resolve) => {
+    const response = delayed<Response>((respond) => {
       let missing = 2;
       let acknowledged: readonly Acknowledged[] = [];
+      const finish = respond(() => this.#answer(acknowledged));
       const answered = (): void => {
-        if (--missing === 0) resolveWith(resolve, () => this.#answer(acknowledged));
+        if (--missing === 0) finish();
       };
       if (this.#hasAcknowledgements) {
         acknowledgeAll({ ...this.#request, ...this.#member }, this.#context, (results) => {
@@ -147,8 +148,11 @@ class ShareFetching {
   #refuseLater(errorCode: ErrorCode): Handled<Response> {
     const { maxWaitMs } = this.#request;
     return {
-      response: new Promise((resolve) => {
-        this.#context.broker.host.monotonic.after(maxWaitMs, () => resolve(refused(errorCode)));
+      response: delayed((respond) => {
+        this.#context.broker.host.monotonic.after(
+          maxWaitMs,
+          respond(() => refused(errorCode)),
+        );
       }),
     };
   }

@@ -6,8 +6,8 @@ import {
   type ShareAcknowledgeResponse,
 } from '../../protocol';
 import { CLOSES, OPENS } from '../share/share-sessions';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
-import { resolveWith } from './resolve-with';
 import {
   acknowledgeAll,
   areSharesServed,
@@ -40,9 +40,11 @@ export const shareAcknowledge: Handler<ShareAcknowledgeRequest, Response> = {
       epoch === OPENS ? ErrorCode.INVALID_SHARE_SESSION_EPOCH : shares.sessions.advance(member, epoch);
     if (errorCode !== ErrorCode.NONE) return { response: refused(errorCode) };
     return {
-      response: new Promise<Response>((resolve) => {
-        acknowledgeAll({ ...request, ...member }, context, (results) =>
-          resolveWith(resolve, () => {
+      response: delayed<Response>((respond) => {
+        acknowledgeAll(
+          { ...request, ...member },
+          context,
+          respond((results) => {
             if (epoch === CLOSES) shares.sessions.close(member);
             const all = results.map(({ partition, refusal, topicId }) => {
               const code = refusal?.errorCode ?? ErrorCode.NONE;

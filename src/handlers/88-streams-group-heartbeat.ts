@@ -9,6 +9,7 @@ import type { Assignment } from '../coordinator/group/assignors/assignment';
 import type { StreamsHeartbeatAnswer } from '../coordinator/group/streams/types';
 import { STREAMS_VERSION } from '../metadata/features';
 import { isInternalTopicName } from '../metadata/topic-names';
+import { delayed } from './delayed';
 import { groupClient, isKindServed } from './groups';
 import type { Handler, RequestContext } from './handler';
 import { createMissingTopics } from './streams-topics';
@@ -45,8 +46,11 @@ export const streamsGroupHeartbeat: Handler<StreamsGroupHeartbeatRequest, Respon
       knowsTags: header.apiVersion >= 1,
     };
     return {
-      response: new Promise((fulfil) => {
-        broker.groups.streams.heartbeat(asked, (answer) => fulfil(withTopics(answer, context)));
+      response: delayed((respond) => {
+        broker.groups.streams.heartbeat(
+          asked,
+          respond((answer) => withTopics(answer, context)),
+        );
       }),
     };
   },

@@ -8,6 +8,7 @@ import type { TargetTasks } from '../coordinator/group/streams/tasks';
 import type { DescribedStreamsGroup, DescribedStreamsMember } from '../coordinator/group/streams/types';
 import { STREAMS_VERSION } from '../metadata/features';
 import { groupOperations } from './authorized-operations';
+import { delayed } from './delayed';
 import { isKindServed } from './groups';
 import type { Handler, RequestContext } from './handler';
 
@@ -32,9 +33,10 @@ export const streamsGroupDescribe: Handler<StreamsGroupDescribeRequest, Response
       return { response: streamsGroupDescribe.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     }
     return {
-      response: new Promise((fulfil) => {
-        context.broker.groups.streams.describe(groupIds, (groups) =>
-          fulfil({ groups: groups.map((group) => responseOf(group, request, context)) }),
+      response: delayed((respond) => {
+        context.broker.groups.streams.describe(
+          groupIds,
+          respond((groups) => ({ groups: groups.map((group) => responseOf(group, request, context)) })),
         );
       }),
     };

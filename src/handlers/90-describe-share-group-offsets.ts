@@ -7,6 +7,7 @@ import {
 } from '../../protocol';
 import type { DescribedShareOffsets } from '../coordinator/group/share/types';
 import { inOrder } from '../coordinator/in-order';
+import { delayed } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 import { areSharesServed } from './share-groups';
 
@@ -26,7 +27,7 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
       return { response: describeShareGroupOffsets.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const { broker } = context;
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         inOrder(
           request.groups,
           (asked, described: (group: GroupResponse) => void) => {
@@ -42,7 +43,7 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
               ),
             );
           },
-          (groups) => fulfil({ groups: [...groups] }),
+          respond((groups) => ({ groups: [...groups] })),
         );
       }),
     };

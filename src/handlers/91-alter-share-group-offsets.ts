@@ -6,6 +6,7 @@ import {
   errorOf,
   type InputOf,
 } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { areSharesServed } from './share-groups';
 
@@ -30,15 +31,14 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
       })),
     }));
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         context.broker.groups.share.alterOffsets(
           { groupId: request.groupId, topics },
-          ({ errorCode, errorMessage, topics: altered }) =>
-            fulfil({
-              errorCode,
-              errorMessage,
-              responses: altered.map((topic) => ({ ...topic, partitions: [...topic.partitions] })),
-            }),
+          respond(({ errorCode, errorMessage, topics: altered }) => ({
+            errorCode,
+            errorMessage,
+            responses: altered.map((topic) => ({ ...topic, partitions: [...topic.partitions] })),
+          })),
         );
       }),
     };

@@ -5,6 +5,7 @@ import {
   errorOf,
   type InputOf,
 } from '../../protocol';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { areSharesServed } from './share-groups';
 
@@ -22,11 +23,14 @@ export const deleteShareGroupOffsets: Handler<DeleteShareGroupOffsetsRequest, Re
       return { response: deleteShareGroupOffsets.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     const topicNames = request.topics.map(({ topicName }) => topicName);
     return {
-      response: new Promise((fulfil) => {
+      response: delayed((respond) => {
         context.broker.groups.share.deleteOffsets(
           { groupId: request.groupId, topicNames },
-          ({ errorCode, errorMessage, topics }) =>
-            fulfil({ errorCode, errorMessage, responses: [...topics] }),
+          respond(({ errorCode, errorMessage, topics }) => ({
+            errorCode,
+            errorMessage,
+            responses: [...topics],
+          })),
         );
       }),
     };

@@ -1,4 +1,5 @@
 import type { InputOf, UnregisterControllerRequest, UnregisterControllerResponse } from '../../protocol';
+import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof UnregisterControllerResponse>;
@@ -11,7 +12,9 @@ type Response = InputOf<typeof UnregisterControllerResponse>;
 export const unregisterController: Handler<UnregisterControllerRequest, Response> = {
   apiKey: 94,
   handle: ({ controllerId }, { broker }) => ({
-    response: new Promise((fulfil) => broker.metadata.unregisterController({ nodeId: controllerId }, fulfil)),
+    response: delayed((respond) =>
+      broker.metadata.unregisterController({ nodeId: controllerId }, respond(asIs)),
+    ),
   }),
   refuse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 };

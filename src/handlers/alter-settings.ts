@@ -1,4 +1,5 @@
 /** What AlterConfigs and IncrementalAlterConfigs have in common. */
+
 import { ErrorCode } from '../../protocol';
 import { withDynamicSettings } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
@@ -6,6 +7,7 @@ import { previewBrokerSettings } from '../metadata/controller/configs';
 import { configsOf } from '../metadata/image';
 import { refused } from '../metadata/refused';
 import type { AlteredResource, Verdict } from '../metadata/types';
+import { delayed } from './delayed';
 import type { BrokerServices } from './handler';
 
 /**
@@ -16,22 +18,24 @@ export function alterSettings(
   broker: BrokerServices,
   resources: readonly AlteredResource[],
   validateOnly: boolean,
-  done: (verdicts: readonly Verdict[]) => void,
-): void {
+): Promise<readonly Verdict[]> {
   const { config, metadata, nodeId, security } = broker;
   const { accepted, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
   const affecting = new Set(accepted.filter((resource) => mayAffectTls(resource, broker)));
   const problem = affecting.size === 0 ? null : security.tls.check(withDynamicSettings(config, settings));
   const isRejected = (resource: AlteredResource): boolean => problem !== null && affecting.has(resource);
   const forwarded = resources.filter((resource) => !isRejected(resource));
-  metadata.alterConfigs({ resources: forwarded, validateOnly }, (verdicts) => {
-    // As in Kafka, setting a location to the value that it has reloads the file.
-    if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();
-    const remaining = verdicts.values();
-    done(
-      resources.map((resource) =>
-        isRejected(resource) ? refused(ErrorCode.INVALID_REQUEST, problem!) : remaining.next().value!,
-      ),
+  return delayed((respond) => {
+    metadata.alterConfigs(
+      { resources: forwarded, validateOnly },
+      respond((verdicts) => {
+        // As in Kafka, setting a location to the value that it has reloads the file.
+        if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();
+        const remaining = verdicts.values();
+        return resources.map((resource) =>
+          isRejected(resource) ? refused(ErrorCode.INVALID_REQUEST, problem!) : remaining.next().value!,
+        );
+      }),
     );
   });
 }

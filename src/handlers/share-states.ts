@@ -3,6 +3,7 @@
 import { ErrorCode, errorOf } from '../../protocol';
 import { inOrder } from '../coordinator/in-order';
 import type { StateCall, StateCalls } from '../coordinator/share-state/types';
+import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 export interface AskedStates<Partition extends { readonly partition: number }> {
@@ -33,7 +34,7 @@ export function stateHandler<
   return {
     apiKey,
     handle: ({ groupId, topics }, { broker }) => ({
-      response: new Promise((resolve) => {
+      response: delayed((respond, protect) => {
         inOrder(
           topics.flatMap(({ partitions, topicId }) => partitions.map((asked) => ({ asked, topicId }))),
           ({ asked, topicId }, take: (result: Result) => void) => {
@@ -42,21 +43,21 @@ export function stateHandler<
               call,
               { groupId, topicId, partition },
               askedOf(asked),
-              ({ errorCode, errorMessage, found }) => {
+              protect(({ errorCode, errorMessage, found }) => {
                 const message = errorCode === ErrorCode.NONE ? null : errorMessage;
                 take(resultOf({ partition, errorCode, errorMessage: message }, found));
-              },
+              }),
             );
           },
-          (all) => {
+          respond((all) => {
             let next = 0;
-            resolve({
+            return {
               results: topics.map(({ partitions, topicId }) => ({
                 topicId,
                 partitions: partitions.map(() => all[next++]!),
               })),
-            });
-          },
+            };
+          }),
         );
       }),
     }),

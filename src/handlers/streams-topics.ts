@@ -1,4 +1,5 @@
 /** Topics that a streams application needs for itself: the broker creates them on behalf of the member. */
+
 import { ErrorCode, errorOf } from '../../protocol';
 import {
   type StatusDetail,
@@ -6,6 +7,7 @@ import {
   StreamsStatus,
 } from '../coordinator/group/streams/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { delayed } from './delayed';
 import type { RequestContext } from './handler';
 import { mutationOrigin } from './quota-client';
 
@@ -38,7 +40,7 @@ export function createMissingTopics(
     assignments: null,
     configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
   }));
-  return new Promise((resolve) => {
+  return delayed((respond) => {
     broker.metadata.createTopics(
       {
         topics,
@@ -47,17 +49,17 @@ export function createMissingTopics(
         isAutomatic: true,
         origin: mutationOrigin(context),
       },
-      (results) => {
+      respond((results) => {
         const failed = results
           .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
           .map(
             ({ errorCode, errorMessage, name }) =>
               `${name} (${errorMessage ?? errorOf(errorCode)?.description})`,
           );
-        if (failed.length === 0) return resolve(status);
+        if (failed.length === 0) return status;
         const others = failed.length > SHOWN_MAX ? ` and ${failed.length - SHOWN_MAX} more` : '';
-        resolve(explained(status, `; Creation failed: ${failed.slice(0, SHOWN_MAX).join(', ')}${others}.`));
-      },
+        return explained(status, `; Creation failed: ${failed.slice(0, SHOWN_MAX).join(', ')}${others}.`);
+      }),
     );
   });
 }

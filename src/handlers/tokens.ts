@@ -1,7 +1,9 @@
 /** Who may ask for delegation tokens, and how principals are written in them. */
+
 import { ErrorCode } from '../../protocol';
 import { anonymous, type Principal, principalText } from '../security/principal';
 import type { DelegationToken } from '../security/sasl/delegation-token';
+import { delayed } from './delayed';
 import type { RequestContext } from './handler';
 
 export interface NamedPrincipal {
@@ -36,8 +38,12 @@ export const changedToken = (
   { broker }: RequestContext,
   token: DelegationToken,
 ): Promise<{ errorCode: number; expiryTimestampMs: number }> =>
-  new Promise((fulfil) => {
-    broker.metadata.alterTokens({ created: [], changed: [token], removed: [] }, ({ errorCode }) =>
-      fulfil({ errorCode, expiryTimestampMs: errorCode === ErrorCode.NONE ? token.endsMs : 0 }),
+  delayed((respond) => {
+    broker.metadata.alterTokens(
+      { created: [], changed: [token], removed: [] },
+      respond(({ errorCode }) => ({
+        errorCode,
+        expiryTimestampMs: errorCode === ErrorCode.NONE ? token.endsMs : 0,
+      })),
     );
   });

@@ -1,8 +1,10 @@
 /** What the requests about the voters of the metadata log have in common. */
+
 import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
 import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
 import { refused } from '../metadata/refused';
 import type { Verdict, VoterChange } from '../metadata/types';
+import { asIs, delayed } from './delayed';
 import type { RequestContext } from './handler';
 
 /** A listener of clients may have the same name. */
@@ -34,7 +36,7 @@ export async function changeVoter(
     );
   if (voterId < 0 || voterDirectoryId === zeroUuid)
     return refused(ErrorCode.INVALID_REQUEST, 'A voter is named by its node id and the id of its directory.');
-  return new Promise((fulfil) =>
-    metadata.changeVoter({ ...change, nodeId: voterId, incarnation: voterDirectoryId }, fulfil),
+  return delayed((respond) =>
+    metadata.changeVoter({ ...change, nodeId: voterId, incarnation: voterDirectoryId }, respond(asIs)),
   );
 }

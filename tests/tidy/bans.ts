@@ -84,6 +84,17 @@ export const bans: readonly Ban[] = [
     good: ['const awaiting = 1;', 'waits.await(1, done);', '// the Promise is kept', "fail('await');"],
   },
   {
+    name: 'bare promise',
+    instead:
+      'use `delayed` (src/handlers/delayed.ts), so that an exception in a callback fails only its request',
+    pattern: /\bnew Promise\b|\bPromise\.withResolvers\b/g,
+    where: ['src/handlers/'],
+    // Produce and Fetch catch the exceptions of their callbacks themselves, without closures for each request.
+    except: ['src/handlers/delayed.ts', 'src/handlers/00-produce.ts', 'src/handlers/01-fetch.ts'],
+    bad: ['const response = new Promise((resolve) => list(resolve));', 'Promise.withResolvers()'],
+    good: ['const response = delayed((respond) => list(respond(asIs)));', 'await Promise.all(results);'],
+  },
+  {
     name: 'process',
     instead: 'only main.ts reads the environment and ends the process',
     pattern: /\bprocess\.(?:env|argv|exit|on|once|cwd)\b/g,

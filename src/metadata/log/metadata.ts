@@ -489,22 +489,27 @@ export class BrokerMetadata implements Metadata {
     within: RequestDeadline,
     { end, isLate, again }: Ways<Response>,
   ): void {
-    const { commits, hasSpaceFor, host, nodeId } = this.#options;
+    const { commits, hasSpaceFor, host, logger, nodeId } = this.#options;
     const decidedMs = host.monotonic.nowMs();
     let isChanged = false;
     this.#runtime.operate(
       (machine) => {
-        const { records, response } = change.run(machine, request, this.#context);
-        const use = change.fullDiskUse?.(request) ?? 'all';
-        if (records.length > 0 && !hasSpaceFor(use))
-          return { records: [], response: change.refuse(request, diskFull(nodeId)) };
-        const error = checkReleases(machine.image, records) ?? this.#memory.check(machine.image, records);
-        if (error !== null) return { records: [], response: change.refuse(request, error) };
-        isChanged = records.length > 0;
-        return {
-          records: records.map((record) => ({ key: null, value: encodeMetadataRecord(record) })),
-          response,
-        };
+        try {
+          const { records, response } = change.run(machine, request, this.#context);
+          const use = change.fullDiskUse?.(request) ?? 'all';
+          if (records.length > 0 && !hasSpaceFor(use))
+            return { records: [], response: change.refuse(request, diskFull(nodeId)) };
+          const error = checkReleases(machine.image, records) ?? this.#memory.check(machine.image, records);
+          if (error !== null) return { records: [], response: change.refuse(request, error) };
+          const encoded = records.map((record) => ({ key: null, value: encodeMetadataRecord(record) }));
+          isChanged = records.length > 0;
+          return { records: encoded, response };
+        } catch (error) {
+          // Nothing is written yet. The caller may be a retry timer or another broker's link, not the client's request.
+          logger.error({ error: (error as Error).stack }, `The controller failed to process ${change.name}`);
+          const verdict = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
+          return { records: [], response: change.refuse(request, verdict) };
+        }
       },
       ({ refused, response }) => {
         if (isChanged && refused === null) commits.add(host.monotonic.nowMs() - decidedMs);
