@@ -16,6 +16,7 @@
  * Without --write the results go to node_modules/.cache/pyralog/bench.json. The load generator needs Go;
  * Kafka needs Java and Maven.
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -39,7 +40,7 @@ import {
   renderHeadlines,
   renderMeasured,
   renderNotes,
-  renderTable,
+  renderTables,
   thisMachine,
 } from './results';
 import {
@@ -168,11 +169,22 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
       name,
       figures.map((one) => keptFigures(scenario, one)),
     ]);
-    return { at: new Date().toISOString(), rounds, seconds, sides: Object.fromEntries(kept) };
+    return {
+      at: new Date().toISOString(),
+      ...checkedOut(),
+      rounds,
+      seconds,
+      sides: Object.fromEntries(kept),
+    };
   } finally {
     await Promise.all(started.map((brokers) => brokers.stop()));
     if (rival !== null) await removeTopic(scenario, rival).catch(console.error);
   }
+}
+
+function checkedOut(): Pick<Measured, 'commit'> {
+  const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' });
+  return status === 0 ? { commit: stdout.trim() } : {};
 }
 
 /** Topics with a fixed name are kept between turns and removed here. */
@@ -212,14 +224,14 @@ class Book {
   }
 
   get table(): string {
-    return `${renderTable(this.#results)}\n\n${renderNotes(this.#results)}`;
+    return `${renderTables(this.#results, 'terminal')}\n\n${renderNotes(this.#results)}`;
   }
 }
 
 function publish(results: Results): void {
   writeBetween('README.md', 'figures', renderHeadlines(results));
-  const chart = '![times as good as the rival](performance.svg)';
-  const text = [renderTable(results), renderNotes(results), chart].join('\n\n');
+  const chart = '![Chart of selected ratios from the tables below](performance.svg)';
+  const text = [renderNotes(results), chart, renderTables(results, 'manual')].join('\n\n');
   writeBetween('docs/performance.md', 'figures', text);
   writeFileSync('docs/performance.svg', renderChart(results));
 }

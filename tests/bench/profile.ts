@@ -81,7 +81,7 @@ async function main(): Promise<number> {
   const { after, has } = commandWords();
   if (!isInstalled('perf')) throw new UsageError('Profiling needs perf, which is not on the PATH');
   await buildGenerator();
-  const head = ['scenario', 'cores: broker, others', ...parts, 'longest function'];
+  const head = ['scenario', 'cores: broker, others', ...parts, 'hottest function'];
   const rows: string[] = [];
   const add = (cells: readonly string[]): void => {
     rows.push(`| ${cells.join(' | ')} |`);

@@ -9,13 +9,13 @@ import {
   renderHeadlines,
   renderMeasured,
   renderNotes,
-  renderTable,
+  renderTables,
 } from './results';
 import { scenarios } from './scenarios';
 
 const scenarioOf = (name: string) => scenarios.find((scenario) => scenario.name === name)!;
 
-const common = { at: '2026-01-31T10:00:00.000Z', rounds: 2, seconds: 1 };
+const common = { at: '2026-01-31T10:00:00.000Z', commit: 'abc1234', rounds: 2, seconds: 1 };
 const results: Results = {
   machine: 'a machine',
   rival: 'Kafka',
@@ -50,38 +50,53 @@ const results: Results = {
   },
 };
 
-test('all rows with what they took, in the order of the scenarios', () => {
-  expect(renderTable(results)).toBe(
-    [
-      '| what | Pyralog | with `write.caching` | Kafka | ratio | target |  | disk alone | p50, p99 in ms | CPU s/GB | peak MB |',
-      '| --- | --- | --- | --- | --: | --- | --- | --- | --- | --- | --- |',
-      '| produce, 4 partitions, 256 KiB batches | 300 MB/s | 400 MB/s, 4.00 × | 100 MB/s | 3.00 × | ≥ 1 × | met | 410 MB/s, 0.73 × |  | 1.42 / 8.1 | 201 / 1,000 |',
-      '| produce, 4 partitions, 16 KiB batches | 51,200 MB/s | – | – | – | ≥ 1 × |  | – |  |  |  |',
-      '| acknowledgement p99 at 1,000 records/s | 2 ms | – | 1 ms | 2.00 × | ≤ 1 × | missed | 1 ms, 1.97 × | 0.5, 2 / 0.3, 1 |  |  |',
-    ].join('\n'),
-  );
+test('the manual has a table for each section, in the order of the scenarios and without targets', () => {
+  expect(renderTables(results, 'manual').split('\n')).toEqual([
+    '### Produce',
+    '',
+    '| measurement | better | Pyralog | Kafka | ratio | with `write.caching` | disk alone |',
+    '| --- | --- | --: | --: | --: | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × | 400 MB/s | 410 MB/s |',
+    '| produce, 4 partitions, 16 KiB batches | higher | 51,200 MB/s | – | – | – | – |',
+    '| acknowledgement p99 at 1,000 records/s | lower | 2 ms | 1 ms | 2.00 × | – | 1 ms |',
+    '',
+    '### Latency, CPU time and memory',
+    '',
+    'Each cell is Pyralog / Kafka in the same runs. Lower is better.',
+    '',
+    '| measurement | p50, ms | p99, ms | CPU s per GB | peak memory, MB |',
+    '| --- | --: | --: | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | – | – | 1.42 / 8.1 | 201 / 1,000 |',
+    '| acknowledgement p99 at 1,000 records/s | 0.5 / 0.3 | 2 / 1 | – | – |',
+  ]);
+});
+
+test('the terminal also shows whether each target is met', () => {
+  const text = renderTables(results, 'terminal');
+  expect(text).toContain('| 300 MB/s | 100 MB/s | 3.00 × | ≥ 1 ×, met |');
+  expect(text).toContain('| 2 ms | 1 ms | 2.00 × | ≤ 1 ×, missed |');
 });
 
 test('the headlines: the two figures and their ratio', () => {
-  expect(renderHeadlines(results)).toBe(
-    [
-      '| what | Pyralog | Kafka | ratio |',
-      '| --- | --: | --: | --: |',
-      '| produce, 4 partitions, 256 KiB batches | 300 MB/s | 100 MB/s | 3.00 × |',
-    ].join('\n'),
-  );
+  expect(renderHeadlines(results).split('\n')).toEqual([
+    '| measurement | better | Pyralog | Kafka | ratio |',
+    '| --- | --- | --: | --: | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s | 100 MB/s | 3.00 × |',
+  ]);
 });
 
 test('without a rival there is nothing to compare with', () => {
-  expect(renderHeadlines({ ...results, rival: null })).toBe(
-    ['| what | Pyralog |', '| --- | --: |', '| produce, 4 partitions, 256 KiB batches | 300 MB/s |'].join(
-      '\n',
-    ),
-  );
+  expect(renderHeadlines({ ...results, rival: null }).split('\n')).toEqual([
+    '| measurement | better | Pyralog |',
+    '| --- | --- | --: |',
+    '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s |',
+  ]);
 });
 
-test('the notes describe the machine', () => {
-  expect(renderNotes(results)).toBe('Measured on 2026-01-31: a machine; medians of 2 × 1 s.');
+test('the notes name the date, the commit and the machine', () => {
+  expect(renderNotes(results)).toBe(
+    'Measured on 2026-01-31 at commit abc1234, on a machine. Rounds, depending on the row: 2 × 1 s.',
+  );
 });
 
 test('a scenario on the terminal', () => {
@@ -97,14 +112,14 @@ test('a scenario on the terminal', () => {
   );
 });
 
-test('bars go to the right where we are better, whichever way the figure points', () => {
+test('bars go to the right where Pyralog is better, and carry the ratios of the tables', () => {
   const chart = renderChart(results);
   expect([...chart.matchAll(/class="(better|worse)"/g)].map((match) => match[1])).toEqual([
     'better',
     'worse',
   ]);
   expect(chart).toContain('>3.00 ×<');
-  expect(chart).toContain('>0.50 ×<');
+  expect(chart).toContain('>2.00 ×<');
 });
 
 test('only figures that a table shows are kept', () => {
@@ -128,8 +143,12 @@ test('the notes name scenarios in which the host withheld processor time, and no
     sides: { [OURS]: [{ stolen_percent: ours }], Kafka: [{ stolen_percent: theirs }] },
   });
   const measured = { 'latency-1000': stolen(0.4, 1), 'latency-20000': stolen(8.2, 0.9) };
-  expect(renderNotes({ ...results, measured })).toBe(
-    'Measured on 2026-01-31: a machine; medians of 2 × 1 s. ' +
-      'Processor time that the host withheld (Pyralog / Kafka): `latency-20000` 8 / 1 %.',
-  );
+  expect(
+    renderNotes({ ...results, measured })
+      .split('\n\n')
+      .slice(1),
+  ).toEqual([
+    'These rows are distorted, because the host of the virtual machine withheld CPU time (Pyralog / Kafka):',
+    '- acknowledgement p99 at 20,000 records/s: 8 / 1 %',
+  ]);
 });

@@ -1,7 +1,7 @@
 /** The stored results of `npm run bench`, and the tables made from them. */
 import { cpus, totalmem } from 'node:os';
 import { figure } from './figure';
-import { type Row, type Scenario, scenarios } from './scenarios';
+import { type Row, type Scenario, type Section, scenarios, sections } from './scenarios';
 import { type Figures, medianOf, ratioOf } from './turns';
 
 export const OURS = 'Pyralog';
@@ -11,6 +11,8 @@ export const DISK = 'bare disk';
 export interface Measured {
   /** Date and time of the end. */
   readonly at: string;
+  /** The commit that was checked out; absent outside a git repository. */
+  readonly commit?: string;
   readonly rounds: number;
   readonly seconds: number;
   /** By side: one entry for each round. */
@@ -43,6 +45,7 @@ export function keptFigures(scenario: Scenario, figures: Figures): Figures {
 
 export interface Comparison {
   readonly row: Row;
+  readonly section: Section;
   readonly measured: Measured;
   /** Ratio of this broker to the rival. */
   readonly ratio: number | undefined;
@@ -50,12 +53,13 @@ export interface Comparison {
 
 /** All measured rows, in the order of the scenarios. */
 export function comparisonsOf({ rival, measured }: Results): readonly Comparison[] {
-  return scenarios.flatMap(({ name, rows }) => {
+  return scenarios.flatMap(({ name, rows, section }) => {
     const found = measured[name];
     if (found === undefined) return [];
     const theirs = rival === null ? undefined : found.sides[rival];
     return rows.map((row) => ({
       row,
+      section,
       measured: found,
       ratio: ratioOf(found.sides[OURS], theirs, row.figure),
     }));
@@ -74,83 +78,116 @@ const medianCell = ({ row, measured }: Comparison, side: string): string => {
   return value === undefined ? '–' : `${figure(value)} ${row.unit}`;
 };
 
+interface Column {
+  readonly title: string;
+  readonly isText?: true;
+  cell(comparison: Comparison): string;
+}
+
+function table(columns: readonly Column[], rows: readonly Comparison[]): string {
+  return [
+    line(columns.map(({ title }) => title)),
+    line(columns.map(({ isText }) => (isText ? '---' : '--:'))),
+    ...rows.map((row) => line(columns.map(({ cell }) => cell(row)))),
+  ].join('\n');
+}
+
+const NAME: Column = { title: 'measurement', isText: true, cell: ({ row }) => row.what };
+const BETTER: Column = {
+  title: 'better',
+  isText: true,
+  cell: ({ row }) => (row.isLessBetter ? 'lower' : 'higher'),
+};
+const TARGET: Column = {
+  title: 'target',
+  isText: true,
+  cell: ({ row, ratio }) =>
+    ratio === undefined
+      ? '–'
+      : `${row.isLessBetter ? '≤' : '≥'} ${row.target} ×, ${isMet(row, ratio) ? 'met' : 'missed'}`,
+};
+
+const sideColumn = (side: string, title = side): Column => ({ title, cell: (one) => medianCell(one, side) });
+
+const mainColumns = (rival: string | null): readonly Column[] => [
+  NAME,
+  BETTER,
+  sideColumn(OURS),
+  ...(rival === null
+    ? []
+    : [sideColumn(rival), { title: 'ratio', cell: (one: Comparison) => times(one.ratio) }]),
+];
+
 /** The rows for README.md. */
 export function renderHeadlines(results: Results): string {
-  const { rival } = results;
-  const rows = comparisonsOf(results)
-    .filter(({ row }) => row.isHeadline)
-    .map((one) => [
-      one.row.what,
-      medianCell(one, OURS),
-      ...(rival === null ? [] : [medianCell(one, rival), times(one.ratio)]),
-    ]);
-  const head = ['what', OURS, ...(rival === null ? [] : [rival, 'ratio'])];
-  return [line(head), line(head.map((name) => (name === 'what' ? '---' : '--:'))), ...rows.map(line)].join(
-    '\n',
-  );
+  const rows = comparisonsOf(results).filter(({ row }) => row.isHeadline);
+  return table(mainColumns(results.rival), rows);
 }
 
-/** All rows, with latency, processor time and memory. */
-export function renderTable(results: Results): string {
+/** The manual shows `write.caching` only where producers write to partitions with one replica. */
+const CACHING_SECTIONS: readonly Section[] = ['Produce', 'Client libraries'];
+
+/** A table for each section, and one of latency, CPU time and memory. Only the terminal shows targets. */
+export function renderTables(results: Results, reader: 'manual' | 'terminal'): string {
   const { rival } = results;
-  const chosen = comparisonsOf(results);
-  const hasCaching = chosen.some(({ measured }) => CACHING in measured.sides);
-  const against = rival === null ? [] : [rival, 'ratio', 'target', ''];
-  const caching = hasCaching ? ['with `write.caching`'] : [];
-  const hasDisk = chosen.some(({ measured }) => DISK in measured.sides);
-  const taken = ['p50, p99 in ms', 'CPU s/GB', 'peak MB'];
-  const head = ['what', OURS, ...caching, ...against, ...(hasDisk ? ['disk alone'] : []), ...taken];
-  const rows = chosen.map((comparison) => {
-    const { row, measured, ratio } = comparison;
-    const shownOf = (side: string): string => medianCell(comparison, side);
-    const verdict = ratio === undefined ? '' : isMet(row, ratio) ? 'met' : 'missed';
-    const target = `${row.isLessBetter ? '≤' : '≥'} ${row.target} ×`;
-    return line([
-      row.what,
-      shownOf(OURS),
-      ...(hasCaching ? [cachingCell(comparison, rival, shownOf(CACHING))] : []),
-      ...(rival === null ? [] : [shownOf(rival), times(ratio), target, verdict]),
-      ...(hasDisk ? [diskCell(comparison, shownOf(DISK))] : []),
-      ...takenCells(measured, rival),
-    ]);
+  const all = comparisonsOf(results);
+  const isTerminal = reader === 'terminal';
+  const tables = sections.flatMap((section) => {
+    const rows = all.filter((one) => one.section === section);
+    if (rows.length === 0) return [];
+    const has = (side: string): boolean => rows.some(({ measured }) => side in measured.sides);
+    const hasCaching = has(CACHING) && (isTerminal || CACHING_SECTIONS.includes(section));
+    const columns = [
+      ...mainColumns(rival),
+      ...(isTerminal && rival !== null ? [TARGET] : []),
+      ...(hasCaching ? [sideColumn(CACHING, 'with `write.caching`')] : []),
+      ...(has(DISK) ? [sideColumn(DISK, 'disk alone')] : []),
+    ];
+    return [`### ${section}`, table(columns, rows)];
   });
-  return [line(head), line(head.map((name) => (name === 'ratio' ? '--:' : '---'))), ...rows].join('\n');
+  return [...tables, ...costTable(all, rival)].join('\n\n');
 }
 
-/** Includes the ratio to the rival, or to the rival's synced figure if there is one. */
-function cachingCell({ row, measured: { sides } }: Comparison, rival: string | null, shown: string): string {
-  const ratio = rival === null ? undefined : ratioOf(sides[CACHING], sides[rival], row.figure);
-  return ratio === undefined ? shown : `${shown}, ${times(ratio)}`;
+const COSTS = [
+  ['p50_ms', 'p50, ms'],
+  ['p99_ms', 'p99, ms'],
+  ['cpu_s_per_gb', 'CPU s per GB'],
+  ['peak_rss_mb', 'peak memory, MB'],
+] as const;
+
+/** One row for each scenario that recorded any of these figures. */
+function costTable(all: readonly Comparison[], rival: string | null): readonly string[] {
+  const sides = rival === null ? [OURS] : [OURS, rival];
+  const rows = all.filter(
+    ({ measured }, at) =>
+      measured !== all[at - 1]?.measured &&
+      COSTS.some(([name]) => medianOf(measured.sides[OURS], name) !== undefined),
+  );
+  if (rows.length === 0) return [];
+  const columns = COSTS.map(([name, title]) => ({
+    title,
+    cell({ measured }: Comparison): string {
+      const values = sides.map((side) => medianOf(measured.sides[side], name));
+      if (values.every((value) => value === undefined)) return '–';
+      return values.map((value) => (value === undefined ? '–' : figure(value))).join(' / ');
+    },
+  }));
+  return [
+    '### Latency, CPU time and memory',
+    `Each cell is ${sides.join(' / ')} in the same runs. Lower is better.`,
+    table([NAME, ...columns], rows),
+  ];
 }
 
-/** Includes the ratio of this broker to the disk. */
-function diskCell({ row, measured: { sides } }: Comparison, shown: string): string {
-  const ratio = ratioOf(sides[OURS], sides[DISK], row.figure);
-  return ratio === undefined ? shown : `${shown}, ${times(ratio)}`;
-}
-
-/** Latency, processor time and memory of this broker, and the rival's after a slash. */
-function takenCells({ sides }: Measured, rival: string | null): readonly string[] {
-  const both = (names: readonly string[]): string => {
-    const of = (side: string): string => {
-      const values = names.map((name) => medianOf(sides[side], name));
-      return values.some((value) => value === undefined)
-        ? '–'
-        : values.map((value) => figure(value!)).join(', ');
-    };
-    const cells = rival === null ? [of(OURS)] : [of(OURS), of(rival)];
-    return cells.every((cell) => cell === '–') ? '' : cells.join(' / ');
-  };
-  return [both(['p50_ms', 'p99_ms']), both(['cpu_s_per_gb']), both(['peak_rss_mb'])];
-}
-
-/** Describes the machine of the measurement. */
+/** Says when, at which commit and on which machine the figures were measured. */
 export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
   const dates = [...new Set(all.map(({ at }) => at.slice(0, 10)))].sort();
+  const commits = [...new Set(all.flatMap(({ commit }) => commit ?? []))];
+  const at = commits.length === 0 ? '' : ` at commit ${commits.join(', ')}`;
   const sizes = [...new Set(all.map(({ rounds, seconds }) => `${rounds} × ${seconds} s`))];
-  const notes = `Measured on ${dates.join(', ')}: ${results.machine}; medians of ${sizes.join(', ')}.`;
-  return [notes, ...stolenNotes(results)].join(' ');
+  const notes = `Measured on ${dates.join(', ')}${at}, on ${results.machine}. Rounds, depending on the row: ${sizes.join(', ')}.`;
+  return [notes, ...stolenNotes(results)].join('\n\n');
 }
 
 /** Less than this hardly shows in a p99. */
@@ -159,13 +196,16 @@ const STOLEN_PERCENT_MIN = 3;
 /** Names the scenarios in which the host stopped the machine, if there are any. */
 function stolenNotes({ measured, rival }: Results): readonly string[] {
   const sides = rival === null ? [OURS] : [OURS, rival];
-  const stopped = scenarios.flatMap(({ name }) => {
+  const stopped = scenarios.flatMap(({ name, rows }) => {
     const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
     if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
-    return [`\`${name}\` ${percents.map(Math.round).join(' / ')} %`];
+    return [`- ${rows[0]!.what}: ${percents.map(Math.round).join(' / ')} %`];
   });
   if (stopped.length === 0) return [];
-  return [`Processor time that the host withheld (${sides.join(' / ')}): ${stopped.join(', ')}.`];
+  return [
+    `These rows are distorted, because the host of the virtual machine withheld CPU time (${sides.join(' / ')}):`,
+    stopped.join('\n'),
+  ];
 }
 
 /** For the terminal: one scenario, with a line for each side. */

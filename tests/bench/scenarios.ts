@@ -30,7 +30,7 @@ export type Setup = 'own' | 'one' | 'synced' | 'three';
 /** Measurements of installation, start and idle brokers (lifecycle.ts). */
 export type Lifecycle = 'start' | 'start-after-kill' | 'idle' | 'install';
 
-/** Requests that follow each answer at once. */
+/** Requests that follow each response at once. */
 export interface DiskLoop {
   /** Files that a broker writes in parallel: segments for large batches, otherwise one journal. */
   readonly files: number;
@@ -38,7 +38,19 @@ export interface DiskLoop {
   readonly inFlight: number;
 }
 
-export interface Scenario {
+/** The tables of docs/performance.md, in their order. */
+export const sections = [
+  'Startup and footprint',
+  'Produce',
+  'Fetch',
+  'Client libraries',
+  'Topics, commits and transactions',
+  'Consumer and share groups',
+  'Three brokers',
+] as const;
+export type Section = (typeof sections)[number];
+
+interface Definition {
   readonly name: string;
   readonly setup: Setup;
   /** A command of the load generator, or a function that loads an address for about that many seconds. */
@@ -58,6 +70,10 @@ export interface Scenario {
    */
   readonly isOfClient?: true;
   readonly rows: readonly Row[];
+}
+
+export interface Scenario extends Definition {
+  readonly section: Section;
 }
 
 /** Of the side with `write.caching`. Large batches need larger limits than the defaults. */
@@ -93,7 +109,7 @@ const produce = (
   flags: string,
   row: Row,
   { setup = 'one', disk }: { readonly setup?: Setup; readonly disk?: DiskLoop } = {},
-): Scenario => ({
+): Definition => ({
   name,
   setup,
   rows: [row],
@@ -101,7 +117,7 @@ const produce = (
   load: ['raw-produce', ...flags.split(' ')],
 });
 
-const records = (compression: string): Scenario =>
+const records = (compression: string): Definition =>
   produce(
     `records-${compression}`,
     `--partitions 1 --record-size 100 --batch-bytes 100K --compression ${compression}`,
@@ -112,7 +128,7 @@ const records = (compression: string): Scenario =>
     ),
   );
 
-const small = (connections: number, row: Row, setup: Setup = 'one'): Scenario => ({
+const small = (connections: number, row: Row, setup: Setup = 'one'): Definition => ({
   name: setup === 'one' ? `small-${connections}` : `small-${connections}-${setup}`,
   setup,
   rows: [row],
@@ -120,7 +136,7 @@ const small = (connections: number, row: Row, setup: Setup = 'one'): Scenario =>
   load: ['small', '--conns', String(connections)],
 });
 
-const latency = (recordsPerS: number, name: string, what: string, setup: Setup, more = ''): Scenario => ({
+const latency = (recordsPerS: number, name: string, what: string, setup: Setup, more = ''): Definition => ({
   name,
   setup,
   disk: recordsPerS,
@@ -133,7 +149,7 @@ const latency = (recordsPerS: number, name: string, what: string, setup: Setup, 
   ],
 });
 
-const commits = (connections: number): Scenario => ({
+const commits = (connections: number): Definition => ({
   name: `commits-${connections}`,
   setup: 'one',
   load: (address, seconds) => commitsLoad(address, connections, seconds * 1000),
@@ -147,7 +163,7 @@ const commits = (connections: number): Scenario => ({
   ],
 });
 
-const ofProduce: readonly Scenario[] = [
+const ofProduce: readonly Definition[] = [
   produce(
     'produce-4x256k',
     '--partitions 4 --batch-bytes 256K',
@@ -161,7 +177,7 @@ const ofProduce: readonly Scenario[] = [
     ...produce(
       'produce-long',
       '--partitions 4 --batch-bytes 256K',
-      more('the same for 40 s, which is more than the page cache takes', 'mb_s', 'MB/s', { target: 1.2 }),
+      more('produce, 4 partitions, 256 KiB batches, sustained for 40 s', 'mb_s', 'MB/s', { target: 1.2 }),
     ),
     isOnce: true,
     seconds: 40,
@@ -191,7 +207,7 @@ const ofProduce: readonly Scenario[] = [
   produce(
     'produce-100x4k-deep',
     '--partitions 100 --batch-bytes 4K --conns 4 --inflight 50',
-    more('the same, 4 connections with 50 requests in flight each', 'requests_s', 'requests/s', {
+    more('produce, 100 partitions, 4 KiB batches, 4 × 50 requests in flight', 'requests_s', 'requests/s', {
       target: 3,
       isInChart: true,
     }),
@@ -204,13 +220,13 @@ const ofProduce: readonly Scenario[] = [
     'partitions-1000',
     // The topic is kept for all turns: its creation is not measured.
     '--topic bench-partitions-1000 --partitions 1000 --batch-bytes 1K --conns 4 --inflight 50',
-    more('produce, 1,000 partitions, 1 KiB batches, 4 × 50 in flight', 'requests_s', 'requests/s'),
+    more('produce, 1,000 partitions, 1 KiB batches, 4 × 50 requests in flight', 'requests_s', 'requests/s'),
   ),
 ];
 
 /** A fifth of the transactions is aborted. */
-const transactions = (producers: number, records: number, setup: 'one' | 'three'): Scenario => {
-  const where = setup === 'one' ? '' : 'three brokers, 3 replicas: ';
+const transactions = (producers: number, records: number, setup: 'one' | 'three'): Definition => {
+  const where = setup === 'one' ? '' : '3 replicas: ';
   const who = producers === 1 ? '1 producer' : `${producers} producers`;
   const shape = ['--partitions', '4', '--producers', String(producers), '--per-txn', String(records)];
   return {
@@ -223,13 +239,13 @@ const transactions = (producers: number, records: number, setup: 'one' | 'three'
   };
 };
 
-const ofClients: readonly Scenario[] = [
+const ofClients: readonly Definition[] = [
   {
     name: 'client-produce',
     setup: 'one',
     load: ['produce', '--partitions', '4'],
     rows: [
-      more('producer of franz-go, idempotent, 1 kB records', 'mb_s', 'MB/s', {
+      more('franz-go producer, idempotent, 1 kB records', 'mb_s', 'MB/s', {
         target: 1.2,
         isInChart: true,
       }),
@@ -240,8 +256,8 @@ const ofClients: readonly Scenario[] = [
     setup: 'one',
     load: ['consume', '--group', 'bench', '--topic', 'bench-consume', '--fill', '256M', '--partitions', '4'],
     rows: [
-      more('consumer group of franz-go, 256 MB of 1 kB records', 'mb_s', 'MB/s'),
-      less('the same: start to first record', 'first_record_ms', 'ms'),
+      more('franz-go consumer group, 256 MB of 1 kB records', 'mb_s', 'MB/s'),
+      less('franz-go consumer group, time to the first record', 'first_record_ms', 'ms'),
     ],
   },
   {
@@ -251,29 +267,23 @@ const ofClients: readonly Scenario[] = [
     load: (address, seconds) => kafkajsLoad(address, 100_000 * seconds),
     rows: [
       more('kafkajs producer, 100-byte records', 'produce_records_s', 'records/s'),
-      less('the same: of its time the producer waits for the broker', 'produce_wait_percent', '%'),
-      more('kafkajs consumer group, the same records', 'consume_records_s', 'records/s'),
-      less('the same: of its time the consumer waits for the broker', 'consume_wait_percent', '%'),
+      less('kafkajs producer, share of time waiting for the broker', 'produce_wait_percent', '%'),
+      more('kafkajs consumer group, 100-byte records', 'consume_records_s', 'records/s'),
+      less('kafkajs consumer group, share of time waiting for the broker', 'consume_wait_percent', '%'),
     ],
   },
-  {
-    name: 'group',
-    setup: 'one',
-    load: (address) => groupLoad(address, 100),
-    rows: [
-      less('group of 100 members on 100 partitions: start to all assigned', 'start_ms', 'ms'),
-      less('the same, one leaves: to all reassigned', 'leave_ms', 'ms'),
-    ],
-  },
+];
+
+const ofAdmin: readonly Definition[] = [
   {
     name: 'topics',
     setup: 'one',
     load: (address) => topicsLoad(address, 1_000, 50),
     rows: [
-      less('create 1,000 topics, one request', 'create_together_ms', 'ms', { target: 0.2 }),
-      less('delete 1,000 topics, one request', 'delete_together_ms', 'ms'),
-      less('create 50 topics, a request each', 'create_single_ms', 'ms'),
-      less('delete 50 topics, a request each', 'delete_single_ms', 'ms'),
+      less('create 1,000 topics in one request', 'create_together_ms', 'ms', { target: 0.2 }),
+      less('delete 1,000 topics in one request', 'delete_together_ms', 'ms'),
+      less('create 50 topics, one per request', 'create_single_ms', 'ms'),
+      less('delete 50 topics, one per request', 'delete_single_ms', 'ms'),
     ],
   },
   commits(1),
@@ -282,15 +292,15 @@ const ofClients: readonly Scenario[] = [
   transactions(1, 10, 'one'),
 ];
 
-const heartbeats = (name: string, groups: number, members: number, who: string): Scenario => ({
+const heartbeats = (name: string, groups: number, members: number, who: string): Definition => ({
   name: `groups-${name}`,
   setup: 'one',
   seconds: 5,
   load: (address, seconds, pids) => heartbeatsLoad(address, { groups, members, seconds, pids }),
-  rows: [less(`consumer protocol, ${who}: processor time of a heartbeat`, 'cpu_us', 'µs', { target: 0.5 })],
+  rows: [less(`${who}: CPU time per heartbeat`, 'cpu_us', 'µs', { target: 0.5 })],
 });
 
-const shares = (members: number, who: string): Scenario => ({
+const shares = (members: number, who: string): Definition => ({
   name: `groups-share-${members}`,
   setup: 'one',
   seconds: 5,
@@ -298,17 +308,30 @@ const shares = (members: number, who: string): Scenario => ({
   rows: [more(`share group, explicit acknowledgement, ${who}`, 'records_s', 'records/s', { target: 1.5 })],
 });
 
-const ofGroups: readonly Scenario[] = [
-  heartbeats('large', 1, 1_000, '1,000 members of one group'),
-  heartbeats('many', 10_000, 1, '10,000 groups'),
+const ofGroups: readonly Definition[] = [
+  {
+    name: 'group',
+    setup: 'one',
+    load: (address) => groupLoad(address, 100),
+    rows: [
+      less('classic group, 100 members and partitions: first assignment', 'start_ms', 'ms'),
+      less('classic group, 100 members and partitions: rebalance after a leave', 'leave_ms', 'ms'),
+    ],
+  },
+  heartbeats('large', 1, 1_000, 'consumer group, 1,000 members'),
+  heartbeats('many', 10_000, 1, '10,000 consumer groups'),
   {
     name: 'groups-rebalance',
     setup: 'one',
     load: (address) => rebalanceLoad(address, 100),
     rows: [
-      less('consumer protocol, 100 members on 100 partitions: start', 'start_ms', 'ms', { target: 0.7 }),
-      less('the same, one leaves', 'leave_ms', 'ms', { target: 0.7 }),
-      less('the same, one joins', 'join_ms', 'ms', { target: 0.7 }),
+      less('consumer group, 100 members and partitions: first assignment', 'start_ms', 'ms', { target: 0.7 }),
+      less('consumer group, 100 members and partitions: rebalance after a leave', 'leave_ms', 'ms', {
+        target: 0.7,
+      }),
+      less('consumer group, 100 members and partitions: rebalance after a join', 'join_ms', 'ms', {
+        target: 0.7,
+      }),
     ],
   },
   shares(1, '1 consumer'),
@@ -316,45 +339,53 @@ const ofGroups: readonly Scenario[] = [
 ];
 
 /** The topic is filled once and read again in every turn. */
-const fetch = (name: string, sizes: string, passes: number, what: string): Scenario => ({
+const fetch = (name: string, sizes: string, passes: number, what: string): Definition => ({
   name,
   setup: 'one',
   load: ['raw-fetch', '--topic', `bench-${name}`, ...sizes.split(' '), '--passes', String(passes)],
   rows: [more(what, 'mb_s', 'MB/s', { target: 1.5, isInChart: true, isHeadline: name === 'fetch-256k' })],
 });
 
-const ofOne: readonly Scenario[] = [
-  ...ofProduce,
+const ofFetch: readonly Definition[] = [
   fetch('fetch-256k', '--fill 256M --batch-bytes 256K', 12, 'fetch, 256 KiB batches'),
   fetch('fetch-4k', '--fill 64M --batch-bytes 4K', 48, 'fetch, 4 KiB batches'),
+];
+
+const ofSmallRequests: readonly Definition[] = [
   latency(1_000, 'latency-1000', 'acknowledgement p99 at 1,000 records/s', 'one'),
   latency(20_000, 'latency-20000', 'acknowledgement p99 at 20,000 records/s', 'one'),
-  small(1, more('one record a request, 1 connection', 'requests_s', 'requests/s', { target: 0.6 })),
+  small(1, more('one record per request, 1 connection', 'requests_s', 'requests/s', { target: 0.6 })),
   small(
     16,
-    more('one record a request, 16 connections', 'requests_s', 'requests/s', {
+    more('one record per request, 16 connections', 'requests_s', 'requests/s', {
       isInChart: true,
     }),
   ),
-  small(64, more('one record a request, 64 connections', 'requests_s', 'requests/s', { target: 1.2 })),
-  small(1000, more('one record a request, 1,000 connections', 'requests_s', 'requests/s', { target: 1 })),
-  ...ofClients,
-  ...ofGroups,
+  small(64, more('one record per request, 64 connections', 'requests_s', 'requests/s', { target: 1.2 })),
+  small(1000, more('one record per request, 1,000 connections', 'requests_s', 'requests/s', { target: 1 })),
+  small(
+    16,
+    more('one record per request, 16 connections, Kafka with fsync', 'requests_s', 'requests/s', {
+      target: 5,
+      isInChart: true,
+    }),
+    'synced',
+  ),
 ];
 
-const ofLifecycle: readonly Scenario[] = [
+const ofLifecycle: readonly Definition[] = [
   {
     name: 'start',
     setup: 'own',
     load: 'start',
-    rows: [less('ready on an empty directory', 'ready_ms', 'ms', { isInChart: true, isHeadline: true })],
+    rows: [less('startup on an empty directory', 'ready_ms', 'ms', { isInChart: true, isHeadline: true })],
   },
   {
     name: 'start-after-kill',
     setup: 'own',
     load: 'start-after-kill',
     isOnce: true,
-    rows: [less('ready after `kill -9` with 256 MB of data', 'ready_ms', 'ms', { isInChart: true })],
+    rows: [less('startup after `kill -9` with 256 MB of data', 'ready_ms', 'ms', { isInChart: true })],
   },
   {
     name: 'idle',
@@ -362,8 +393,8 @@ const ofLifecycle: readonly Scenario[] = [
     load: 'idle',
     isOnce: true,
     rows: [
-      less('at rest: memory', 'rss_mb', 'MB', { isInChart: true, isHeadline: true }),
-      less('at rest: share of a core', 'cpu_percent', '%', { isInChart: true }),
+      less('idle memory', 'rss_mb', 'MB', { isInChart: true, isHeadline: true }),
+      less('idle CPU, share of one core', 'cpu_percent', '%', { isInChart: true }),
     ],
   },
   {
@@ -372,27 +403,17 @@ const ofLifecycle: readonly Scenario[] = [
     load: 'install',
     isOnce: true,
     rows: [
-      less('`npm install`: with all dependencies', 'installed_mb', 'MB'),
-      less('the same: the package itself', 'own_mb', 'MB'),
+      less('installed size with all dependencies', 'installed_mb', 'MB'),
+      less('installed size without dependencies', 'own_mb', 'MB'),
     ],
   },
 ];
 
-export const scenarios: readonly Scenario[] = [
-  ...ofLifecycle,
-  ...ofOne,
-  small(
-    16,
-    more('one record a request, 16 connections, against Kafka that syncs too', 'requests_s', 'requests/s', {
-      target: 5,
-      isInChart: true,
-    }),
-    'synced',
-  ),
+const ofCluster: readonly Definition[] = [
   produce(
     'replicated-12x256k',
     '--replication 3 --partitions 12 --batch-bytes 256K --conns 3',
-    more('three brokers, 3 replicas: produce, 12 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
+    more('3 replicas: produce, 12 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
       target: 5,
       isInChart: true,
     }),
@@ -401,7 +422,7 @@ export const scenarios: readonly Scenario[] = [
   produce(
     'replicated-12x4k',
     '--replication 3 --partitions 12 --batch-bytes 4K --conns 12',
-    more('three brokers, 3 replicas: produce, 12 partitions, 4 KiB batches', 'requests_s', 'requests/s', {
+    more('3 replicas: produce, 12 partitions, 4 KiB batches', 'requests_s', 'requests/s', {
       target: 5,
     }),
     { setup: 'three' },
@@ -409,10 +430,23 @@ export const scenarios: readonly Scenario[] = [
   latency(
     1_000,
     'replicated-latency',
-    'three brokers, 3 replicas: acknowledgement p99 at 1,000 records/s',
+    '3 replicas: acknowledgement p99 at 1,000 records/s',
     'three',
     '--replication 3 --partitions 3',
   ),
   transactions(4, 100, 'three'),
   transactions(1, 10, 'three'),
+];
+
+const inSection = (section: Section, definitions: readonly Definition[]): readonly Scenario[] =>
+  definitions.map((definition) => ({ ...definition, section }));
+
+export const scenarios: readonly Scenario[] = [
+  ...inSection('Startup and footprint', ofLifecycle),
+  ...inSection('Produce', [...ofProduce, ...ofSmallRequests]),
+  ...inSection('Fetch', ofFetch),
+  ...inSection('Client libraries', ofClients),
+  ...inSection('Topics, commits and transactions', ofAdmin),
+  ...inSection('Consumer and share groups', ofGroups),
+  ...inSection('Three brokers', ofCluster),
 ];

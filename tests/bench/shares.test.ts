@@ -17,7 +17,7 @@ test('each sample counts for one part, and a function counts however it was comp
     kernel: 0.1,
     JavaScript: 0.4,
     compiler: 0.1,
-    collector: 0.1,
+    'garbage collection': 0.1,
     'checksums, codecs': 0.1,
     'C library': 0.1,
     'rest of Node': 0.1,

@@ -5,7 +5,7 @@ const rules = [
   ['kernel', /\(\[kernel/],
   ['JavaScript', /\/perf-\d+\.map\)$|^Builtins_/],
   ['compiler', /::(compiler|baseline|maglev|interpreter)::/],
-  ['collector', /Scaveng|Marking|Sweep|Evacuat|::Heap::/],
+  ['garbage collection', /Scaveng|Marking|Sweep|Evacuat|::Heap::/],
   ['checksums, codecs', /\.node\)$/],
   ['C library', /\/lib(c|m|stdc\+\+|pthread)[.-]/],
   ['rest of Node', /./],

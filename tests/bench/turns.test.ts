@@ -1,9 +1,13 @@
 import { inRotation, inTurns, medianOf, ratioOf } from './turns';
 
-test('the ratio is that of the rounds, not that of the medians', () => {
+test('the ratio is that of the medians, not the median of the ratios of the rounds', () => {
   const kafka = [{ ms: 10 }, { ms: 40 }, { ms: 20 }];
-  const ours = [{ ms: 10 }, { ms: 20 }, { ms: 80 }];
-  expect([medianOf(kafka, 'ms'), medianOf(ours, 'ms'), ratioOf(ours, kafka, 'ms')]).toEqual([20, 20, 1]);
+  const ours = [{ ms: 10 }, { ms: 30 }, { ms: 80 }];
+  expect([medianOf(kafka, 'ms'), medianOf(ours, 'ms'), ratioOf(ours, kafka, 'ms')]).toEqual([20, 30, 1.5]);
+});
+
+test('the ratio is that of the medians as they are printed', () => {
+  expect(ratioOf([{ ms: 8_004 }], [{ ms: 1_004 }], 'ms')).toBe(8);
 });
 
 test('what was not measured has neither', () => {

@@ -1,5 +1,6 @@
 /** Measures several sides in turns, so that none always runs first. */
 import { median } from '../support/statistics';
+import { printedRatio } from './figure';
 
 export type Figures = Readonly<Record<string, number>>;
 
@@ -9,17 +10,14 @@ export function medianOf(rounds: readonly Figures[] | undefined, name: string): 
   return values.length === 0 ? undefined : median(values);
 }
 
-/** The median of the ratios in each round, which differs from the ratio of the medians. */
+/** The ratio of the two medians that are printed beside it; undefined if one is missing or the divisor is 0. */
 export function ratioOf(
   ours: readonly Figures[] | undefined,
   theirs: readonly Figures[] | undefined,
   name: string,
 ): number | undefined {
-  const ratios = (ours ?? []).flatMap((figures, round) => {
-    const [a, b] = [theirs?.[round]?.[name], figures[name]];
-    return a === undefined || b === undefined || a === 0 ? [] : b / a;
-  });
-  return ratios.length === 0 ? undefined : median(ratios);
+  const ratio = printedRatio(medianOf(ours, name) ?? Number.NaN, medianOf(theirs, name) ?? Number.NaN);
+  return Number.isFinite(ratio) ? ratio : undefined;
 }
 
 export interface Side {

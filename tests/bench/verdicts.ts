@@ -21,16 +21,23 @@ export function atLeast(what: string, value: number, unit: string, min: number):
   return { what, value: `${figure(value)} ${unit}`, bound: `≥ ${figure(min)} ${unit}`, isMet: value >= min };
 }
 
-export function renderVerdicts(rows: readonly Verdict[]): {
+export interface Rendered {
+  /** For the terminal, with bounds. */
   readonly text: string;
+  /** For docs/performance.md, without bounds. */
+  readonly published: string;
   readonly isMet: boolean;
-} {
+}
+
+export function renderVerdicts(rows: readonly Verdict[]): Rendered {
   const lines = rows.map(({ what, value, bound, isMet }) => {
     const verdict = isMet !== null ? (isMet ? 'met' : 'missed') : bound === '' ? '' : 'too short to judge';
     return `| ${what} | ${value} | ${bound} | ${verdict} |`;
   });
+  const figures = rows.map(({ what, value }) => `| ${what} | ${value} |`);
   return {
     text: ['| what | figure | bound | |', '| --- | --- | --- | --- |', ...lines].join('\n'),
+    published: ['| measurement | result |', '| --- | --: |', ...figures].join('\n'),
     isMet: rows.every(({ isMet }) => isMet !== false),
   };
 }

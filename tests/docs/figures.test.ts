@@ -1,6 +1,7 @@
 // The tables of measured figures are what `npm run bench -- --render` makes of docs/performance.json.
 import { readFileSync } from 'node:fs';
-import { type Results, renderHeadlines, renderTable } from '../bench/results';
+import { renderChart } from '../bench/chart';
+import { type Results, renderHeadlines, renderNotes, renderTables } from '../bench/results';
 
 const results = JSON.parse(readFileSync('docs/performance.json', 'utf8')) as Results;
 
@@ -10,8 +11,26 @@ test('README.md has four headlines', () => {
   expect(headlines.split('\n')).toHaveLength(2 + 4);
 });
 
-test('docs/performance.md has the whole table', () => {
-  expect(readFileSync('docs/performance.md', 'utf8')).toContain(
-    `<!-- figures -->\n${renderTable(results)}\n`,
-  );
+test('docs/performance.md has the notes, the chart and all tables', () => {
+  const page = readFileSync('docs/performance.md', 'utf8');
+  expect(page).toContain(`<!-- figures -->\n${renderNotes(results)}\n`);
+  expect(page).toContain(`\n${renderTables(results, 'manual')}\n<!-- /figures -->`);
+  expect(readFileSync('docs/performance.svg', 'utf8')).toBe(renderChart(results));
 });
+
+test.each(['README.md', 'docs/performance.md'])(
+  'each ratio in %s is that of the figures before it',
+  (path) => {
+    const rows = [
+      ...readFileSync(path, 'utf8').matchAll(
+        /(?:higher|lower) \| ([\d,.]+) [^|]+\| ([\d,.]+) [^|]+\| (\S+) ×/g,
+      ),
+    ];
+    const number = (text: string): number => Number(text.replaceAll(',', ''));
+    const wrong = rows.filter(
+      ([, ours, theirs, ratio]) => (number(ours!) / number(theirs!)).toFixed(2) !== ratio,
+    );
+    expect(rows.length).toBeGreaterThan(0);
+    expect(wrong.map(([row]) => row)).toEqual([]);
+  },
+);

@@ -228,11 +228,11 @@ async function main(): Promise<number> {
     })
     .finally(() => broker.end('SIGKILL'));
   writeFileSync(join(cache, 'soak.json'), JSON.stringify(result, null, 1));
-  const { text, isMet } = renderSoak(result);
+  const { text, published, isMet } = renderSoak(result);
   console.log(text);
   for (const violation of result.violations) console.log(`broken: ${violation}`);
   if (result.violations.length > 0) console.log(logTail(DATA));
-  if (has('--write')) writeBetween('docs/performance.md', 'soak', text);
+  if (has('--write')) writeBetween('docs/performance.md', 'soak', published);
   return isMet ? 0 : 1;
 }
 

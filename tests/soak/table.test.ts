@@ -27,15 +27,15 @@ function result(samples: readonly Sample[], violations: readonly string[] = []):
 const verdicts = (soak: SoakResult): string[] =>
   renderSoak(soak)
     .text.split('\n')
-    .filter((line) => /met|missed|short/.test(line))
+    .filter((line) => /\| (met|missed|too short to judge) \|$/.test(line))
     .map((line) => line.split(' | ').slice(0, 3).join(' | '));
 
 test('bounds that hold', () => {
   const soak = result([sample(0, 100, 12), sample(10e6, 100.5, 12), sample(20e6, 101, 12)]);
   expect(verdicts(soak)).toEqual([
-    '| the same without pages of program files | 0.50 ± 0.00 MB | ≤ 1 MB',
-    '| delay of the event loop, p99.9 | 12 ms | ≤ 30 ms',
-    '| promises broken; records read again after `kill -9` | 0; 9 | 0',
+    '| growth of RSS without mapped files | 0.50 ± 0.00 MB | ≤ 1 MB',
+    '| event loop delay, p99.9 | 12 ms | ≤ 30 ms',
+    '| violated guarantees; records verified after `kill -9` | 0; 9 | 0',
   ]);
   expect(renderSoak(soak).isMet).toBe(true);
 });
@@ -46,6 +46,14 @@ test.each([
   ['a broken promise', [], ['lost']],
 ] as const)('%s is a failure', (_, samples, violations) => {
   expect(renderSoak(result(samples, violations)).isMet).toBe(false);
+});
+
+test('the published table has the figures without their bounds', () => {
+  const { published } = renderSoak(
+    result([sample(0, 100, 31), sample(10e6, 100, 31), sample(20e6, 100, 31)]),
+  );
+  expect(published).toContain('\n| event loop delay, p99.9 | 31 ms |\n');
+  expect(published).not.toMatch(/≤|missed/);
 });
 
 test('a short run is not judged by its slope', () => {

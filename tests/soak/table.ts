@@ -1,6 +1,6 @@
 /** The results of a soak test as a table with verdicts. */
 import { figure } from '../bench/figure';
-import { plain, renderVerdicts, type Verdict } from '../bench/verdicts';
+import { plain, type Rendered, renderVerdicts, type Verdict } from '../bench/verdicts';
 import { fitLine } from './fit';
 import type { ProbeReading } from './probe';
 
@@ -31,7 +31,7 @@ const LOOP_DELAY_MS_MAX = 30;
 /** Fewer samples do not determine p99.9. */
 const LOOP_DELAY_COUNT_MIN = 10_000;
 
-export function renderSoak(result: SoakResult): { readonly text: string; readonly isMet: boolean } {
+export function renderSoak(result: SoakResult): Rendered {
   return renderVerdicts([...loadRows(result), ...costRows(result.samples), promiseRow(result)]);
 }
 
@@ -39,18 +39,18 @@ function loadRows(result: SoakResult): readonly Verdict[] {
   const { minutes, records, members, topics, groups, commits, configs, trims } = result;
   return [
     plain(
-      `records written and read in ${figure(minutes)} minutes, a second`,
+      `records written and read in ${figure(minutes)} minutes; per second`,
       `${figure(records)}, ${figure(records / minutes / 60)}`,
     ),
     plain(
-      'members that left, assignments, commits of the group',
+      'long-lived group: departures, assignments, commits',
       `${figure(members.departures)}, ${figure(members.rebalances)}, ${figure(members.commits)}`,
     ),
     plain(
-      'topics and groups made and deleted, other commits',
+      'short-lived topics, short-lived groups, other commits',
       `${figure(topics)}, ${figure(groups)}, ${figure(commits)}`,
     ),
-    plain('config changes, trims', `${figure(configs)}, ${figure(trims)}`),
+    plain('config changes, DeleteRecords requests', `${figure(configs)}, ${figure(trims)}`),
   ];
 }
 
@@ -67,35 +67,32 @@ function costRows(samples: readonly Sample[]): readonly Verdict[] {
   const share = (partMs: number): string => `${figure((100 * partMs) / last.elapsedMs)} %`;
   return [
     plain(
-      'RSS, mean of the first tenth and of the last',
+      'mean RSS in the first and in the last tenth of the run',
       `${figure(meanRssMb(samples.slice(0, tenth)))} MB, ${figure(meanRssMb(samples.slice(-tenth)))} MB`,
     ),
     plain(
-      'RSS, slope per 10 M records',
+      'growth of RSS per 10 million records',
       slope(({ rssBytes }) => rssBytes),
     ),
     {
-      what: 'the same without pages of program files',
+      what: 'growth of RSS without mapped files',
       value: slope(ownBytes),
       bound: `≤ ${SLOPE_MB_MAX} MB`,
       isMet: isLong ? slopeMb(samples, ownBytes).slope <= SLOPE_MB_MAX : null,
     },
     plain(
-      'of that heap, buffers',
+      'growth of the heap, of buffers',
       `${slope(({ heapUsedBytes }) => heapUsedBytes)}, ${slope(({ externalBytes }) => externalBytes)}`,
     ),
     {
-      what: 'delay of the event loop, p99.9',
+      what: 'event loop delay, p99.9',
       value: `${figure(p999)} ms`,
       bound: `≤ ${LOOP_DELAY_MS_MAX} ms`,
       isMet: last.loopDelayCount >= LOOP_DELAY_COUNT_MIN ? p999 <= LOOP_DELAY_MS_MAX : null,
     },
-    plain("of that the broker's own CPU time at most, p99.9", `${figure(last.ownDelayP999Ms)} ms`),
-    plain(
-      'delay of the event loop, p50, p99, longest',
-      `${figure(p50)} ms, ${figure(p99)} ms, ${figure(max)} ms`,
-    ),
-    plain('share of garbage collection, of a core', `${share(last.gcMs)}, ${share(last.cpuMs)}`),
+    plain("event loop delay caused by the broker's own work, p99.9", `${figure(last.ownDelayP999Ms)} ms`),
+    plain('event loop delay, p50, p99, longest', `${figure(p50)} ms, ${figure(p99)} ms, ${figure(max)} ms`),
+    plain('share of one core: garbage collection, whole broker', `${share(last.gcMs)}, ${share(last.cpuMs)}`),
   ];
 }
 
@@ -111,7 +108,7 @@ function slopeMb(samples: readonly Sample[], value: (sample: Sample) => number) 
 
 function promiseRow({ violations, recheckedRecords }: SoakResult): Verdict {
   return {
-    what: `promises broken; records read again after \`kill -9\``,
+    what: `violated guarantees; records verified after \`kill -9\``,
     value: `${violations.length}; ${figure(recheckedRecords)}`,
     bound: '0',
     isMet: violations.length === 0,

@@ -68,11 +68,16 @@ export async function growth(start: StartCluster, seconds: number, gigabytes: nu
   const value = (await bytesOn(4)) / tookMs / 1000;
   await cluster.close();
   await nodes.remove();
-  const what = `a fourth broker beside 3 × ${gigabytes} GB in 300 partitions: moved until balanced`;
+  const what = `adding a fourth broker to 3 × ${gigabytes} GB in 300 partitions: copy rate`;
   return [
     { what, value, unit: 'MB/s', max: null, min: 150 },
-    ms('acknowledgement p99 at 500 records/s meanwhile', median(busyMs), null),
-    { what: 'the same against before', value: median(busyMs) / calmMs, unit: '×', max: 1.5 },
+    ms('acknowledgement p99 at 500 records/s during that copy', median(busyMs), null),
+    {
+      what: 'acknowledgement p99, during that copy ÷ before',
+      value: median(busyMs) / calmMs,
+      unit: '×',
+      max: 1.5,
+    },
   ];
 }
 
@@ -99,9 +104,9 @@ export async function drain(start: StartCluster, rounds: number): Promise<Bound[
   await cluster.close();
   await nodes.remove();
   return [
-    ms('a broker is drained: longest time without an acknowledgement', Math.max(...all), 50),
-    ms('the same where the leader moves, median', median(gaps.longest), 30),
-    ms('the same load before the drain, longest', Math.max(...gaps.calm), null),
+    ms('pause while a broker is drained, longest', Math.max(...all), 50),
+    ms('pause while a broker is drained, partitions whose leader moves, median', median(gaps.longest), 30),
+    ms('pause before the drain, longest', Math.max(...gaps.calm), null),
   ];
 }
 
@@ -129,12 +134,12 @@ export async function pairs(start: StartCluster, rounds: number): Promise<Bound[
   await survivor.close();
   await nodes.remove();
   return [
+    ms('two replicas: failover after `kill -9` of the leader, median', median(gaps.moved), null),
     ms(
-      'two replicas, `kill -9` of the leader: until the other acknowledges, median',
-      median(gaps.moved),
-      null,
+      'two replicas: `kill -9` of leader or follower, longest time to an acknowledgement',
+      Math.max(...gaps.moved, ...gaps.stayed),
+      300,
     ),
-    ms('the same for leader or follower, longest', Math.max(...gaps.moved, ...gaps.stayed), 300),
-    ms('a killed broker is named to clients for', namedMs, 1_000),
+    ms('time that a killed broker stays in Metadata', namedMs, 1_000),
   ];
 }

@@ -28,15 +28,20 @@ function isMet({ value, max, min }: Bound): boolean {
   return (max === null || value <= max) && (min === undefined || value >= min);
 }
 
-/** @param rival  The same figure of Kafka, in tables that have it. */
-function row(bound: Bound, rival?: Bound): string {
-  const { what, value, unit, max, min } = bound;
+const cell = ({ value, unit }: Bound): string => `${figure(value)} ${unit}`.trim();
+
+/** For the terminal. */
+function rowWithBound(bound: Bound): string {
+  const { what, unit, max, min } = bound;
   const limit =
     min === undefined ? (max === null ? '' : `≤ ${figure(max)} ${unit}`) : `≥ ${figure(min)} ${unit}`;
   const verdict = limit === '' ? '' : isMet(bound) ? 'met' : 'missed';
-  const ofRival = rival === undefined ? [] : [`${figure(rival.value)} ${unit}`];
-  return `| ${[what, `${figure(value)} ${unit}`, ...ofRival, limit, verdict].join(' | ')} |`;
+  return `| ${[what, cell(bound), limit, verdict].join(' | ')} |`;
 }
+
+/** @param rival  The same figure of Kafka, in tables that have it. */
+const publishedRow = (bound: Bound, rival?: Bound): string =>
+  `| ${[bound.what, cell(bound), ...(rival === undefined ? [] : [cell(rival)])].join(' | ')} |`;
 
 async function main(): Promise<number> {
   const { after, has } = commandWords();
@@ -77,15 +82,15 @@ async function main(): Promise<number> {
     const rows: string[] = [];
     for (const [name, measure] of chosen) {
       const found = await measure(ofOurs);
-      console.log(`${name}\n${found.map((bound) => row(bound)).join('\n')}`);
+      console.log(`${name}\n${found.map(rowWithBound).join('\n')}`);
       const ofRival = hasRival ? await measure(ofKafka) : [];
       for (const { what, value, unit } of ofRival) console.log(`Kafka: ${what}: ${figure(value)} ${unit}`);
       bounds.push(...found);
-      rows.push(...found.map((bound, at) => row(bound, ofRival[at])));
+      rows.push(...found.map((bound, at) => publishedRow(bound, ofRival[at])));
     }
     if (!has('--write') || chosen.length < Object.keys(parts).length) continue;
-    const columns = ['what', 'measured', ...(hasRival ? [kafkaName] : []), 'target'];
-    const head = [`| ${columns.join(' | ')} | |`, `|${' --- |'.repeat(columns.length + 1)}`];
+    const columns = ['Pyralog', ...(hasRival ? [kafkaName] : [])];
+    const head = [`| measurement | ${columns.join(' | ')} |`, `| --- |${' --: |'.repeat(columns.length)}`];
     writeBetween('docs/performance.md', mark, [...head, ...rows].join('\n'));
   }
   return bounds.every(isMet) ? 0 : 1;

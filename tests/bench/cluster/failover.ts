@@ -164,12 +164,12 @@ export async function failover(rounds: number): Promise<readonly Bound[]> {
     { what: `${what}, longest`, value: highest(values), unit: 'ms', max },
   ];
   return [
-    ...ms('`kill -9` of a broker: until the next leader acknowledges', killed.moved, 150, 300),
-    ...ms('the same, partitions whose leader lived', killed.stayed, null, 50),
-    ...ms('`kill -STOP`: until the next leader acknowledges', halted.moved, 350, 600),
-    ...ms('the same load before anything happens: longest time without an acknowledgement', calm, null, null),
-    ...ms('orderly stop: longest time without an acknowledgement', stopped.longest, null, 30),
-    ...ms('leadership given back: longest time without an acknowledgement', handedOver.longest, null, 30),
+    ...ms('failover after `kill -9`', killed.moved, 150, 300),
+    ...ms('`kill -9` of a follower: time to the next acknowledgement', killed.stayed, null, 50),
+    ...ms('failover after `kill -STOP`', halted.moved, 350, 600),
+    ...ms('pause without any fault', calm, null, null),
+    ...ms('pause during a graceful shutdown', stopped.longest, null, 30),
+    ...ms('pause while leadership moves back', handedOver.longest, null, 30),
   ];
 }
 
@@ -256,11 +256,11 @@ export async function coordinators(): Promise<readonly Bound[]> {
   await nodes.remove();
   return [
     {
-      what: `\`kill -9\` of a broker with ${GROUPS} groups: until a member's commit is taken, longest of ${tookMs.length}`,
+      what: `\`kill -9\` of a broker with ${GROUPS} groups: time until a commit succeeds, longest of ${tookMs.length}`,
       value: highest(tookMs),
       unit: 'ms',
       max: 400,
     },
-    { what: 'committed offsets that are behind', value: behind, unit: '', max: 0 },
+    { what: 'committed offsets lost in that failover', value: behind, unit: '', max: 0 },
   ];
 }

@@ -65,14 +65,19 @@ export async function rest(seconds: number): Promise<readonly Bound[]> {
   const where = `${NODES} nodes with ${PARTITIONS} partitions of 3 replicas`;
   return [
     {
-      what: `${where}, no clients: share of a core, the most of a node`,
+      what: `${where}, idle: share of one core on the busiest node`,
       value: Math.max(...percents),
       unit: '%',
       max: 3,
     },
-    { what: `the same: elections in ${restMs / 1000} s`, value: elections, unit: '', max: 0 },
-    { what: 'the same: memory of a node', value: restingBytes / 1e6, unit: 'MB', max: null },
-    { what: 'all of them start: until every partition is led', value: ledAfterMs, unit: 'ms', max: 5_000 },
+    { what: `idle cluster: elections in ${restMs / 1000} s`, value: elections, unit: '', max: 0 },
+    { what: 'idle cluster: memory per node', value: restingBytes / 1e6, unit: 'MB', max: null },
+    {
+      what: 'restart of all nodes: time until every partition has a leader',
+      value: ledAfterMs,
+      unit: 'ms',
+      max: 5_000,
+    },
   ];
 }
 
@@ -142,10 +147,10 @@ export async function recovery(seconds: number, gigabytes: number): Promise<read
     min: 150,
   });
   return [
-    rate(`a broker that was away catches up with ${gigabytes} GB, its start included`, caughtUpS),
-    rate('a broker whose disk was replaced has them again', rebuiltS),
+    rate(`a restarted broker catches up on ${gigabytes} GB, including its startup`, caughtUpS),
+    rate('a broker with an empty disk rebuilds its replicas', rebuiltS),
     {
-      what: 'acknowledgement p99 at 500 records/s meanwhile, against before',
+      what: 'acknowledgement p99 at 500 records/s, during the rebuild ÷ before',
       value: busyMs / calmMs,
       unit: '×',
       max: 2,

@@ -39,7 +39,7 @@ type compared struct {
 	Ratio       []float64 `json:"ratio"`
 	MedianA     float64   `json:"median_a"`
 	MedianB     float64   `json:"median_b"`
-	MedianRatio *float64  `json:"median_ratio"` // null where A is 0
+	MedianRatio *float64  `json:"median_ratio"` // MedianB / MedianA; null where A is 0
 }
 
 // pair runs a command alternately against A and B.
@@ -167,8 +167,8 @@ func compare(name string, a, b []map[string]float64) compared {
 	if len(f.A) > 0 {
 		f.MedianA, f.MedianB = median(f.A), median(f.B)
 	}
-	if len(f.Ratio) > 0 {
-		m := median(f.Ratio)
+	if f.MedianA != 0 {
+		m := f.MedianB / f.MedianA
 		f.MedianRatio = &m
 	}
 	return f
@@ -176,7 +176,7 @@ func compare(name string, a, b []map[string]float64) compared {
 
 func printTable(out io.Writer, all []compared) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "figure\tmedian A\tmedian B\tmedian B/A\tB/A of each round")
+	fmt.Fprintln(w, "figure\tmedian A\tmedian B\tB/A\tB/A of each round")
 	for _, f := range all {
 		m := "n/a"
 		if f.MedianRatio != nil {

@@ -74,11 +74,11 @@ async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Prom
   await cluster.close();
   const size = `${figure(batch.length / 1e6)} MB ${codec === 'none' ? 'uncompressed' : `of ${codec}`}`;
   return [
-    atMost(`${size} compacted: longest stall`, compacting.ownDelayMaxMs, 'ms', STALL_MS_MAX),
-    atMost('the same: memory above rest', compactingMb - restingMb, 'MB', MEMORY_MB_MAX),
-    atMost('the same taken in: longest stall', taking.ownDelayMaxMs, 'ms', STALL_MS_MAX),
+    atMost(`${size}, compaction: longest stall`, compacting.ownDelayMaxMs, 'ms', STALL_MS_MAX),
+    atMost(`${size}, compaction: memory above idle`, compactingMb - restingMb, 'MB', MEMORY_MB_MAX),
+    atMost(`${size}, produce: longest stall`, taking.ownDelayMaxMs, 'ms', STALL_MS_MAX),
     plain(
-      'the same taken in: memory above rest, acknowledged after',
+      `${size}, produce: memory above idle, time to acknowledge`,
       `${figure(takingMb - restingMb)} MB, ${figure(tookMs)} ms`,
     ),
   ];

@@ -2,7 +2,7 @@
 import { buildBatch } from '../../../protocol/batch';
 import { alterTopic } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
-import { figure } from '../figure';
+import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
 import { startKafka } from '../kafka';
 import { restDisk } from '../rivals';
@@ -95,13 +95,15 @@ export const compaction: Part = async ({ withKafka }) => {
   await broker.end('SIGTERM');
   const rows: Verdict[] = [
     plain(`${figure(SIZE_BYTES / 1e6)} MB with ${figure(KEYS)} keys compacted`, told(ours)),
-    atMost('memory above rest, the load included', peakMb, 'MB', MEMORY_MB_MAX),
+    atMost('peak memory above idle, including the load', peakMb, 'MB', MEMORY_MB_MAX),
   ];
   if (!withKafka) return rows;
   const kafka = await startKafka('log-compaction-kafka', 1, settings);
   const theirs = await clean(kafka.addresses);
   await kafka.stop();
-  rows.push(plain('the same by Apache Kafka', told(theirs)));
-  rows.push(atLeast('against Kafka, by MB/s', ours.megabytesPerS / theirs.megabytesPerS, '×', 1));
+  rows.push(plain('Apache Kafka, compacting the same data', told(theirs)));
+  rows.push(
+    atLeast('throughput, Pyralog ÷ Kafka', printedRatio(ours.megabytesPerS, theirs.megabytesPerS), '×', 1),
+  );
   return rows;
 };

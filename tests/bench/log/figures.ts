@@ -45,9 +45,9 @@ async function main(): Promise<number> {
       console.error(logTail(`log-${name}`));
       throw error;
     });
-    const { text, isMet } = renderVerdicts(rows);
+    const { text, published, isMet } = renderVerdicts(rows);
     console.log(`${name}\n${text}\n`);
-    if (has('--write')) writeBetween('docs/performance.md', `log-${name}`, text);
+    if (has('--write')) writeBetween('docs/performance.md', `log-${name}`, published);
     isAllMet &&= isMet;
   }
   return isAllMet ? 0 : 1;

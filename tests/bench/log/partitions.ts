@@ -6,7 +6,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildBatch } from '../../../protocol/batch';
 import { SoakBroker } from '../../soak/broker';
-import { figure } from '../figure';
+import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
 import { folder } from '../rivals';
 import { atMost, plain, type Verdict } from '../verdicts';
@@ -115,16 +115,16 @@ export const manyPartitions: Part = async ({ seconds }) => {
   await broker.end('SIGKILL');
   const again = await SoakBroker.start(DATA, 0, settings);
   await again.end('SIGTERM');
-  const ratio = p99(during) / p99(others);
+  const ratio = printedRatio(p99(during), p99(others));
   const rows: Verdict[] = [
     plain(
       `acknowledgement p99 in ${during.length} s with checkpoints, in ${others.length} s right after one`,
       `${figure(p99(during))} ms, ${figure(p99(others))} ms`,
     ),
-    atMost('their ratio', ratio, '×', RATIO_MAX, others.length >= 4),
-    plain("longest stall of the broker's own", `${figure(ownDelayMaxMs)} ms`),
-    atMost('journal', journalBytes / 1e6, 'MB', (JOURNAL_FILES_MAX * fileSizeBytes) / 1e6),
-    atMost('ready after `kill -9`', again.readyMs, 'ms', READY_MS_MAX),
+    atMost('p99 with checkpoints ÷ p99 right after one', ratio, '×', RATIO_MAX, others.length >= 4),
+    plain('longest stall', `${figure(ownDelayMaxMs)} ms`),
+    atMost('journal size', journalBytes / 1e6, 'MB', (JOURNAL_FILES_MAX * fileSizeBytes) / 1e6),
+    atMost('startup after `kill -9`', again.readyMs, 'ms', READY_MS_MAX),
   ];
   return rows;
 };

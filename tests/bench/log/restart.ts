@@ -100,7 +100,7 @@ async function deleted(broker: SoakBroker): Promise<Verdict> {
   await untilGone();
   const { ownDelayMaxMs } = await broker.settle();
   await cluster.close();
-  return atMost('all of it deleted: longest stall', ownDelayMaxMs, 'ms', STALL_MS_MAX);
+  return atMost('longest stall while the topics are deleted', ownDelayMaxMs, 'ms', STALL_MS_MAX);
 }
 
 export const restarts: Part = async ({ gigabytes }: PartOptions) => {
@@ -125,21 +125,16 @@ export const restarts: Part = async ({ gigabytes }: PartOptions) => {
 
   const size = `${PLAIN_PARTITIONS + KEYED_PARTITIONS} partitions with ${figure(sizeGb)} GB`;
   const rows: Verdict[] = [
-    plain('written in', `${figure(filledMs / 1000)} s`),
-    atMost(
-      'segments roll and are compacted meanwhile: longest stall',
-      filling.ownDelayMaxMs,
-      'ms',
-      STALL_MS_MAX,
-    ),
+    plain('time to write the data', `${figure(filledMs / 1000)} s`),
+    atMost('longest stall while segments roll and are compacted', filling.ownDelayMaxMs, 'ms', STALL_MS_MAX),
   ];
   let row: Verdict;
-  [broker, row] = await restart(broker, 'SIGTERM', `${size}: ready after an orderly stop`);
+  [broker, row] = await restart(broker, 'SIGTERM', `${size}: startup after a graceful shutdown`);
   rows.push(row);
   const again = clusterAt(broker.address);
   await fill(again, PLAIN, PLAIN_PARTITIONS, 1);
   await again.close();
-  [broker, row] = await restart(broker, 'SIGKILL', 'the same after more batches and `kill -9`');
+  [broker, row] = await restart(broker, 'SIGKILL', `${size}: startup after more writes and \`kill -9\``);
   rows.push(row, await deleted(broker));
   await broker.end('SIGTERM');
   return rows;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { runOk } from '../../../compat-tests/process';
 import { SoakBroker } from '../../soak/broker';
 import { batchOf } from '../../soak/overload-load';
-import { figure } from '../figure';
+import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
 import { folder, restDisk } from '../rivals';
 import { atLeast, plain, type Verdict } from '../verdicts';
@@ -53,7 +53,7 @@ async function amplification(
   await cluster.close();
   await broker.end('SIGTERM');
   return {
-    what: `written for each byte, ${partitions} partitions × ${sizeBytes / 1024} KiB, ${figure(sentBytes / 1e6)} MB`,
+    what: `write amplification, ${partitions} partitions × ${sizeBytes / 1024} KiB, ${figure(sentBytes / 1e6)} MB`,
     value: `${ratio.toFixed(2)} ×`,
     bound: `≤ ${max} ×`,
     isMet: ratio <= max,
@@ -83,8 +83,11 @@ export const writes: Part = async ({ seconds }) => {
   const thousand = await storageAlone(1000, 2, shareS / 2);
   return [
     ...rows,
-    atLeast('storage alone, 100 logs, 4 KiB batches', hundred, 'batches/s', BATCHES_MIN),
-    plain('the same, 1 log and 1,000 logs, 2,000 batches under way', `${figure(one)}, ${figure(thousand)}`),
-    atLeast('1,000 logs against one', thousand / one, '×', MANY_AGAINST_ONE_MIN),
+    atLeast('engine alone, 100 logs, 4 KiB batches', hundred, 'batches/s', BATCHES_MIN),
+    plain(
+      'engine alone, 2,000 batches in flight: batches/s with 1 log, with 1,000 logs',
+      `${figure(one)}, ${figure(thousand)}`,
+    ),
+    atLeast('engine alone, 1,000 logs ÷ 1 log', printedRatio(thousand, one), '×', MANY_AGAINST_ONE_MIN),
   ];
 };
