@@ -340,7 +340,7 @@ describe('families', () => {
   const message = 'export const ProduceRequest = message({ apiKey: 0 });';
 
   test('each decision has a number of its own, which its title says', () => {
-    const files = readdirSync('docs/decisions');
+    const files = readdirSync('docs/decisions').filter((file) => file !== 'README.md');
     expect(new Set(files.map((file) => file.slice(0, 4))).size).toBe(files.length);
     for (const file of files) {
       const title = readFileSync(`docs/decisions/${file}`, 'utf8').split('\n')[0]!;
