@@ -1,7 +1,7 @@
-/** Faults that storage reports. Each says what an operator needs: which file, where, and what is wrong. */
+/** Storage errors. Each tells the operator which file is affected, where, and what is wrong. */
 import type { DiskError } from './disk/disk';
 
-/** Stored bytes fail their checks: they are not served, and never removed as a repair. */
+/** Stored bytes are corrupt. They are not served, and are never removed as a repair. */
 export class CorruptEntryError extends Error {
   override readonly name = 'CorruptEntryError';
   readonly code = 'CORRUPT_ENTRY';
@@ -15,9 +15,7 @@ export class CorruptEntryError extends Error {
   }
 }
 
-/**
- * Why a read of a file failed that must exist: a missing file is damage, anything else a fault of the disk.
- */
+/** Classifies a failed read of a required file: a missing file is corruption, anything else a disk error. */
 export function readFailure(error: DiskError): Error {
   return error.code === 'ENOENT' ? new CorruptEntryError(error.path, 0, 'the file is missing') : error;
 }
@@ -36,7 +34,7 @@ export class OffsetOutOfRangeError extends Error {
   }
 }
 
-/** Appends are refused until there is space again; reads go on. */
+/** Appends are rejected until there is space again; reads still work. */
 export class DiskFullError extends Error {
   override readonly name = 'DiskFullError';
   readonly code = 'DISK_FULL';
@@ -46,19 +44,19 @@ export class DiskFullError extends Error {
   }
 }
 
-/** Appends are refused for good: a write or sync failed, and what it covered cannot be trusted. */
+/** Appends are rejected permanently: a write or fsync failed, so the data it covered cannot be trusted. */
 export class StorageFailedError extends Error {
   override readonly name = 'StorageFailedError';
   readonly code = 'STORAGE_FAILED';
 }
 
-/** A compaction ended early, because the log was deleted, the store closes or its segments are gone. */
+/** A compaction ended early because the log was deleted, the store is closing, or its segments are gone. */
 export class CompactionEndedError extends Error {
   override readonly name = 'CompactionEndedError';
   readonly code = 'COMPACTION_ENDED';
 }
 
-/** A rebuild ended early: the log was deleted or the store closes. The log is what it was. */
+/** A rebuild ended early because the log was deleted or the store is closing. The log is unchanged. */
 export class RebuildEndedError extends Error {
   override readonly name = 'RebuildEndedError';
   readonly code = 'REBUILD_ENDED';
@@ -75,7 +73,7 @@ export class NewerFormatError extends Error {
     readonly versionKnown: number,
   ) {
     super(
-      `${file} has format version ${version}, this program knows versions up to ${versionKnown}: ` +
+      `${file} has format version ${version}, this program supports versions up to ${versionKnown}: ` +
         'start the version that wrote it, or a newer one',
     );
   }
@@ -92,13 +90,13 @@ export class OlderFormatError extends Error {
     readonly versionKnown: number,
   ) {
     super(
-      `${file} has format version ${version}, this program knows versions from ${versionKnown} on: ` +
+      `${file} has format version ${version}, this program supports version ${versionKnown} and later: ` +
         'start release 0.1.0 with this directory and stop it again, which converts it',
     );
   }
 }
 
-/** Damage that leaves no undamaged prefix to serve: identity, manifest, or the journal's own structure. */
+/** Corruption that leaves no intact prefix to serve: in the identity, the manifest, or the journal's structure. */
 export class DamagedStoreError extends Error {
   override readonly name = 'DamagedStoreError';
   readonly code = 'DAMAGED_STORE';

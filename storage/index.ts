@@ -1,4 +1,4 @@
-/** The door of `storage/`: all that other folders may import. */
+/** The entry point of `storage/`: everything that other folders may import. */
 
 export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';

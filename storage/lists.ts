@@ -5,12 +5,12 @@
 export const NOTHING: readonly never[] = [];
 
 /**
- * A list that `added` extends, in place once it has some items: an older reference to it may see what is
- * added later. Its owner keeps only what `added` returns, and gives copies to those who must not see that.
+ * A list that `added` extends, in place once it has several items, so an older reference may see later
+ * additions. The owner keeps only the result of `added`, and hands out copies where that matters.
  */
 export type GrowingList<T> = readonly T[];
 
-/** `list` with `item` behind it. */
+/** `list` with `item` appended. */
 export function added<T>(list: GrowingList<T>, item: T): GrowingList<T> {
   if (list.length === 0) return [item];
   if (list.length === 1) return [list[0]!, item];

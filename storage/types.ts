@@ -1,5 +1,5 @@
 /**
- * The public shapes of `storage/`. The format behind them: docs/storage-format.md.
+ * The public types of `storage/`. For the on-disk format, see docs/storage-format.md.
  *
  * Offsets and indexes are safe integers. `startOffset` is inclusive, `endOffset` exclusive.
  */
@@ -7,7 +7,7 @@ import type { Codecs } from '../protocol/batch';
 import type { DiskError } from './disk/disk';
 import type { FullDiskUse } from './disk/space-watch';
 
-/** What an entry is. On disk as one byte; a store with an unknown kind is not opened. */
+/** The kind of an entry, stored as one byte. A store with an unknown kind is not opened. */
 export const EntryKind = { batch: 0, noop: 1, membership: 2, logStart: 3, producerExpiry: 4 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
@@ -29,7 +29,7 @@ export interface LogEntry {
   readonly bytes: Buffer;
 }
 
-/** What a replica must have on stable storage before it answers other replicas (Raft paper, figure 2). */
+/** The state that a replica must persist before it responds to other replicas (Raft paper, figure 2). */
 export interface HardState {
   readonly term: number;
   /** Node that got our vote in `term`, -1 for none. */
@@ -50,18 +50,18 @@ export interface LogConfig {
   /** The active segment rolls when its first batch is older than this, by the timestamps of batches. */
   readonly segmentAgeMsMax: number;
   /**
-   * Batches count as stored before they are synced, as far as these caps allow. Null or not given: never. The
-   * store does not write it down, so it must be given after each start. The log owns the bytes of such a
-   * batch from `append` on.
+   * Batches count as stored before they are synced, within these caps. Null or omitted disables this. It is
+   * not persisted, so it must be set after each start. The log owns the bytes of such a batch from `append`
+   * on.
    */
   readonly writeCaching?: WriteCaching | null;
-  /** Not written down either. Not given: nothing. */
+  /** Not persisted either. Defaults to none of the reserve. */
   readonly fullDiskUse?: FullDiskUse;
 }
 
 export type { FullDiskUse };
 
-/** How much a crash may take of what counted as stored. Beyond these caps a batch counts when synced. */
+/** How much data that counted as stored a crash may lose. Beyond these caps, a batch counts only once synced. */
 export interface WriteCaching {
   readonly msMax: number;
   readonly sizeBytesMax: number;
@@ -75,19 +75,18 @@ export interface JournalConfig {
   /** Limit for bytes that are in the journal and not yet in their segments: the next write waits. */
   readonly lazySizeBytesMax: number;
   /**
-   * Bytes of large batches that are kept in memory for readers, because the page cache does not have them.
-   * Freed when no large batch came for two minutes. Negative or not given: a sixteenth of the memory, at most
-   * 1 GiB.
+   * Bytes of large batches kept in memory for readers, because they are not in the page cache. Freed after
+   * two minutes without a large batch. If negative or omitted: a sixteenth of the memory, at most 1 GiB.
    */
   readonly recentSizeBytesMax?: number;
   /**
-   * Bytes of data files that belong to no log any more and are kept for large batches to come. Removed when
-   * none came for two minutes, and at once when the disk is full. Not given: none.
+   * Bytes of data files that no log uses any more, kept for future large batches. Removed after two minutes
+   * without a large batch, or at once when the disk is full. Defaults to none.
    */
   readonly recycledSizeBytesMax?: number;
   /**
-   * Bytes that were read for consumers and are not sent yet. Beyond it the first read of a fetch returns
-   * little, and the others nothing. Not given: 64 MiB.
+   * Limit for bytes read for consumers but not sent yet. Beyond it, the first read of a fetch returns little
+   * and the others nothing. Defaults to 64 MiB.
    */
   readonly unsentSizeBytesMax?: number;
 }
@@ -107,21 +106,21 @@ export interface ReadResult {
   /** Whole batches. Empty when nothing lies between the bounds. */
   readonly buffers: readonly Buffer[];
   readonly sizeBytes: number;
-  /** The memory may be reused by storage after this call; call exactly once, when the bytes have left. */
+  /** Call exactly once, when the bytes have been sent. Storage may then reuse the memory. */
   release(): void;
 }
 
 /** Called once. `error` is a DiskError, CorruptEntryError or OffsetOutOfRangeError (storage/errors.ts). */
 export type LogDone<T = void> = (error: Error | null, value: T) => void;
 
-/** The last a producer left in the log, which compaction keeps as long as the producer is known. */
+/** A producer's last entry in the log, which compaction keeps as long as the producer is known. */
 export interface LastOfProducer {
-  /** -1: only a marker. */
+  /** -1 if there is only a marker. */
   readonly lastDataOffset: number;
   readonly producerEpoch: number;
 }
 
-/** An aborted transaction: what it wrote must never reach readers of committed data. */
+/** An aborted transaction: its records must never reach read_committed consumers. */
 export interface AbortedTransaction {
   readonly producerId: number;
   /** Offset of the first record of the transaction. */
@@ -134,8 +133,8 @@ export interface AbortedTransaction {
 
 export interface CompactionRequest {
   /**
-   * Keys are looked for from here on, in segments that end at or below `endOffset`. All of that is committed,
-   * and its transactions have ended.
+   * Keys are collected from this offset on, in segments that end at or below `endOffset`. That range is
+   * committed, and its transactions have ended.
    */
   readonly firstDirtyOffset: number;
   readonly endOffset: number;
@@ -145,7 +144,7 @@ export interface CompactionRequest {
   /** Aborted transactions below `endOffset`, by first offset. */
   readonly aborted: readonly AbortedTransaction[];
   readonly lastOfProducers: ReadonlyMap<number, LastOfProducer>;
-  /** A manifest must have the present state of the log first, even if it has one of the same index. */
+  /** A manifest must record the log's current state first, even if it already has a state with the same index. */
   readonly isStateNew: boolean;
   /** Small segments that follow each other are merged into one of up to this size. */
   readonly segmentSizeBytesMax: number;
@@ -157,7 +156,7 @@ export interface CompactionLimits {
   readonly mapSizeBytesMax: number;
   readonly mapLoadMax: number;
   readonly readSizeBytes: number;
-  /** Read and written; Infinity for no bound. */
+  /** Limit for reads plus writes; Infinity for none. */
   readonly bytesPerSecondMax: number;
 }
 
@@ -171,41 +170,41 @@ export interface CompactionResult {
   readonly emptied: readonly AbortedTransaction[];
 }
 
-/** Facts about a segment that retention and compaction decide by. */
+/** The segment properties that retention and compaction use. */
 export interface SegmentFacts {
   readonly baseOffset: number;
   /** Exclusive. */
   readonly nextOffset: number;
   readonly nextIndex: number;
-  /** Of its batches. */
+  /** Total size of its batches. */
   readonly sizeBytes: number;
-  /** Largest of its batches, or above it after a truncation; -1 without batches. */
+  /** Largest timestamp of its batches, or an upper bound after a truncation; -1 without batches. */
   readonly maxTimestamp: number;
-  /** Largest of its first batch; -1 without batches. */
+  /** Largest timestamp of its first batch; -1 without batches. */
   readonly firstTimestamp: number;
 }
 
-/** One entry of another replica's log, and what that replica knows of everything up to it. */
+/** One entry of another replica's log, and that replica's state up to it. */
 export interface LogEdge {
   readonly index: number;
   readonly term: number;
-  /** First offset behind it. */
+  /** First offset after the entry. */
   readonly nextOffset: number;
   readonly startOffset: number;
-  /** Terms up to the edge that have entries; looked at when there are any. */
+  /** The terms that have entries, up to the edge. Used only if there are entries. */
   readonly epochs: StoredLog['epochs'];
   /** State of the partition as of `stateIndex`, as for `StoredLog.saveState`. */
   readonly state: Buffer;
   readonly stateIndex: number;
-  /** Compaction may have taken entries up to here: see `StoredLog.compacted`. */
+  /** Compaction may have removed entries up to here: see `StoredLog.compacted`. */
   readonly compactedIndex: number;
 }
 
-/** The first entry that another replica's log has, or had before compaction took it. */
+/** The first entry of another replica's log, even if compaction has removed it. */
 export interface LogBeginning {
   readonly index: number;
   readonly offset: number;
-  /** Of the entry before it. */
+  /** Term of the preceding entry. */
   readonly previousTerm: number;
 }
 
@@ -214,9 +213,9 @@ export interface LogRebuild {
   /** Entries below the edge, ascending, perhaps with holes. Their bytes are lent until `done`. */
   add(entries: readonly LogEntry[], done: LogDone): void;
   /**
-   * The log becomes what was added, up to `edge`; without any entry it begins behind it. `done` is called
-   * when that is durable: a crash before it brings back the old log. Until then only reads are allowed, and
-   * `snapshotState` must return null for the log.
+   * Replaces the log with the added entries, up to `edge`; without any entries it starts after `edge`. `done`
+   * is called when that is durable: an earlier crash restores the old log. Until then only reads are allowed,
+   * and `snapshotState` must return null for the log.
    */
   finish(edge: LogEdge, done: LogDone): void;
   /** The log stays as it is. No effect after `finish` was called. */
@@ -237,17 +236,17 @@ export interface StoredLog {
   /** Everything up to here may be acknowledged: it is durable, or write caching counts it. */
   readonly storedIndex: number;
   /**
-   * Entries up to here have their place in the journal: a crash that loses one of them also loses everything
-   * that is appended from now on, to any log of the store.
+   * Entries up to here have their position in the journal: a crash that loses one of them also loses
+   * everything appended from now on, to any log of the store.
    */
   readonly placedIndex: number;
   readonly startOffset: number;
   readonly endOffset: number;
   /** Bytes of batches from the start to the end of the log. */
   readonly sizeBytes: number;
-  /** A batch is accepted now, as far as free space is concerned. */
+  /** Whether there is enough free space to accept a batch. */
   readonly hasSpace: boolean;
-  /** The same for a batch that may take this part of the reserve. */
+  /** The same for a batch that may use this much of the reserve. */
   hasSpaceFor(use: FullDiskUse): boolean;
   /** Term of an entry; 0 for index 0; undefined when the entry is not present. Answered from memory. */
   termAt(index: number): number | undefined;
@@ -291,9 +290,9 @@ export interface StoredLog {
   /** Compaction has looked at every key below this offset. */
   readonly cleanedOffset: number;
   /**
-   * The last entry of the part from which compaction may have removed entries, and the offset behind it.
-   * Another replica gets that part as a whole or not at all. Without such a part this is the entry before the
-   * first one.
+   * The last entry of the range from which compaction may have removed entries, and the offset after it.
+   * Another replica gets that range as a whole or not at all. Without such a range, this is the entry before
+   * the first one.
    */
   readonly compacted: { readonly index: number; readonly nextOffset: number };
   /**
@@ -306,8 +305,8 @@ export interface StoredLog {
   compact(request: CompactionRequest, done: LogDone<CompactionResult>): void;
 
   /**
-   * Begins to replace the whole log by what another replica has left of its own, because that replica no
-   * longer has the entries that follow here. The log stays as it is until `finish`. Errors: DiskError,
+   * Starts replacing the whole log with the remaining entries of another replica, which no longer has the
+   * entries that follow this log's end. The log is unchanged until `finish`. Errors: DiskError,
    * RebuildEndedError.
    */
   rebuild(beginning: LogBeginning): LogRebuild;
@@ -329,8 +328,8 @@ export interface StoredLog {
    */
   readHeads(fromIndex: number, done: LogDone<readonly LogEntry[]>): void;
   /**
-   * The bytes of the first batch with `maxTimestamp >= timestamp` among those that end behind `fromOffset`
-   * and by `endOffset`; null when there is none.
+   * The bytes of the first batch with `maxTimestamp >= timestamp` among those that end after `fromOffset` and
+   * by `endOffset`; null if there is none.
    */
   batchByTimestamp(
     timestamp: number,
@@ -366,14 +365,15 @@ export interface LogStoreOptions {
     nowMs(): number;
     after(delayMs: number, run: () => void): { cancel(): void };
   };
-  /** What a test advances by days: the age of segments whose records have no timestamps. Not given: `timers`. */
+  /**
+   * Clock for the age of segments whose records have no timestamps; tests advance it by days. Defaults to
+   * `timers`.
+   */
   readonly elapsedMs?: () => number;
   /** Runs `run` one turn of the event loop later, so that a journal write can wait for more entries. */
   readonly endOfTurn?: (run: () => void) => void;
   readonly journal: JournalConfig;
-  /**
-   * Compresses large batches on other threads. Not given: compaction does it on its own, whatever their size.
-   */
+  /** Compresses large batches on other threads. If omitted, compaction does so itself, whatever their size. */
   readonly codecs?: Codecs;
   /** A file that is deleted when the disk is full, to free space. Made `delayMs` after the open. */
   readonly reserve?: { readonly sizeBytes: number; readonly delayMs: number };
@@ -391,13 +391,13 @@ export interface LogStoreOptions {
   /** A read found damage: the log has a `quarantine` now. Called from inside the read. */
   onDamaged(log: StoredLog): void;
   /**
-   * Entries got their place in the journal (`StoredLog.placedIndex`). Entries that are appended before this
-   * returns go into the same journal write if there is room. Returns whether there were any.
+   * Entries were given their journal position (`StoredLog.placedIndex`). Entries appended before this returns
+   * join the same journal write if there is room. Returns whether there were any.
    */
   readonly onPlaced?: () => boolean;
-  /** Bytes of a manifest that are encoded in one turn of the event loop. Not given: 32 KiB. */
+  /** Bytes of a manifest encoded per event loop turn. Defaults to 32 KiB. */
   readonly snapshotSliceSizeBytes?: number;
-  /** Largest read of a data file; a fetch that wants more gets it from several reads. Not given: 2 MiB. */
+  /** Largest read of a data file; a larger fetch takes several reads. Defaults to 2 MiB. */
   readonly readPieceSizeBytes?: number;
   /** Called when a segment rolls and for a checkpoint. Returns the state to save, or null for nothing new. */
   snapshotState(log: StoredLog): { readonly index: number; readonly bytes: Buffer } | null;
@@ -414,7 +414,7 @@ export interface LogStore {
   readonly wasClean: boolean;
   logs(): Iterable<StoredLog>;
   log(key: LogKey): StoredLog | undefined;
-  /** An empty log, usable at once. A crash forgets it until an entry or a hard state of it is durable. */
+  /** Creates an empty log, usable at once. It survives a crash only once an entry or hard state of it is durable. */
   create(key: LogKey, config: LogConfig): StoredLog;
   /** Durable with the next journal write. `onStored` is not called for this log any more. */
   delete(key: LogKey): void;
@@ -425,12 +425,12 @@ export interface LogStore {
    * free when nothing changed.
    */
   flush(): void;
-  /** As `flush`, with what write caching holds back. */
+  /** Like `flush`, but includes the entries that write caching holds back. */
   flushAll(): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
   /** `close` was called. */
   readonly isClosing: boolean;
-  /** Makes everything durable in the segments, and says so in a mark. No call is allowed afterwards. */
+  /** Makes everything durable in the segments and writes the clean shutdown mark. No call is allowed afterwards. */
   close(done: (error: Error | null) => void): void;
 }

@@ -79,7 +79,7 @@ export class Compaction implements CompactionOfLog {
     this.#timer?.cancel();
     // Otherwise an operation is in flight, and its callback will end the compaction.
     if (this.#timer !== null || this.#isElsewhere || this.#map === null)
-      this.#fail(new CompactionEndedError('the store closes'));
+      this.#fail(new CompactionEndedError('the store is closing'));
   }
 
   logReplaced(): void {
@@ -94,9 +94,7 @@ export class Compaction implements CompactionOfLog {
     return segments.slice(0, Math.max(0, end));
   }
 
-  /**
-   * Those that the saved state in the manifest covers: their producer entries are not needed for a restart.
-   */
+  /** The segments covered by the manifest's saved state: a restart does not need their producer entries. */
   #segments(): readonly Segment[] {
     const coveredIndex = Math.min(this.log.checkpoint.savedIndex, this.log.durableIndex);
     const wanted = this.#wanted();
@@ -262,7 +260,7 @@ export class Compaction implements CompactionOfLog {
         segments[from + joined.length - 1] !== last ||
         from + joined.length === segments.length
       ) {
-        return this.#fail(new CompactionEndedError('its segments went meanwhile'));
+        return this.#fail(new CompactionEndedError('its segments were removed'));
       }
       this.#output = null;
       output.segment.cleaned(isClean);
@@ -276,7 +274,7 @@ export class Compaction implements CompactionOfLog {
     if (this.#hasEnded()) return;
     const { segments } = this.log;
     const at = segments.indexOf(last);
-    if (at < 0) return this.#fail(new CompactionEndedError('its segments went meanwhile'));
+    if (at < 0) return this.#fail(new CompactionEndedError('its segments were removed'));
     this.#nextSegment(segments[at + 1]);
   }
 
@@ -349,7 +347,9 @@ export class Compaction implements CompactionOfLog {
     const { isDeleted, failure, quarantine } = this.log;
     const isSame = !isDeleted && !this.#isLogReplaced;
     if (isSame && failure === null && quarantine === null && !this.#owner.isClosing) return false;
-    this.#fail(new CompactionEndedError(isDeleted ? 'the log was deleted' : 'the log takes no more writes'));
+    this.#fail(
+      new CompactionEndedError(isDeleted ? 'the log was deleted' : 'the log no longer accepts writes'),
+    );
     return true;
   }
 

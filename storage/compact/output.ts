@@ -10,7 +10,7 @@ import { Segment } from '../log/segment';
 import { EntryKind, type LogEntry } from '../types';
 import type { RewriteOwner } from './rewrite-owner';
 
-/** `space` is null for what frees none in the end. */
+/** `space` is null for a rewrite that will not free any space. */
 export interface OutputOwner extends Pick<RewriteOwner, 'disk' | 'files'> {
   readonly space: RewriteOwner['space'] | null;
 }

@@ -141,7 +141,7 @@ export class Rebuild implements LogRebuild {
   #hasEnded(done: LogDone): boolean {
     if (!this.#isOver && !this.#log.isDeleted && !this.#owner.isClosing) return false;
     this.abort();
-    done(new RebuildEndedError('its log or the store ended'));
+    done(new RebuildEndedError('the log was deleted or the store was closed'));
     return true;
   }
 

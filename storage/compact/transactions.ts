@@ -17,7 +17,7 @@ interface OpenAborted {
 export interface BatchFate {
   /** The records were aborted, or it is a marker without any other batch of its transaction. */
   readonly isDiscardable: boolean;
-  /** A marker that must stay, because consumers are still told of its aborted transaction. */
+  /** A marker that must stay, because its aborted transaction is still reported to consumers. */
   readonly isListed: boolean;
 }
 

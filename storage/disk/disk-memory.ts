@@ -38,7 +38,7 @@ const ZEROS: Readonly<Buffer> = Buffer.alloc(PAGE_SIZE_BYTES);
  */
 class MemoryImage {
   readonly pages: (Buffer | null)[] = [];
-  /** Numbers of pages that others have too: they are copied before they change. null: none. */
+  /** Numbers of the pages shared with other images, which are copied on write; null if there are none. */
   #shared: Set<number> | null = null;
   sizeBytes = 0;
 
@@ -99,7 +99,7 @@ class MemoryImage {
     this.sizeBytes = sizeBytes;
   }
 
-  /** An independent image with the same contents. It takes memory as the two begin to differ. */
+  /** An independent copy-on-write image with the same contents. */
   copy(room: Room): MemoryImage {
     const copy = new MemoryImage(room);
     copy.pages.push(...this.pages);
@@ -212,7 +212,7 @@ export class MemoryDisk implements Disk {
     });
   }
 
-  /** Removes the size limit, so that a broker can stop in order. */
+  /** Removes the size limit, so that a broker can shut down gracefully. */
   liftLimit(): void {
     this.#room.leftBytes = Number.POSITIVE_INFINITY;
   }

@@ -175,8 +175,8 @@ class NodeFile implements DiskFile {
       assert(buffer.length % ALIGNMENT_BYTES === 0);
       sizeBytes += buffer.length;
     }
-    // Writes in flight must all go the same way: a direct write does not update pages that another one
-    // cached.
+    // All writes in flight must use the same mode: a direct write does not update pages cached by another
+    // write.
     if (this.writesInFlight === 0) this.isCached = this.ways.choose(sizeBytes) === 'cached';
     this.writesInFlight++;
     const way = this.isCached ? 'cached' : 'direct';

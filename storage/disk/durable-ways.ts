@@ -13,9 +13,9 @@ const COMPARED_SIZE_BYTES_MIN = 65_536;
 /** Writes per phase. The first ones overlap with the previous phase and do not count. */
 const PHASE_WRITES = 8;
 const PHASE_WRITES_COUNTED = 5;
-/** A phase is compared with the next one, which goes the other way. The median of so many pairs decides. */
+/** Each phase is compared with the next, which uses the other mode. The median of this many pairs decides. */
 const PAIRS = 7;
-/** The slower way is tried again in one of so many phases. */
+/** The slower mode is retried once in this many phases. */
 const RETRY_EVERY = 32;
 /** The page cache costs a copy and memory, so it must save at least a tenth of the time. */
 const CACHED_SHARE_MAX = 0.9;

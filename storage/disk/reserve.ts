@@ -36,7 +36,7 @@ export class Reserve {
     return this.#isWhole;
   }
 
-  /** There may be something to release. */
+  /** The file may exist, so `release` may free space. */
   get mayExist(): boolean {
     return this.#mayExist;
   }
@@ -51,8 +51,8 @@ export class Reserve {
   /**
    * Creates or completes the file.
    *
-   * @param roomSizeBytes  What it may take of the free space at most; Infinity if that is not known. With less
-   *   than it still needs there will be no file, and `done(false)` is called.
+   * @param roomSizeBytes  The most free space it may use; Infinity if unknown. If that is less than it still
+   *   needs, no file is left and `done(false)` is called.
    */
   restore(sizeBytes: number, roomSizeBytes: number, done: (isWhole: boolean) => void): void {
     const { alignmentBytes } = this.#disk;

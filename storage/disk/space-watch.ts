@@ -1,29 +1,30 @@
 /**
- * A full disk: who waits for space, who was told, and when appends are taken again.
+ * Handles a full disk: tracks the writes that wait for space, reports the condition, and decides when appends
+ * are accepted again.
  *
- * Clients are refused while there still is some room, because whatever frees space needs a little of it first:
- * a journal write, a manifest, the segments that it speaks of. That room is the reserve, a file that is deleted
- * when a write finds no space, and a margin beside it. Other programs may use up the margin, and the file
- * stays.
+ * Clients are rejected while some space is still left, because freeing space first needs a little of it: for
+ * a journal write, a manifest, and the segments that the manifest refers to. That space consists of the
+ * reserve, a file that is deleted when a write finds no space, and a margin on top of it. Other programs can
+ * use up the margin, but not the file.
  */
 import { type Disk, DiskError, type DiskSpace } from './disk';
 import { Reserve } from './reserve';
 
 const RETRY_MS = 100;
-/** What clients can write before the reserve would be made. */
+/** How much clients could write before the reserve is created. */
 const FILLED_SOON_SIZE_BYTES = 2 ** 32;
-/** The margin, as a part of the reserve. Appends are taken again when there is twice as much. */
+/** The margin, as a fraction of the reserve. Appends are accepted again when twice as much is free. */
 const MARGIN = 0.25;
-/** While there are appends, the free space is looked at after this time, or after so many bytes. */
+/** While appends continue, free space is checked after this time or this many bytes. */
 const LOOK_MS = 1_000;
 const LOOK_SIZE_BYTES_MAX = 64 << 20;
-/** A segment takes at most this part of a volume: a space that is freed is freed by whole segments. */
+/** Largest fraction of the volume for one segment, because space is freed only in whole segments. */
 const SEGMENT_SHARE_MAX = 1 / 16;
 const SEGMENT_SIZE_BYTES_MIN = 1 << 20;
 
 /**
- * The part of the reserve that batches of a log may take on a full disk. All of it if they decide what is deleted;
- * half of it if clients could not go on, or leave, without them.
+ * How much of the reserve a log's batches may use on a full disk: all of it if they determine what is
+ * deleted, half if clients could neither continue nor leave without them.
  */
 export type FullDiskUse = 'none' | 'half' | 'all';
 
@@ -36,18 +37,18 @@ export interface SpaceWatchOptions {
 }
 
 export interface SpaceUsers {
-  /** Gives back what is kept on the disk only for speed. */
+  /** Deletes data that is kept on disk only for performance. */
   freeSpace(done: () => void): void;
-  /** Bytes that were accepted, and that segments will need. */
+  /** Bytes that were accepted but are not in their segments yet. */
   unwrittenSizeBytes(): number;
 }
 
 export class SpaceWatch {
-  /** What the disk said, while it is full. */
+  /** The disk's error while it is full. */
   error: DiskError | null = null;
   /** Largest segment that this volume should have. */
   segmentSizeBytesMax = Number.POSITIVE_INFINITY;
-  /** Writes that needed space and got it. */
+  /** Number of successful writes that needed space. */
   writeCount = 0;
   readonly #disk: Disk;
   readonly #options: SpaceWatchOptions;
@@ -58,15 +59,15 @@ export class SpaceWatch {
   #beginning: { cancel(): void } | null = null;
   #isRestoring = false;
   #whenStopped: (() => void) | null = null;
-  /** As it was last seen; -1 if unknown. */
+  /** Result of the last check; -1 if unknown. */
   #usableBytes = -1;
   /**
-   * On a full disk: what was left when it was last looked at, with the reserve. Counting what is appended would not do:
-   * files grow by more, and a restart would begin to count anew.
+   * On a full disk: the space left at the last check, including the reserve. Counting appended bytes is not
+   * enough: files grow by more than that, and a restart would reset the count.
    */
   #roomBytes = 0;
   #reserveSizeBytes: number;
-  /** Since the last look, or since the disk is full. */
+  /** Since the last check, or since the disk became full. */
   #appendedSizeBytes = 0;
   #look: { cancel(): void } | null = null;
   #isLooking = false;
@@ -81,7 +82,8 @@ export class SpaceWatch {
   }
 
   /**
-   * The store is open: from some time on there is a reserve, at once on a disk that could be full by then.
+   * Called when the store is open. Creates the reserve after a delay, or at once if the disk could fill up by
+   * then.
    */
   begin(): void {
     const { reserve, timers } = this.#options;
@@ -97,27 +99,27 @@ export class SpaceWatch {
   }
 
   #beginReserve(): void {
-    // A disk that is full already gets one when there is room again.
+    // If the disk is already full, the reserve is created when space is available again.
     if (this.error !== null) return;
     this.#restore(() => {
       if (this.error !== null) return;
       if (!this.#reserve.isWhole) {
-        // The last process left a full disk, and used up what was reserved.
+        // The previous process left the disk full and used up the reserve.
         if (this.#usableBytes >= 0 && this.#usableBytes < this.#reserveSizeBytes) return this.#tooLittle();
-        const message = 'there is no room for the reserve that a full disk is emptied with';
+        const message = 'not enough space for the reserve file that is needed to recover from a full disk';
         this.#options.onNotice('warn', message);
       }
       this.#lookNow(false);
     });
   }
 
-  /** Whether the disk takes batches of a log with this part in the reserve. */
+  /** Whether batches are accepted for a log that may use this much of the reserve. */
   takes(use: FullDiskUse): boolean {
     if (this.error === null || use === 'all') return true;
     return use === 'half' && this.#roomBytes - this.#appendedSizeBytes > this.#reserveSizeBytes / 2;
   }
 
-  /** So many bytes were appended to some log. */
+  /** Records bytes appended to any log. */
   appended(sizeBytes: number): void {
     this.#appendedSizeBytes += sizeBytes;
     if (!this.#reserve.isWanted || this.error !== null) return;
@@ -125,7 +127,7 @@ export class SpaceWatch {
     else this.#look ??= this.#options.timers.after(LOOK_MS, () => this.#lookNow(false));
   }
 
-  /** @param isCleared  Nothing on the disk is kept for speed alone any more. */
+  /** @param isCleared  Data kept only for performance has already been deleted. */
   #lookNow(isCleared: boolean): void {
     if (this.#isLooking || this.#isStopped || this.error !== null) return;
     this.#look?.cancel();
@@ -146,7 +148,7 @@ export class SpaceWatch {
   }
 
   #tooLittle(): void {
-    const left = `${Math.floor(this.#usableBytes / 1024)} KiB are left, for what frees space`;
+    const left = `${Math.floor(this.#usableBytes / 1024)} KiB are left, reserved for freeing space`;
     this.#becomeFull(new DiskError('ENOSPC', 'write', this.#disk.location, left));
     this.#arm();
   }
@@ -179,10 +181,10 @@ export class SpaceWatch {
   }
 
   /**
-   * A write found no space; `retry` does it again: at once with what the reserve gives, then every now and
-   * then.
+   * Reports a write that found no space. `retry` repeats it: at once after the reserve is released, then
+   * periodically.
    *
-   * @param isAwaited  All other writes wait for this one, so it is tried first.
+   * @param isAwaited  All other writes wait for this one, so it is retried first.
    */
   full(error: DiskError, retry: () => void, isAwaited = false): void {
     if (isAwaited) this.#retries.unshift(retry);
@@ -197,27 +199,30 @@ export class SpaceWatch {
   }
 
   /**
-   * A write found no space that would free some in the end, and gives up otherwise. `done(true)`: it may try once
-   * more, with what the reserve has given.
+   * Reports a write that found no space, would eventually free some, and otherwise gives up. `done(true)`
+   * means that the reserve was released and the write may be retried once.
    */
   lend(done: (isLent: boolean) => void): void {
     if (this.error === null || !this.#reserve.isWhole) return done(false);
     this.#reserve.release(() => done(true));
   }
 
-  /** Writes wait for space. */
+  /** Whether writes are waiting for space. */
   get isAwaited(): boolean {
     return this.#retries.length > 0;
   }
 
-  /** A write that needs space got it, which says something where no reserve may have given it. */
+  /**
+   * Reports a successful write that needed space. That proves free space only if it cannot have come from the
+   * reserve.
+   */
   healed(): void {
     this.writeCount++;
     if (this.error === null || this.#retries.length > 0 || this.#reserve.isWanted) return;
     this.#heal();
   }
 
-  /** `done` when nothing is written any more. */
+  /** Calls `done` when all writing has stopped. */
   stop(done: () => void): void {
     this.#whenStopped = done;
     this.#beginning?.cancel();
@@ -235,7 +240,7 @@ export class SpaceWatch {
     this.error = null;
     this.#appendedSizeBytes = 0;
     this.#lookSizeBytes = 0;
-    this.#options.onNotice('info', 'there is space again: appends are taken');
+    this.#options.onNotice('info', 'disk space is available again: appends are accepted');
     this.#options.onStorageHealed();
   }
 
@@ -252,8 +257,8 @@ export class SpaceWatch {
     const retries = this.#retries;
     this.#retries = [];
     for (const each of retries) each();
-    // Each write that waited has succeeded, or failed for another reason. Without a reserve the next append finds
-    // out.
+    // Every waiting write has succeeded, or failed for another reason. Without a reserve, the next append
+    // tests for space.
     if (!this.#reserve.isWanted) {
       if (retries.length > 0) this.#arm();
       else if (this.error !== null) this.#heal();
@@ -271,7 +276,10 @@ export class SpaceWatch {
     });
   }
 
-  /** `done(true)` when there is a reserve, and enough beside it: the next appends must not fill the disk again. */
+  /**
+   * Calls `done(true)` if the reserve exists and there is enough extra space that the next appends will not
+   * fill the disk again.
+   */
   #restore(done: (hasRoom: boolean) => void): void {
     if (this.#isRestoring) return this.#arm();
     const neededBytes = this.#users.unwrittenSizeBytes() + 2 * this.#marginBytes;

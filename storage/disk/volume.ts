@@ -2,14 +2,14 @@
 import { execFile } from 'node:child_process';
 import fs, { type StatsFs } from 'node:fs';
 
-/** A block of this size is one of the disk; a larger one may be only what a good transfer has. */
+/** A block of this size is a real disk block; a larger one may be only the preferred transfer size. */
 const PAGE_SIZE_BYTES = 4096;
 const COMMAND_MS_MAX = 5_000;
 
 /**
- * Blocks of a volume are counted in fragments, which may be smaller than the block size that the system names: 256
- * times on folders that Docker Desktop shares. Newer versions of Node tell both sizes; for older ones the program
- * `stat` of Linux does.
+ * A volume's blocks are counted in fragments, which may be smaller than the reported block size: 256 times
+ * smaller on folders shared by Docker Desktop. Newer Node versions report both sizes; with older ones,
+ * Linux's `stat` program is used.
  */
 export class Volume {
   #fragmentSizeBytes: number | null = null;

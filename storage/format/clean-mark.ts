@@ -1,5 +1,5 @@
 /**
- * The mark of an orderly close. It names the manifest that holds everything, so that the journal need not be
+ * The clean shutdown mark. It names the manifest that holds everything, so that the journal need not be
  * read. The next process removes it durably before it writes anything else: a mark left from before a crash
  * would hide the journal.
  *

@@ -29,7 +29,7 @@ export function readJoinedCluster(
     if (error !== null) return done(error, null);
     const end = bytes.length - 4;
     if (end < 8 || bytes.readUInt32LE(0) !== MAGIC)
-      return done(new DamagedStoreError(PATH, 0, 'it does not begin like a cluster file'), null);
+      return done(new DamagedStoreError(PATH, 0, 'it does not have a cluster file header'), null);
     const version = bytes.readUInt32LE(4);
     if (version > VERSION) return done(new NewerFormatError(PATH, version, VERSION), null);
     if (crc32c(bytes, 0, end) !== bytes.readUInt32LE(end))

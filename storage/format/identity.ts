@@ -30,7 +30,7 @@ export function encodeIdentity(identity: StoreIdentity): Buffer {
 /** Throws NewerFormatError or DamagedStoreError. */
 export function decodeIdentity(bytes: Buffer): StoreIdentity {
   if (bytes.length < 12 || bytes.readUInt32LE(0) !== MAGIC) {
-    throw new DamagedStoreError(IDENTITY_PATH, 0, 'it does not begin like an identity file');
+    throw new DamagedStoreError(IDENTITY_PATH, 0, 'it does not have an identity file header');
   }
   const version = bytes.readUInt32LE(4);
   if (version > FORMAT_VERSION) throw new NewerFormatError(IDENTITY_PATH, version, FORMAT_VERSION);

@@ -35,7 +35,7 @@ export function writeJournalCount(disk: Disk, count: number, done: Done): void {
 export function decodeJournalCount(bytes: Buffer): number {
   const fields = new FieldReader(bytes);
   if (bytes.length < SIZE_BYTES || fields.uint32() !== MAGIC) {
-    throw new DamagedStoreError(JOURNAL_COUNT_PATH, 0, 'it does not begin like a count of journal files');
+    throw new DamagedStoreError(JOURNAL_COUNT_PATH, 0, 'it does not have a journal count header');
   }
   const version = fields.uint32();
   if (version > VERSION) throw new NewerFormatError(JOURNAL_COUNT_PATH, version, VERSION);

@@ -58,7 +58,7 @@ export const rowKind = (from: Buffer, at: number): number => from.readUInt8(at +
 export const rowTerm = (from: Buffer, at: number): number => from.readInt32LE(at + 8);
 export const rowGeneration = (from: Buffer, at: number): number => from.readUInt32LE(at + 12);
 export const rowBaseOffset = (from: Buffer, at: number): number => readInt64LittleEndian(from, at + 16);
-/** -1 if the entry is no batch. */
+/** -1 if the entry is not a batch. */
 export const rowMaxTimestamp = (from: Buffer, at: number): number =>
   rowKind(from, at) === 0 ? readInt64LittleEndian(from, at + 24) : -1;
 export const rowPayloadChecksum = (from: Buffer, at: number): number => from.readUInt32LE(at + 24);
@@ -76,9 +76,7 @@ export const isRowValid = (from: Buffer, at: number, generation: number): boolea
 export const isOverflowValid = (from: Buffer, at: number, generation: number): boolean =>
   from.readUInt32LE(at + CHECKSUM_AT) === crc32c(from, at, at + CHECKSUM_AT, generation);
 
-/**
- * Number of slots of an entry in the row file: one for the row, and those of the payload if it is no batch.
- */
+/** Number of slots of an entry in the row file: one for the row, plus the payload's if it is not a batch. */
 export const slotsOf = (kind: number, length: number): number =>
   kind === 0 ? 1 : 1 + Math.ceil(length / OVERFLOW_SIZE_BYTES);
 

@@ -2,7 +2,7 @@ import type { Slab } from '../disk/arena';
 import type { DiskError } from '../disk/disk';
 import type { LogKey } from '../types';
 
-/** A damaged place in a data directory, and what is lost by it. */
+/** A corrupt location in a data directory, and the data lost with it. */
 export interface Damage {
   readonly file: string;
   readonly position: number;

@@ -32,11 +32,11 @@ export interface InspectedJournal {
   /** The recorded number of files; -1 if it cannot be read. */
   readonly countedFiles: number;
   readonly files: readonly { readonly path: string; readonly sizeBytes: number }[];
-  /** The directory was closed in order, so the journal was not read. */
+  /** The directory was closed cleanly, so the journal was not read. */
   readonly isClean: boolean;
   /** Number of complete journal writes after the manifest. */
   readonly writeCount: number;
-  /** Number of those that hold nothing but the mark. */
+  /** Number of those writes that contain only the mark. */
   readonly markCount: number;
   readonly boot: number;
   /** Where the last write ends, with the generation of the file and the sequence of the write. */
@@ -52,7 +52,7 @@ export interface Inspection {
   readonly identity: StoreIdentity | null;
   readonly manifest: Manifest | null;
   readonly journal: InspectedJournal | null;
-  /** The logs by manifest and readable journal, sorted by topic id and partition. */
+  /** The logs according to the manifest and the readable journal, sorted by topic id and partition. */
   readonly logs: readonly Log[];
   readonly placeOf: FindPlace;
   readonly nextSegmentGeneration: number;
@@ -88,13 +88,13 @@ class Inspector {
   }
 
   start(): void {
-    this.#read(IDENTITY_PATH, 'which cluster and node this belongs to', decodeIdentity, (identity) => {
+    this.#read(IDENTITY_PATH, 'the cluster id and node id', decodeIdentity, (identity) => {
       this.#identity = identity;
-      const whatGoes = 'all logs: which there are and where they begin';
+      const whatGoes = 'the list of logs and their start offsets';
       this.#read(MANIFEST_PATH, whatGoes, decodeManifest, (manifest) => {
         const isEmpty = manifest === null || manifest.logs.length === 0;
         if (identity === null && isEmpty) return this.#checkStore(manifest);
-        const count = 'how many journal files there must be: no broker starts without';
+        const count = 'the number of journal files, which a broker needs to start';
         this.#read(JOURNAL_COUNT_PATH, count, decodeJournalCount, (journalCount) => {
           this.#countedFiles = journalCount ?? -1;
           if (identity === null || manifest === null) return this.#finish(manifest, null, false);
@@ -104,7 +104,7 @@ class Inspector {
     });
   }
 
-  /** Without identity, logs and journal, this is no data directory, or an incomplete new one. */
+  /** Without identity, logs and journal, this is not a data directory, or is an incomplete new one. */
   #checkStore(manifest: Manifest | null): void {
     this.#disk.open(journalPath(0), { create: 'never' }, (error, file) => {
       const isMissing = this.#damages.every(
@@ -133,7 +133,7 @@ class Inspector {
         if (!(recoverError instanceof DamagedStoreError)) return this.#fail(recoverError);
         const { file, position, reason } = recoverError;
         const { sequence } = recovered.place;
-        const lost = `what every log got, voted and cut after journal write ${sequence}`;
+        const lost = `all entries, votes and truncations after journal write ${sequence}`;
         this.#damages.push({ file, position, reason, log: null, lost });
         this.#finish(manifest, recovered, isClean);
       });

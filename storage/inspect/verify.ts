@@ -103,7 +103,7 @@ export function lostText({ fromIndex, endIndex, fromOffset, endOffset }: WalkedD
 function entryDamage(log: Log, { entry, file, position }: WalkedEntry): Damage | null {
   const reason = contradiction(log, entry);
   if (reason === null) return null;
-  const lost = `what is right about entry ${entry.index}, offset ${entry.baseOffset}`;
+  const lost = `the correct values of entry ${entry.index}, offset ${entry.baseOffset}`;
   return { file, position, reason, log: log.key, lost };
 }
 
@@ -121,7 +121,7 @@ function contradiction(log: Log, entry: WalkedEntry['entry']): string | null {
   }
   const segment = log.segments[log.segmentOfIndex(index)];
   if (segment === undefined || maxTimestamp <= segment.maxTimestamp) return null;
-  return `the batch has timestamp ${maxTimestamp}, its segment none above ${segment.maxTimestamp}`;
+  return `the batch has timestamp ${maxTimestamp}, its segment's maximum is ${segment.maxTimestamp}`;
 }
 
 /** Finds contradictions within manifest and journal, without reading the segments. */
@@ -136,7 +136,7 @@ function structureDamages(log: Log, { stateDamage }: VerifyOptions): Damage[] {
     if (segment.firstIndex !== index || segment.baseOffset < offset) {
       report(
         `segment ${segment.generation} begins with entry ${segment.firstIndex}, offset ${segment.baseOffset}`,
-        `what lies between it and entry ${index}, offset ${offset}`,
+        `the entries between it and entry ${index}, offset ${offset}`,
       );
     }
     index = segment.nextIndex;
@@ -145,18 +145,20 @@ function structureDamages(log: Log, { stateDamage }: VerifyOptions): Damage[] {
   if (index !== log.lastIndex + 1 || offset > log.endOffset || log.startOffset > log.endOffset) {
     report(
       `the segments end before entry ${index}, offset ${offset}, the log before ${log.lastIndex + 1}, ${log.endOffset}`,
-      'what lies between',
+      'the entries in between',
     );
   }
   for (const { epoch, startIndex } of log.epochs) {
     // The first entries of an epoch may be below the start of the log.
     if (startIndex < log.firstIndex || startIndex > log.lastIndex || log.termAt(startIndex) === epoch)
       continue;
-    report(`leader epoch ${epoch} is said to begin with entry ${startIndex}`, 'where that epoch begins');
+    report(`leader epoch ${epoch} is recorded as starting at entry ${startIndex}`, 'where that epoch begins');
   }
   for (const state of log.states) {
     const reason =
-      state.index > log.lastIndex ? 'it is of an entry behind the end' : stateDamage(state.bytes);
+      state.index > log.lastIndex
+        ? 'it belongs to an entry past the end of the log'
+        : stateDamage(state.bytes);
     if (reason === null) continue;
     report(`the saved state of entry ${state.index}: ${reason}`, `producers and voters as of that entry`);
   }
@@ -211,7 +213,7 @@ export function strayFiles(inspection: Inspection, done: (stray: StrayFiles) => 
   });
 }
 
-/** Lists a directory; nothing if it is none. */
+/** Lists a directory; the list is empty if the path is not a directory. */
 function listed(disk: Disk, path: string, then: (names: readonly string[]) => void): void {
   disk.list(path, (error, names) => then(error === null ? names : []));
 }

@@ -180,7 +180,7 @@ export class LogWalk {
     });
   }
 
-  /** Selects the entries for the next read of the data file and moves on behind them. */
+  /** Selects the entries for the next read of the data file and advances past them. */
   #plan(segment: Segment, bounds: Bounds, found: ReturnType<typeof slotsIn>): Planned[] {
     const planned: Planned[] = [];
     let from = -1;
@@ -217,16 +217,16 @@ export class LogWalk {
     const dense = run === null ? this.#index : run.index + (slot - run.slot);
     const latest = isCompacted ? bounds.nextIndex - 1 : dense;
     if (entry.index < this.#index || entry.index > latest) {
-      return `the row is of entry ${entry.index}, entry ${this.#index} belongs there`;
+      return `the row is for entry ${entry.index}, expected entry ${this.#index}`;
     }
     if (entry.kind > EntryKind.producerExpiry) return `entries of kind ${entry.kind} are unknown`;
     if (entry.baseOffset < this.#offset || entry.nextOffset > bounds.nextOffset) {
-      return `the row says offsets ${entry.baseOffset} to ${entry.nextOffset}, offset ${this.#offset} belongs there`;
+      return `the row says offsets ${entry.baseOffset} to ${entry.nextOffset}, expected offset ${this.#offset}`;
     }
     if (entry.kind !== EntryKind.batch) return null;
     const isPlaced = run === null ? position === this.#position : position >= this.#position;
     if (isPlaced && position + length <= bounds.sizeBytes) return null;
-    return `the row says byte ${position} of the data file, byte ${this.#position} belongs there`;
+    return `the row says byte ${position} of the data file, expected byte ${this.#position}`;
   }
 
   #runDamage(segment: Segment, run: Run, endIndex: number, endOffset: number): WalkedDamage {

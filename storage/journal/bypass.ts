@@ -1,7 +1,7 @@
 /**
- * Large batches do not go through the journal: they are written straight to their segment from the moment
- * they are appended, and the journal has only their rows. A journal write with such a row counts once the
- * batch is synced in its segment. Entries in front of it that are in no file yet are written there first.
+ * Large batches bypass the journal: they are written straight to their segment as soon as they are appended,
+ * and the journal holds only their rows. A journal write with such a row is complete once the batch is synced
+ * in its segment. Earlier entries that are not in a file yet are written to the segment first.
  */
 import { added, NOTHING } from '../lists';
 import type { Log } from '../log/log';
@@ -11,9 +11,9 @@ import type { SegmentWriter } from '../segments/segment-writer';
 import { EntryKind } from '../types';
 
 export interface BypassOptions {
-  /** When a log has so many bytes that wait for a journal write, its entries bypass the journal. */
+  /** A log's entries bypass the journal when this many of its bytes are waiting for a journal write. */
   readonly bypassSizeBytesMin: number;
-  /** They do too when one of them is larger than this: it would not fit in a journal write. */
+  /** They also bypass it when one of them is larger than this, because it would not fit in a journal write. */
   readonly inlineSizeBytesMax: number;
 }
 
@@ -32,12 +32,12 @@ export class Bypass {
     this.#synced = synced;
   }
 
-  /** Something is being written. */
+  /** Whether a write is in flight. */
   get isBusy(): boolean {
     return this.#runningCount > 0;
   }
 
-  /** Begins to write what was appended to `log` since the last call, if that is large. */
+  /** Starts writing the entries appended to `log` since the last call, if they are large enough. */
   claim(log: Log): void {
     const { bypassSizeBytesMin, inlineSizeBytesMax } = this.#options;
     if (unclaimedSizeBytes(log) < Math.min(bypassSizeBytesMin, inlineSizeBytesMax)) return;
@@ -62,9 +62,7 @@ export class Bypass {
     log.ownBypass().awaited = { entry, done };
   }
 
-  /**
-   * Nothing of the log is written any more. Returns whether the journal write in flight was waiting for that.
-   */
+  /** Stops all writes of the log. Returns whether the journal write in flight was waiting for them. */
   abandon(log: Log): boolean {
     const state = log.ownBypass();
     const { awaited } = state;
@@ -103,7 +101,7 @@ export class Bypass {
     if (entries.length === 0) return this.#ran(log);
     log.files.begin();
     const batches = entries.filter((entry) => entry.isBypassed);
-    // Journal writes took what was appended between two claims.
+    // Entries appended between two claims went into journal writes.
     const all = [...this.#writer.unwrittenBefore(log, entries[entries.length - 1]!.index), ...batches];
     all.sort((left, right) => left.index - right.index);
     const segments = new Set([...all, ...entries].map((entry) => entry.segment));
@@ -117,7 +115,7 @@ export class Bypass {
     });
   }
 
-  /** Makes what was written durable. A segment without a batch needs its files too: the rows go there. */
+  /** Makes the written data durable. A segment without batches needs its files too, for its rows. */
   #sync(log: Log, segments: Segment[], done: () => void): void {
     const segment = segments.pop();
     if (segment === undefined) return done();
@@ -140,13 +138,13 @@ export class Bypass {
   }
 }
 
-/** A truncated entry must be written all the same when a journal write says that it is there. */
+/** A truncated entry must still be written if a journal write refers to it. */
 const isWanted = (entry: TailEntry): boolean => !entry.isSynced && !(entry.isDropped && entry.sequence === 0);
 
-/** First entry that neither a journal write nor the bypass has. */
+/** First entry that is neither in a journal write nor claimed by the bypass. */
 const unclaimedIndex = (log: Log): number => Math.max(log.formedIndex, log.bypass.lastIndex) + 1;
 
-/** Bytes of the batches from there on. */
+/** Total size of the batches from that entry on. */
 export function unclaimedSizeBytes(log: Log): number {
   const first = log.tailAt(unclaimedIndex(log));
   if (first === undefined) return 0;
@@ -159,7 +157,7 @@ export function unclaimedSizeBytes(log: Log): number {
   return sizeBytes;
 }
 
-/** Last entry of `log` that a journal write can have without waiting for a segment. */
+/** Last entry of `log` that a journal write can include without waiting for a segment. */
 export function readyIndex(log: Log): number {
   for (const entry of log.bypass.entries) {
     if (entry.index > log.formedIndex && isWanted(entry) && !entry.isDropped) return entry.index - 1;

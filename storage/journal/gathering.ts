@@ -1,28 +1,28 @@
 /**
- * Says when a journal write should wait a moment for entries that will probably come. Clients with some
- * requests in flight answer a burst of acknowledgements with as many new requests, microseconds apart. If the
- * first of them began a write, the others would wait for two syncs instead of one.
+ * Decides when a journal write should linger for entries that are likely to arrive. Clients with several
+ * requests in flight respond to a burst of acknowledgements with as many new requests, microseconds apart. If
+ * the first one started a write, the others would wait for two fsyncs instead of one.
  *
- * An entry waits for less than a millisecond, and an entry that comes alone does not wait at all.
+ * An entry lingers for less than a millisecond, and a lone entry does not wait at all.
  */
 
 /**
- * The first entry waits for this share of the time that writes take, within these bounds: the slower disk and
- * processor are, the further apart requests arrive, and the more a second write costs.
+ * The first entry waits for this fraction of the write time, within these bounds: the slower the disk and
+ * CPU, the further apart requests arrive and the more a second write costs.
  */
 const GATHER_SHARE = 0.75;
 const GATHER_MS_MIN = 0.1;
 const GATHER_MS_MAX = 0.4;
-/** The weight of the last write in that time. */
+/** Weight of the latest write in the average write time. */
 const LAST_WRITE_SHARE = 1 / 8;
 /**
- * Two sets of clients may take turns, each in a write of its own. Once in so many writes one set waits for
- * the other, so that they share a write from then on.
+ * Two sets of clients may alternate, each in its own write. Once in this many writes, one set waits for the
+ * other, so that they share a write from then on.
  */
 const MERGE_EVERY = 16;
-/** That wait against the usual one. */
+/** Length of that wait relative to the usual one. */
 const MERGE_FACTOR = 1.5;
-/** The event loop spins meanwhile. A bound for that, and for clocks that stand still between two turns. */
+/** The event loop spins while waiting. This bounds the spinning, also if the clock does not advance between turns. */
 const TURNS_MAX = 32;
 
 export class Gathering {
@@ -34,13 +34,13 @@ export class Gathering {
   #turns = 0;
   #gatherMs = GATHER_MS_MIN;
 
-  /** Entries wait for a journal write. */
+  /** Records entries that are waiting for a journal write. */
   added(count: number, nowMs: number): void {
     if (this.#waitingCount === 0) this.#firstMs = nowMs;
     this.#waitingCount += count;
   }
 
-  /** A journal write has all entries that waited. */
+  /** Called when a journal write has taken all waiting entries. */
   formed(): void {
     this.#waitingCount = this.#turns = 0;
     this.#mergeUntilMs = 0;
@@ -65,9 +65,7 @@ export class Gathering {
     this.#mergeUntilMs = nowMs + this.#gatherMs * MERGE_FACTOR;
   }
 
-  /**
-   * Asked once in each turn of the event loop while a write could begin: whether it should begin later.
-   */
+  /** Whether to delay the next write. Called once per event loop turn while a write could start. */
   isWorthWaiting(nowMs: number): boolean {
     if (this.#waitingCount === 0 || this.#waitingCount >= this.#expectedCount) return false;
     if (this.#turns >= TURNS_MAX) return false;

@@ -40,14 +40,17 @@ import { WriteCache } from './write-cache';
 
 /** Limit for payloads of entries that are not batches: they must fit in one read of the row file. */
 const PAYLOAD_SIZE_BYTES_MAX = 8192;
-/** A mark follows the last write within this time. It tells later damage in that write from a torn write. */
+/**
+ * A mark follows the last write within this time. It distinguishes later corruption of that write from a torn
+ * write.
+ */
 const IDLE_MARK_MS = 10;
 /** Larger writes are bound by the disk, and two of them slow each other down. */
 const BESIDE_SIZE_BYTES_MAX = 65_536;
-/** A record that says that a log was deleted. */
+/** Size of the record of a log deletion. */
 const DELETED_SIZE_BYTES = 64;
 
-/** A checkpoint needs a moment when the journal says exactly what memory holds. */
+/** A checkpoint needs a moment when the journal matches memory exactly. */
 export interface Checkpoints {
   /** The next write must take everything, so that a snapshot can follow it. */
   readonly isWanted: boolean;
@@ -55,13 +58,13 @@ export interface Checkpoints {
    * A snapshot was taken and the writes before it are not all stored: no other write may begin until then.
    */
   readonly isCaptured: boolean;
-  /** Memory is what the journal says once the writes that were formed are stored. */
+  /** Called when memory matches the journal, once the writes already formed are stored. */
   capture(isAtOnce: boolean): void;
-  /** Entries of so many bytes became durable. */
+  /** Entries of this total size became durable. */
   stored(sizeBytes: number): void;
   /** Nothing is in flight; the journal ends at `place`. */
   idle(place: JournalPlace): void;
-  /** Something that the snapshot speaks of left memory before its segment had it. */
+  /** Data that the snapshot refers to left memory before it reached its segment. */
   abort(): void;
 }
 
@@ -76,7 +79,7 @@ export interface GroupCommitParts {
   readonly writer: SegmentWriter;
 }
 
-/** A log, and how far the next write takes its entries. */
+/** A log, and the last of its entries to include in the next write. */
 interface Taken {
   readonly log: Log;
   readonly lastIndex: number;
@@ -85,7 +88,7 @@ interface Taken {
 export class GroupCommit implements LogCommit {
   /** Bytes that were appended and are not durable yet. */
   pendingSizeBytes = 0;
-  /** Why nothing is written any more, or null. */
+  /** The error that stopped all writes, or null. */
   failure: DiskError | null = null;
   readonly #parts: GroupCommitParts;
   readonly #options: LogStoreOptions;
@@ -93,7 +96,7 @@ export class GroupCommit implements LogCommit {
   readonly #bypass: Bypass;
   readonly #gathering = new Gathering();
   readonly #writeCache: WriteCache;
-  /** Logs that have something for the next write, logs that were deleted, and logs with many new bytes. */
+  /** Logs with data for the next write, deleted logs, and logs with many new bytes. */
   #queue: Log[] = [];
   #deleted: Log[] = [];
   readonly #large = new Set<Log>();
@@ -101,20 +104,20 @@ export class GroupCommit implements LogCommit {
   #isBusy = false;
   /** The first is being written, the others follow it. */
   readonly #writes: JournalWrite[] = [];
-  /** What the first one still waits for: the journal, and entries that bypass it. */
+  /** Unfinished parts of the first write: the journal, and entries that bypass it. */
   #unfinishedCount = 0;
-  /** Logs of the first one whose entries failed on their way past the journal. */
+  /** Logs in the first write whose bypassing entries failed. */
   #failedLogs: Log[] = [];
-  /** Written, but not to be acknowledged before the next one is. */
+  /** Written, but not to be acknowledged until the next write is. */
   readonly #held: JournalWrite[] = [];
-  /** Written beside the first one, and acknowledged after it. */
+  /** Written concurrently with the first write, and acknowledged after it. */
   #beside: JournalWrite | null = null;
   #isBesideWritten = false;
   /** The last write holds nothing that a mark would have to protect. */
   #isMarked = true;
   #markTimer: { cancel(): void } | null = null;
   #whenBegun: (() => void) | null = null;
-  /** The store closes: called whenever a step of that may have ended. */
+  /** Set while the store is closing: called whenever a shutdown step may have finished. */
   #closing: (() => void) | null = null;
   #isStopped = false;
 
@@ -130,9 +133,7 @@ export class GroupCommit implements LogCommit {
     this.#writeCache = new WriteCache(options.timers, parts.memory, this);
   }
 
-  /**
-   * Writes the first record of this process, which tells its writes from those of the processes before it.
-   */
+  /** Writes this process's first record, which separates its writes from those of earlier processes. */
   begin(done: () => void): void {
     this.#whenBegun = done;
     this.#writeBare(JournalFlag.boot);
@@ -175,7 +176,7 @@ export class GroupCommit implements LogCommit {
   /** See `LogStore.flush`. */
   flush(): void {
     if (this.#closing !== null) return;
-    // Large batches begin their way past the journal, whatever is in flight.
+    // Large batches start bypassing the journal regardless of the writes in flight.
     for (const log of this.#large) if (!log.isDeleted && this.failure === null) this.#bypass.claim(log);
     this.#large.clear();
     this.#writeCache.countAppended();
@@ -189,9 +190,7 @@ export class GroupCommit implements LogCommit {
     this.flush();
   }
 
-  /**
-   * More entries will probably come in a moment, and should go into the same write: the next turn asks again.
-   */
+  /** Whether more entries are about to arrive and should share the write. The next turn checks again. */
   #isWorthWaiting(): boolean {
     const { endOfTurn, timers } = this.#options;
     if (endOfTurn === undefined || this.#bypass.isBusy) return false;
@@ -210,7 +209,7 @@ export class GroupCommit implements LogCommit {
     else if (this.#takesBeside()) this.#formBeside();
   }
 
-  /** Logs have something for the journal. */
+  /** Whether any log has data for the journal. */
   get hasPending(): boolean {
     return this.#queue.length > 0 || this.#deleted.length > 0;
   }
@@ -220,21 +219,21 @@ export class GroupCommit implements LogCommit {
     const { checkpoints, journal, lazyWriter, memory, removals, space } = this.#parts;
     const isClosing = this.#closing !== null;
     if ((!this.hasPending && !checkpoints.isWanted) || this.failure !== null) return;
-    // On a full disk the segments may wait for what this write says.
+    // On a full disk, the segments may be waiting for the records in this write.
     if (memory.isFull && !isClosing && space.error === null) return lazyWriter.kick();
     const isWhole = checkpoints.isWanted || isClosing;
     if (isWhole) this.#writeCache.handOverAll();
     const writes = this.#formWrites(isWhole, space.error !== null, () => this.#placed());
     this.#gathering.formed();
     removals.formed();
-    // Memory is now what the journal says once these writes are stored.
+    // Once these writes are stored, the journal matches memory as it is now.
     if (!this.hasPending) checkpoints.capture(isClosing);
     if (writes.length > 0) return this.#write(writes);
     removals.stored();
     checkpoints.idle(journal.place);
   }
 
-  /** A few small entries do not wait for the write in flight. Whatever else a write can say does. */
+  /** A few small entries need not wait for the write in flight. All other records do. */
   #formBeside(): void {
     const { checkpoints, memory, removals, space } = this.#parts;
     if (this.failure !== null || checkpoints.isWanted || checkpoints.isCaptured) return;
@@ -242,14 +241,14 @@ export class GroupCommit implements LogCommit {
     if (!this.#isSmall(BESIDE_SIZE_BYTES_MAX / 2)) return;
     const [write] = this.#formWrites(false, false, () => false);
     this.#gathering.formed();
-    // What was appended may have been truncated since.
+    // The appended entries may have been truncated since.
     if (write === undefined) return;
     this.#writeBeside(write);
-    // What follows waits for both, so that this one stays small.
+    // Later entries wait for both writes, so that this one stays small.
     this.#placed();
   }
 
-  /** Entries have their place in the journal. True when partitions appended more, which can go with them. */
+  /** Reports that entries have their journal position. True if partitions appended more that can join the write. */
   #placed(): boolean {
     return this.#closing === null && this.#options.onPlaced?.() === true;
   }
@@ -271,15 +270,15 @@ export class GroupCommit implements LogCommit {
   }
 
   /**
-   * Lays out what is pending, with everything in it when `isWhole`. On a full disk logs whose bytes wait for
-   * space stay behind all the same.
+   * Lays out the pending data, all of it if `isWhole`. On a full disk, logs that are waiting for space are
+   * left out regardless.
    *
-   * @param placed  Called when what was taken has its place. True: there is more now.
+   * @param placed  Called when the included entries have their position. Returns true if more were appended.
    */
   #formWrites(isWhole: boolean, isDiskFull: boolean, placed: () => boolean): readonly JournalWrite[] {
     let builder: JournalWriteBuilder | null = null;
     do {
-      // What was not stored when a log failed never will be.
+      // Entries that were not stored when their log failed never will be.
       const queue = this.#queue.filter((log) => !log.isDeleted && log.failure === null);
       const deleted = this.#deleted;
       this.#queue = [];
@@ -313,8 +312,8 @@ export class GroupCommit implements LogCommit {
   }
 
   /**
-   * On a full disk: only entries that wait for no space. Otherwise the write could not end, and nothing could
-   * free space.
+   * On a full disk, selects only entries that are not waiting for space. Otherwise the write could not
+   * finish, and nothing could free space.
    */
   #chooseInSegments(queue: readonly Log[]): readonly Taken[] {
     const taken: Taken[] = [];
@@ -329,8 +328,8 @@ export class GroupCommit implements LogCommit {
   }
 
   /**
-   * What the next write has of the logs in the queue. It does not wait for bytes that are on their way to a
-   * segment if there is anything else for it; a snapshot of memory needs everything.
+   * Selects the queued logs' entries for the next write. If there is anything else to write, it does not wait
+   * for bytes still being written to a segment. A snapshot of memory needs everything.
    */
   #choose(queue: readonly Log[], isWhole: boolean, hasOther: boolean): readonly Taken[] {
     const all: Taken[] = [];
@@ -380,8 +379,8 @@ export class GroupCommit implements LogCommit {
   }
 
   /**
-   * Whether a small write that waits for no segment can begin now, although another such one is in flight.
-   * There are never more than two: what comes next begins when both are stored.
+   * Whether a small write that waits for no segment can start while a similar one is in flight. There are
+   * never more than two: the next starts when both are stored.
    */
   #takesBeside(): boolean {
     const first = this.#writes[0];
@@ -411,7 +410,7 @@ export class GroupCommit implements LogCommit {
     this.#partWritten();
   }
 
-  /** Called when the journal has synced the first write, and when a segment has synced what bypassed it. */
+  /** Called when the journal has synced the first write, and when a segment has synced its bypassing entries. */
   #partWritten(): void {
     this.#unfinishedCount--;
     if (this.#unfinishedCount > 0 || this.failure !== null || this.#isStopped) return;
@@ -420,10 +419,10 @@ export class GroupCommit implements LogCommit {
     this.#failedLogs = [];
     this.#held.push(write);
     if (failed.length === 0) this.#acknowledge();
-    // What follows was laid out behind entries that never came to be.
+    // The following writes were laid out after entries that were never written.
     else if (this.#writes.length > 0) return this.fail(failed[0]!.failure!);
-    // Recovery cuts a last write that is not whole, and believes one that another follows. So one follows
-    // that takes back what failed, before the rest of the write is acknowledged.
+    // Recovery truncates an incomplete last write, but trusts a write that is followed by another. So write
+    // another that retracts the failed entries before acknowledging the rest of this one.
     else {
       const { nextSequence } = this.#parts.journal;
       this.#writes.push(JournalWriteBuilder.abandoning(this.#writeOptions, nextSequence, failed));
@@ -452,7 +451,7 @@ export class GroupCommit implements LogCommit {
     }
   }
 
-  /** `write` and everything that bypassed the journal beside it are on stable storage. */
+  /** Called when `write` and all its bypassing entries are on stable storage. */
   #stored({ parts, pendingSizeBytes, recordCount, sequence }: JournalWrite): void {
     const { checkpoints, lazyWriter, memory, writer } = this.#parts;
     memory.stored(sequence);
@@ -468,7 +467,7 @@ export class GroupCommit implements LogCommit {
       writer.retire(log);
       if (log.files.lazySizeBytes > 0) lazyWriter.add(log);
     }
-    // A partition that is told of its log finds the others as they are now.
+    // Update all logs first, so that a partition that is notified sees the others' current state.
     for (const { log, hardState, hasEntries } of parts) {
       if (log.isDeleted || log.failure !== null) continue;
       if (hardState !== null) this.#options.onHardStateStored(log, hardState);
@@ -481,7 +480,7 @@ export class GroupCommit implements LogCommit {
     this.#options.onStored(log, log.storedIndex, log.termAt(log.storedIndex) ?? 0);
   }
 
-  /** Nothing is in flight: whatever waited for that goes on, and the next write is formed. */
+  /** Called when nothing is in flight: resumes the work that waited for that, and forms the next write. */
   #allStored(): void {
     const { checkpoints, journal, lazyWriter, removals } = this.#parts;
     const whenBegun = this.#whenBegun;
@@ -537,13 +536,13 @@ export class GroupCommit implements LogCommit {
     if (isInSnapshot) checkpoints.abort();
   }
 
-  /** The next write says that the log is gone. */
+  /** The next write records the log's deletion. */
   deleted(log: Log): void {
     this.#writeCache.forget(log);
     if (log.journal.isRecorded) this.#deleted.push(log);
   }
 
-  /** The log has failed: no write will ever take what was appended to it since the last one. */
+  /** Called when the log has failed: entries appended since the last write will never be written. */
   logFailed(log: Log): void {
     this.#writeCache.forget(log);
     for (let index = log.formedIndex + 1; index <= log.lastIndex; index++) {
@@ -554,14 +553,12 @@ export class GroupCommit implements LogCommit {
     }
   }
 
-  /**
-   * Nothing of a failed log is on its way past the journal any more: the write in flight goes on without it.
-   */
+  /** Called when a failed log has no bypassing entries left in flight: the current write continues without it. */
   abandon(log: Log): void {
     if (this.#bypass.abandon(log)) this.#partFailed(log);
   }
 
-  /** Nothing is written any more. */
+  /** Stops all writes. */
   fail(error: DiskError): void {
     if (this.failure !== null) return;
     this.failure = error;
@@ -569,7 +566,7 @@ export class GroupCommit implements LogCommit {
     this.#closing?.();
   }
 
-  /** Something is in flight. */
+  /** Whether a write is in flight. */
   get isBusy(): boolean {
     return this.#isBusy;
   }
@@ -582,13 +579,13 @@ export class GroupCommit implements LogCommit {
     return this.#closing !== null;
   }
 
-  /** From now on a write is formed only by `form`. `goOn` is called whenever a step may have ended. */
+  /** From now on only `form` starts a write. `goOn` is called whenever a step may have finished. */
   close(goOn: () => void): void {
     this.#closing = goOn;
     this.#cancelMark();
   }
 
-  /** No mark is written any more, and write caching asks for nothing. */
+  /** Stops writing marks and stops requests from write caching. */
   stop(): void {
     this.#isStopped = true;
     this.#cancelMark();
@@ -596,5 +593,5 @@ export class GroupCommit implements LogCommit {
   }
 }
 
-/** What bypassed the journal was synced before. */
+/** The bypassing entries were synced earlier. */
 const isInSegments = (write: JournalWrite): boolean => write.bypassed.every(({ entry }) => entry.isSynced);

@@ -1,6 +1,6 @@
 /**
- * Lays out what the journal writes at once: rows and bytes of entries, and whatever else changed in the logs.
- * The memory of a write serves readers until the segments have the bytes.
+ * Lays out a journal write: the rows and bytes of entries, and all other changes to the logs. The write's
+ * memory serves reads until the bytes are in the segments.
  */
 import assert from 'node:assert/strict';
 import { crc32c, crcOf } from '../../protocol/batch';
@@ -22,7 +22,7 @@ import { encodeSegment } from '../log/segment';
 import type { TailEntry } from '../log/tail-entry';
 import { EntryKind, type HardState } from '../types';
 
-/** What becomes durable for one log with a journal write. */
+/** The part of one log that a journal write makes durable. */
 export interface StoredPart {
   readonly log: Log;
   /** Last index of the log in this write. */
@@ -76,14 +76,14 @@ export class JournalWriteBuilder {
   #bypassed: BypassedPart[] = [];
   #pendingSizeBytes = 0;
 
-  /** @param sizeHintBytes  About what all records together take. */
+  /** @param sizeHintBytes  Approximate total size of the records. */
   constructor(options: JournalWriteOptions, firstSequence: number, sizeHintBytes: number) {
     this.#options = options;
     this.#sequence = firstSequence;
     this.#sizeHintBytes = sizeHintBytes;
   }
 
-  /** Of the write that is being laid out. */
+  /** Sequence of the write being laid out. */
   get sequence(): number {
     return this.#sequence;
   }
@@ -94,8 +94,8 @@ export class JournalWriteBuilder {
   }
 
   /**
-   * Everything that `log` has for the journal, with entries up to `lastIndex`. Its hard state stands before
-   * any entry that relies on it.
+   * Adds all pending changes of `log`, with entries up to `lastIndex`. The hard state precedes any entry that
+   * relies on it.
    */
   addLog(log: Log, lastIndex: number): void {
     const { changes, key, number } = log;
@@ -156,7 +156,7 @@ export class JournalWriteBuilder {
     return builder.#close(JournalFlag.none);
   }
 
-  /** A write without records, which says only where the one before it ends. */
+  /** A write without records, which only marks where the previous write ends. */
   static bare(options: JournalWriteOptions, sequence: number, flags: number): JournalWrite {
     const builder = new JournalWriteBuilder(options, sequence, 0);
     builder.#open(0);
@@ -186,7 +186,7 @@ export class JournalWriteBuilder {
       }
       if (entry.isBypassed) this.#addRow(log, entry);
       else this.#addInline(log, entry);
-      // A log whose entries are in two writes is durable up to the border with the first of them.
+      // If a log's entries span two writes, the first write makes them durable up to the boundary.
       if (this.#writes.length > writeCount) {
         if (index > from.index) this.#splitPart(log, index - 1, bypassed);
         bypassed = null;
@@ -220,7 +220,7 @@ export class JournalWriteBuilder {
     const at = this.#record(RecordType.bypassedEntry, BYPASSED_SIZE_BYTES, log.number);
     const { memory } = this.#slab!;
     writeRow(memory, at, entry, rowTimestampOrChecksum(entry, entry.bytes!));
-    // The file may be one that was used before, and hold a good batch of another log in the very same place.
+    // The file may be a recycled one, with a valid batch of another log at exactly this position.
     memory.writeUInt32LE(crcOf(entry.bytes!, 0), at + ROW_SIZE_BYTES);
     entry.journaled(this.#sequence);
   }
@@ -299,11 +299,11 @@ export class JournalWriteBuilder {
   }
 }
 
-/** A batch of this size finds room in a journal write, whatever else its log has for it. */
+/** A batch of this size fits in a journal write, whatever other records its log adds. */
 export const inlineSizeBytesMax = (sizeBytesMax: number): number =>
   sizeBytesMax / 2 - JOURNAL_HEADER_SIZE_BYTES - CONTROL_SIZE_BYTES_MAX;
 
-/** About what the records of `log` up to `lastIndex` take in the journal. */
+/** Approximate journal size of the records of `log` up to `lastIndex`. */
 export function pendingRecordsSizeBytes(log: Log, lastIndex: number): number {
   let sizeBytes = CONTROL_SIZE_BYTES_MAX;
   for (let index = log.formedIndex + 1; index <= lastIndex; index++) {

@@ -1,7 +1,7 @@
 /**
- * The files of the journal: which one is written, where the next write goes, which files are free again. A
- * new file is filled with zeros first, so that later writes change no metadata of the file system. After that
- * files are reused, each time under another generation.
+ * Manages the journal files: the current file, the position of the next write, and the free files. A new file
+ * is zero-filled first, so that later writes change no file system metadata. Files are then reused, each time
+ * with a new generation.
  */
 import assert from 'node:assert/strict';
 import type { Disk, DiskError, DiskFile } from '../disk/disk';
@@ -9,19 +9,19 @@ import { writeJournalCount } from '../format/journal-count';
 import { JournalFlag, writeJournalHeader } from '../format/journal-format';
 
 /**
- * Zeros are written in pieces of these sizes, about as large as the journal writes of late: a small write
- * beside a large piece would wait for it.
+ * Zeros are written in chunks of these sizes, about as large as recent journal writes: a small write would
+ * have to wait for a large concurrent chunk.
  */
 const FILL_SIZE_BYTES_MIN = 128 << 10;
 const FILL_SIZE_BYTES_MAX = 1 << 20;
-/** How far the zeros are ahead of the journal writes: at least, and as a multiple of their size. */
+/** How far zero-filling stays ahead of journal writes: a minimum, and a multiple of their size. */
 const FILL_AHEAD_SIZE_BYTES_MIN = 4 << 20;
 const FILL_AHEAD_WRITES = 16;
-/** Also the distance within which recovery looks for a write behind a damaged one. */
+/** Also the distance that recovery searches for a write after a corrupt one. */
 export const JOURNAL_WRITE_SIZE_BYTES_MAX = 4 << 20;
-/** With so many files in use a write waits for the checkpoint under way rather than for one more file. */
+/** With this many files in use, a write waits for the running checkpoint instead of adding a file. */
 export const JOURNAL_FILES_MAX = 8;
-/** With so many in use a checkpoint begins: often enough to bound replay, seldom enough to be cheap. */
+/** With this many files in use, a checkpoint starts: often enough to bound replay, rarely enough to be cheap. */
 const CHECKPOINT_FILES = 4;
 
 export const journalPath = (number: number): string => `journal-${number}`;
@@ -38,7 +38,7 @@ interface JournalFile {
   lastSequence: number;
 }
 
-/** A place in the journal: behind the write `sequence`, at `position` of file `number` under `generation`. */
+/** A journal position: after write `sequence`, at `position` of file `number` with `generation`. */
 export interface JournalPlace {
   readonly number: number;
   readonly generation: number;
@@ -48,7 +48,7 @@ export interface JournalPlace {
 
 /** The bytes of one write. */
 export interface JournalBytes {
-  /** Aligned; the header's place at the beginning is free, what follows `usedSizeBytes` is padding. */
+  /** Aligned. The start is left free for the header; everything after `usedSizeBytes` is padding. */
   readonly memory: Buffer;
   readonly usedSizeBytes: number;
   readonly recordCount: number;
@@ -69,15 +69,13 @@ export interface JournalOptions {
     readonly isCounted: boolean;
     readonly lastSequence: number;
   }[];
-  /** A failed write: final. A full disk is reported too, and the journal tries again when told so. */
+  /** A failed write is final. A full disk is reported too, and the journal retries on request. */
   onFailed(error: DiskError): void;
   onFull(error: DiskError, retry: () => void): void;
   onHealed(): void;
   /** Many files are in use: time for a checkpoint. */
   onCheckpointDue(): void;
-  /**
-   * All files are in use: whether a checkpoint is coming that makes room. Without one another file is added.
-   */
+  /** Called when all files are in use. Returns whether a coming checkpoint will free one; if not, a file is added. */
   onStuck(): boolean;
 }
 
@@ -97,10 +95,10 @@ export class Journal {
   /** Writes in flight, and those of them that do not wait for space. */
   #writingCount = 0;
   #busyCount = 0;
-  /** The largest write of late. */
+  /** Size of the largest recent write. */
   #writeSizeBytes = 0;
   #isFilling = false;
-  /** What is being filled waits for space. */
+  /** Zero-filling is waiting for space. */
   #isParked = false;
   #whenFilled: (() => void) | null = null;
   #zeros: Buffer | null = null;
@@ -139,7 +137,7 @@ export class Journal {
     this.#previous = { generation: place.generation, end: place.position };
   }
 
-  /** Behind the last write that was begun. */
+  /** The position after the last write that was started. */
   get place(): JournalPlace {
     const { number, generation } = this.#current;
     return { number, generation, position: this.#position, sequence: this.#sequence };
@@ -158,12 +156,12 @@ export class Journal {
     return this.#options.boot;
   }
 
-  /** All files are in use and the next write finds no place: only a checkpoint helps. */
+  /** All files are in use and the next write does not fit: only a checkpoint helps. */
   get isStuck(): boolean {
     return this.#waiting !== null && this.#files.length >= JOURNAL_FILES_MAX;
   }
 
-  /** A write of this size can begin now, behind the one in flight. */
+  /** Whether a write of this size can start now, positioned after the one in flight. */
   takesBeside(sizeBytes: number): boolean {
     if (this.#writingCount !== 1 || this.#waiting !== null) return false;
     return this.#position + sizeBytes <= this.#current.filledSizeBytes;
@@ -209,7 +207,7 @@ export class Journal {
     this.#put(this.#current.file!, this.#position, write.memory, () => {
       this.#writingCount--;
       done();
-      // Nothing may be under way now that zeros would hold up.
+      // There may now be no write in flight that zero-filling would delay.
       if (this.#current.filledSizeBytes < this.#fileSizeBytes) this.#prepare();
     });
     this.#position += sizeBytes;
@@ -227,12 +225,12 @@ export class Journal {
     this.#wake();
   }
 
-  /** A checkpoint that was awaited does not come. */
+  /** Called when an awaited checkpoint will not happen. */
   reconsider(): void {
     if (this.#waiting !== null) this.#prepare();
   }
 
-  /** Nothing is written any more; a file that is being made ready is waited for. */
+  /** Stops writing, and waits for any file that is being prepared. */
   close(done: () => void): void {
     this.#isClosed = true;
     if ((this.#isFilling && !this.#isParked) || this.#busyCount > 0) {
@@ -284,7 +282,7 @@ export class Journal {
     return file !== this.#current && file.lastSequence === 0 && file.isCounted && file.filledSizeBytes > 0;
   }
 
-  /** Goes on at the beginning of a free file, if there is one. */
+  /** Continues at the start of a free file, if there is one. */
   #switch(): boolean {
     const next = this.#files.find((each) => this.#isFree(each));
     if (next === undefined) return false;
@@ -302,14 +300,14 @@ export class Journal {
     waiting?.();
   }
 
-  /** How much of a file should be filled: what writes will need before the next piece is there. */
+  /** How much of a file should be zero-filled: enough for the writes until the next chunk is ready. */
   #wantedSizeBytes(file: JournalFile, ahead = 1): number {
     const aheadSizeBytes = Math.max(FILL_AHEAD_SIZE_BYTES_MIN, FILL_AHEAD_WRITES * this.#writeSizeBytes);
     const from = file === this.#current ? this.#position : 0;
     return Math.min(this.#fileSizeBytes, from + ahead * aheadSizeBytes);
   }
 
-  /** Makes the next thing ready: the current file open and filled ahead, and a free file behind it. */
+  /** Does the next preparation step: keeps the current file open and zero-filled ahead, and a free file ready. */
   #prepare(): void {
     if (this.#isFilling || this.#hasFailed || this.#isClosed) return;
     const unready = this.#files.find(
@@ -319,7 +317,7 @@ export class Journal {
     );
     if (unready !== undefined) {
       const isUrgent = !unready.isCounted || unready.filledSizeBytes < this.#wantedSizeBytes(unready, 0.5);
-      // The end of the write in flight comes back to this.
+      // This is called again when the write in flight finishes.
       if (this.#writingCount > 0 && !isUrgent) return;
       this.#isFilling = true;
       this.#makeReady(unready);
@@ -355,7 +353,7 @@ export class Journal {
         if (error !== null) return again(error);
         target.file = file;
         if (this.#files[target.number] === undefined) this.#files.push(target);
-        // A write in a file that the directory does not name after a crash would be lost.
+        // A write would be lost if the file's directory entry did not survive a crash.
         this.#disk.syncDirectory('', (syncError) => {
           if (syncError !== null) return this.#fillFailed(syncError);
           this.#count(target, again);
@@ -388,7 +386,7 @@ export class Journal {
     return this.#zeros.subarray(0, sizeBytes);
   }
 
-  /** A file that is lost later must be missed, even when nothing in the files before it speaks of it. */
+  /** The loss of a file must be detectable, even if no earlier file refers to it. */
   #count(target: JournalFile, failed: (error: DiskError) => void): void {
     const counted = (): void => {
       target.isCounted = true;

@@ -1,40 +1,40 @@
 /**
- * Write caching: batches count as stored before they are synced. What a crash may take stays within the caps
- * of the log; beyond them nothing more counts until a sync has caught up.
+ * Write caching: batches count as stored before they are synced. The data that a crash can lose stays within
+ * the log's caps; beyond them, nothing more counts as stored until a sync has caught up.
  */
 import type { Log } from '../log/log';
 import type { LazyMemory } from '../segments/lazy-memory';
 import { EntryKind, type LogEntry, type LogStoreOptions } from '../types';
 
-/** The group commit, as its write cache needs it. */
+/** The part of the group commit that the write cache uses. */
 export interface WriteCacheOwner {
   readonly failure: object | null;
-  /** The next journal write takes what `log` has. */
+  /** Queues `log` for the next journal write. */
   queue(log: Log): void;
   flush(): void;
   /** `log.storedIndex` has moved. */
   reportStored(log: Log): void;
 }
 
-/** What a log has behind its durable index. */
+/** A log's data after its durable index. */
 interface AtRisk {
   sizeBytes: number;
-  /** Bytes that wait for more, to share a journal write. The first is of entry `waitingIndex`. */
+  /** Bytes held back to share a journal write with later ones. They start at entry `waitingIndex`. */
   waitingSizeBytes: number;
   waitingIndex: number;
-  /** Entries behind this one count only once it is durable: it is not a batch, or its bytes are lent. */
+  /** Later entries count as stored only once this one is durable: it is not a batch, or its bytes are borrowed. */
   barrierIndex: number;
 }
 
-/** Share of a cap that may wait, while the rest is on its way to the disk. */
+/** Fraction of a cap that may be held back while the rest is being written. */
 const SHARE_WAITING = 0.5;
 /**
- * So many entries of a log, or bytes, share a write well enough, however large the caps are. The event loop stands
- * still while it lays out the entries, and the disk is idle while bytes wait.
+ * This many entries or bytes of a log batch well enough, however large the caps are. Laying out the entries
+ * blocks the event loop, and the disk is idle while bytes are held back.
  */
 const WAITING_COUNT_MAX = 256;
 const WAITING_SIZE_BYTES_MAX = 1 << 20;
-/** Timers are not more exact than this. */
+/** Timer resolution. */
 const TIMER_GRAIN_MS = 1;
 
 export class WriteCache {
@@ -58,7 +58,10 @@ export class WriteCache {
     return this.#logs.size === 0;
   }
 
-  /** Counts what was appended to `log`. True when it may wait; otherwise the next journal write takes it. */
+  /**
+   * Counts the entries appended to `log`. True if they may be held back; otherwise they go into the next
+   * journal write.
+   */
   mayWait(log: Log, entries: readonly LogEntry[], sizeBytes: number): boolean {
     if (entries.length === 0) return false;
     const caps = log.config.writeCaching ?? null;
@@ -97,20 +100,20 @@ export class WriteCache {
     for (const log of this.#appended.splice(0)) if (this.#count(log)) this.#owner.reportStored(log);
   }
 
-  /** The next journal write takes everything that `log` has. */
+  /** Called when all of `log` goes into the next journal write. */
   handedOver(log: Log): void {
     const atRisk = this.#logs.get(log);
     if (atRisk !== undefined) atRisk.waitingSizeBytes = 0;
   }
 
-  /** A snapshot of memory is wanted: nothing waits any longer. */
+  /** Stops holding anything back, because a snapshot of memory is needed. */
   handOverAll(): void {
     for (const [log, { waitingSizeBytes }] of this.#logs) if (waitingSizeBytes > 0) this.#owner.queue(log);
   }
 
   /**
-   * `log` was durable up to `fromIndex`, and now is further. Returns whether more entries count as stored
-   * because of that.
+   * Called when the durable index of `log` has advanced from `fromIndex`. Returns whether more entries now
+   * count as stored.
    */
   synced(log: Log, fromIndex: number): boolean {
     const atRisk = this.#logs.get(log);
@@ -145,7 +148,7 @@ export class WriteCache {
     const atRisk = this.#logs.get(log);
     const caps = log.config.writeCaching ?? null;
     if (atRisk === undefined || caps === null || this.#owner.failure !== null) return false;
-    // A crash must not take a vote, a truncation or the log itself when what came after it counts as stored.
+    // A crash must not lose a vote, a truncation or the log itself once later entries count as stored.
     const isPlain =
       !log.hasChanges &&
       log.journal.isRecorded &&

@@ -50,7 +50,7 @@ export class CheckedRanges {
     }
   }
 
-  /** The bytes from `from` on were written past the page cache: the next read takes them from the medium. */
+  /** The bytes from `from` on were written with direct I/O, so the next read gets them from the device. */
   cut(from: number): void {
     const first = chunkOf(from);
     for (let chunk = first; chunk * 2 < this.#chunks.length; chunk++) {

@@ -32,11 +32,11 @@ export function trimEpochs(epochs: LeaderEpoch[], firstIndex: number, firstOffse
   }
 }
 
-/** The epoch of `index`, or undefined when all begin behind it. */
+/** The epoch of `index`, or undefined if all epochs begin after it. */
 export const epochAtIndex = (epochs: readonly LeaderEpoch[], index: number): number | undefined =>
   lastFrom(epochs, 'startIndex', index)?.epoch;
 
-/** The epoch of the batch at `offset`, or undefined when all begin behind it. */
+/** The epoch of the batch at `offset`, or undefined if all epochs begin after it. */
 export const epochAtOffset = (epochs: readonly LeaderEpoch[], offset: number): number | undefined =>
   lastFrom(epochs, 'startOffset', offset)?.epoch;
 

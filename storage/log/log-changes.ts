@@ -2,9 +2,7 @@ import { NOTHING } from '../lists';
 import type { Segment } from './segment';
 import type { TailEntry } from './tail-entry';
 
-/**
- * What the next journal write says of a log besides its entries. Never changed: another one takes its place.
- */
+/** A log's changes for the next journal write, other than entries. Immutable: it is replaced as a whole. */
 export interface LogChanges {
   readonly config: boolean;
   readonly hardState: boolean;
@@ -13,7 +11,7 @@ export interface LogChanges {
   readonly replacements: readonly Replacement[];
 }
 
-/** What a truncation left of the log in its files. */
+/** The part of the log's files that remains after a truncation. */
 export interface Truncation {
   readonly index: number;
   /** Last segment that stays; 0 for none. */
@@ -23,7 +21,7 @@ export interface Truncation {
   readonly nextOffset: number;
 }
 
-/** Compaction wrote what is left of some segments into one. */
+/** Compaction merged the remaining records of several segments into one. */
 export interface Replacement {
   readonly firstGeneration: number;
   readonly lastGeneration: number;
@@ -41,7 +39,7 @@ export interface CutPoint {
   readonly offset: number;
 }
 
-/** What left a log. */
+/** The entries and segments removed from a log. */
 export interface Removed {
   readonly entries: readonly TailEntry[];
   readonly segments: readonly Segment[];

@@ -15,7 +15,7 @@ export interface Quarantine {
   readonly index?: number;
 }
 
-/** A log as a manifest has it. */
+/** A log as recorded in a manifest. */
 export interface LogImage {
   readonly key: LogKey;
   readonly number: number;

@@ -1,6 +1,6 @@
 /**
- * What other parts of the store note about a log. Each record belongs to one part, named above it: that part
- * writes it, the others read it.
+ * Per-log state of other parts of the store. Each record is owned by the part named above it: only that part
+ * writes it.
  */
 import { type GrowingList, NOTHING } from '../lists';
 import type { TailEntry } from './tail-entry';
@@ -9,23 +9,23 @@ import type { TailEntry } from './tail-entry';
 export interface JournalState {
   /** The log waits for the next journal write. */
   isQueued: boolean;
-  /** A journal write or a manifest names the log: a crash would not forget that it exists. */
+  /** A journal write or a manifest records the log, so its existence survives a crash. */
   isRecorded: boolean;
-  /** The last journal write that said anything of the log besides its entries. */
+  /** The last journal write with a record of this log other than entries. */
   controlSequence: number;
 }
 
 /** Belongs to the bypass. */
 export class BypassState {
-  /** Entries that go to their segments past the journal, ascending, until their segments are synced. */
+  /** Entries that bypass the journal, ascending. They stay here until their segments are synced. */
   entries: GrowingList<TailEntry> = NOTHING;
-  /** The last entry that ever went that way. */
+  /** The last entry that bypassed the journal. */
   lastIndex = 0;
   isRunning = false;
-  /** The journal write in flight counts once this entry is synced in its segment. */
+  /** The journal write in flight completes once this entry is synced in its segment. */
   awaited: { readonly entry: TailEntry; readonly done: () => void } | null = null;
 
-  /** Entries up to `index` go that way. */
+  /** Entries up to `index` bypass the journal. */
   claimed(index: number): void {
     this.lastIndex = index;
   }
@@ -38,7 +38,7 @@ export class BypassState {
 /** Most logs never have an entry that bypasses the journal: they share this. */
 export const NO_BYPASS: Readonly<BypassState> = new BypassState();
 
-/** What is known of the files of a log, and whose turn it is: one write to them at a time. */
+/** The state of a log's files, and a queue that allows one write to them at a time. */
 export class LogFiles {
   /** The directory of the log is durable. */
   hasDirectory = false;
@@ -67,7 +67,7 @@ export class LogFiles {
 
   end(): void {
     this.#isBusy = false;
-    // The next one may find that there is nothing for it to write any more.
+    // The next waiter may find nothing left to write.
     while (!this.#isBusy && this.#waiting.length > 0) {
       const [next, ...others] = this.#waiting;
       this.#waiting = others.length === 0 ? NOTHING : others;
@@ -75,20 +75,20 @@ export class LogFiles {
     }
   }
 
-  /** The log has failed: everything that waits for its turn finds that out now. */
+  /** Called when the log has failed: wakes all waiters so that they see the failure. */
   endAll(): void {
     do this.end();
     while (this.#waiting.length > 0);
   }
 }
 
-/** What checkpoints know of a log. Belongs to them; the log itself tells of truncations. */
+/** Per-log checkpoint state. Owned by the checkpoints; the log itself reports truncations. */
 export class CheckpointState<Log> {
-  /** The snapshot that has not come to this log yet, or null. */
+  /** The running snapshot, if it has not reached this log yet; otherwise null. */
   snapshot: { take(log: Log): void } | null = null;
   /** Index of the newest state in the manifest on disk, 0 for none. Entries above it must not be removed. */
   savedIndex = 0;
-  /** The same of the manifest that is being made. */
+  /** The same for the manifest being built. */
   capturedIndex = 0;
 
   /** The manifest on disk has a state at `index`. */
@@ -96,12 +96,12 @@ export class CheckpointState<Log> {
     this.savedIndex = index;
   }
 
-  /** The manifest that is being made has a state at `index`. */
+  /** The manifest being built has a state at `index`. */
   captured(index: number): void {
     this.capturedIndex = index;
   }
 
-  /** The manifest that was being made is on disk. */
+  /** The manifest that was being built is now on disk. */
   written(): void {
     this.savedIndex = Math.max(this.savedIndex, this.capturedIndex);
   }

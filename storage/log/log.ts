@@ -55,21 +55,21 @@ export interface LogReader {
     done: LogDone<Buffer | null>,
   ): void;
   batchOfMaxTimestamp(log: Log, endOffset: number, done: LogDone<Buffer | null>): void;
-  /** Where the row of `index` stands, which is in the row file. */
+  /** Finds the position of the row of `index`, which must be in the row file. */
   findRow(segment: Segment, index: number, done: LogDone<Omit<CutPoint, 'index' | 'segment'>>): void;
 }
 
-/** Brings what changes in a log to the journal. */
+/** Passes a log's changes to the journal. */
 export interface LogCommit {
-  /** Whether the disk takes a batch with this part in the reserve: see `FullDiskUse`. */
+  /** Whether a batch that may use this much of the reserve is accepted: see `FullDiskUse`. */
   hasSpace(use: FullDiskUse): boolean;
-  /** Throws when the log does not take `entries`. Called before anything changes. */
+  /** Throws if the log rejects `entries`. Called before anything changes. */
   admit(log: Log, entries: readonly LogEntry[], isPromised: boolean): void;
   /** The log has these entries in memory now. */
   appended(log: Log, entries: readonly LogEntry[], sizeBytes: number): void;
-  /** The next journal write takes everything that is new in the log. */
+  /** Queues all of the log's changes for the next journal write. */
   queue(log: Log): void;
-  /** Entries and segments are no part of the log any more. */
+  /** These entries and segments are no longer part of the log. */
   removed(log: Log, removed: Removed): void;
 }
 
@@ -85,7 +85,7 @@ export interface LogRewrites {
   rebuild(log: Log, beginning: LogBeginning): LogRebuild;
 }
 
-/** What a log in use needs of its store; one object for all logs. A log that is only replayed has none. */
+/** The store's services for open logs, shared by all of them. A log that is only replayed has none. */
 export interface LogOwner {
   readonly reader: LogReader;
   readonly commit: LogCommit;
@@ -100,7 +100,7 @@ export interface LogOwner {
 
 /** A running compaction of a log. */
 export interface CompactionOfLog {
-  /** The log became another one: the segments that are being compacted are gone. */
+  /** The log was replaced: the segments being compacted are gone. */
   logReplaced(): void;
 }
 
@@ -126,18 +126,18 @@ class WritableLog implements StoredLog {
   sizeBytes = 0;
   epochs: LeaderEpoch[] = [];
   segments: readonly Segment[] = NOTHING;
-  /** See above. Those before `tailHead` have left it already. */
+  /** See above. Entries before `tailHead` are already removed. */
   tail: GrowingList<TailEntry> = NOTHING;
   tailHead = 0;
-  /** At most two, ascending: a truncation may take the newer one. */
+  /** At most two, ascending: a truncation may remove the newer one. */
   states: readonly SavedState[] = NOTHING;
   quarantine: Quarantine | null = null;
-  /** A write or sync of its files failed: the log takes nothing more. */
+  /** A write or fsync of its files failed: the log rejects all appends. */
   failure: DiskError | null = null;
   isDeleted = false;
   changes = NO_CHANGES;
   compaction: CompactionOfLog | null = null;
-  /** How far the last compaction came in a segment that it did not finish; lost with the process. */
+  /** How far the last compaction got in a segment that it did not finish. Not persisted. */
   partlyCleanedTo = 0;
 
   readonly journal: JournalState;
@@ -163,7 +163,7 @@ class WritableLog implements StoredLog {
     return this.epochs[this.epochs.length - 1]?.epoch ?? this.previousTerm;
   }
 
-  /** An entry that bypasses the journal may fail alone, and the entries behind it fail with it. */
+  /** An entry that bypasses the journal can fail on its own, and later entries fail with it. */
   get placedIndex(): number {
     return this.bypass.entries.length === 0 ? this.formedIndex : this.durableIndex;
   }
@@ -188,7 +188,7 @@ class WritableLog implements StoredLog {
     return this.#owner!.commit.hasSpace(use);
   }
 
-  /** Something besides entries waits for the next journal write: then all of it goes into one. */
+  /** Whether changes other than entries are pending. If so, everything goes into one journal write. */
   get hasChanges(): boolean {
     return this.changes !== NO_CHANGES;
   }
@@ -252,7 +252,7 @@ class WritableLog implements StoredLog {
     return { index: this.firstIndex - 1, nextOffset: this.segments[0]?.baseOffset ?? this.endOffset };
   }
 
-  /** The log is what `image` says; all of it is in its files. */
+  /** Restores the log from `image`; all of its data is in its files. */
   restore(image: LogImage): void {
     this.hardState = image.hardState;
     this.startOffset = image.startOffset;
@@ -269,7 +269,7 @@ class WritableLog implements StoredLog {
     this.checkpoint.restore(this.savedState?.index ?? 0);
   }
 
-  /** The log is in use from now on; what was replayed is durable. */
+  /** Puts the log into use. The replayed entries are durable. */
   open(owner: LogOwner): void {
     this.#owner = owner;
     this.durableIndex = this.formedIndex = this.lastIndex;
@@ -294,7 +294,7 @@ class WritableLog implements StoredLog {
     this.failure = error;
   }
 
-  /** Adds an entry behind the last one; `length` bytes of it stand in memory or in a file. */
+  /** Appends an entry whose `length` bytes are in memory or in a file. */
   add(entry: LogEntry, segment: Segment, length: number): TailEntry {
     const last = new TailEntry(entry, segment, length);
     this.tail = added(this.tail, last);
@@ -306,7 +306,7 @@ class WritableLog implements StoredLog {
     return last;
   }
 
-  /** Starts a segment behind the last entry. */
+  /** Starts a segment after the last entry. */
   addSegment(generation: number): Segment {
     const segment = new Segment(this, generation, this.lastIndex + 1, this.endOffset);
     const last = this.segments[this.segments.length - 1];
@@ -322,7 +322,7 @@ class WritableLog implements StoredLog {
     this.changes = NO_CHANGES;
   }
 
-  /** The journal write that ends with `index` is durable. A truncation since then may have taken its end. */
+  /** The journal write that ends with `index` is durable. Its last entries may have been truncated since. */
   stored(index: number): void {
     this.durableIndex = Math.max(this.durableIndex, Math.min(index, this.formedIndex));
     assert(this.durableIndex <= this.formedIndex);
@@ -336,7 +336,7 @@ class WritableLog implements StoredLog {
   /** Removes the oldest entry in memory. */
   shiftTail(): void {
     this.tailHead++;
-    // A log at rest holds none: thousands of them are.
+    // An idle log keeps no array, because there are thousands of idle logs.
     const isEmpty = this.tailHead === this.tail.length;
     if (!isEmpty && (this.tailHead < 64 || this.tailHead * 2 < this.tail.length)) return;
     this.tail = isEmpty ? NOTHING : this.tail.slice(this.tailHead);
@@ -392,7 +392,7 @@ class WritableLog implements StoredLog {
     return { entries, segments, durableIndex: this.durableIndex, isUnsynced: false };
   }
 
-  /** What the journal says of the start. A truncation down to the start leaves no segments. */
+  /** Applies the start recorded in the journal. A truncation down to the start leaves no segments. */
   startAt(startOffset: number, previousTerm: number, hasSegments: boolean): void {
     this.startOffset = startOffset;
     this.previousTerm = previousTerm;
@@ -403,7 +403,7 @@ class WritableLog implements StoredLog {
     this.firstIndex = this.lastIndex + 1;
   }
 
-  /** Puts `segment` in the place of `old`, some segments that follow each other. */
+  /** Replaces the consecutive segments `old` with `segment`. */
   exchange(old: readonly Segment[], segment: Segment): void {
     const from = this.segments.indexOf(old[0]!);
     assert(from >= 0 && this.segments[from + old.length - 1] === old[old.length - 1]);
@@ -411,7 +411,7 @@ class WritableLog implements StoredLog {
     this.sizeBytes += segment.sizeBytes - sizeBytesOf(old);
   }
 
-  /** For the bypass: its state of this log, to be written. */
+  /** Returns this log's own, writable bypass state. */
   ownBypass(): BypassState {
     if (this.bypass === NO_BYPASS) this.bypass = new BypassState();
     return this.bypass;
@@ -426,7 +426,7 @@ class WritableLog implements StoredLog {
     this.compaction = null;
   }
 
-  /** Compaction knows every key below `offset`. */
+  /** Compaction has seen every key below `offset`. */
   cleanedTo(offset: number): void {
     this.partlyCleanedTo = offset;
   }
@@ -452,7 +452,7 @@ class WritableLog implements StoredLog {
     commit.appended(this, entries, sizeBytes);
   }
 
-  /** Called before anything changes that a manifest says of the log, except a state that is saved. */
+  /** Called before any change to the log's manifest data, except for saving a state. */
   changing(): void {
     this.checkpoint.snapshot?.take(this);
   }
@@ -460,7 +460,7 @@ class WritableLog implements StoredLog {
   configure(config: LogConfig): void {
     this.changing();
     this.config = config;
-    // The journal write that first names the log says its configuration too.
+    // The journal write that first records the log includes its configuration.
     if (this.journal.isRecorded) this.#change({ config: true });
   }
 
@@ -554,7 +554,7 @@ class WritableLog implements StoredLog {
     rewrites.compact(this, { ...request, segmentSizeBytesMax }, done);
   }
 
-  /** Compaction wrote what is left of `old`, some segments that follow each other, into `segment`. */
+  /** Compaction wrote the remaining records of the consecutive segments `old` into `segment`. */
   replace(old: readonly Segment[], segment: Segment): void {
     const firstGeneration = old[0]!.generation;
     const lastGeneration = old[old.length - 1]!.generation;
@@ -572,8 +572,8 @@ class WritableLog implements StoredLog {
   }
 
   /**
-   * Takes over what another log was at `edge`; `segments` are what there is of it here. Nothing is recorded:
-   * the next manifest has it. Returns the segments that the log had.
+   * Replaces this log with another log's state at `edge`; `segments` hold the local copy of its entries.
+   * Nothing is journaled: the next manifest records it. Returns the previous segments.
    */
   become(edge: LogEdge, beginning: LogBeginning, segments: readonly Segment[]): readonly Segment[] {
     assert(this.tailCount === 0);
@@ -602,7 +602,7 @@ class WritableLog implements StoredLog {
     return old;
   }
 
-  /** The log is gone: nothing more is asked of it. */
+  /** Marks the log as deleted; it must not be used afterwards. */
   delete(): void {
     this.changing();
     const entries = this.tail.slice(this.tailHead);
@@ -639,7 +639,7 @@ class WritableLog implements StoredLog {
     this.#owner!.reader.batchOfMaxTimestamp(this, endOffset, done);
   }
 
-  /** The next journal write says this of the log too. */
+  /** Adds `changes` to the next journal write. */
   #change(changes: Partial<LogChanges>): void {
     this.changes = { ...this.changes, ...changes };
     this.#owner!.commit.queue(this);
@@ -691,7 +691,7 @@ class WritableLog implements StoredLog {
   }
 }
 
-/** A log as other files see it: they read its fields, and only the methods above change them. */
+/** The read-only view for other files: only the methods above change the fields. */
 export type Log = Readonly<WritableLog>;
 export const Log: new (...parameters: ConstructorParameters<typeof WritableLog>) => Log = WritableLog;
 

@@ -1,6 +1,6 @@
 /**
- * Numbers that a store gives out once. The journal knows a log by its number and a segment by its generation:
- * neither may ever name something else.
+ * Allocates unique numbers. The journal identifies a log by its number and a segment by its generation, so
+ * neither may ever be reused.
  */
 export class Numbers {
   nextLogNumber: number;

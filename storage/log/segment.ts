@@ -29,7 +29,7 @@ export interface SegmentBounds {
   maxTimestamp: number;
   /** Base offset of the first batch with `maxTimestamp`; -1 when a truncation removed that batch. */
   maxTimestampOffset: number;
-  /** Takes no more entries: the log rolled, or a truncation cut below bytes that the file already has. */
+  /** Accepts no more entries: the log rolled, or a truncation cut below bytes already in the file. */
   isSealed: boolean;
   /** Written by compaction: entries are missing, perhaps the first and the last ones too. */
   isCompacted: boolean;
@@ -45,9 +45,7 @@ export interface Border {
   readonly slot?: number | undefined;
 }
 
-/**
- * Bytes of the data file that are in memory still, because a direct write leaves nothing in the page cache.
- */
+/** Bytes of the data file that are kept in memory, because a direct write leaves nothing in the page cache. */
 export interface Extent {
   readonly segment: Segment;
   readonly slab: Slab;
@@ -80,7 +78,7 @@ class WritableSegment implements SegmentBounds {
   isSealed = false;
   isCompacted = false;
   isClean = false;
-  /** A journal write or a manifest names it. */
+  /** Recorded in a journal write or a manifest. */
   isRecorded = false;
   /** Begun by this process: it has no files before `isCreated`. */
   isNew = false;
@@ -98,7 +96,7 @@ class WritableSegment implements SegmentBounds {
   isUnsynced = false;
   /** No longer part of the log: its files are removed. */
   isDropped = false;
-  /** No longer part of the log because compaction wrote it anew: a read of it starts over. */
+  /** No longer part of the log because compaction rewrote it: a read of it starts over. */
   isReplaced = false;
 
   /** Rows that the row file does not have yet, of slots [backlogFrom, backlogTo). */
@@ -124,14 +122,14 @@ class WritableSegment implements SegmentBounds {
     this.submittedIndex = firstIndex - 1;
   }
 
-  /** A segment as a manifest or the journal has it: all of it is in the files. */
+  /** A segment as recorded in a manifest or the journal: all of its data is in the files. */
   static restored(home: Segment['home'], bounds: SegmentBounds): Segment {
     const segment = new WritableSegment(home, bounds.generation, bounds.firstIndex, bounds.baseOffset);
     segment.#restore(bounds);
     return segment;
   }
 
-  /** A new one, which takes what compaction leaves of `first` and the segments behind it. */
+  /** A new segment for the compacted contents of `first` and the segments after it. */
   static compacted(first: Segment, generation: number): Segment {
     const segment = new WritableSegment(first.home, generation, first.firstIndex, first.baseOffset);
     segment.isCompacted = segment.isSealed = true;
@@ -252,7 +250,7 @@ class WritableSegment implements SegmentBounds {
     this.isClean = isClean;
   }
 
-  /** Other replicas compacted their entries up to `compactedIndex`, and this one is made from theirs. */
+  /** This segment is built from other replicas' entries, which are compacted up to `compactedIndex`. */
   rebuilt(compactedIndex: number): void {
     this.isCompacted = this.firstIndex <= compactedIndex;
   }
@@ -309,7 +307,7 @@ class WritableSegment implements SegmentBounds {
     this.submittedIndex = Math.max(this.submittedIndex, index);
   }
 
-  /** Removes the entry with this index, base offset, position and slot, and all behind it. */
+  /** Removes the entry with this index, base offset, position and slot, and all later entries. */
   cut(index: number, offset: number, position: number, slot: number): void {
     if (this.maxTimestampOffset >= offset) this.maxTimestampOffset = -1;
     if (position === 0) this.firstTimestamp = this.maxTimestamp = -1;
@@ -389,7 +387,7 @@ class WritableSegment implements SegmentBounds {
   }
 }
 
-/** A segment as other files see it: they read its fields, and only the methods above change them. */
+/** The read-only view for other files: only the methods above change the fields. */
 export type Segment = Readonly<WritableSegment>;
 export const Segment: {
   new (...parameters: ConstructorParameters<typeof WritableSegment>): Segment;

@@ -1,6 +1,6 @@
 /**
- * Where some batches of a segment stand: slot, index, base offset and position. This is only a cache; the row
- * file has all of them. When it is full, every second point is removed and the spacing doubles.
+ * The locations of some batches of a segment: slot, index, base offset and position. This is only a cache;
+ * the row file has all of them. When it is full, every second point is removed and the spacing doubles.
  */
 const POINTS_MAX = 1024;
 const SPACING_BYTES = 65_536;
@@ -31,7 +31,7 @@ export class SparseIndex {
     return this.#count;
   }
 
-  /** Adds a point behind the last one, unless it is too near to it. */
+  /** Appends a point, unless it is too close to the last one. */
   add(slot: number, index: number, offset: number, position: number, maxTimestampBefore: number): void {
     if (this.#count > 0) {
       const last = (this.#count - 1) * COLUMNS;

@@ -20,7 +20,7 @@ class WritableTailEntry {
   readonly slot: number;
   bytes: Buffer | null;
   slab: Slab | null = null;
-  /** Where the row stands in `slab`; the bytes follow it. */
+  /** Position of the row in `slab`; the bytes follow it. */
   rowAt = 0;
   /** The journal write that has it; 0 before there is one. */
   sequence = 0;
@@ -61,7 +61,7 @@ class WritableTailEntry {
     this.sequence = sequence;
   }
 
-  /** A batch goes to the data file past the journal. */
+  /** Marks the batch as bypassing the journal. */
   bypass(): void {
     this.isBypassed = this.kind === EntryKind.batch;
   }
@@ -74,7 +74,7 @@ class WritableTailEntry {
     this.isWritten = this.isSynced = true;
   }
 
-  /** A start read the bytes from the data file, which may have them in the page cache only. */
+  /** Recovery read the bytes from the data file; they may be only in the page cache. */
   found(bytes: Buffer): void {
     this.bytes = bytes;
   }
@@ -109,7 +109,7 @@ class WritableTailEntry {
   }
 }
 
-/** An entry as other files see it: they read its fields, and only the methods above change them. */
+/** The read-only view for other files: only the methods above change the fields. */
 export type TailEntry = Readonly<WritableTailEntry>;
 export const TailEntry: new (...parameters: ConstructorParameters<typeof WritableTailEntry>) => TailEntry =
   WritableTailEntry;

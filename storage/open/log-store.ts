@@ -188,10 +188,7 @@ class Opening {
       store.restore(log);
       // Entries are removed only after their state was saved, so an older manifest must have been restored.
       if (log.savedState === null && log.firstIndex > 1)
-        this.#options.onNotice(
-          'warn',
-          `${log.directory}: what stood before entry ${log.firstIndex} is forgotten`,
-        );
+        this.#options.onNotice('warn', `${log.directory}: the state before entry ${log.firstIndex} is lost`);
       if (log.quarantine === null) continue;
       quarantined++;
       const { offset, reason } = log.quarantine;

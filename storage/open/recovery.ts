@@ -61,7 +61,7 @@ export interface RecoveryOptions {
   /** The recorded number of journal files. */
   readonly journalCount: number;
   readonly salt: number;
-  /** The directory was closed in order, so the journal need not be read. */
+  /** The directory was closed cleanly, so the journal need not be read. */
   readonly isClean: boolean;
   readonly observer?: RecoveryObserver;
 }
@@ -210,9 +210,7 @@ class Recovery {
       // A later write proves that this one was complete and may be acknowledged. Then it is not cut.
       if (!exists) return this.#ended(write);
       if (write.brokenAt < 0) return this.#accept(write, number);
-      this.#finish(
-        new DamagedStoreError(write.file, write.brokenAt, 'a journal write that was whole is damaged'),
-      );
+      this.#finish(new DamagedStoreError(write.file, write.brokenAt, 'a completed journal write is damaged'));
     });
   }
 
@@ -261,9 +259,7 @@ class Recovery {
     }
     const missing = (): void => {
       const file = journalPath(this.#place.number);
-      this.#finish(
-        new DamagedStoreError(file, this.#place.position, 'a journal write that was whole is damaged'),
-      );
+      this.#finish(new DamagedStoreError(file, this.#place.position, 'a completed journal write is damaged'));
     };
     // It was accepted because of a later write, but none follows it: old blocks have replaced both.
     if (this.#last !== null && this.#last.damaged.length > 0) return missing();

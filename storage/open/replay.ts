@@ -141,7 +141,7 @@ export class Replay {
       }
       if (recordType(memory, at) !== RecordType.bypassedEntry) return;
       const directory = log?.directory ?? pathsByGeneration.get(-recordLogNumber(memory, at));
-      if (directory === undefined) throw damagedWrite(write, at, 'it speaks of a log that does not exist');
+      if (directory === undefined) throw damagedWrite(write, at, 'it refers to a log that does not exist');
       all.push({
         path: new Segment({ directory }, rowGeneration(memory, body), 0, 0).dataPath,
         position: rowPosition(memory, body),
@@ -170,7 +170,7 @@ export class Replay {
       const logNumber = recordLogNumber(memory, at);
       if (type === RecordType.createLog) return this.#createLog(logNumber, new FieldReader(memory, body));
       const log = this.logs.get(logNumber);
-      if (log === undefined) throw damagedWrite(write, at, 'it speaks of a log that does not exist');
+      if (log === undefined) throw damagedWrite(write, at, 'it refers to a log that does not exist');
       if (type === RecordType.entry || type === RecordType.bypassedEntry) {
         if (type === RecordType.bypassedEntry && abandoned.has(logNumber)) cut.add(logNumber);
         if (cut.has(logNumber)) return;
@@ -310,7 +310,7 @@ export class Replay {
  */
 function checkState(log: Log, index: number): void {
   if (index <= (log.savedState?.index ?? 0)) return;
-  const reason = `it is older than what the journal did to ${log.directory}`;
+  const reason = `it is older than the journal's changes to ${log.directory}`;
   throw new DamagedStoreError(MANIFEST_PATH, 0, reason);
 }
 

@@ -43,10 +43,10 @@ export class BatchRows {
     // All batches before this one matched their rows, so the segment was truncated after its bytes were read.
     if (row >= rows.length) return null;
     this.#at = row;
-    if (sizeBytesOf(bytes, at) !== rowLength(rows, row)) return 'the batch has another length';
-    if (baseOffsetOf(bytes, at) !== rowBaseOffset(rows, row)) return 'the batch has another base offset';
-    if (nextOffsetOf(bytes, at) !== rowNextOffset(rows, row)) return 'the batch has another end';
-    return leaderEpochOf(bytes, at) === rowTerm(rows, row) ? null : 'the batch has another leader epoch';
+    if (sizeBytesOf(bytes, at) !== rowLength(rows, row)) return 'the batch has the wrong length';
+    if (baseOffsetOf(bytes, at) !== rowBaseOffset(rows, row)) return 'the batch has the wrong base offset';
+    if (nextOffsetOf(bytes, at) !== rowNextOffset(rows, row)) return 'the batch has the wrong end offset';
+    return leaderEpochOf(bytes, at) === rowTerm(rows, row) ? null : 'the batch has the wrong leader epoch';
   }
 }
 

@@ -1,4 +1,4 @@
-/** Finds the batches that answer a read among the bytes of a data file, and checks them. */
+/** Finds and checks the requested batches in the bytes of a data file. */
 import {
   baseOffsetOf,
   HEADER_SIZE_BYTES,
@@ -28,7 +28,7 @@ export interface WalkRequest {
 }
 
 export interface WalkResult {
-  /** Range of the batches that answer the request. */
+  /** Range of the requested batches. */
   from: number;
   to: number;
   /** Offset after the last of these batches. */
@@ -99,7 +99,7 @@ export function walkBatches(
         if (!isCrcValid(bytes, at)) return damaged(result, at, 'the batch fails its checksum');
         const leaderEpoch = request.leaderEpochAt(baseOffsetOf(bytes, at));
         if (leaderEpoch !== undefined && leaderEpoch !== leaderEpochOf(bytes, at))
-          return damaged(result, at, 'the batch has another leader epoch');
+          return damaged(result, at, 'the batch has the wrong leader epoch');
       }
       isFirst = false;
       result.to = at + size;
@@ -119,10 +119,11 @@ export function batchDamage(
   baseOffset: number,
   term: number,
 ): string | null {
-  if (length < HEADER_SIZE_BYTES || sizeBytesOf(bytes, at) !== length) return 'the batch has another length';
-  if (magicOf(bytes, at) !== 2) return 'no batch of magic 2 stands there';
-  if (baseOffsetOf(bytes, at) !== baseOffset) return 'the batch has another base offset';
-  if (leaderEpochOf(bytes, at) !== term) return 'the batch has another leader epoch';
+  if (length < HEADER_SIZE_BYTES || sizeBytesOf(bytes, at) !== length)
+    return 'the batch has the wrong length';
+  if (magicOf(bytes, at) !== 2) return 'no batch with magic 2 at this position';
+  if (baseOffsetOf(bytes, at) !== baseOffset) return 'the batch has the wrong base offset';
+  if (leaderEpochOf(bytes, at) !== term) return 'the batch has the wrong leader epoch';
   return isCrcValid(bytes, at) ? null : 'the batch fails its checksum';
 }
 
@@ -133,7 +134,7 @@ function damaged(result: WalkResult, at: number, damage: string): WalkResult {
 }
 
 function headerDamage(bytes: Buffer, at: number, expectedOffset: number, hasHoles: boolean): string | null {
-  if (magicOf(bytes, at) !== 2) return 'no batch of magic 2 stands there';
+  if (magicOf(bytes, at) !== 2) return 'no batch with magic 2 at this position';
   if (sizeBytesOf(bytes, at) < HEADER_SIZE_BYTES) return 'the batch has an impossible length';
   const baseOffset = baseOffsetOf(bytes, at);
   if (baseOffset < expectedOffset) return 'the batch begins below the one before it';

@@ -136,8 +136,8 @@ export class EntryReader {
 }
 
 /**
- * Retention, truncation or compaction may delete the file of `segment` during a read. That is no damage: the
- * read returns an OffsetOutOfRangeError, or is repeated after a compaction.
+ * Retention, truncation or compaction may delete the file of `segment` during a read. That is not corruption:
+ * the read returns an OffsetOutOfRangeError, or is retried after a compaction.
  */
 export function unlessGone(
   log: Log,
@@ -163,8 +163,8 @@ export function quarantineError(log: Log, offset: number, endOffset: number): Er
 }
 
 /**
- * The entries from `first` on that one read of the file brings. A replica that catches up takes thousands of small
- * batches past the journal, and after a replay none of them is in memory.
+ * The entries from `first` on that one file read returns. A replica that is catching up writes thousands of
+ * small batches that bypass the journal, and after a replay none of them is in memory.
  */
 function bypassedRun(log: Log, first: TailEntry, sizeBytesMax: number): readonly TailEntry[] {
   const run = [first];
@@ -200,8 +200,9 @@ function tailEntries(log: Log, fromIndex: number, sizeBytesMax: number): [Error 
 }
 
 /**
- * Replay took the entry from the journal without a look at its payload. In a damaged log each one is checked, and
- * the sound ones behind the damage still go to other replicas: otherwise such a leader could not hand over at all.
+ * Replay took the entry from the journal without checking its payload. In a corrupt log each entry is
+ * checked, and intact entries after the corruption are still replicated: otherwise such a leader could never
+ * transfer leadership.
  */
 function tailDamage({ slab, rowAt }: TailEntry, entry: LogEntry): string | null {
   if (entry.kind === EntryKind.batch) return entryDamage(entry);

@@ -219,8 +219,8 @@ function bypassedHeads(log: Log, fromIndex: number): Head[] {
 }
 
 function headDamage(bytes: Buffer, length: number, entry: LogEntry): string | null {
-  if (length < HEADER_SIZE_BYTES || sizeBytesOf(bytes, 0) !== length) return 'the batch has another length';
-  if (magicOf(bytes, 0) !== 2) return 'no batch of magic 2 stands there';
-  if (baseOffsetOf(bytes, 0) !== entry.baseOffset) return 'the batch has another base offset';
-  return leaderEpochOf(bytes, 0) === entry.term ? null : 'the batch has another leader epoch';
+  if (length < HEADER_SIZE_BYTES || sizeBytesOf(bytes, 0) !== length) return 'the batch has the wrong length';
+  if (magicOf(bytes, 0) !== 2) return 'no batch with magic 2 at this position';
+  if (baseOffsetOf(bytes, 0) !== entry.baseOffset) return 'the batch has the wrong base offset';
+  return leaderEpochOf(bytes, 0) === entry.term ? null : 'the batch has the wrong leader epoch';
 }

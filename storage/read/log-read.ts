@@ -36,7 +36,7 @@ interface DataRead {
   readonly isPart: boolean;
   readonly nowMs: number;
   readonly isChecked: boolean;
-  /** Bytes to read ahead if the file has more; 0 unless the reader went on where it had stopped. */
+  /** Bytes to read ahead if the file has more; 0 unless the reader continued where it had stopped. */
   readonly aheadSizeBytes: number;
 }
 
@@ -252,7 +252,7 @@ export class LogFileReader implements LogReader {
     });
   }
 
-  /** A reader goes on where it had stopped, and will probably do so again. */
+  /** The reader continues where it stopped, and will probably do so again. */
   #readAtCursor(
     log: Log,
     segment: Segment,
@@ -282,7 +282,7 @@ export class LogFileReader implements LogReader {
   }
 
   #readAhead(log: Log, segment: Segment, position: number, sizeBytes: number): void {
-    // Bytes that are in memory need no head start.
+    // Bytes that are in memory need no read-ahead.
     if (sizeBytes <= 0 || position >= (segment.extents[0]?.from ?? Infinity)) return;
     this.#ahead.begin(segment, position, sizeBytes, (into, done) =>
       this.#readBytes(log, segment, position, into, (error) =>
@@ -497,7 +497,7 @@ export class LogFileReader implements LogReader {
   #failed(log: Log, segment: Segment, request: ReadRequest, error: Error, done: LogDone<ReadResult>): void {
     const { offset } = request;
     if (segment.isReplaced && !log.isDeleted) return this.read(log, request, done);
-    // Retention, truncation or deletion may have removed the file during the read. That is no damage.
+    // Retention, truncation or deletion may have removed the file during the read. That is not corruption.
     const isOutside = offset < log.startOffset || offset > log.endOffset;
     if (isOutside || segment.isDropped || log.isDeleted) {
       return done(new OffsetOutOfRangeError(offset, log.startOffset, log.endOffset), EMPTY);

@@ -1,6 +1,6 @@
 /**
- * Reads the next bytes for a consumer that is behind while its last answer is on the way. Without that the file,
- * the socket and the client take turns, and a fetch of many partitions waits for one read after the other.
+ * Reads ahead for a lagging consumer while its last response is being sent. Otherwise the file, the socket
+ * and the client would take turns, and a fetch of many partitions would wait for one read after another.
  *
  * The bytes cannot become stale: a position in a data file is never written twice with different bytes.
  */
@@ -8,7 +8,7 @@ import type { Segment } from '../log/segment';
 import type { LogStoreOptions } from '../types';
 import { bufferSizeBytesFor, type ReadBuffers } from './read-buffers';
 
-/** Bytes that no reader asks for are given up after this time, or at most twice as long. */
+/** Unclaimed bytes are dropped after this time, or at most twice as long. */
 const KEPT_MS = 2_000;
 /** Limits the search for a read. */
 const COUNT_MAX = 64;
@@ -49,7 +49,7 @@ export class ReadAhead {
     this.#timers = timers;
   }
 
-  /** Does nothing when memory is short: answers need it more. */
+  /** Does nothing when memory is short: responses have priority. */
   begin(segment: Segment, position: number, sizeBytes: number, fill: Fill): void {
     const isFull =
       this.#reads.length === COUNT_MAX ||
@@ -83,8 +83,8 @@ export class ReadAhead {
   }
 
   /**
-   * Hands over what is read ahead at `position`, as soon as it is there. `taker` gets null if there is nothing, or
-   * if the read has failed: the caller then reads by itself, and so learns the error.
+   * Hands over the bytes read ahead at `position` as soon as they are available. `taker` gets null if there
+   * are none or the read failed; the caller then does its own read, which reports the error.
    */
   take(segment: Segment, position: number, taker: (bytes: AheadBytes | null) => void): void {
     const read = this.#reads.find((each) => each.segment === segment && each.position === position);

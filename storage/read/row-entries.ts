@@ -72,7 +72,7 @@ export function entriesOf(rows: Buffer, end: number, bytes: Buffer, from: number
   return entries;
 }
 
-/** Returns what is wrong with the payload of the row at `at`, which is no batch, or null. */
+/** Returns what is wrong with the payload of the non-batch row at `at`, or null. */
 export function payloadDamage(rows: Buffer, at: number, payload: Buffer): string | null {
   return rowPayloadChecksum(rows, at) === crc32c(payload) ? null : 'the payload fails its checksum';
 }

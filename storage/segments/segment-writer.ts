@@ -30,7 +30,7 @@ const BUFFERED_AFTER_READ_MS = 10_000;
  */
 const DIRECT_WRITES_MAX = 8;
 
-/** What becomes of a log whose files fail. */
+/** Handles I/O failures in a log's files. */
 export interface WriteFaults {
   /** A write or sync failed. Nothing more of this log is written. */
   logFailed(log: Log, error: DiskError): void;
@@ -52,7 +52,7 @@ export interface SegmentWriterParts {
   readonly timers: { nowMs(): number };
 }
 
-/** Not called after a failure, which the owner learns by `logFailed`. */
+/** Not called after a failure, which is reported to the owner through `logFailed`. */
 type Written = () => void;
 
 export class SegmentWriter {
@@ -82,14 +82,14 @@ export class SegmentWriter {
     this.#faults = faults;
   }
 
-  /** Nothing is begun any more, and what is in flight ends without a word. */
+  /** Starts no new writes. Those in flight finish without notification. */
   stop(): void {
     this.#isStopped = true;
   }
 
   /**
-   * Writes the entries of journal writes up to `sequence` to their files, without a sync. It is the caller's
-   * turn: see `log.files`.
+   * Writes the entries of journal writes up to `sequence` to their files, without a sync. The caller must
+   * have exclusive access: see `log.files`.
    */
   write(log: Log, sequence: number, done: Written): void {
     const entries = this.unwritten(log, sequence, PIECE_BUFFERS_MAX);
@@ -138,8 +138,8 @@ export class SegmentWriter {
   }
 
   /**
-   * Writes entries from `unwritten`, even if they were truncated since. It is the caller's turn: see
-   * `log.files`.
+   * Writes entries from `unwritten`, even if they were truncated since. The caller must have exclusive
+   * access: see `log.files`.
    */
   writeEntries(log: Log, entries: readonly TailEntry[], done: Written): void {
     assert(log.files.isBusy);
@@ -182,7 +182,7 @@ export class SegmentWriter {
     }
   }
 
-  /** Writes the backlog of rows of a segment. It is the caller's turn: see `log.files`. */
+  /** Writes a segment's backlog of rows. The caller must have exclusive access: see `log.files`. */
   writeRows(log: Log, segment: Segment, done: Written): void {
     const to = Math.min(segment.backlogTo, segment.slots);
     const count = to - segment.backlogFrom;
@@ -412,8 +412,8 @@ interface Piece {
   readonly segment: Segment;
   readonly entries: TailEntry[];
   /**
-   * Some of the batches bypass the journal. Those before them go the same way: a write of their own would be one
-   * more to wait for.
+   * Some of the batches bypass the journal. Earlier ones are written with them, to avoid waiting for a
+   * separate write.
    */
   isBypassed: boolean;
   /** Position of the first batch; -1 without batches. */

@@ -1,20 +1,19 @@
 /**
- * What a manifest says of all logs, as of one moment. Encoding ten thousand of them takes a tenth of a
- * second, so only some are encoded at a time. A log that is about to change before its turn has come is
- * encoded first, as it is.
+ * A point-in-time snapshot of all logs for a manifest. Encoding ten thousand logs takes a tenth of a second,
+ * so they are encoded in slices. A log that is about to change before its turn is encoded first.
  */
 import { FieldWriter } from '../format/fields';
 import type { Log } from '../log/log';
 import { encodeLog } from './manifest';
 
-/** Most take less. */
+/** Most logs need less. */
 const LOG_SIZE_BYTES = 256;
 
 export class CheckpointSnapshot {
   readonly #logs: readonly Log[];
   /** Null when the snapshot is not wanted any more. */
   #fields: FieldWriter | null;
-  /** All before it were taken. */
+  /** All logs before this position are encoded. */
   #next = 0;
 
   constructor(logs: readonly Log[]) {
@@ -28,15 +27,15 @@ export class CheckpointSnapshot {
     return this.#next === this.#logs.length;
   }
 
-  /** The logs of a manifest. Only when the snapshot is whole. */
+  /** The logs section of a manifest. Valid only when the snapshot is complete. */
   get bytes(): Buffer {
     return this.#fields!.view();
   }
 
   /**
-   * Takes the next logs, until they have `sizeBytes` or a little more.
+   * Encodes the next logs until they reach `sizeBytes` or a little more.
    *
-   * @param prepare  Called with each of them before it is taken. It may save a state, and change nothing
+   * @param prepare  Called with each log before it is encoded. It may save a state, but must change nothing
    *   else.
    */
   takeSome(sizeBytes: number, prepare: (log: Log) => void): void {
@@ -50,7 +49,7 @@ export class CheckpointSnapshot {
     }
   }
 
-  /** Takes a log that was not taken yet. */
+  /** Encodes a log that is not in the snapshot yet. */
   take(log: Log): void {
     log.checkpoint.snapshot = null;
     if (this.#fields === null) return;

@@ -1,8 +1,7 @@
 /**
- * Checkpoints bound what is replayed after a crash, and free the files of the journal. A snapshot is taken at
- * a moment when memory is exactly what the journal says. Everything that it speaks of is written and synced
- * in the segments. Then the snapshot is written as the manifest, and the journal before it is not needed any
- * more.
+ * Checkpoints bound the replay after a crash and free journal files. A snapshot is taken at a moment when
+ * memory matches the journal exactly. All data that it refers to is written to the segments and synced. Then
+ * the snapshot is written as the manifest, and the journal before it is no longer needed.
  */
 import type { Disk, DiskError } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
@@ -16,11 +15,11 @@ import type { LogStoreOptions } from '../types';
 import { CheckpointSnapshot } from './checkpoint-snapshot';
 import { encodeManifest, MANIFEST_NEW_PATH, MANIFEST_PATH } from './manifest';
 
-/** The start after a crash replays as many journal files' worth of entries, at most. */
+/** Recovery replays at most this many journal files' worth of entries. */
 const REPLAYED_FILES = 16;
 /** A hundred logs or so, which take a millisecond or two. */
 const SLICE_SIZE_BYTES = 32 << 10;
-/** Between two slices of a snapshot the event loop does other work for so long. */
+/** Pause between two slices of a snapshot, in which the event loop does other work. */
 const PAUSE_MS = 1;
 
 export interface CheckpointerParts {
@@ -31,7 +30,7 @@ export interface CheckpointerParts {
 }
 
 export interface CheckpointOwner {
-  /** All logs that a crash would not forget. */
+  /** All logs that would survive a crash. */
   liveLogs(): readonly Log[];
   /** The manifest could not be written, for another reason than a full disk. */
   failed(error: DiskError): void;
@@ -39,7 +38,7 @@ export interface CheckpointOwner {
   written(): void;
 }
 
-/** The snapshot that is being taken or made durable, with the numbers of its moment. */
+/** The snapshot being taken or made durable, with the counters at the time it was taken. */
 interface Capture {
   readonly snapshot: CheckpointSnapshot;
   readonly nextLogNumber: number;
@@ -57,7 +56,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #sizeBytesSince = 0;
   #capture: Capture | null = null;
   #phase: 'idle' | 'captured' | 'syncing' | 'writing' = 'idle';
-  /** Up to here everything is in the segments that the snapshot speaks of. */
+  /** Up to this position, all data that the snapshot refers to is in the segments. */
   #syncedPlace: JournalPlace | null = null;
   /** Callbacks that wait for the next manifest, and those that wait for the one being made. */
   #waiting: (() => void)[] = [];
@@ -92,7 +91,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     return this.#phase === 'captured';
   }
 
-  /** The checkpoint needs no journal write any more to come to an end. */
+  /** The checkpoint can finish without another journal write. */
   get isEnding(): boolean {
     return this.#phase === 'syncing' || this.#phase === 'writing';
   }
@@ -105,7 +104,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#isWanted = true;
   }
 
-  /** Calls `run` when a manifest has everything as it is now; never after a failure. */
+  /** Calls `run` once a manifest covers the current state; never after a failure. */
   whenWritten(run: () => void): void {
     this.#waiting.push(run);
     this.#isWanted = true;
@@ -127,13 +126,13 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     if (state !== null) log.saveState(state.index, state.bytes);
   }
 
-  /** Large batches do not fill the journal, and are replayed all the same. */
+  /** Large batches do not fill the journal, but still have to be replayed. */
   stored(sizeBytes: number): void {
     this.#sizeBytesSince += sizeBytes;
     if (this.#sizeBytesSince >= REPLAYED_FILES * this.#options.journal.fileSizeBytes) this.#isWanted = true;
   }
 
-  /** @param isAtOnce  The store closes: there is no other work to leave time for. */
+  /** @param isAtOnce  The store is closing, so there is no other work to yield to. */
   capture(isAtOnce: boolean): void {
     if (!this.#isWanted || this.isRunning) return;
     const logs = this.#owner.liveLogs();
@@ -215,14 +214,14 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#owner.written();
   }
 
-  /** Does what waited for the manifest that was just written. */
+  /** Runs the callbacks that waited for the manifest just written. */
   runWaiting(): void {
     for (const log of this.#freeing) if (!log.isDeleted && log.failure === null) log.dropBelowStart();
     this.#freeing.clear();
     for (const run of this.#covered.splice(0)) run();
   }
 
-  /** The snapshot is taken anew later. */
+  /** The snapshot is taken again later. */
   abort(): void {
     if (this.#phase !== 'captured' && this.#phase !== 'syncing') return;
     this.#drop();
@@ -230,9 +229,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#parts.journal.reconsider();
   }
 
-  /**
-   * Begins no checkpoint any more. False when the last one is being written and will be there in a moment.
-   */
+  /** Starts no more checkpoints. Returns false if the last one is being written and is about to finish. */
   giveUp(): boolean {
     if (this.#phase === 'writing') return false;
     this.#drop();

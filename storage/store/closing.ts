@@ -1,7 +1,7 @@
 /**
- * An orderly close: everything that is pending becomes durable, a checkpoint covers all of it, and a mark
- * says so. Bytes that do not reach the segments in time stay in the journal, and the next start replays them
- * instead of finding a mark.
+ * Clean shutdown: all pending data becomes durable, a checkpoint covers it, and a mark records that. Bytes
+ * that do not reach the segments in time stay in the journal; the next start then finds no mark and replays
+ * them.
  */
 import type { Disk } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
@@ -23,7 +23,7 @@ import type { LogStoreOptions } from '../types';
 import type { Checkpointer } from './checkpoint';
 import type { Rewrites } from './rewrites';
 
-/** An orderly close writes into the segments for so long. */
+/** Time limit for writing to the segments during a clean shutdown. */
 export const CLOSE_WRITING_MS_MAX = 300;
 
 export interface ClosingParts {
@@ -52,7 +52,7 @@ export class Closing {
   #spaceTimer: { cancel(): void } | null = null;
   /** It took too long to write everything into the segments. */
   #isHurried = false;
-  /** Nothing but the mark is written any more. */
+  /** Only the mark remains to be written. */
   #isOver = false;
 
   constructor(parts: ClosingParts, liveLogs: () => readonly Log[]) {
@@ -72,7 +72,7 @@ export class Closing {
   }
 
   /**
-   * On a full disk the close may wait for space that does not come. It ends then: what was acknowledged is in the
+   * On a full disk, closing could wait for space forever, so it gives up. Acknowledged data is in the
    * journal, and no client was told that the rest is durable.
    */
   #watchSpace(): void {
@@ -87,7 +87,7 @@ export class Closing {
     });
   }
 
-  /** Something that a close waits for may have ended. */
+  /** Called when a step of the shutdown may have finished. */
   continue(): void {
     const { checkpointer, commit, lazyWriter, rewrites } = this.#parts;
     if (this.#done === null || this.#isOver || commit.isBusy) return;
@@ -101,7 +101,7 @@ export class Closing {
       if (failed !== undefined && !hasPending)
         return this.#finish(new StorageFailedError(failed.failure!.message));
       commit.form();
-      // A log may have had nothing to say after all, and then no journal write ends here.
+      // A log may have had nothing to write after all, in which case no journal write will complete.
       if (this.#isHurried && !commit.hasPending) this.continue();
       return;
     }

@@ -1,6 +1,4 @@
-/**
- * What follows from a failed write or sync of segment files: their log takes nothing more, the others go on.
- */
+/** Handles a failed write or fsync of segment files: that log rejects all appends, and the others continue. */
 import type { DiskError } from '../disk/disk';
 import type { GroupCommit } from '../journal/group-commit';
 import type { Journal } from '../journal/journal';
@@ -44,7 +42,7 @@ export class Faults implements WriteFaults {
     this.#endWriting(log);
   }
 
-  /** The journal has no file for the next write: whether a checkpoint under way makes room. */
+  /** Called when the journal has no file for the next write. Returns whether a running checkpoint will free one. */
   isRoomComing(): boolean {
     this.#failIfStuck();
     // A snapshot is taken when a write is formed: a write that waits for a file cannot wait for the next
@@ -52,16 +50,14 @@ export class Faults implements WriteFaults {
     return this.#parts.commit.failure !== null || this.#parts.checkpointer.isEnding;
   }
 
-  /** A write that failed never ends: whatever began it, or waits for it, goes on from here. */
+  /** A failed write never completes, so resume whatever started it or is waiting for it. */
   #endWriting(log: Log): void {
     this.#parts.commit.abandon(log);
     log.files.endAll();
     this.#parts.lazyWriter.abandon(log);
   }
 
-  /**
-   * A failed log prevents checkpoints, and without them a full journal gets no room: then the store fails.
-   */
+  /** A failed log prevents checkpoints, and without them a full journal is never freed. Then the store fails. */
   #failIfStuck(): void {
     const failed = this.#liveLogs().find((log) => log.failure !== null);
     if (failed !== undefined && this.#parts.journal.isStuck) this.#parts.commit.fail(failed.failure!);

@@ -30,10 +30,10 @@ export interface Manifest {
   readonly logs: readonly LogImage[];
 }
 
-/** The part of a manifest about logs, when there are none. */
+/** The logs section of a manifest without logs. */
 export const NO_LOGS = Buffer.alloc(4);
 
-/** @param logs  Their number, and each as `encodeLog` writes it. */
+/** @param logs  The number of logs, then each log as written by `encodeLog`. */
 export function encodeManifest(head: Omit<Manifest, 'logs'>, logs: Buffer): Buffer {
   const fields = new FieldWriter(logs.length + 128);
   fields.uint32(MAGIC);
@@ -60,7 +60,7 @@ export function encodeManifest(head: Omit<Manifest, 'logs'>, logs: Buffer): Buff
 /** Throws NewerFormatError or DamagedStoreError. */
 export function decodeManifest(bytes: Buffer): Manifest {
   if (bytes.length < 16 || bytes.readUInt32LE(0) !== MAGIC) {
-    throw new DamagedStoreError(MANIFEST_PATH, 0, 'it does not begin like a manifest');
+    throw new DamagedStoreError(MANIFEST_PATH, 0, 'it does not have a manifest header');
   }
   const version = bytes.readUInt32LE(4);
   if (version > MANIFEST_VERSION) throw new NewerFormatError(MANIFEST_PATH, version, MANIFEST_VERSION);
@@ -85,7 +85,7 @@ export function decodeManifest(bytes: Buffer): Manifest {
   };
 }
 
-/** A log as it is in memory now. */
+/** Encodes the log's current in-memory state. */
 export function encodeLog(fields: FieldWriter, log: Log): void {
   fields.string(log.key.topicId);
   fields.uint32(log.key.partition);

@@ -1,6 +1,6 @@
 /**
- * The logs of one data directory. This file constructs the parts of storage and keeps the map of logs; the
- * way of a batch begins at `append` in log/log.ts and goes on in journal/group-commit.ts.
+ * The logs of one data directory. This file constructs the parts of storage and keeps the map of logs. A
+ * batch's path starts at `append` in log/log.ts and continues in journal/group-commit.ts.
  */
 import assert from 'node:assert/strict';
 import { Arena } from '../disk/arena';
@@ -28,13 +28,13 @@ import { Faults } from './faults';
 import { Rewrites } from './rewrites';
 
 const SLAB_SIZE_BYTES_MAX = 4 << 20;
-/** Unless the disk says more. */
+/** Default, unless the disk allows more. */
 const OPEN_FILES_MAX = 256;
-/** A file with room for fewer large batches is not used again. */
+/** A file with room for fewer large batches is not recycled. */
 const RECYCLED_BATCHES_MIN = 8;
 const UNSENT_SIZE_BYTES_MAX = 64 << 20;
 
-/** What opening found, or made. */
+/** The state that opening the directory found or created. */
 export interface StoreStart {
   readonly identity: StoreIdentity;
   readonly isNew: boolean;
@@ -62,7 +62,7 @@ export class Store implements LogStore {
   readonly #space: SpaceWatch;
   readonly #recycled: RecycledFiles;
   readonly #writer: SegmentWriter;
-  /** What all logs need of this store. */
+  /** This store's services for its logs. */
   readonly #logOwner: LogOwner;
 
   constructor(disk: Disk, options: LogStoreOptions, start: StoreStart) {
@@ -207,7 +207,7 @@ export class Store implements LogStore {
     return this.rewrites.isClosing;
   }
 
-  /** Logs that a crash would not forget. */
+  /** Logs that would survive a crash. */
   liveLogs(): readonly Log[] {
     const logs: Log[] = [];
     for (const log of this.#logs.values()) if (log.journal.isRecorded) logs.push(log);
@@ -223,7 +223,7 @@ export class Store implements LogStore {
     if (log.files.lazySizeBytes > 0) this.#lazyWriter.add(log);
   }
 
-  /** All logs are restored: the first journal write of this process follows. */
+  /** Called once all logs are restored. Makes this process's first journal write. */
   begin(done: () => void): void {
     this.#memory.begin();
     this.#commit.begin(done);
@@ -231,8 +231,7 @@ export class Store implements LogStore {
   }
 
   #manifestWritten(): void {
-    // After the last manifest of an orderly close nothing goes into the journal that would have to be
-    // replayed.
+    // After the last manifest of a clean shutdown, nothing that would need replaying may go into the journal.
     if (this.#commit.isClosing) return this.#closing.continue();
     this.#checkpointer.runWaiting();
     this.#recycled.trim();

@@ -438,7 +438,7 @@ test('closing the store ends a compaction and removes its files', () => {
     message = error?.message ?? 'done';
   });
   bench.reopen();
-  expect(message).toBe('the store closes');
+  expect(message).toBe('the store is closing');
   expect(bench.files()).toBe(2);
   expect(bench.show().split('\n')[0]).toBe('0-0 0@1000:a=1');
 });

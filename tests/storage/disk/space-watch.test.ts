@@ -37,7 +37,7 @@ test('clients are refused before the disk is full to the last byte, and nothing 
   const log = create('none');
   while (log.hasSpace) append(log, 200_000);
   expect(log.durableIndex).toBe(log.lastIndex);
-  expect(() => append(log, 10)).toThrow(/the disk is full: .*KiB are left, for what frees space/);
+  expect(() => append(log, 10)).toThrow(/the disk is full: .*KiB are left, reserved for freeing space/);
   expect(freeBytes()).toBeGreaterThan(0);
   expect(disk.contents(RESERVE_PATH)!.length).toBe(2 * MIB);
   queue.pass(1_000);

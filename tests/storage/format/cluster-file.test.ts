@@ -42,5 +42,5 @@ test('damage and a newer format are refused', async () => {
   await overwrite(disk, 4, 9);
   await expect(read(disk)).rejects.toMatchObject({ name: 'NewerFormatError' });
   await overwrite(disk, 0, 0);
-  await expect(read(disk)).rejects.toThrow('does not begin like a cluster file');
+  await expect(read(disk)).rejects.toThrow('does not have a cluster file header');
 });

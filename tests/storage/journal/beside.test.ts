@@ -74,7 +74,7 @@ test('a third journal write proves that both were complete: damage in the first 
   queue.settle();
   queue.clear();
   tear(disk, GROUP_SIZE_BYTES);
-  expect(() => openStore(disk, queue)).toThrow('a journal write that was whole is damaged');
+  expect(() => openStore(disk, queue)).toThrow('a completed journal write is damaged');
 });
 
 test('the row of a synced large batch can be written beside a small journal write', () => {

@@ -437,7 +437,7 @@ describe('damage below the mark', () => {
     before.damage('journal-0', position, Buffer.from([255, 255]));
     expect(() => openStore(before, queue)).toThrow(DamagedStoreError);
     expect(() => openStore(before, queue)).toThrow(
-      /^journal-0 at byte \d+: a journal write that was whole is damaged/,
+      /^journal-0 at byte \d+: a completed journal write is damaged/,
     );
   });
 
@@ -493,7 +493,7 @@ describe('a directory that is refused', () => {
     disk.damage('identity', 4, Buffer.from([9]));
     expect(() => openStore(disk, queue)).toThrow(NewerFormatError);
     expect(() => openStore(disk, queue)).toThrow(
-      'identity has format version 9, this program knows versions up to 1',
+      'identity has format version 9, this program supports versions up to 1',
     );
   });
 

@@ -47,9 +47,9 @@ test.each([
 
 test.each([
   ['a body', FIRST + 40, 'the batch fails its checksum'],
-  ['the magic', FIRST + 16, 'no batch of magic 2 stands there'],
+  ['the magic', FIRST + 16, 'no batch with magic 2 at this position'],
   ['the base offset', FIRST + 7, 'the batch begins below the one before it'],
-  ['the leader epoch', FIRST + 15, 'the batch has another leader epoch'],
+  ['the leader epoch', FIRST + 15, 'the batch has the wrong leader epoch'],
 ])('stops before damage of %s', (_what, at, damage) => {
   const bytes = Buffer.from(BYTES);
   bytes[at] = 0x01;
@@ -83,7 +83,7 @@ test('does not verify checksums again', () => {
 test('a batch must match its row', () => {
   const bytes = THREE[0]!;
   expect(batchDamage(bytes, 0, bytes.length, 10, 5)).toBeNull();
-  expect(batchDamage(bytes, 0, bytes.length, 11, 5)).toBe('the batch has another base offset');
-  expect(batchDamage(bytes, 0, bytes.length, 10, 6)).toBe('the batch has another leader epoch');
-  expect(batchDamage(bytes, 0, bytes.length - 1, 10, 5)).toBe('the batch has another length');
+  expect(batchDamage(bytes, 0, bytes.length, 11, 5)).toBe('the batch has the wrong base offset');
+  expect(batchDamage(bytes, 0, bytes.length, 10, 6)).toBe('the batch has the wrong leader epoch');
+  expect(batchDamage(bytes, 0, bytes.length - 1, 10, 5)).toBe('the batch has the wrong length');
 });
