@@ -43,6 +43,8 @@ export class Memory {
 export interface FramePoolOptions {
   /** Total size, buffers in use included, that the pool keeps even without recent need. */
   readonly pooledSizeBytesMax: number;
+  /** With more in use, readers take no large buffers in advance. Default: no limit. */
+  readonly scarceSizeBytes?: number;
 }
 
 /**
@@ -75,6 +77,10 @@ export class FramePool {
   /** Bytes of buffers that readers and frames own. */
   get usedSizeBytes(): number {
     return this.used;
+  }
+
+  get isScarce(): boolean {
+    return this.used > (this.options.scarceSizeBytes ?? Number.POSITIVE_INFINITY);
   }
 
   /** A buffer of at least `sizeBytes`, not zeroed, with the caller as its only owner. */

@@ -93,6 +93,16 @@ export class FrameReader {
     return this.filled - this.start;
   }
 
+  /** Size of the next frame if only a part of it has arrived, else 0. */
+  get incompleteSizeBytes(): number {
+    if (this.ready.length > 0) return 0;
+    if (this.ownSizeBytes >= 0) return this.ownSizeBytes;
+    const pending = this.filled - this.start;
+    if (pending < LENGTH_PREFIX_BYTES) return 0;
+    const sizeBytes = this.memory!.bytes.readInt32BE(this.start);
+    return this.isAllowed(sizeBytes) && sizeBytes > pending - LENGTH_PREFIX_BYTES ? sizeBytes : 0;
+  }
+
   /** Size of the buffer that the reader holds, which it may share with other readers. */
   get memorySizeBytes(): number {
     return this.memory?.bytes.length ?? 0;
@@ -154,7 +164,7 @@ export class FrameReader {
   }
 
   private adaptToRead(sizeBytes: number): void {
-    this.isBusy = sizeBytes === this.lentSizeBytes;
+    this.isBusy = sizeBytes === this.lentSizeBytes && !this.pool.isScarce;
     const { busySizeBytes } = this;
     if (this.isBusy && sizeBytes >= busySizeBytes / 4) {
       this.level = Math.min(this.level + 1, FRAME_MEMORY.slabSizesBytes.length - 1);
@@ -175,6 +185,7 @@ export class FrameReader {
     const memory = this.memory!;
     this.ready.push(new Frame(memory.bytes.subarray(0, this.ownSizeBytes), memory));
     this.ownSizeBytes = -1;
+    this.isBusy &&= !this.pool.isScarce;
     this.replaceMemory(null, 0);
   }
 

@@ -358,10 +358,12 @@ share.coordinator.write.timeout.ms How long a write of share state may take.
 share.fetch.purgatory.purge.interval.requests Requests after which waiting share fetches are swept.
 socket.connection.setup.timeout.max.ms Longest time for a connection between nodes to stand.
 socket.connection.setup.timeout.ms First time for a connection between nodes to stand.
+socket.incomplete.request.bytes Memory of large requests that are still arriving, on all connections; above it further ones wait.
 socket.listen.backlog.size Connections that may wait to be accepted.
 socket.receive.buffer.bytes Receive buffer of client connections; -1 leaves it to the system.
 socket.request.max.bytes Largest request that is read.
 socket.send.buffer.bytes Send buffer of client connections; -1 leaves it to the system.
+socket.unsent.response.bytes Memory of unsent responses on all connections; above it the slowest readers are closed.
 ssl.allow.dn.changes Whether a new certificate may have another distinguished name.
 ssl.allow.san.changes Whether a new certificate may have other alternative names.
 ssl.cipher.suites Cipher suites that may be agreed on.

@@ -32,6 +32,8 @@ export const ownKeys = [
   ['authentication.pending.bytes', 'LONG', '67108864', '[1048576,...]', 'read-only'],
   ['telemetry.client.bytes', 'LONG', '4194304', '[16384,...]', 'read-only'],
   ['telemetry.total.bytes', 'LONG', '67108864', '[16384,...]', 'read-only'],
+  ['socket.incomplete.request.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
+  ['socket.unsent.response.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
   ['queued.request.bytes', 'LONG', '134217728', '[1048576,...]', 'read-only'],
   // Decompressed size of a batch that a client sends. -1: a quarter of the memory, at least 128 MiB.
   ['max.decompressed.batch.bytes', 'INT', '-1', '[-1,...]', 'cluster-wide'],

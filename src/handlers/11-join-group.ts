@@ -1,6 +1,5 @@
 import type { InputOf, JoinGroupRequest, JoinGroupResponse } from '../../protocol';
 import type { JoinedGroup } from '../coordinator/group/classic/types';
-import type { ParkedRequest } from '../coordinator/group/types';
 import { delayed } from './delayed';
 import { groupClient } from './groups';
 import type { Handler, RequestContext } from './handler';
@@ -19,9 +18,9 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
   apiKey: 11,
   handle(request, context) {
     const { apiVersion } = context.header;
-    let parked: ParkedRequest | null = null;
-    const response = delayed<Response>((respond) => {
-      parked = context.broker.groups.classic.join(
+    let cancelled: (() => void) | undefined;
+    const response = delayed<Response | 'close'>((respond) => {
+      const parked = context.broker.groups.classic.join(
         {
           ...groupClient(context),
           groupId: request.groupId,
@@ -37,8 +36,12 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
         },
         respond((answer) => responseOf(answer, context)),
       );
+      cancelled = respond(() => {
+        parked.cancel();
+        return 'close';
+      });
     });
-    return { response, cancelled: () => parked?.cancel() };
+    return { response, cancelled };
   },
   refuse: (_request, errorCode, context) => ({
     errorCode,

@@ -1,5 +1,4 @@
 import { ErrorCode, type InputOf, type SyncGroupRequest, type SyncGroupResponse } from '../../protocol';
-import type { ParkedRequest } from '../coordinator/group/types';
 import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
@@ -22,14 +21,18 @@ export const syncGroup: Handler<SyncGroupRequest, Response> = {
     if (context.header.apiVersion >= 5 && (protocolType === null || protocolName === null)) {
       return { response: syncGroup.refuse(request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, context) };
     }
-    let parked: ParkedRequest | null = null;
-    const response = delayed<Response>((respond) => {
-      parked = context.broker.groups.classic.sync(
+    let cancelled: (() => void) | undefined;
+    const response = delayed<Response | 'close'>((respond) => {
+      const parked = context.broker.groups.classic.sync(
         { groupId, generationId, memberId, groupInstanceId, protocolType, protocolName, assignments },
         respond(asIs),
       );
+      cancelled = respond(() => {
+        parked.cancel();
+        return 'close';
+      });
     });
-    return { response, cancelled: () => parked?.cancel() };
+    return { response, cancelled };
   },
   refuse: (_request, errorCode) => ({ errorCode, assignment: nothing }),
 };

@@ -147,14 +147,16 @@ class ShareFetching {
   /** So that the members for whom there is no place do not ask again at once. */
   #refuseLater(errorCode: ErrorCode): Handled<Response> {
     const { maxWaitMs } = this.#request;
-    return {
-      response: delayed((respond) => {
-        this.#context.broker.host.monotonic.after(
-          maxWaitMs,
-          respond(() => refused(errorCode)),
-        );
-      }),
-    };
+    let cancelled: (() => void) | undefined;
+    const response = delayed<Response>((respond) => {
+      const refuse = respond(() => refused(errorCode));
+      const timer = this.#context.broker.host.monotonic.after(maxWaitMs, refuse);
+      cancelled = () => {
+        timer.cancel();
+        refuse();
+      };
+    });
+    return { response, cancelled };
   }
 
   #fetch(done: () => void): void {

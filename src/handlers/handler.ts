@@ -98,7 +98,8 @@ export interface RequestContext {
  * The result of `handle`.
  * `response`: null sends no answer (acks 0), `'close'` closes the connection (acks 0 that failed).
  * `ordered`: the connection starts its next request when this settles; by default when `response` does.
- * `cancelled`: called once if the connection closes before the response is ready, to stop waiting for it.
+ * `cancelled`: called once if the connection closes before the response is ready, to stop waiting for it. `response`
+ * must still settle, since that releases the request's memory.
  * `sent`: called once when the response is written or the connection is closed, to release read buffers.
  * `closes`: the connection closes after the response.
  */

@@ -16,22 +16,26 @@ import { charge } from './charge';
 import { softwareOf } from './client-software';
 import type { ServerContext } from './context';
 import { API_VERSIONS_KEY, RefusedRequestError } from './dispatch';
+import type { RequestHolder } from './frames-in-flight';
 import { Inbox } from './inbox';
 import { errorText, logText } from './log-text';
 import { Outbox, type OutboxOwner } from './outbox';
 import { Pause } from './pause';
+import type { Receiver } from './receive-budget';
 import { elapsedUs, type Slot, slotOf } from './slot';
 import { TurnBudget } from './turn-budget';
 import type { PendingConnection } from './unauthenticated';
+import type { ResponseHolder } from './unsent-responses';
 
 export interface ConnectionContext extends ServerContext {
   /** Called once: the stream has ended, or belongs to another broker now. */
   connectionClosed(connection: Connection): void;
 }
 
-/** Limits on the memory of responses that the socket has not taken yet. Above them no further request starts. */
+/** Limit on the memory of responses that the socket has not taken yet. Above it no further request starts. */
 const UNSENT_SIZE_BYTES_MAX = 8 * 1024 * 1024;
-const UNAUTHENTICATED_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
+/** Before authentication, and while the unsent responses of all connections are near their limit. */
+const SMALL_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
 
 /** A held connection that has sent more is no other broker, and is not read until it is admitted. */
 const HELLO_SIZE_BYTES_MAX = 4096;
@@ -39,7 +43,16 @@ const HELLO_SIZE_BYTES_MAX = 4096;
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
 
-export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, PendingConnection {
+export class Connection
+  implements
+    StreamHandler,
+    ConnectionFacts,
+    OutboxOwner,
+    PendingConnection,
+    Receiver,
+    RequestHolder,
+    ResponseHolder
+{
   readonly info: ConnectionInfo;
   software: ConnectionFacts['software'] = null;
   lastActiveMs: number;
@@ -82,7 +95,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     this.info = info;
     this.#context = context;
     this.#inbox = new Inbox(context, info.session, (frame) => this.#divert(frame));
-    this.#outbox = new Outbox(stream, context.counters, this);
+    this.#outbox = new Outbox(stream, context.counters, context.unsent, this);
     this.#budget = new TurnBudget(context.host, () => this.begin());
     this.#awaitsTls = info.securityProtocol === 'SSL';
     this.#isPending = !this.isAuthenticated;
@@ -101,6 +114,22 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
 
   get memorySizeBytes(): number {
     return this.#inbox.memorySizeBytes + this.#outbox.unsentSizeBytes;
+  }
+
+  get blockedSizeBytes(): number {
+    return this.#context.isOpen && !this.#outbox.isAppending ? this.#inbox.heldSizeBytes : 0;
+  }
+
+  get isHeldBack(): boolean {
+    return this.#isWaitingForRoom;
+  }
+
+  get unsentSizeBytes(): number {
+    return this.#outbox.unsentSizeBytes;
+  }
+
+  get unsentSinceMs(): number {
+    return this.#outbox.unsentSinceMs;
   }
 
   readBuffer(): Uint8Array {
@@ -180,6 +209,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
       this.#logClose(error!.message);
     this.#isClosed = true;
     this.#pause?.cancel();
+    this.#stopWaiting();
     this.#inbox.close();
     // Running requests keep their frames until they finish.
     this.#outbox.close();
@@ -221,7 +251,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     if (this.#isClosed) return;
     try {
       this.#startRequests();
-      this.#resumeIfRoom();
+      this.resumeIfRoom();
       if (this.#isEnding) this.#endIfDone();
     } catch (error) {
       this.#fail(error);
@@ -238,8 +268,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
       !this.#budget.isSpent &&
       (isServed || (this.#mayBeBroker && this.#isOfLogin(inbox.first!.frame!))) &&
       this.#outbox.count < this.#context.requestsPerConnectionMax &&
-      this.#outbox.unsentSizeBytes <
-        (this.#isPending ? UNAUTHENTICATED_UNSENT_SIZE_BYTES_MAX : UNSENT_SIZE_BYTES_MAX)
+      this.#hasRoomForResponse()
     ) {
       this.#start(inbox.take());
       if (inbox.count === 0 && inbox.hasBacklog) this.#fillInbox();
@@ -252,6 +281,12 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     if (!isServed || this.#pause?.isOn || this.#isOrdering) return;
     this.#logClose(inbox.invalidFrame);
     this.#reject(slotOf(null, 0));
+  }
+
+  #hasRoomForResponse(): boolean {
+    const { unsentSizeBytes } = this.#outbox;
+    if (unsentSizeBytes < SMALL_UNSENT_SIZE_BYTES_MAX) return true;
+    return unsentSizeBytes < UNSENT_SIZE_BYTES_MAX && !this.#isPending && !this.#context.unsent.isScarce;
   }
 
   #start(slot: Slot): void {
@@ -386,7 +421,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
   }
 
   #queueResponse(slot: Slot, buffers: readonly Uint8Array[]): void {
-    this.#outbox.complete(slot, buffers);
+    this.#outbox.complete(slot, buffers, this.lastActiveMs);
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
     this.#context.host.afterCall(this.#flush);
@@ -398,6 +433,7 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
     try {
       // The clock was read a moment ago, when the last response became ready.
       this.#outbox.flush(this.lastActiveMs);
+      this.#context.unsent.makeRoomFor(this);
     } catch (error) {
       this.#fail(error);
     }
@@ -412,33 +448,46 @@ export class Connection implements StreamHandler, ConnectionFacts, OutboxOwner, 
 
   #pauseIfFull(): void {
     if (this.#isPaused || this.#isClosed) return;
-    const isFull = this.#context.inFlight.isFull;
     const isNoHello = this.#inbox.count > 0 || this.#inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX;
-    if (!isFull && !this.#inbox.isFull && !(this.isHeld && isNoHello)) return;
+    if (!this.#inbox.isFull && !(this.isHeld && isNoHello) && this.#acquireRoom()) return;
     this.#isPaused = true;
     this.#stream.pauseReading();
-    if (isFull) this.#waitForRoom();
   }
 
-  #waitForRoom(): void {
-    if (this.#isWaitingForRoom) return;
-    this.#isWaitingForRoom = true;
-    this.#context.inFlight.waitForRoom(() => {
-      this.#isWaitingForRoom = false;
-      this.#resumeIfRoom();
-    });
-  }
-
-  #resumeIfRoom(): void {
+  resumeIfRoom(): void {
     if (!this.#isPaused || this.#isClosed || this.#isEnding || this.#isCut) return;
     if (this.isHeld || this.#pause?.isOn || this.#inbox.isHalfFull || this.#inbox.invalidFrame !== null)
       return;
-    if (this.#context.inFlight.isFull) {
-      this.#waitForRoom();
-      return;
-    }
+    if (!this.#acquireRoom()) return;
     this.#isPaused = false;
     this.#stream.resumeReading();
+  }
+
+  /**
+   * Whether the limits of all connections allow another read; if not, `resumeIfRoom` is called later. A connection
+   * without requests may always read a small one, so heartbeats and fetches go on while producers wait.
+   */
+  #acquireRoom(): boolean {
+    const { inFlight } = this.#context;
+    const { heldSizeBytes, needsReservation } = this.#inbox;
+    if (inFlight.isFull && (needsReservation || heldSizeBytes > 0)) {
+      this.#isWaitingForRoom = true;
+      inFlight.waitForRoom(this.#onRoom);
+      return false;
+    }
+    this.#stopWaiting();
+    return !needsReservation || this.#inbox.reserve(this);
+  }
+
+  readonly #onRoom = (): void => {
+    this.#isWaitingForRoom = false;
+    this.resumeIfRoom();
+  };
+
+  #stopWaiting(): void {
+    if (!this.#isWaitingForRoom) return;
+    this.#isWaitingForRoom = false;
+    this.#context.inFlight.stopWaiting(this.#onRoom);
   }
 
   #endIfDone(): void {

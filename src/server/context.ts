@@ -6,7 +6,9 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
 import type { Dispatcher } from './dispatch';
 import type { FramesInFlight } from './frames-in-flight';
+import type { ReceiveBudget } from './receive-budget';
 import type { UnauthenticatedConnections } from './unauthenticated';
+import type { UnsentResponses } from './unsent-responses';
 
 /** Shared by all connections of a server. */
 export interface ServerContext {
@@ -16,6 +18,8 @@ export interface ServerContext {
   readonly dispatcher: Dispatcher;
   readonly framePool: FramePool;
   readonly inFlight: FramesInFlight;
+  readonly receiveBudget: ReceiveBudget;
+  readonly unsent: UnsentResponses;
   readonly quotas: ClientQuotas;
   readonly unauthenticated: UnauthenticatedConnections;
   readonly requestSizeBytesMax: number;

@@ -20,7 +20,7 @@ import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext }
 import { releaseOf } from '../handlers/releases';
 import { errorCounter } from './answer-errors';
 import { errorText, logText } from './log-text';
-import { RequestMemory, RequestMemoryError } from './request-memory';
+import { type AbortConnection, RequestMemory, RequestMemoryError } from './request-memory';
 import { rightsAt } from './rights';
 
 /** A request that gets no response: the connection is closed. The message has the reason. */
@@ -55,12 +55,16 @@ export interface Dispatcher {
 
 export const API_VERSIONS_KEY = 18;
 
-export function dispatcher(handlers: readonly Handler[], services: BrokerServices): Dispatcher {
+export function dispatcher(
+  handlers: readonly Handler[],
+  services: BrokerServices,
+  abort: AbortConnection,
+): Dispatcher {
   const { authorizer } = services;
   const byKey: (Handler | undefined)[] = [];
   for (const handler of authorizer === null ? handlers : guarded(handlers)) byKey[handler.apiKey] = handler;
   const rightsOf = rightsAt(services);
-  const memory = new RequestMemory(services);
+  const memory = new RequestMemory(services, abort);
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
   /** An older release knows neither later versions nor those that it no longer has. */
@@ -131,7 +135,7 @@ export function dispatcher(handlers: readonly Handler[], services: BrokerService
     }
     const { costBytes } = memory;
     const { response, ordered, cancelled, closes, sent: ownSent } = handle(api, handler, body, context);
-    const sent = memory.hold(costBytes, ownSent);
+    const sent = memory.hold(costBytes, connection, ownSent);
     // Every request passes here: a spread would cost a tenth of a small one.
     return { api, handler, body, context, responseVersion, response, ordered, cancelled, closes, sent };
   };

@@ -1,38 +1,74 @@
 /**
- * Bytes of unanswered requests over all connections. Above the limit sockets are not read, and TCP slows the
- * clients down. Reading resumes at three quarters of the limit, to avoid switching too often.
+ * Applies `queued.request.bytes` to the requests without a response on all connections. Above the limit sockets are not
+ * read, and TCP slows the clients down. Reading resumes at three quarters of the limit, to avoid switching too often.
  */
-export interface FramesInFlight {
-  readonly sizeBytes: number;
-  readonly isFull: boolean;
-  add(sizeBytes: number): void;
-  remove(sizeBytes: number): void;
-  /** Calls `resume` once, when reading may resume. */
-  waitForRoom(resume: () => void): void;
+import type { MonotonicClock, Timer } from '../host/host';
+
+export interface RequestHolder {
+  /** Bytes of its requests that wait for its own client: behind a quota, an unread response or a long poll. */
+  readonly blockedSizeBytes: number;
+  /** Logs the reason and closes the connection at once. */
+  abort(reason: string): void;
 }
 
-export function framesInFlight(sizeBytesMax: number): FramesInFlight {
-  let sizeBytes = 0;
-  let waiting: (() => void)[] = [];
-  return {
-    get sizeBytes() {
-      return sizeBytes;
-    },
-    get isFull() {
-      return sizeBytes >= sizeBytesMax;
-    },
-    add(added) {
-      sizeBytes += added;
-    },
-    remove(removed) {
-      sizeBytes -= removed;
-      if (waiting.length === 0 || sizeBytes > sizeBytesMax * 0.75) return;
-      const resumed = waiting;
-      waiting = [];
-      for (const resume of resumed) resume();
-    },
-    waitForRoom(resume) {
-      waiting.push(resume);
-    },
+/** How long connections wait for room before blocked requests must give way. */
+const STALL_MS = 3_000;
+
+export class FramesInFlight {
+  #sizeBytes = 0;
+  readonly #waiting = new Set<() => void>();
+  /** Runs only while connections wait. */
+  #timer: Timer | null = null;
+
+  constructor(
+    private readonly clock: MonotonicClock,
+    private readonly sizeBytesMax: number,
+    private readonly holders: Iterable<RequestHolder>,
+  ) {}
+
+  get isFull(): boolean {
+    return this.#sizeBytes >= this.sizeBytesMax;
+  }
+
+  add(sizeBytes: number): void {
+    this.#sizeBytes += sizeBytes;
+  }
+
+  remove(sizeBytes: number): void {
+    this.#sizeBytes -= sizeBytes;
+    if (this.#waiting.size === 0 || this.#sizeBytes > this.sizeBytesMax * 0.75) return;
+    for (const resume of [...this.#waiting]) {
+      this.stopWaiting(resume);
+      resume();
+    }
+  }
+
+  /** Calls `resume` once, when reading may resume. */
+  waitForRoom(resume: () => void): void {
+    this.#waiting.add(resume);
+    this.#timer ??= this.clock.after(STALL_MS, this.#closeBlocked);
+  }
+
+  stopWaiting(resume: () => void): void {
+    if (!this.#waiting.delete(resume) || this.#waiting.size > 0) return;
+    this.#timer?.cancel();
+    this.#timer = null;
+  }
+
+  /** Leaves half of the limit to blocked requests. The rest waits for the log, and drains by itself. */
+  readonly #closeBlocked = (): void => {
+    this.#timer = this.clock.after(STALL_MS, this.#closeBlocked);
+    const largestFirst = Array.from(this.holders, (holder) => ({
+      holder,
+      sizeBytes: holder.blockedSizeBytes,
+    })).sort((a, b) => b.sizeBytes - a.sizeBytes);
+    let blockedSizeBytes = largestFirst.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    for (const { holder, sizeBytes } of largestFirst) {
+      if (blockedSizeBytes <= this.sizeBytesMax / 2) return;
+      blockedSizeBytes -= sizeBytes;
+      holder.abort(
+        `its blocked requests hold ${sizeBytes} bytes while others wait for queued.request.bytes=${this.sizeBytesMax}`,
+      );
+    }
   };
 }

@@ -3,6 +3,7 @@ import { type Frame, FrameReader, FrameSizeError } from '../../protocol';
 import { type ClientSession, isAuthenticated } from '../security/listeners/session';
 import type { ServerContext } from './context';
 import { describeInvalidFrame } from './foreign-protocol';
+import type { Receiver, Reservation } from './receive-budget';
 import { type Slot, slotOf } from './slot';
 
 /** Further frames stay in the read buffer, where they need no objects. */
@@ -11,8 +12,12 @@ const WAITING_COUNT_MAX = 512;
 const WAITING_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 /** Short reads keep the reader on its smallest buffers. */
 const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
+/** So much of a request is read without a reservation. A size field alone reserves nothing. */
+const UNRESERVED_SIZE_BYTES_MAX = 32 * 1024;
 
 export class Inbox {
+  /** Bytes of the requests that have no response yet, started or not. */
+  heldSizeBytes = 0;
   /** Why the data behind the waiting requests is not a frame; null while all data is valid. */
   invalidFrame: string | null = null;
   /** The reader may hold more complete frames. True only while requests are waiting. */
@@ -20,6 +25,8 @@ export class Inbox {
   readonly #reader: FrameReader;
   readonly #waiting: Slot[] = [];
   #waitingSizeBytes = 0;
+  /** For the next frame of the reader. */
+  #reservation: Reservation | null = null;
 
   /** @param divert  Sees each frame first. true: it has taken the frame and closed the inbox. */
   constructor(
@@ -62,6 +69,17 @@ export class Inbox {
     return this.#exceeds(0.5);
   }
 
+  /** The rest of the next request may only be read with a reservation. */
+  get needsReservation(): boolean {
+    return this.#reader.pendingSizeBytes > UNRESERVED_SIZE_BYTES_MAX && this.#reader.incompleteSizeBytes > 0;
+  }
+
+  /** Returns whether the reservation is granted. May be repeated. */
+  reserve(receiver: Receiver): boolean {
+    this.#reservation ??= this.context.receiveBudget.reserve(receiver, this.#reader.incompleteSizeBytes);
+    return this.#reservation.isGranted;
+  }
+
   readBuffer(): Uint8Array {
     const buffer = this.#reader.readBuffer();
     return isAuthenticated(this.session) ? buffer : buffer.subarray(0, UNAUTHENTICATED_READ_SIZE_BYTES);
@@ -70,6 +88,7 @@ export class Inbox {
   /** The first `sizeBytes` of the last `readBuffer()` are filled. */
   advance(sizeBytes: number): void {
     this.#reader.advance(sizeBytes);
+    if (this.#reservation !== null) this.#reservation.progressSizeBytes += sizeBytes;
   }
 
   /** Turns received bytes into waiting requests. */
@@ -81,9 +100,11 @@ export class Inbox {
         const frame = this.#reader.next();
         if (frame === null || this.divert(frame)) return;
         this.context.inFlight.add(frame.buffer.length);
+        this.heldSizeBytes += frame.buffer.length;
         this.#waitingSizeBytes += frame.buffer.length;
         this.#waiting.push(slotOf(frame, nowMs));
         this.context.counters.requestsWaiting++;
+        this.#releaseReservation();
       }
       this.hasBacklog = true;
     } catch (error) {
@@ -105,6 +126,7 @@ export class Inbox {
     const { frame } = slot;
     if (frame === null) return;
     slot.frame = null;
+    this.heldSizeBytes -= frame.buffer.length;
     this.context.inFlight.remove(frame.buffer.length);
     frame.release();
   }
@@ -118,7 +140,15 @@ export class Inbox {
   /** Call this when the stream no longer uses the last `readBuffer()`. */
   close(): void {
     this.#reader.close();
+    this.#releaseReservation();
     this.clear();
+  }
+
+  #releaseReservation(): void {
+    const reservation = this.#reservation;
+    if (reservation === null) return;
+    this.#reservation = null;
+    this.context.receiveBudget.release(reservation);
   }
 
   #exceeds(fraction: number): boolean {

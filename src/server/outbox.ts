@@ -2,9 +2,11 @@
 import type { Stream } from '../host/host';
 import type { BrokerCounters } from '../telemetry/counters';
 import { elapsedUs, type Slot } from './slot';
+import type { UnsentResponses } from './unsent-responses';
 
 /** The objects that stay in memory with a response until the socket has taken it. */
 const RESPONSE_OVERHEAD_BYTES = 1024;
+const PRODUCE_KEY = 0;
 
 export interface OutboxOwner {
   /** Runs a callback of a handler. Never throws. */
@@ -18,14 +20,18 @@ export interface OutboxOwner {
 export class Outbox {
   /** Approximate memory of the responses that are ready or being written. */
   unsentSizeBytes = 0;
+  /** Since when it has had unsent responses without completing a write. */
+  unsentSinceMs = 0;
   /** `stream.end` was called: no more writes. */
   isEnded = false;
   /** Oldest first: the order of the responses. */
   readonly #slots: Slot[] = [];
+  #isClosed = false;
 
   constructor(
     private readonly stream: Stream,
     private readonly counters: BrokerCounters,
+    private readonly total: UnsentResponses,
     private readonly owner: OutboxOwner,
   ) {}
 
@@ -34,14 +40,23 @@ export class Outbox {
     return this.#slots.length;
   }
 
+  /** A Produce request is running, so the connection waits for the log. */
+  get isAppending(): boolean {
+    return this.#slots.some(({ apiKey, buffers }) => apiKey === PRODUCE_KEY && buffers === null);
+  }
+
   add(slot: Slot): void {
     this.#slots.push(slot);
   }
 
   /** @param buffers  Empty if no response is sent. */
-  complete(slot: Slot, buffers: readonly Uint8Array[]): void {
+  complete(slot: Slot, buffers: readonly Uint8Array[], nowMs: number): void {
     slot.buffers = buffers;
-    this.unsentSizeBytes += memoryOf(buffers);
+    if (this.#isClosed) return;
+    if (this.unsentSizeBytes === 0) this.unsentSinceMs = nowMs;
+    const sizeBytes = memoryOf(buffers);
+    this.unsentSizeBytes += sizeBytes;
+    this.total.add(sizeBytes);
     if (slot.request !== null) this.counters.answersWaiting++;
   }
 
@@ -71,6 +86,8 @@ export class Outbox {
   /** Drops the responses that are ready, and cancels the running requests. */
   close(): void {
     this.isEnded = true;
+    this.#subtract(this.unsentSizeBytes);
+    this.#isClosed = true;
     const slots = this.#slots.splice(0);
     for (const { buffers, request } of slots) {
       if (buffers === null || request === null) continue;
@@ -78,6 +95,11 @@ export class Outbox {
       this.owner.notify(request.sent);
     }
     for (const { buffers, request } of slots) if (buffers === null) this.owner.notify(request?.cancelled);
+  }
+
+  #subtract(sizeBytes: number): void {
+    this.unsentSizeBytes -= sizeBytes;
+    this.total.remove(sizeBytes);
   }
 
   #count(slot: Slot, nowMs: number): void {
@@ -91,9 +113,10 @@ export class Outbox {
   }
 
   #written(sizeBytes: number, sent: readonly (() => void)[], finished: readonly Slot[]): void {
-    this.unsentSizeBytes -= sizeBytes;
+    if (!this.#isClosed) this.#subtract(sizeBytes);
     for (const done of sent) this.owner.notify(done);
     const nowMs = this.owner.touch();
+    this.unsentSinceMs = nowMs;
     for (const slot of finished) {
       if (slot.apiKey >= 0) this.counters.sent(slot.apiKey, elapsedUs(slot, nowMs) - slot.sentUs);
     }

@@ -4,6 +4,8 @@
  */
 import { decode, type Message } from '../../protocol';
 import { MemoryLimit, type MemoryLimitOptions } from '../config/memory-limits';
+import type { ConnectionInfo } from '../handlers/handler';
+import type { MonotonicClock } from '../host/host';
 
 /** An array element: decoded, in the handler's maps, and in the response. */
 const ELEMENT_BYTES = 400;
@@ -12,6 +14,17 @@ const FREE_ELEMENTS = 256;
 /** Longer than any topic name. Shorter strings are part of `ELEMENT_BYTES`. */
 const LONG_STRING_LENGTH = 256;
 
+/** After this time a request in progress is a long poll, or its client does not read the response. */
+const STALL_MS = 3_000;
+
+export type AbortConnection = (connection: ConnectionInfo, reason: string) => void;
+
+interface Holder {
+  readonly bytes: number;
+  readonly connection: ConnectionInfo;
+  readonly sinceMs: number;
+}
+
 export class RequestMemoryError extends Error {
   override readonly name = 'RequestMemoryError';
   readonly code = 'REQUEST_MEMORY';
@@ -19,12 +32,17 @@ export class RequestMemoryError extends Error {
 
 export class RequestMemory {
   readonly #limit: MemoryLimit;
+  readonly #clock: MonotonicClock;
+  readonly #abort: AbortConnection;
+  readonly #holders = new Set<Holder>();
   #usedBytes = 0;
   #elementCount = 0;
   /** Of the request that was decoded last; 0 for nearly all. */
   costBytes = 0;
 
-  constructor(options: MemoryLimitOptions) {
+  constructor(options: MemoryLimitOptions, abort: AbortConnection) {
+    this.#clock = options.host.monotonic;
+    this.#abort = abort;
     this.#limit = new MemoryLimit('max.request.memory.bytes', options);
   }
 
@@ -38,10 +56,13 @@ export class RequestMemory {
   }
 
   /** Counts a request as in progress. Returns `sent` extended by the release of its memory. */
-  hold(bytes: number, sent: (() => void) | undefined): (() => void) | undefined {
+  hold(bytes: number, connection: ConnectionInfo, sent: (() => void) | undefined): (() => void) | undefined {
     if (bytes === 0) return sent;
     this.#usedBytes += bytes;
+    const holder = { bytes, connection, sinceMs: this.#clock.nowMs() };
+    this.#holders.add(holder);
     return () => {
+      this.#holders.delete(holder);
       this.#usedBytes -= bytes;
       sent?.();
     };
@@ -55,7 +76,23 @@ export class RequestMemory {
   #add(bytes: number): void {
     this.costBytes += bytes;
     const message = this.#limit.check(this.#usedBytes, this.costBytes);
-    if (message !== null) throw new RequestMemoryError(message);
+    if (message === null) return;
+    this.#closeLargestStalled();
+    throw new RequestMemoryError(message);
+  }
+
+  /** Makes room for the retry of a rejected request. Only a larger request gives way to it. */
+  #closeLargestStalled(): void {
+    const dueMs = this.#clock.nowMs() - STALL_MS;
+    let largest: Holder | undefined;
+    for (const holder of this.#holders)
+      if (holder.sinceMs <= dueMs && holder.bytes > (largest?.bytes ?? this.costBytes)) largest = holder;
+    if (largest === undefined) return;
+    this.#holders.delete(largest);
+    this.#abort(
+      largest.connection,
+      `its request holds about ${largest.bytes} bytes of max.request.memory.bytes, which others need`,
+    );
   }
 }
 

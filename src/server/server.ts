@@ -11,10 +11,12 @@ import { type Caller, thisBroker } from '../security/principal';
 import { Admission } from './admission';
 import { Connection, type ConnectionContext } from './connection';
 import { dispatcher } from './dispatch';
-import { framesInFlight } from './frames-in-flight';
+import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
+import { ReceiveBudget } from './receive-budget';
 import { brokerCheck } from './rights';
 import { UnauthenticatedConnections } from './unauthenticated';
+import { UnsentResponses } from './unsent-responses';
 
 export interface BoundListener {
   readonly name: string;
@@ -93,14 +95,24 @@ class RunningServer implements Server {
     this.#security = security;
     counters.connections = this.#connections;
     this.#admission = new Admission(services, (connection) => this.#admit(connection));
+    const incompleteSizeBytesMax = config.int('socket.incomplete.request.bytes');
     this.#context = {
       host,
       logger,
       counters,
       quotas,
-      dispatcher: dispatcher(handlers, services),
-      framePool: new FramePool({ pooledSizeBytesMax }),
-      inFlight: framesInFlight(config.queuedRequestSizeBytesMax),
+      dispatcher: dispatcher(handlers, services, (info, reason) => this.#abort(info, reason)),
+      framePool: new FramePool({
+        pooledSizeBytesMax,
+        scarceSizeBytes: config.queuedRequestSizeBytesMax + incompleteSizeBytesMax,
+      }),
+      inFlight: new FramesInFlight(host.monotonic, config.queuedRequestSizeBytesMax, this.#connections),
+      receiveBudget: new ReceiveBudget(host.monotonic, incompleteSizeBytesMax),
+      unsent: new UnsentResponses(
+        host.monotonic,
+        config.int('socket.unsent.response.bytes'),
+        this.#connections,
+      ),
       unauthenticated: new UnauthenticatedConnections(services),
       requestSizeBytesMax: config.requestSizeBytesMax,
       requestsPerConnectionMax: config.int('queued.max.requests'),
@@ -195,6 +207,10 @@ class RunningServer implements Server {
     this.#context.counters.opened(connection.info.listenerName);
     this.#context.unauthenticated.add(connection);
     this.#planIdleSweep();
+  }
+
+  #abort(info: ConnectionInfo, reason: string): void {
+    for (const connection of this.#connections) if (connection.info === info) return connection.abort(reason);
   }
 
   #forget(connection: Connection): void {

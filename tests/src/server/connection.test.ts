@@ -1,6 +1,7 @@
 import { DescribeClusterRequest, InitProducerIdRequest } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
-import { framesInFlight } from '../../../src/server/frames-in-flight';
+import { FramesInFlight } from '../../../src/server/frames-in-flight';
+import { createWorld, SimulatedMachine } from '../../sim/host';
 import { correlationIdOf, elapse, elapseUntil } from '../../support/memory-client';
 import { cluster, idempotent, producerId, scripted, startServer } from './rig';
 
@@ -157,7 +158,7 @@ test('if the error response fails too, only that connection closes', async () =>
 });
 
 test('all waiting connections resume once, below three quarters of the limit', () => {
-  const frames = framesInFlight(100);
+  const frames = new FramesInFlight(new SimulatedMachine(createWorld(1)).host.monotonic, 100, []);
   const woken: string[] = [];
   frames.add(100);
   frames.waitForRoom(() => woken.push('a'));
@@ -166,7 +167,9 @@ test('all waiting connections resume once, below three quarters of the limit', (
   expect(woken).toEqual([]);
   frames.remove(10);
   frames.remove(70);
-  expect({ woken, left: frames.sizeBytes }).toEqual({ woken: ['a', 'b'], left: 0 });
+  expect(woken).toEqual(['a', 'b']);
+  frames.add(99);
+  expect(frames.isFull).toBe(false);
 });
 
 test('the measured time of a request includes waiting for the previous one', async () => {

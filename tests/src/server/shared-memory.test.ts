@@ -1,0 +1,233 @@
+import {
+  DescribeClusterRequest,
+  encodeRequest,
+  FetchRequest,
+  InitProducerIdRequest,
+  JoinGroupRequest,
+  MetadataRequest,
+  MetadataResponse,
+  ProduceRequest,
+} from '../../../protocol';
+import type { Handler } from '../../../src/handlers/handler';
+import { Member, startGroupBroker } from '../../support/groups';
+import { elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
+import { startSimulatedBroker } from '../../support/simulated-broker';
+import { batch, createTopic, produceTo } from '../../support/topics';
+import { cluster, idempotent, producerId, type Rig, scripted, startServer } from './rig';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const header = { correlationId: 1, clientId: '' };
+const pass = ({ world }: Pick<Rig, 'world'>, durationMs: number): Promise<void> =>
+  elapse(world, durationMs, 20);
+const answering = (apiKey: number, response: unknown): Handler => ({
+  apiKey,
+  handle: () => ({ response }),
+  refuse: () => response,
+});
+const quick = answering(22, producerId(0));
+const produced = answering(0, { responses: [] });
+
+function produceRequest(sizeBytes: number): Buffer {
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(sizeBytes) }] }];
+  return Buffer.concat(encodeRequest(ProduceRequest, 9, header, { acks: 1, timeoutMs: 1, topicData }));
+}
+
+async function connectMany(rig: Pick<Rig, 'connect'>, count: number): Promise<MemoryClient[]> {
+  const clients: MemoryClient[] = [];
+  while (clients.length < count) clients.push(await rig.connect());
+  return clients;
+}
+
+const closedCount = (clients: readonly MemoryClient[]): number =>
+  clients.filter(({ isClosed }) => isClosed).length;
+
+describe('socket.incomplete.request.bytes', () => {
+  const limit = { 'socket.incomplete.request.bytes': String(MIB) };
+  const request = produceRequest(400 * KIB);
+
+  test('requests beyond the limit are not read, and unfinished ones give way to them', async () => {
+    const rig = await startServer([produced, quick], limit);
+    const [first, second] = [rig.accept(), rig.accept()];
+    expect(first.deliver(request.subarray(0, -1))).toBe(0);
+    await pass(rig, 10_000);
+    expect(first.isDestroyed).toBe(false);
+    expect(second.deliver(request.subarray(0, -1))).toBeGreaterThan(300 * KIB);
+    const [producer, other] = await connectMany(rig, 2);
+    producer!.sendBytes(request);
+    other!.send(InitProducerIdRequest, 4, idempotent);
+    await pass(rig, 100);
+    expect([producer!.frames.length, other!.frames.length]).toEqual([0, 1]);
+    await pass(rig, 8_000);
+    expect([first.isDestroyed, second.isDestroyed, producer!.frames.length]).toEqual([true, true, 1]);
+    expect(rig.lines.at(-1)).toContain('socket.incomplete.request.bytes=1048576');
+  });
+
+  test.each([
+    ['keeps its reservation', 20 * KIB, false],
+    ['is closed if it only trickles', 1, true],
+  ])('a slow client %s', async (_name, sizeBytesPerSecond, isClosed) => {
+    const rig = await startServer([produced], limit);
+    const slow = rig.accept();
+    slow.deliver(request.subarray(0, 64 * KIB));
+    rig.accept().deliver(request);
+    for (let second = 0; second < 8; second++) {
+      slow.deliver(Buffer.alloc(sizeBytesPerSecond));
+      await pass(rig, 1_000);
+    }
+    expect(slow.isDestroyed).toBe(isClosed);
+  });
+
+  test('very large requests and bare size fields do not delay ordinary producers', async () => {
+    const rig = await startServer([produced], limit);
+    const huge = Buffer.alloc(64 * KIB);
+    huge.writeInt32BE(100 * MIB);
+    for (let count = 0; count < 10; count++) {
+      rig.accept().deliver(huge);
+      rig.accept().deliver(request.subarray(0, 100));
+    }
+    const producer = await rig.connect();
+    producer.sendBytes(request);
+    await elapseUntil(rig.world, () => producer.frames.length === 1, 500);
+  });
+
+  test('many producers all finish, also with requests above the limits', async () => {
+    const rig = await startServer([produced], { ...limit, 'queued.request.bytes': String(MIB) });
+    const clients = await connectMany(rig, 12);
+    for (const [at, client] of clients.entries()) {
+      client.sendBytes(at < 2 ? produceRequest(3 * MIB) : request);
+      client.sendBytes(request);
+    }
+    await elapseUntil(rig.world, () => clients.every(({ frames }) => frames.length === 2));
+    expect(closedCount(clients)).toBe(0);
+  });
+});
+
+describe('queued.request.bytes', () => {
+  const limit = { 'queued.request.bytes': String(MIB) };
+
+  test('requests that are blocked behind a long poll give way to those of other clients', async () => {
+    const rig = await startServer([produced, quick, scripted(60).handler], limit);
+    const [blocked, polling, producer, other] = await connectMany(rig, 4);
+    for (const client of [blocked!, polling!]) client.send(DescribeClusterRequest, 1, cluster);
+    blocked!.sendBytes(produceRequest(2 * MIB));
+    await pass(rig, 500);
+    producer!.sendBytes(produceRequest(400 * KIB));
+    for (let count = 1; count <= 3; count++) {
+      other!.send(InitProducerIdRequest, 4, idempotent);
+      await elapseUntil(rig.world, () => other!.frames.length === count, 100);
+    }
+    expect(producer!.frames).toHaveLength(0);
+    await pass(rig, 3_500);
+    expect([blocked!.isClosed, polling!.isClosed, producer!.frames.length]).toEqual([true, false, 1]);
+  });
+
+  test('producers that wait for a slow log are not closed', async () => {
+    const log = scripted(0);
+    const rig = await startServer([log.handler], {
+      ...limit,
+      'socket.incomplete.request.bytes': String(MIB),
+    });
+    const clients = await connectMany(rig, 6);
+    for (const client of clients) client.sendBytes(produceRequest(400 * KIB));
+    await pass(rig, 10_000);
+    expect(log.started).toHaveLength(3);
+    for (let count = 0; count < 6; count++) {
+      await elapseUntil(rig.world, () => log.finish.length > count);
+      log.finish[count]!({ responses: [] });
+    }
+    await elapseUntil(rig.world, () => clients.every(({ frames }) => frames.length === 1));
+  });
+
+  test('a client that disconnects during JoinGroup releases its request', async () => {
+    const broker = await startGroupBroker(limit);
+    await createTopic(broker, 't');
+    await (await Member.connect(broker, 'g')).alone();
+    const client = await broker.connect();
+    client.send(JoinGroupRequest, 3, {
+      groupId: 'g',
+      memberId: '',
+      protocolType: 'consumer',
+      protocols: [{ name: 'range', metadata: Buffer.alloc(MIB) }],
+      sessionTimeoutMs: 30_000,
+      rebalanceTimeoutMs: 30_000,
+    });
+    await pass(broker, 500);
+    expect(client.frames).toHaveLength(0);
+    client.close();
+    expect(await produceTo(broker, 't', batch(['x'.repeat(200 * KIB)]))).toMatchObject({ errorCode: 0 });
+  });
+});
+
+describe('socket.unsent.response.bytes', () => {
+  const limit = { 'socket.unsent.response.bytes': String(4 * MIB) };
+  const request = Buffer.concat(encodeRequest(DescribeClusterRequest, 1, header, cluster));
+  const described = (sizeBytes: number): Handler => {
+    const broker = { brokerId: 1, host: 'h'.repeat(KIB), port: 1, rack: null };
+    return answering(60, {
+      errorCode: 0,
+      controllerId: 1,
+      clusterId: 'c',
+      brokers: Array(sizeBytes / KIB).fill(broker),
+    });
+  };
+
+  test('the clients that have not read for the longest time are closed, until the rest fits', async () => {
+    const rig = await startServer([described(MIB)], limit);
+    const streams = Array.from({ length: 6 }, () => rig.accept());
+    for (const stream of streams) {
+      stream.deliver(request);
+      await pass(rig, 100);
+    }
+    const reader = await rig.connect();
+    reader.sendBytes(request);
+    await pass(rig, 1_000);
+    expect([reader.frames.length, streams.some(({ isDestroyed }) => isDestroyed)]).toEqual([1, false]);
+    await pass(rig, 10_000);
+    expect(streams.map(({ isDestroyed }) => isDestroyed)).toEqual([true, true, true, false, false, false]);
+    expect(rig.lines.at(-1)).toContain('socket.unsent.response.bytes=4194304');
+  });
+
+  test('above half of the limit a connection has one large response at a time', async () => {
+    const rig = await startServer([described(MIB)], limit);
+    for (let count = 0; count < 2; count++) rig.accept().deliver(Buffer.concat(Array(8).fill(request)));
+    await pass(rig, 100);
+    expect(rig.counters.requests[60]).toBe(3);
+  });
+
+  test('above twice the limit, clients with large unread responses are closed at once', async () => {
+    const rig = await startServer([described(3 * MIB)], limit);
+    const streams = Array.from({ length: 4 }, () => rig.accept());
+    for (const stream of streams) {
+      stream.deliver(request);
+      await pass(rig, 20);
+    }
+    expect(streams.map(({ isDestroyed }) => isDestroyed)).toEqual([true, true, false, false]);
+  });
+});
+
+test('a long poll that fills max.request.memory.bytes gives way to the retry of a smaller request', async () => {
+  const broker = await startSimulatedBroker({ 'max.request.memory.bytes': String(MIB) });
+  await createTopic(broker, 't');
+  const [polling, rejected] = [await broker.connect(), await broker.connect()];
+  polling.send(FetchRequest, 12, {
+    maxWaitMs: 2 ** 30,
+    minBytes: 1,
+    topics: [
+      {
+        topic: 't',
+        partitions: Array.from({ length: 2_400 }, (_, partition) => ({
+          partition,
+          fetchOffset: 0,
+          partitionMaxBytes: 1,
+        })),
+      },
+    ],
+  });
+  await pass(broker, 3_500);
+  const request = { topics: Array(400).fill({ name: 't' }) };
+  rejected.send(MetadataRequest, 9, request);
+  await pass(broker, 100);
+  expect([rejected.isClosed, polling.isClosed]).toEqual([true, true]);
+  expect((await broker.ask(MetadataRequest, MetadataResponse, 9, request)).topics).toHaveLength(1);
+});
