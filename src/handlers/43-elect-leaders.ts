@@ -99,6 +99,7 @@ async function electOne(
     const { errorCode, errorMessage } = await delayed<Verdict>((respond) => {
       broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, respond(asIs));
     });
+    if (errorCode === ErrorCode.NONE) broker.counters.uncleanElections++;
     return result(index, errorCode, errorMessage);
   }
   const noneAble = `No replica of ${name} can be made its leader now.`;

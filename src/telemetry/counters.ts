@@ -189,6 +189,8 @@ export class BrokerCounters {
   /** How often a partition that this broker leads had fewer, or more, replicas in sync than before. */
   inSyncShrinks = 0;
   inSyncExpansions = 0;
+  /** Partitions that were restarted by requests to this broker. */
+  uncleanElections = 0;
   /** Logs that are set aside. */
   strayLogs: Iterable<{ readonly sizeBytes: number }> = [];
   /** Of replicas that were deleted: without it the totals of the broker would shrink with each deleted topic. */

@@ -20,11 +20,17 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
     '1 while the disk takes no appends',
     impediment === null || isStopping ? 0 : 1,
   );
-  // Dashboards and alerts have panels for what cannot happen here, which say that all is well.
-  const unclean = 'Always 0: a replica without all committed records cannot become leader';
+  const unclean = 'Partitions that were restarted empty by a request to this broker';
+  const elections = broker?.services.counters.uncleanElections ?? 0;
   for (const [suffix, type] of SPELLINGS) {
-    yield single(`kafka_controller_controllerstats_uncleanleaderelections${suffix}`, type, unclean, 0);
+    yield single(
+      `kafka_controller_controllerstats_uncleanleaderelections${suffix}`,
+      type,
+      unclean,
+      elections,
+    );
   }
+  // Dashboards and alerts have a panel for what cannot happen here, which says that all is well.
   const errors = 'Always 0: a broker that does not understand its metadata does not serve';
   yield single('kafka_controller_kafkacontroller_metadataerrorcount', 'gauge', errors, 0);
 }

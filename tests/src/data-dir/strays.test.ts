@@ -36,6 +36,7 @@ async function withReturnedDisk(): Promise<MovingCluster> {
   await cluster.until(cluster.launch(3));
   expect(logOf(cluster, 3)).toContain('pyralog cluster abandon t --partitions 0');
   expect(await electUnclean(cluster)).toBe('NONE');
+  expect(cluster.broker(1).services.counters.uncleanElections).toBe(1);
   await cluster.write('k=x');
   expect(await cluster.read()).toBe('x');
   cluster.wipe(3);
