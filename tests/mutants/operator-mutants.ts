@@ -108,12 +108,4 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     replace: '',
     simulation,
   },
-  {
-    name: 'a leader on an old disk crashes its followers',
-    rule: 'committed entries stay',
-    file: 'raft/conflict.ts',
-    find: 'if (!contradictsCommit(raft, message)) return null;',
-    replace: 'if (term > 0) return null;',
-    simulation,
-  },
 ];

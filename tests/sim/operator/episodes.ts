@@ -93,16 +93,65 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     });
     await site.startInAnyOrder(site.servers);
     if (this.#random.chance(0.3)) await this.restart();
-    if (await this.#remedies.heals(HEALS_WITHIN_MS)) return;
-    for (const server of lost.filter((one) => one.cluster !== null && one.cluster !== cluster)) {
+    await this.#repair(lost, cluster);
+  }
+
+  /** After an outage, node 1 comes up first and with an empty disk. */
+  async emptyFounder(): Promise<void> {
+    const site = this.#site;
+    const founder = site.servers[0]!;
+    const { cluster } = founder;
+    await site.stopAll();
+    await this.#records.destroying(() => founder.replaceDisk());
+    for (let starts = this.#random.between(1, 2); starts > 0; starts--) {
+      await founder.stop();
+      founder.start();
+      await site.until(() => founder.broker !== null, MEETING_MS);
+    }
+    await site.startInAnyOrder(site.servers);
+    await this.#repair([founder], cluster);
+  }
+
+  /** For nodes that have returned empty while others were down, and may have founded a second cluster. */
+  async #repair(lost: readonly Server[], cluster: string | null): Promise<void> {
+    const site = this.#site;
+    const isHealthy = await this.#remedies.heals(HEALS_WITHIN_MS);
+    const outsiders = lost.filter((server) => server.cluster !== null && server.cluster !== cluster);
+    if (outsiders.length > 0) {
       site.count('second clusters');
+      const others = site.servers.filter((server) => !outsiders.includes(server));
+      const isRefused = [outsiders, others].every((side) => side.some((server) => server.hasLogged(/Refus/)));
       check(
-        site.servers.every((one) => one !== server || one.hasLogged(/Refus/)) &&
-          survivors.some((one) => one.hasLogged(/Refus/)),
-        () => `one-cluster: node ${server.nodeId} has founded a second cluster, which is not refused`,
+        isRefused,
+        () => `one-cluster: the second cluster of node ${outsiders[0]!.nodeId} is not refused`,
       );
     }
+    if (!isHealthy) await this.#remedies.recover(lost);
+  }
+
+  /** Most voters lose their disks. The node whose metadata goes on has often missed the newest topic. */
+  async lostMajority(): Promise<void> {
+    const site = this.#site;
+    const { voterIds } = this.#remedies.metadata!;
+    const voters = site.servers.filter(({ nodeId }) => voterIds.includes(nodeId));
+    const lost = site.draw(voters, Math.floor(voters.length / 2) + 1);
+    const keeper = [...voters, ...site.servers].find((server) => !lost.includes(server))!;
+    if (this.#random.chance(0.6)) await this.#leaveBehind(keeper);
     await this.#remedies.recover(lost);
+  }
+
+  /** A broker is lost while a partition with two replicas moves to it. */
+  async lostTarget(): Promise<void> {
+    const site = this.#site;
+    if (site.brokers.length < 3) return;
+    const [staying, leaving, target] = site.draw(site.brokers, 3) as [Server, Server, Server];
+    const name = await this.#remedies.createTopic([staying, leaving]);
+    await this.#remedies.settle('a new topic');
+    const topic = this.#remedies.topics.find((one) => one.name === name)!;
+    await target.stop();
+    await this.#remedies.move(topic, [staying, target]);
+    await site.pause(300);
+    await this.#remedies.recover([target]);
   }
 
   /** The others create a topic and move one while this node is down. */

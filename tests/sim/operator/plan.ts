@@ -33,6 +33,9 @@ export const EPISODES = [
   'restart',
   'wipe',
   'disaster',
+  'emptyFounder',
+  'lostMajority',
+  'lostTarget',
   'oldDisk',
   'clone',
   'role',
@@ -52,7 +55,7 @@ export interface OperatorPlan {
 
 export function drawOperatorPlan(random: SeededRandom): OperatorPlan {
   const layout = random.pick(LAYOUTS);
-  const weighted: readonly Episode[] = [...EPISODES, 'wipe', 'disaster', 'disaster', 'oldDisk'];
+  const weighted: readonly Episode[] = [...EPISODES, 'wipe', 'disaster', 'lostMajority', 'oldDisk'];
   return {
     layout,
     clusterId: random.chance(0.5) ? 'AAAAAAAAAAAAAAAAAAAAAQ' : null,

@@ -129,14 +129,12 @@ export class Remedies {
       for (const server of lost) server.replaceDisk();
     });
     site.count('recoveries');
+    const lostIds = lost.map(({ nodeId }) => nodeId);
+    const preferred = await choosePreferred(survivors, lostIds);
     for (const server of survivors) {
       await this.#offline(server, async () => {
         const { host } = server.machine;
-        const opened = { directory: 'data', inspection: (await inspect(host.disk))! };
-        const steps = await surveyRecovery(
-          opened,
-          lost.map(({ nodeId }) => nodeId),
-        );
+        const steps = await survey(server, lostIds, preferred);
         server.note(`recovers: ${steps.map(({ fate, name }) => `${name} ${fate}`).join(', ')}`);
         await applyRecovery(host, steps);
       });
@@ -183,6 +181,23 @@ export class Remedies {
       this.#site.count('interruptions');
     }
   }
+}
+
+async function survey({ machine }: Server, lost: readonly number[], preferred: readonly number[]) {
+  return surveyRecovery({ directory: 'data', inspection: (await inspect(machine.disk))! }, lost, preferred);
+}
+
+/** The operator compares the lists of the survivors, and passes `--prefer` unless each log continues from one copy. */
+async function choosePreferred(
+  survivors: readonly Server[],
+  lost: readonly number[],
+): Promise<readonly number[]> {
+  for (const preferred of [[], ...survivors.map(({ nodeId }) => [nodeId])]) {
+    const steps = (await Promise.all(survivors.map((server) => survey(server, lost, preferred)))).flat();
+    const keepersOf = (name: string) => steps.filter((step) => step.name === name && step.fate === 'kept');
+    if (steps.every(({ fate, name }) => fate === 'gone' || keepersOf(name).length === 1)) return preferred;
+  }
+  return [];
 }
 
 function groupAilment(
