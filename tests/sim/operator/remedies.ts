@@ -17,6 +17,8 @@ export class Remedies {
   readonly #site: Site;
   readonly #records: Records;
   #topicCount = 0;
+  /** The nodes that a recovery has named as lost since the cluster last settled. */
+  #lost: readonly Server[] | null = null;
 
   constructor(site: Site, records: Records) {
     this.#site = site;
@@ -113,10 +115,15 @@ export class Remedies {
 
   /** Demands a healthy cluster, and audits its records. */
   async settle(after: string): Promise<void> {
-    check(
-      await this.heals(SETTLE_MS_MAX),
-      () => `progress: after ${after}, ${this.ailment ?? 'a topic takes no writes'}`,
-    );
+    let isHealthy = await this.heals(SETTLE_MS_MAX);
+    // Survivors with different metadata may have left a partition out. They have the same now.
+    if (!isHealthy && this.#lost !== null && /^t\d+ has no leader/.test(this.ailment ?? '')) {
+      this.#site.count('repeated recoveries');
+      await this.recover(this.#lost);
+      isHealthy = await this.heals(SETTLE_MS_MAX);
+    }
+    this.#lost = null;
+    check(isHealthy, () => `progress: after ${after}, ${this.ailment ?? 'a topic takes no writes'}`);
     await this.#records.audit();
   }
 
@@ -129,6 +136,7 @@ export class Remedies {
       for (const server of lost) server.replaceDisk();
     });
     site.count('recoveries');
+    this.#lost = lost;
     const lostIds = lost.map(({ nodeId }) => nodeId);
     const preferred = await choosePreferred(survivors, lostIds);
     for (const server of survivors) {
