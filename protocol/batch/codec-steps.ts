@@ -56,7 +56,7 @@ export function* decompressSteps(batch: Buffer, codecs: Codecs | null): Generato
   return yield* resultOf((done) => codecs.decompress(code, own, DECOMPRESSED_SIZE_BYTES_MAX, done));
 }
 
-/** @param bytes  Taken, not lent. */
+/** @param bytes  Ownership passes to this function. */
 export function* compressSteps(
   code: CompressionCode,
   bytes: Buffer,

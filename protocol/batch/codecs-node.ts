@@ -24,7 +24,7 @@ const LIMITS = {
   validatedHereSizeBytesMax: 2 << 20,
 };
 const IDLE_MS = 5000;
-/** The start of a program has better things to do. */
+/** Delay, so that this work does not slow down startup. */
 const KEPT_MS = 1000;
 
 /** @param file  Program of the thread. If a bundler left it out, all work is done on this thread. */
@@ -49,7 +49,7 @@ class ThreadCodecs implements Codecs {
   readonly validatedHereSizeBytesMax = LIMITS.validatedHereSizeBytesMax;
   readonly #program: Program;
   #thread: Worker | null = null;
-  /** In the order of the tasks, which is the order of the answers. */
+  /** In task order, which is also the order of the results. */
   readonly #waiting: Answered[] = [];
   /** Start the validation of one batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
@@ -99,7 +99,7 @@ class ThreadCodecs implements Codecs {
     };
     thread.on('message', (answer: CodecAnswer) => this.#answered(answer));
     thread.on('error', ended);
-    thread.on('exit', () => ended(new Error('the thread for large batches has ended')));
+    thread.on('exit', () => ended(new Error('the worker thread for large batches has exited')));
     thread.unref();
     return thread;
   }

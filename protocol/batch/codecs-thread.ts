@@ -7,7 +7,7 @@ import { CompressionError, type CompressionErrorCode } from './compression/error
 import { validateBatch } from './validate';
 import type { BatchVerdict } from './verdict';
 
-/** The memory of `bytes` moves to the thread, and that of the answer back, without a copy. */
+/** The memory of `bytes` is transferred to the thread, and the result's memory back, without a copy. */
 export type CodecTask =
   | {
       readonly kind: 'compress' | 'decompress';
@@ -19,7 +19,7 @@ export type CodecTask =
   | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly batch: Omit<ProducedBatch, 'records'> };
 
 export interface CodecAnswer {
-  /** A valid batch that was rebuilt, or else its header: validation changes nothing behind it. */
+  /** A valid batch that was rebuilt, or else only its header: validation changes nothing after it. */
   readonly bytes: Uint8Array | null;
   readonly failure: { readonly code: CompressionErrorCode | null; readonly message: string } | null;
   readonly verdict: BatchVerdict | null;

@@ -24,7 +24,7 @@ export interface CodecLimits {
   readonly validatedHereSizeBytesMax: number;
 }
 
-/** `done` is never called before the call has returned. `bytes` and its whole ArrayBuffer are taken, not lent. */
+/** `done` is never called synchronously. Ownership of `bytes` and its whole ArrayBuffer passes to the codec. */
 export interface Codecs extends CodecLimits {
   /** See `compress` in compression.ts. */
   compress(code: CompressionCode, level: number | null, bytes: Buffer, done: CodecDone): void;

@@ -1,7 +1,4 @@
-/**
- * Files inside the program, where that is one executable file (`npm run executable`). Elsewhere they lie in folders,
- * and there are none here.
- */
+/** Files embedded in the single executable (`npm run executable`). Other builds keep them on disk and embed none. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,7 +9,7 @@ interface SingleExecutable {
   getRawAsset(name: string): ArrayBuffer;
 }
 
-/** @returns Memory of the program itself, which must not be written to; null outside of such a program. */
+/** @returns The executable's own memory, which must not be written to; null in other builds. */
 export function embeddedFile(name: string): Buffer | null {
   let program: SingleExecutable;
   try {
@@ -25,10 +22,10 @@ export function embeddedFile(name: string): Buffer | null {
 }
 
 /**
- * Loads a native add-on that lies inside the program. The system loads libraries from files only, so this one is
- * written to a folder that no other user can write to, and deleted when it is loaded.
+ * Loads a native add-on embedded in the executable. The OS loads libraries only from files, so it is written
+ * to a directory that no other user can write to, and deleted once loaded.
  *
- * @throws where temporary files cannot be written or executed.
+ * @throws if temporary files cannot be written or executed.
  */
 export function embeddedAddon(name: string): unknown {
   const folder = mkdtempSync(path.join(tmpdir(), 'pyralog-'));

@@ -1,6 +1,6 @@
 /**
- * One pass over the records of a usual batch, several times as fast as a `RecordCursor`, because it keeps no
- * field of a record. It gives up at anything unusual or wrong, and leaves the verdict to the cursor.
+ * One pass over the records of a typical batch, several times faster than a `RecordCursor` because it keeps
+ * no record fields. It gives up on anything unusual or invalid, and leaves the decision to the cursor.
  */
 
 export interface RecordSurvey {
@@ -11,13 +11,13 @@ export interface RecordSurvey {
   readonly hasNullKey: boolean;
 }
 
-/** No varint of four bytes reaches it. */
+/** No four-byte varint reaches this value. */
 const DELTA_LIMIT = 1 << 28;
 const TOO_LONG = -1;
 
 /**
- * The varint at `at`, as one small integer: its zigzag bits, and below them two bits for its size less one.
- * TOO_LONG beyond four bytes.
+ * The varint at `at`, packed into one small integer: its zigzag bits, and below them two bits for its size
+ * minus one. TOO_LONG beyond four bytes.
  */
 function varintAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number;
@@ -34,10 +34,10 @@ function longVarintAt(bytes: Uint8Array, at: number): number {
   return fourth < 0x80 ? low | ((third & 0x7f) << 16) | (fourth << 23) | 3 : TOO_LONG;
 }
 
-/** The sign of zigzag. TOO_LONG has it too. */
+/** The zigzag sign bit. It is also set in TOO_LONG. */
 const NEGATIVE = 4;
 
-/** Position behind `count` headers at `from`, or -1 if they do not end by `end`. */
+/** Position after `count` headers at `from`, or -1 if they do not end by `end`. */
 function behindHeaders(bytes: Uint8Array, from: number, end: number, count: number): number {
   let at = from;
   for (let left = count; left > 0; left--) {
@@ -73,7 +73,7 @@ export function surveyRecords(
     at += (size & 3) + 1;
     const end = at + (size >> 3);
     if (size & NEGATIVE || end > length || size >> 3 > sizeBytesMax) return null;
-    // The first byte holds attributes, which have no meaning.
+    // The first byte holds the attributes, which are unused.
     const timestamp = varintAt(bytes, at + 1);
     at += (timestamp & 3) + 2;
     const offset = varintAt(bytes, at);

@@ -20,8 +20,8 @@ import { decompress } from './compression/compression';
 import { VarintReader } from './record-varint';
 
 /**
- * The bytes are no valid records. `INVALID_RECORD`: lengths or counts contradict each other.
- * `ENDLESS_VARINT`: the length of a record has too many bytes, for which Kafka answers UNKNOWN_SERVER_ERROR.
+ * The bytes are not valid records. `INVALID_RECORD`: lengths or counts contradict each other.
+ * `ENDLESS_VARINT`: a record's length has too many bytes, for which Kafka returns UNKNOWN_SERVER_ERROR.
  */
 export class RecordFormatError extends Error {
   override readonly name = 'RecordFormatError';
@@ -141,7 +141,7 @@ export class RecordCursor {
     const recordsEnd = this.recordsEnd;
     if (this.left <= 0) {
       if (this.left < 0) throw invalid('negative number of records');
-      if (reader.at !== recordsEnd) throw invalid('bytes behind the last record');
+      if (reader.at !== recordsEnd) throw invalid('unexpected bytes after the last record');
       return false;
     }
     this.left--;
@@ -171,7 +171,7 @@ export class RecordCursor {
     this.headersAt = reader.at;
     if (reader.at > recordsEnd || reader.isOverlong) throw invalid('broken record');
     if (this.headerCount !== 0) this.skipHeaders();
-    if (reader.at !== this.endAt) throw invalid('length of a record and what it holds differ');
+    if (reader.at !== this.endAt) throw invalid('the length of a record does not match its contents');
     return true;
   }
 

@@ -52,7 +52,7 @@ function refused(errorCode: RefusedBatch['errorCode'], errorMessage: string): Re
 }
 
 function unknownCodec(code: number): RefusedBatch {
-  return refused(AppendErrorCode.UNKNOWN_SERVER_ERROR, `no codec has the number ${code}`);
+  return refused(AppendErrorCode.UNKNOWN_SERVER_ERROR, `unknown compression codec ${code}`);
 }
 
 /** There is no batch or it is cut off. Kafka treats both as the end of the records. */
@@ -69,7 +69,7 @@ function nextBatchEnd(records: Buffer, at: number): number | RefusedBatch {
   if (left < SIZE_UP_TO_MAGIC_BYTES) return NO_BATCH;
   const magic = magicOf(records, at);
   if (magic < 0 || magic > 2) {
-    return refused(AppendErrorCode.CORRUPT_MESSAGE, `no batch has the magic ${magic}`);
+    return refused(AppendErrorCode.CORRUPT_MESSAGE, `unknown batch magic ${magic}`);
   }
   return length + LOG_OVERHEAD_BYTES > left ? NO_BATCH : at + length + LOG_OVERHEAD_BYTES;
 }
@@ -116,7 +116,7 @@ function checkSize(batch: Buffer, config: ValidateConfig): RefusedBatch | null {
   if (batch.length > config.messageSizeBytesMax) {
     return refused(
       AppendErrorCode.MESSAGE_TOO_LARGE,
-      `the batch has ${batch.length} bytes, ${config.partitionName} takes at most ${config.messageSizeBytesMax}`,
+      `the batch has ${batch.length} bytes, ${config.partitionName} allows at most ${config.messageSizeBytesMax}`,
     );
   }
   return null;
@@ -127,8 +127,8 @@ function checkHeader(batch: Buffer, config: ValidateConfig): RefusedBatch | null
   // A batch shorter than a header lacks some of the fields that are read below.
   const isHeaderWhole = batch.length >= HEADER_SIZE_BYTES;
   if (!isHeaderWhole || !isCrcValid(batch, 0)) {
-    const stored = isHeaderWhole ? ` (it says ${crcOf(batch, 0)})` : '';
-    return refused(AppendErrorCode.CORRUPT_MESSAGE, `the checksum of the batch does not fit${stored}`);
+    const stored = isHeaderWhole ? ` (stored: ${crcOf(batch, 0)})` : '';
+    return refused(AppendErrorCode.CORRUPT_MESSAGE, `the checksum of the batch does not match${stored}`);
   }
   const codec = compressionOf(batch, 0);
   if (codec > CompressionCode.zstd) {
@@ -268,7 +268,7 @@ function refusedRecords(walk: Walk): RefusedBatch {
     errorCode: walk.errorCode as RefusedBatch['errorCode'],
     errorMessage:
       walk.errorCode === AppendErrorCode.INVALID_TIMESTAMP
-        ? 'records have timestamps that the topic does not take'
+        ? 'records have timestamps that the topic does not allow'
         : `${walk.errorCount} records were refused`,
     recordErrors: walk.recordErrors,
   };
@@ -365,7 +365,7 @@ function validateRecords(
   if (batch.length > config.segmentSizeBytesMax) {
     return refused(
       AppendErrorCode.RECORD_LIST_TOO_LARGE,
-      `the batch has ${batch.length} bytes, a segment ${config.segmentSizeBytesMax}`,
+      `the batch has ${batch.length} bytes, but the segment size is ${config.segmentSizeBytesMax}`,
     );
   }
   const recordCount = recordCountOf(source, 0);
@@ -394,7 +394,7 @@ function refusedContent(error: unknown): RefusedBatch {
   if (error instanceof CompressionError) {
     const { code, message } = error;
     if (code !== 'TOO_LARGE') return refused(AppendErrorCode.UNKNOWN_SERVER_ERROR, message);
-    // Clients divide a batch that gets this error, and send its parts.
+    // Clients split a batch that gets this error and send the parts.
     return refused(
       AppendErrorCode.MESSAGE_TOO_LARGE,
       `${message}, the limit of the broker is max.decompressed.batch.bytes`,

@@ -46,9 +46,7 @@ export const ProduceRequest = message({
 });
 export type ProduceRequest = ValueOf<typeof ProduceRequest>;
 
-/**
- * One result per partition. v8 names the records that were refused (KIP-467); v10 tells the new leader (KIP-951).
- */
+/** One result per partition. v8 lists the rejected records (KIP-467); v10 returns the new leader (KIP-951). */
 export const ProduceResponse = message({
   name: 'ProduceResponse',
   apiKey: 0,

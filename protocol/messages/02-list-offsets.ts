@@ -42,7 +42,7 @@ export const ListOffsetsRequest = message({
 });
 export type ListOffsetsRequest = ValueOf<typeof ListOffsetsRequest>;
 
-/** Offset and timestamp found; both -1 when no record is that late. */
+/** The offset and timestamp found; both -1 if no record has that timestamp or a later one. */
 export const ListOffsetsResponse = message({
   name: 'ListOffsetsResponse',
   apiKey: 2,

@@ -32,10 +32,7 @@ export const MetadataRequest = message({
 });
 export type MetadataRequest = ValueOf<typeof MetadataRequest>;
 
-/**
- * Brokers, controller and topics with their leaders. v7 leader epoch (KIP-320); v13 an error for the whole answer
- * (KIP-1102).
- */
+/** Brokers, controller and topics with their leaders. v7 leader epoch (KIP-320); v13 top-level error (KIP-1102). */
 export const MetadataResponse = message({
   name: 'MetadataResponse',
   apiKey: 3,

@@ -16,9 +16,9 @@ import {
 } from '../schema';
 
 /**
- * OffsetCommit (key 8): store positions of a group, or of a consumer without one. v5 drops the retention
- * time (KIP-211); v6 leader epoch (KIP-320); v7 static members (KIP-345); v9 members of the consumer
- * protocol (KIP-848); v10 topic ids (KIP-848).
+ * OffsetCommit (key 8): commit offsets for a group, or for a standalone consumer. v5 drops the retention time
+ * (KIP-211); v6 leader epoch (KIP-320); v7 static members (KIP-345); v9 members of the consumer protocol
+ * (KIP-848); v10 topic ids (KIP-848).
  */
 export const OffsetCommitRequest = message({
   name: 'OffsetCommitRequest',
@@ -49,7 +49,7 @@ export const OffsetCommitRequest = message({
 });
 export type OffsetCommitRequest = ValueOf<typeof OffsetCommitRequest>;
 
-/** One result per partition. v9 may say that the member's epoch is stale; v10 that a topic id is unknown. */
+/** One result per partition. v9 can report a stale member epoch; v10 an unknown topic id. */
 export const OffsetCommitResponse = message({
   name: 'OffsetCommitResponse',
   apiKey: 8,

@@ -18,9 +18,9 @@ import {
 } from '../schema';
 
 /**
- * OffsetFetch (key 9): stored positions of a group; null topics (from v2 on) mean all of them. v7 can
- * insist on positions that no open transaction may change (KIP-447); v8 asks for several groups at once
- * (KIP-709) and leaves the first two fields empty; v9 member epochs and v10 topic ids (KIP-848).
+ * OffsetFetch (key 9): a group's committed offsets; null topics (since v2) mean all. v7 can require stable
+ * offsets, which no open transaction may change (KIP-447); v8 takes several groups (KIP-709) and leaves the
+ * first two fields empty; v9 member epochs and v10 topic ids (KIP-848).
  */
 export const OffsetFetchRequest = message({
   name: 'OffsetFetchRequest',
@@ -67,8 +67,8 @@ export const OffsetFetchRequest = message({
 export type OffsetFetchRequest = ValueOf<typeof OffsetFetchRequest>;
 
 /**
- * Positions, -1 where none is stored. v2 an error for the whole group; v5 leader epoch (KIP-320); v8 one
- * answer per group (KIP-709).
+ * Committed offsets, -1 where there is none. v2 group-level error; v5 leader epoch (KIP-320); v8 one result
+ * per group (KIP-709).
  */
 export const OffsetFetchResponse = message({
   name: 'OffsetFetchResponse',

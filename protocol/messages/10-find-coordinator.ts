@@ -14,7 +14,7 @@ import {
 } from '../schema';
 
 /**
- * FindCoordinator (key 10): the broker that leads a group or a transactional id. v1 key types (KIP-98); v4
+ * FindCoordinator (key 10): the coordinator of a group or a transactional id. v1 key types (KIP-98); v4
  * several keys at once (KIP-699); v6 the key type of share groups (KIP-932).
  */
 export const FindCoordinatorRequest = message({
@@ -30,7 +30,7 @@ export const FindCoordinatorRequest = message({
 });
 export type FindCoordinatorRequest = ValueOf<typeof FindCoordinatorRequest>;
 
-/** Where the coordinator is reached. Up to v3 one answer, from v4 on one for each key (KIP-699). */
+/** The coordinator's address. One result up to v3; one per key since v4 (KIP-699). */
 export const FindCoordinatorResponse = message({
   name: 'FindCoordinatorResponse',
   apiKey: 10,

@@ -14,8 +14,8 @@ import {
 } from '../schema';
 
 /**
- * JoinGroup (key 11): enter a group and its next generation. v1 rebalance timeout (KIP-62); v4 a first
- * answer that only hands out the member id (KIP-394); v5 static members (KIP-345); v8 the reason (KIP-800).
+ * JoinGroup (key 11): join a group's next generation. v1 rebalance timeout (KIP-62); v4 the first response
+ * only assigns the member id (KIP-394); v5 static members (KIP-345); v8 the reason (KIP-800).
  */
 export const JoinGroupRequest = message({
   name: 'JoinGroupRequest',
@@ -29,7 +29,7 @@ export const JoinGroupRequest = message({
     memberId: string, // empty: new here
     groupInstanceId: since(5, nullable(string), null),
     protocolType: string, // "consumer" and "connect" are the common ones
-    // the preferred one first
+    // in order of preference
     protocols: array(
       struct({
         name: string,
@@ -42,8 +42,8 @@ export const JoinGroupRequest = message({
 export type JoinGroupRequest = ValueOf<typeof JoinGroupRequest>;
 
 /**
- * The new generation; its leader also gets all members. v7 protocol type, and null for no protocol
- * (KIP-559); v9 a leader that need not assign (KIP-814).
+ * The new generation; its leader also gets all members. v7 protocol type, and null for no protocol (KIP-559);
+ * v9 the leader may skip the assignment (KIP-814).
  */
 export const JoinGroupResponse = message({
   name: 'JoinGroupResponse',
@@ -59,7 +59,7 @@ export const JoinGroupResponse = message({
     leader: string,
     skipAssignment: since(9, bool, false), // the leader sends no assignment
     memberId: string,
-    // for the leader alone
+    // only for the leader
     members: array(
       struct({
         memberId: string,

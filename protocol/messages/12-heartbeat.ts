@@ -1,6 +1,6 @@
 import { int16, int32, message, nullable, since, string, type ValueOf } from '../schema';
 
-/** Heartbeat (key 12): a member of a classic group is alive. v3 static members (KIP-345). */
+/** Heartbeat (key 12): keep a classic group member's session alive. v3 static members (KIP-345). */
 export const HeartbeatRequest = message({
   name: 'HeartbeatRequest',
   apiKey: 12,
@@ -15,7 +15,7 @@ export const HeartbeatRequest = message({
 });
 export type HeartbeatRequest = ValueOf<typeof HeartbeatRequest>;
 
-/** REBALANCE_IN_PROGRESS asks the member to join anew. */
+/** REBALANCE_IN_PROGRESS tells the member to rejoin. */
 export const HeartbeatResponse = message({
   name: 'HeartbeatResponse',
   apiKey: 12,

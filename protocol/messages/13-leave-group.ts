@@ -13,8 +13,8 @@ import {
 } from '../schema';
 
 /**
- * LeaveGroup (key 13): members go at once, without waiting for their session to end. v3 several members,
- * static ones by their instance (KIP-345); v5 the reason (KIP-800).
+ * LeaveGroup (key 13): remove members without waiting for their session timeout. v3 several members, static
+ * ones by instance id (KIP-345); v5 the reason (KIP-800).
  */
 export const LeaveGroupRequest = message({
   name: 'LeaveGroupRequest',

@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * SyncGroup (key 14): the leader brings the assignments of a generation, the others come for theirs. v3
- * static members (KIP-345); v5 type and name of the protocol, to be compared (KIP-559).
+ * SyncGroup (key 14): the leader sends a generation's assignments, and the other members fetch theirs. v3
+ * static members (KIP-345); v5 protocol type and name, for verification (KIP-559).
  */
 export const SyncGroupRequest = message({
   name: 'SyncGroupRequest',

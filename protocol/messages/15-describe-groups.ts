@@ -13,7 +13,7 @@ import {
 } from '../schema';
 
 /**
- * DescribeGroups (key 15): state and members of classic groups. v3 can ask for the permitted operations
+ * DescribeGroups (key 15): state and members of classic groups. v3 can request the authorized operations
  * (KIP-430).
  */
 export const DescribeGroupsRequest = message({
@@ -28,7 +28,7 @@ export const DescribeGroupsRequest = message({
 });
 export type DescribeGroupsRequest = ValueOf<typeof DescribeGroupsRequest>;
 
-/** v4 static members (KIP-345); v6 says GROUP_ID_NOT_FOUND instead of describing a dead group (KIP-1043). */
+/** v4 static members (KIP-345); v6 returns GROUP_ID_NOT_FOUND instead of describing a dead group (KIP-1043). */
 export const DescribeGroupsResponse = message({
   name: 'DescribeGroupsResponse',
   apiKey: 15,

@@ -1,8 +1,8 @@
 import { array, int16, message, string, type ValueOf } from '../schema';
 
 /**
- * SaslHandshake (key 17): choose a SASL mechanism. After v1 the tokens travel in SaslAuthenticate
- * (KIP-152), after v0 bare.
+ * SaslHandshake (key 17): choose a SASL mechanism. After v1, tokens are sent in SaslAuthenticate (KIP-152);
+ * after v0, unwrapped.
  */
 export const SaslHandshakeRequest = message({
   name: 'SaslHandshakeRequest',
@@ -14,7 +14,7 @@ export const SaslHandshakeRequest = message({
 });
 export type SaslHandshakeRequest = ValueOf<typeof SaslHandshakeRequest>;
 
-/** The mechanisms that this listener has. */
+/** The mechanisms enabled on this listener. */
 export const SaslHandshakeResponse = message({
   name: 'SaslHandshakeResponse',
   apiKey: 17,

@@ -14,8 +14,8 @@ import {
 } from '../schema';
 
 /**
- * ApiVersions (key 18): what does this broker serve? v3 names the client software (KIP-511); v5 names the broker
- * meant (KIP-1242).
+ * ApiVersions (key 18): the API versions that this broker supports. v3 names the client software (KIP-511);
+ * v5 names the intended broker (KIP-1242).
  */
 export const ApiVersionsRequest = message({
   name: 'ApiVersionsRequest',
@@ -32,8 +32,8 @@ export const ApiVersionsRequest = message({
 export type ApiVersionsRequest = ValueOf<typeof ApiVersionsRequest>;
 
 /**
- * Keys with their versions, and feature levels (KIP-584). Its header is always version 0, so that a client of any
- * age can read it.
+ * API keys with their versions, and feature levels (KIP-584). The header is always version 0, so that any
+ * client can read it.
  */
 export const ApiVersionsResponse = message({
   name: 'ApiVersionsResponse',

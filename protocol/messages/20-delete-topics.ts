@@ -28,7 +28,7 @@ export const DeleteTopicsRequest = message({
 });
 export type DeleteTopicsRequest = ValueOf<typeof DeleteTopicsRequest>;
 
-/** One result per topic; name is null when an id was asked for that must not be revealed. */
+/** One result per topic; the name is null if the topic was requested by id and its name must not be revealed. */
 export const DeleteTopicsResponse = message({
   name: 'DeleteTopicsResponse',
   apiKey: 20,

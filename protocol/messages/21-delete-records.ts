@@ -11,7 +11,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** DeleteRecords (key 21): move the beginning of partitions forward (KIP-107). */
+/** DeleteRecords (key 21): advance the log start offset of partitions (KIP-107). */
 export const DeleteRecordsRequest = message({
   name: 'DeleteRecordsRequest',
   apiKey: 21,
@@ -34,7 +34,7 @@ export const DeleteRecordsRequest = message({
 });
 export type DeleteRecordsRequest = ValueOf<typeof DeleteRecordsRequest>;
 
-/** The new beginning of each partition, -1 with an error. */
+/** The new log start offset of each partition; -1 on error. */
 export const DeleteRecordsResponse = message({
   name: 'DeleteRecordsResponse',
   apiKey: 21,

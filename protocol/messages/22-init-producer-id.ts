@@ -13,8 +13,8 @@ import {
 } from '../schema';
 
 /**
- * InitProducerId (key 22): an id and epoch for an idempotent or transactional producer (KIP-98). v3 bumps a given
- * id (KIP-360); v6 two-phase commit (KIP-939), not shown by brokers.
+ * InitProducerId (key 22): an id and epoch for an idempotent or transactional producer (KIP-98). v3 bumps the
+ * epoch of an existing id (KIP-360); v6 two-phase commit (KIP-939), which brokers do not advertise.
  */
 export const InitProducerIdRequest = message({
   name: 'InitProducerIdRequest',

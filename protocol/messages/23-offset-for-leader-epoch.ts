@@ -11,7 +11,10 @@ import {
   withDefault,
 } from '../schema';
 
-/** OffsetForLeaderEpoch (key 23): where does a leader epoch end? Clients detect truncation by it (KIP-320). */
+/**
+ * OffsetForLeaderEpoch (key 23): the end offset of a leader epoch, which clients use to detect truncation
+ * (KIP-320).
+ */
 export const OffsetForLeaderEpochRequest = message({
   name: 'OffsetForLeaderEpochRequest',
   apiKey: 23,
@@ -35,7 +38,7 @@ export const OffsetForLeaderEpochRequest = message({
 });
 export type OffsetForLeaderEpochRequest = ValueOf<typeof OffsetForLeaderEpochRequest>;
 
-/** The largest epoch not above the one asked for and its exclusive end offset; -1 and -1 if unknown. */
+/** The largest epoch not above the requested one, and its exclusive end offset; both -1 if unknown. */
 export const OffsetForLeaderEpochResponse = message({
   name: 'OffsetForLeaderEpochResponse',
   apiKey: 23,

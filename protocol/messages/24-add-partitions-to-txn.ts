@@ -19,8 +19,8 @@ const AddPartitionsToTxnTopic = struct({
 });
 
 /**
- * AddPartitionsToTxn (key 24): partitions join a transaction (KIP-98). Clients send up to v3; from v4 on,
- * brokers ask for several transactions at once, or only whether partitions belong to one (KIP-890).
+ * AddPartitionsToTxn (key 24): add partitions to a transaction (KIP-98). Clients send up to v3. Since v4,
+ * brokers batch several transactions, or only verify that partitions belong to one (KIP-890).
  */
 export const AddPartitionsToTxnRequest = message({
   name: 'AddPartitionsToTxnRequest',
@@ -58,7 +58,7 @@ const AddPartitionsToTxnTopicResult = struct({
   ),
 });
 
-/** One result per partition. v4 several transactions and an error for the whole answer. */
+/** One result per partition. v4 several transactions and a top-level error. */
 export const AddPartitionsToTxnResponse = message({
   name: 'AddPartitionsToTxnResponse',
   apiKey: 24,

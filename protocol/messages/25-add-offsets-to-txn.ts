@@ -1,6 +1,6 @@
 import { clientInt64, int16, int32, message, string, type ValueOf, withDefault } from '../schema';
 
-/** AddOffsetsToTxn (key 25): positions of a group join a transaction (KIP-98). */
+/** AddOffsetsToTxn (key 25): add a group's offsets to a transaction (KIP-98). */
 export const AddOffsetsToTxnRequest = message({
   name: 'AddOffsetsToTxnRequest',
   apiKey: 25,
@@ -15,7 +15,7 @@ export const AddOffsetsToTxnRequest = message({
 });
 export type AddOffsetsToTxnRequest = ValueOf<typeof AddOffsetsToTxnRequest>;
 
-/** The partition of `__consumer_offsets` that keeps the group has joined. */
+/** Confirms that the group's partition of `__consumer_offsets` was added. */
 export const AddOffsetsToTxnResponse = message({
   name: 'AddOffsetsToTxnResponse',
   apiKey: 25,

@@ -29,7 +29,7 @@ export const EndTxnRequest = message({
 });
 export type EndTxnRequest = ValueOf<typeof EndTxnRequest>;
 
-/** v5 the id and epoch to go on with (KIP-890). */
+/** v5 returns the producer id and epoch to use next (KIP-890). */
 export const EndTxnResponse = message({
   name: 'EndTxnResponse',
   apiKey: 26,

@@ -16,8 +16,8 @@ import {
 } from '../schema';
 
 /**
- * TxnOffsetCommit (key 28): positions of a group that count once the transaction commits (KIP-98). v3 the
- * member, to be fenced (KIP-447); v5 joins the transaction by itself (KIP-890); v6 topic ids (KIP-1319).
+ * TxnOffsetCommit (key 28): commit a group's offsets as part of a transaction (KIP-98). v3 the member, for
+ * fencing (KIP-447); v5 joins the transaction implicitly (KIP-890); v6 topic ids (KIP-1319).
  */
 export const TxnOffsetCommitRequest = message({
   name: 'TxnOffsetCommitRequest',

@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * DescribeAcls (key 29): rules that match a filter (KIP-140), null matches all. v1 kinds of patterns
- * (KIP-290); v3 users as resources (KIP-373).
+ * DescribeAcls (key 29): ACLs that match a filter (KIP-140); null matches all. v1 pattern types (KIP-290); v3
+ * users as resources (KIP-373).
  */
 export const DescribeAclsRequest = message({
   name: 'DescribeAclsRequest',
@@ -33,7 +33,7 @@ export const DescribeAclsRequest = message({
 });
 export type DescribeAclsRequest = ValueOf<typeof DescribeAclsRequest>;
 
-/** The rules, by resource. */
+/** The ACLs, by resource. */
 export const DescribeAclsResponse = message({
   name: 'DescribeAclsResponse',
   apiKey: 29,

@@ -11,10 +11,7 @@ import {
   withDefault,
 } from '../schema';
 
-/**
- * CreateAcls (key 30): add rules (KIP-140). v1 kinds of patterns (KIP-290); v3 users as resources
- * (KIP-373).
- */
+/** CreateAcls (key 30): add ACLs (KIP-140). v1 pattern types (KIP-290); v3 users as resources (KIP-373). */
 export const CreateAclsRequest = message({
   name: 'CreateAclsRequest',
   apiKey: 30,
@@ -36,7 +33,7 @@ export const CreateAclsRequest = message({
 });
 export type CreateAclsRequest = ValueOf<typeof CreateAclsRequest>;
 
-/** One result per rule, in their order. */
+/** One result per ACL, in request order. */
 export const CreateAclsResponse = message({
   name: 'CreateAclsResponse',
   apiKey: 30,

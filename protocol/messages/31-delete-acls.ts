@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * DeleteAcls (key 31): delete the rules that match filters (KIP-140). v1 kinds of patterns (KIP-290); v3
- * users as resources (KIP-373).
+ * DeleteAcls (key 31): delete the ACLs that match filters (KIP-140). v1 pattern types (KIP-290); v3 users as
+ * resources (KIP-373).
  */
 export const DeleteAclsRequest = message({
   name: 'DeleteAclsRequest',
@@ -36,7 +36,7 @@ export const DeleteAclsRequest = message({
 });
 export type DeleteAclsRequest = ValueOf<typeof DeleteAclsRequest>;
 
-/** The rules that are gone, by filter. */
+/** The deleted ACLs, by filter. */
 export const DeleteAclsResponse = message({
   name: 'DeleteAclsResponse',
   apiKey: 31,

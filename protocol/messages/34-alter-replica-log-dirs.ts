@@ -1,9 +1,6 @@
 import { array, int16, int32, message, string, struct, type ValueOf, withDefault } from '../schema';
 
-/**
- * AlterReplicaLogDirs (key 34): move replicas between log directories of the broker that is asked
- * (KIP-113).
- */
+/** AlterReplicaLogDirs (key 34): move replicas between the receiving broker's log directories (KIP-113). */
 export const AlterReplicaLogDirsRequest = message({
   name: 'AlterReplicaLogDirsRequest',
   apiKey: 34,

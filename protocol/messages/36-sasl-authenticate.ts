@@ -12,7 +12,7 @@ export const SaslAuthenticateRequest = message({
 });
 export type SaslAuthenticateRequest = ValueOf<typeof SaslAuthenticateRequest>;
 
-/** The answer of the mechanism. v1 how long the session lasts (KIP-368). */
+/** The mechanism's response. v1 session lifetime (KIP-368). */
 export const SaslAuthenticateResponse = message({
   name: 'SaslAuthenticateResponse',
   apiKey: 36,

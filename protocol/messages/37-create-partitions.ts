@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * CreatePartitions (key 37): grow topics to a number of partitions (KIP-195). v3 tells a client that
- * refusals for quota are understood (KIP-599).
+ * CreatePartitions (key 37): increase the partition count of topics (KIP-195). v3 signals that the client
+ * understands quota errors (KIP-599).
  */
 export const CreatePartitionsRequest = message({
   name: 'CreatePartitionsRequest',
@@ -25,7 +25,7 @@ export const CreatePartitionsRequest = message({
       struct({
         name: string,
         count: int32, // the new total
-        // for the new partitions alone; null: the broker chooses
+        // only for the new partitions; null lets the broker choose
         assignments: nullable(
           array(
             struct({

@@ -37,7 +37,7 @@ export const CreateDelegationTokenRequest = message({
 });
 export type CreateDelegationTokenRequest = ValueOf<typeof CreateDelegationTokenRequest>;
 
-/** The token. v3 who asked for it (KIP-373). */
+/** The token. v3 its requester (KIP-373). */
 export const CreateDelegationTokenResponse = message({
   name: 'CreateDelegationTokenResponse',
   apiKey: 38,

@@ -1,6 +1,6 @@
 import { bytes, clientInt64, int16, int32, int64, message, type ValueOf, withDefault } from '../schema';
 
-/** RenewDelegationToken (key 39): put off the end of a token (KIP-48). */
+/** RenewDelegationToken (key 39): extend a token's expiry time (KIP-48). */
 export const RenewDelegationTokenRequest = message({
   name: 'RenewDelegationTokenRequest',
   apiKey: 39,
@@ -13,7 +13,7 @@ export const RenewDelegationTokenRequest = message({
 });
 export type RenewDelegationTokenRequest = ValueOf<typeof RenewDelegationTokenRequest>;
 
-/** When it ends now. */
+/** The new expiry time. */
 export const RenewDelegationTokenResponse = message({
   name: 'RenewDelegationTokenResponse',
   apiKey: 39,

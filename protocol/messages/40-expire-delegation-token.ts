@@ -1,6 +1,6 @@
 import { bytes, clientInt64, int16, int32, int64, message, type ValueOf, withDefault } from '../schema';
 
-/** ExpireDelegationToken (key 40): end a token earlier, a negative period at once (KIP-48). */
+/** ExpireDelegationToken (key 40): expire a token earlier, or at once if the period is negative (KIP-48). */
 export const ExpireDelegationTokenRequest = message({
   name: 'ExpireDelegationTokenRequest',
   apiKey: 40,
@@ -13,7 +13,7 @@ export const ExpireDelegationTokenRequest = message({
 });
 export type ExpireDelegationTokenRequest = ValueOf<typeof ExpireDelegationTokenRequest>;
 
-/** When it ends now. */
+/** The new expiry time. */
 export const ExpireDelegationTokenResponse = message({
   name: 'ExpireDelegationTokenResponse',
   apiKey: 40,

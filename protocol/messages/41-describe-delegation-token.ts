@@ -32,7 +32,7 @@ export const DescribeDelegationTokenRequest = message({
 });
 export type DescribeDelegationTokenRequest = ValueOf<typeof DescribeDelegationTokenRequest>;
 
-/** The tokens. v3 who asked for them (KIP-373). */
+/** The tokens. v3 their requesters (KIP-373). */
 export const DescribeDelegationTokenResponse = message({
   name: 'DescribeDelegationTokenResponse',
   apiKey: 41,

@@ -11,7 +11,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** DeleteGroups (key 42): delete empty groups with their positions (KIP-229). */
+/** DeleteGroups (key 42): delete empty groups and their committed offsets (KIP-229). */
 export const DeleteGroupsRequest = message({
   name: 'DeleteGroupsRequest',
   apiKey: 42,

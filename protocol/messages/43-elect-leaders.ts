@@ -36,7 +36,7 @@ export const ElectLeadersRequest = message({
 });
 export type ElectLeadersRequest = ValueOf<typeof ElectLeadersRequest>;
 
-/** One result per partition. v1 an error for the whole answer (KIP-460). */
+/** One result per partition. v1 top-level error (KIP-460). */
 export const ElectLeadersResponse = message({
   name: 'ElectLeadersResponse',
   apiKey: 43,

@@ -12,7 +12,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** IncrementalAlterConfigs (key 44): set, delete, extend or shorten single settings (KIP-339). */
+/** IncrementalAlterConfigs (key 44): set, delete, append to or subtract from individual settings (KIP-339). */
 export const IncrementalAlterConfigsRequest = message({
   name: 'IncrementalAlterConfigsRequest',
   apiKey: 44,

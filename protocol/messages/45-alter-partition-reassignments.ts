@@ -13,8 +13,8 @@ import {
 } from '../schema';
 
 /**
- * AlterPartitionReassignments (key 45): move partitions to other replicas, or stop doing so with null
- * (KIP-455). v1 can forbid another number of replicas (KIP-860).
+ * AlterPartitionReassignments (key 45): reassign partitions, or cancel a reassignment with null (KIP-455). v1
+ * can forbid changing the replication factor (KIP-860).
  */
 export const AlterPartitionReassignmentsRequest = message({
   name: 'AlterPartitionReassignmentsRequest',
@@ -39,7 +39,7 @@ export const AlterPartitionReassignmentsRequest = message({
 });
 export type AlterPartitionReassignmentsRequest = ValueOf<typeof AlterPartitionReassignmentsRequest>;
 
-/** An error for the whole answer, or one result per partition. */
+/** A top-level error, or one result per partition. */
 export const AlterPartitionReassignmentsResponse = message({
   name: 'AlterPartitionReassignmentsResponse',
   apiKey: 45,

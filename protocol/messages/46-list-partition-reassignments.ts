@@ -1,6 +1,6 @@
 import { array, int16, int32, message, nullable, string, struct, type ValueOf, withDefault } from '../schema';
 
-/** ListPartitionReassignments (key 46): moves under way (KIP-455); null topics mean all of them. */
+/** ListPartitionReassignments (key 46): reassignments in progress (KIP-455); null topics mean all of them. */
 export const ListPartitionReassignmentsRequest = message({
   name: 'ListPartitionReassignmentsRequest',
   apiKey: 46,
@@ -23,7 +23,7 @@ export const ListPartitionReassignmentsRequest = message({
 });
 export type ListPartitionReassignmentsRequest = ValueOf<typeof ListPartitionReassignmentsRequest>;
 
-/** Replicas that are there, to come and to go. */
+/** The current replicas, and those being added and removed. */
 export const ListPartitionReassignmentsResponse = message({
   name: 'ListPartitionReassignmentsResponse',
   apiKey: 46,

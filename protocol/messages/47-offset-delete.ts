@@ -1,6 +1,6 @@
 import { array, int16, int32, message, string, struct, type ValueOf, withDefault } from '../schema';
 
-/** OffsetDelete (key 47): forget positions of topics that no member of the group reads (KIP-496). */
+/** OffsetDelete (key 47): delete committed offsets of topics that no member of the group subscribes to (KIP-496). */
 export const OffsetDeleteRequest = message({
   name: 'OffsetDeleteRequest',
   apiKey: 47,

@@ -32,7 +32,7 @@ export const DescribeClientQuotasRequest = message({
 });
 export type DescribeClientQuotasRequest = ValueOf<typeof DescribeClientQuotasRequest>;
 
-/** The entities that match with their limits. */
+/** The matching entities and their quotas. */
 export const DescribeClientQuotasResponse = message({
   name: 'DescribeClientQuotasResponse',
   apiKey: 48,

@@ -14,7 +14,7 @@ import {
   zeroUuid,
 } from '../schema';
 
-/** DescribeQuorum (key 55): the group that keeps the metadata log (KIP-595). */
+/** DescribeQuorum (key 55): the Raft quorum of the metadata log (KIP-595). */
 export const DescribeQuorumRequest = message({
   name: 'DescribeQuorumRequest',
   apiKey: 55,

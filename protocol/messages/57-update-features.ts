@@ -15,8 +15,8 @@ import {
 } from '../schema';
 
 /**
- * UpdateFeatures (key 57): raise or lower finalized features (KIP-584). v1 says how a level may be lowered,
- * and can only try (KIP-778).
+ * UpdateFeatures (key 57): upgrade or downgrade finalized features (KIP-584). v1 adds the downgrade type and
+ * validate-only mode (KIP-778).
  */
 export const UpdateFeaturesRequest = message({
   name: 'UpdateFeaturesRequest',

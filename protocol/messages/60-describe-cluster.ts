@@ -30,7 +30,7 @@ export const DescribeClusterRequest = message({
 });
 export type DescribeClusterRequest = ValueOf<typeof DescribeClusterRequest>;
 
-/** The cluster as the asked endpoint sees it. */
+/** The cluster as seen by the receiving endpoint. */
 export const DescribeClusterResponse = message({
   name: 'DescribeClusterResponse',
   apiKey: 60,

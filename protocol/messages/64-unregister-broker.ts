@@ -1,6 +1,6 @@
 import { int16, int32, message, nullable, string, type ValueOf, withDefault } from '../schema';
 
-/** UnregisterBroker (key 64): forget a broker that is gone for good (KIP-500). */
+/** UnregisterBroker (key 64): remove the registration of a decommissioned broker (KIP-500). */
 export const UnregisterBrokerRequest = message({
   name: 'UnregisterBrokerRequest',
   apiKey: 64,
@@ -12,7 +12,7 @@ export const UnregisterBrokerRequest = message({
 });
 export type UnregisterBrokerRequest = ValueOf<typeof UnregisterBrokerRequest>;
 
-/** Whether it is forgotten. */
+/** Whether the broker was unregistered. */
 export const UnregisterBrokerResponse = message({
   name: 'UnregisterBrokerResponse',
   apiKey: 64,

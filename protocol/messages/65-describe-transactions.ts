@@ -1,6 +1,6 @@
 import { array, int16, int32, int64, message, string, struct, type ValueOf, withDefault } from '../schema';
 
-/** DescribeTransactions (key 65): state of transactions, asked of their coordinator (KIP-664). */
+/** DescribeTransactions (key 65): the state of transactions, from their coordinator (KIP-664). */
 export const DescribeTransactionsRequest = message({
   name: 'DescribeTransactionsRequest',
   apiKey: 65,

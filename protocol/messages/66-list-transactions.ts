@@ -14,8 +14,8 @@ import {
 } from '../schema';
 
 /**
- * ListTransactions (key 66): transactions that this broker coordinates (KIP-664). v1 only those that run
- * for long (KIP-994); v2 by a pattern (KIP-1152).
+ * ListTransactions (key 66): transactions that this broker coordinates (KIP-664). v1 filter by duration
+ * (KIP-994); v2 filter by pattern (KIP-1152).
  */
 export const ListTransactionsRequest = message({
   name: 'ListTransactionsRequest',

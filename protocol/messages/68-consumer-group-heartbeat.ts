@@ -13,8 +13,8 @@ import {
 } from '../schema';
 
 /**
- * ConsumerGroupHeartbeat (key 68): a member of the consumer protocol is alive, and what has changed with it
- * (KIP-848); null means as before. v1 subscribes by a regular expression, and members choose their ids
+ * ConsumerGroupHeartbeat (key 68): a consumer group member's heartbeat, with the fields that changed
+ * (KIP-848); null means unchanged. v1 regular expression subscriptions and client-generated member ids
  * (KIP-1082).
  */
 export const ConsumerGroupHeartbeatRequest = message({
@@ -47,7 +47,7 @@ export const ConsumerGroupHeartbeatRequest = message({
 });
 export type ConsumerGroupHeartbeatRequest = ValueOf<typeof ConsumerGroupHeartbeatRequest>;
 
-/** The member's epoch, and its assignment where that has changed. */
+/** The member's epoch, and its assignment if that has changed. */
 export const ConsumerGroupHeartbeatResponse = message({
   name: 'ConsumerGroupHeartbeatResponse',
   apiKey: 68,

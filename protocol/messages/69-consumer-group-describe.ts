@@ -37,9 +37,7 @@ const Assignment = struct({
   ),
 });
 
-/**
- * Members with what they have and what they are to have. v1 which protocol each of them speaks (KIP-1099).
- */
+/** Members with their current and target assignments. v1 the protocol of each member (KIP-1099). */
 export const ConsumerGroupDescribeResponse = message({
   name: 'ConsumerGroupDescribeResponse',
   apiKey: 69,

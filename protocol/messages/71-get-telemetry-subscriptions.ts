@@ -1,8 +1,8 @@
 import { array, bool, int8, int16, int32, message, string, uuid, type ValueOf, withDefault } from '../schema';
 
 /**
- * GetTelemetrySubscriptions (key 71): what the broker wants to know of a client (KIP-714). Kafka lists it
- * only with a receiver for it.
+ * GetTelemetrySubscriptions (key 71): the metrics that a client should push (KIP-714). Kafka advertises it
+ * only if a receiver is configured.
  */
 export const GetTelemetrySubscriptionsRequest = message({
   name: 'GetTelemetrySubscriptionsRequest',

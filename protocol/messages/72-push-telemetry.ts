@@ -1,6 +1,6 @@
 import { bool, bytes, int8, int16, int32, message, uuid, type ValueOf, withDefault } from '../schema';
 
-/** PushTelemetry (key 72): metrics of a client, as OpenTelemetry writes them (KIP-714). */
+/** PushTelemetry (key 72): a client's metrics, in OpenTelemetry format (KIP-714). */
 export const PushTelemetryRequest = message({
   name: 'PushTelemetryRequest',
   apiKey: 72,
@@ -16,7 +16,7 @@ export const PushTelemetryRequest = message({
 });
 export type PushTelemetryRequest = ValueOf<typeof PushTelemetryRequest>;
 
-/** Whether they were taken. */
+/** Whether the metrics were accepted. */
 export const PushTelemetryResponse = message({
   name: 'PushTelemetryResponse',
   apiKey: 72,

@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * ListConfigResources (key 74): names of resources that have settings (KIP-1142); v0 knows client metrics
- * alone (KIP-714).
+ * ListConfigResources (key 74): names of resources that have settings (KIP-1142); v0 lists only client
+ * metrics (KIP-714).
  */
 export const ListConfigResourcesRequest = message({
   name: 'ListConfigResourcesRequest',

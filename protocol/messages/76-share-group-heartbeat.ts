@@ -12,8 +12,8 @@ import {
 } from '../schema';
 
 /**
- * ShareGroupHeartbeat (key 76): a member of a share group is alive, and what has changed with it (KIP-932);
- * null means as before.
+ * ShareGroupHeartbeat (key 76): a share group member's heartbeat, with the fields that changed (KIP-932);
+ * null means unchanged.
  */
 export const ShareGroupHeartbeatRequest = message({
   name: 'ShareGroupHeartbeatRequest',
@@ -30,7 +30,7 @@ export const ShareGroupHeartbeatRequest = message({
 });
 export type ShareGroupHeartbeatRequest = ValueOf<typeof ShareGroupHeartbeatRequest>;
 
-/** The member's epoch, and its assignment where that has changed. */
+/** The member's epoch, and its assignment if that has changed. */
 export const ShareGroupHeartbeatResponse = message({
   name: 'ShareGroupHeartbeatResponse',
   apiKey: 76,

@@ -18,8 +18,8 @@ import {
 } from '../schema';
 
 /**
- * ShareFetch (key 78): acquire records of a share group, and settle earlier ones (KIP-932). v2 the mode of
- * acquiring (KIP-1206) and renewal (KIP-1222).
+ * ShareFetch (key 78): acquire records for a share group, and acknowledge earlier ones (KIP-932). v2 acquire
+ * mode (KIP-1206) and lock renewal (KIP-1222).
  */
 export const ShareFetchRequest = message({
   name: 'ShareFetchRequest',

@@ -15,7 +15,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** ShareAcknowledge (key 79): settle acquired records (KIP-932). v2 renewal (KIP-1222). */
+/** ShareAcknowledge (key 79): acknowledge acquired records (KIP-932). v2 lock renewal (KIP-1222). */
 export const ShareAcknowledgeRequest = message({
   name: 'ShareAcknowledgeRequest',
   apiKey: 79,
@@ -47,7 +47,7 @@ export const ShareAcknowledgeRequest = message({
 });
 export type ShareAcknowledgeRequest = ValueOf<typeof ShareAcknowledgeRequest>;
 
-/** One result per partition. v2 how long records stay acquired (KIP-1222). */
+/** One result per partition. v2 acquisition lock timeout (KIP-1222). */
 export const ShareAcknowledgeResponse = message({
   name: 'ShareAcknowledgeResponse',
   apiKey: 79,

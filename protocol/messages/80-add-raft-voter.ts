@@ -15,7 +15,7 @@ import {
 } from '../schema';
 
 /**
- * AddRaftVoter (key 80): a replica of the metadata log becomes a voter (KIP-853). v1 can answer before the
+ * AddRaftVoter (key 80): make a replica of the metadata log a voter (KIP-853). v1 can respond before the
  * change is committed (KIP-1186).
  */
 export const AddRaftVoterRequest = message({
@@ -40,7 +40,7 @@ export const AddRaftVoterRequest = message({
 });
 export type AddRaftVoterRequest = ValueOf<typeof AddRaftVoterRequest>;
 
-/** Whether it is one. */
+/** Whether the voter was added. */
 export const AddRaftVoterResponse = message({
   name: 'AddRaftVoterResponse',
   apiKey: 80,

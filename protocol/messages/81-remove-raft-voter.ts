@@ -1,6 +1,6 @@
 import { int16, int32, message, nullable, string, uuid, type ValueOf, withDefault } from '../schema';
 
-/** RemoveRaftVoter (key 81): a replica of the metadata log votes no more (KIP-853). */
+/** RemoveRaftVoter (key 81): remove a voter of the metadata log (KIP-853). */
 export const RemoveRaftVoterRequest = message({
   name: 'RemoveRaftVoterRequest',
   apiKey: 81,
@@ -14,7 +14,7 @@ export const RemoveRaftVoterRequest = message({
 });
 export type RemoveRaftVoterRequest = ValueOf<typeof RemoveRaftVoterRequest>;
 
-/** Whether it is gone. */
+/** Whether the voter was removed. */
 export const RemoveRaftVoterResponse = message({
   name: 'RemoveRaftVoterResponse',
   apiKey: 81,

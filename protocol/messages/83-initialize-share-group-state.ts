@@ -13,7 +13,7 @@ import {
 } from '../schema';
 
 /**
- * InitializeShareGroupState (key 83): begin the state of partitions of a share group; sent by brokers
+ * InitializeShareGroupState (key 83): initialize the state of a share group's partitions; sent by brokers
  * (KIP-932).
  */
 export const InitializeShareGroupStateRequest = message({

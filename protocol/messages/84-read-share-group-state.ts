@@ -36,7 +36,7 @@ export const ReadShareGroupStateRequest = message({
 });
 export type ReadShareGroupStateRequest = ValueOf<typeof ReadShareGroupStateRequest>;
 
-/** Start offset and the batches behind it. */
+/** The start offset and the state batches after it. */
 export const ReadShareGroupStateResponse = message({
   name: 'ReadShareGroupStateResponse',
   apiKey: 84,

@@ -11,10 +11,7 @@ import {
   withDefault,
 } from '../schema';
 
-/**
- * DeleteShareGroupState (key 86): forget the state of partitions of a share group; sent by brokers
- * (KIP-932).
- */
+/** DeleteShareGroupState (key 86): delete the state of a share group's partitions; sent by brokers (KIP-932). */
 export const DeleteShareGroupStateRequest = message({
   name: 'DeleteShareGroupStateRequest',
   apiKey: 86,

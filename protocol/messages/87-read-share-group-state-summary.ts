@@ -14,7 +14,8 @@ import {
 } from '../schema';
 
 /**
- * ReadShareGroupStateSummary (key 87): where partitions of a share group begin; sent by brokers (KIP-932).
+ * ReadShareGroupStateSummary (key 87): the start offsets of a share group's partitions; sent by brokers
+ * (KIP-932).
  */
 export const ReadShareGroupStateSummaryRequest = message({
   name: 'ReadShareGroupStateSummaryRequest',

@@ -41,8 +41,8 @@ const TaskIds = struct({
 });
 
 /**
- * StreamsGroupHeartbeat (key 88): a process of a streams application is alive, and what has changed with it
- * (KIP-1071); null means as before.
+ * StreamsGroupHeartbeat (key 88): a streams group member's heartbeat, with the fields that changed
+ * (KIP-1071); null means unchanged.
  */
 export const StreamsGroupHeartbeatRequest = message({
   name: 'StreamsGroupHeartbeatRequest',
@@ -108,7 +108,7 @@ const TopicPartition = struct({
   partitions: array(int32),
 });
 
-/** The member's epoch, and its tasks where they have changed. */
+/** The member's epoch, and its tasks if they have changed. */
 export const StreamsGroupHeartbeatResponse = message({
   name: 'StreamsGroupHeartbeatResponse',
   apiKey: 88,

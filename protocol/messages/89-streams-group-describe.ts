@@ -69,7 +69,7 @@ const TopologyDescriptionNode = struct({
   successors: array(string),
 });
 
-/** Members with the tasks that they have and are to have. */
+/** Members with their current and target tasks. */
 export const StreamsGroupDescribeResponse = message({
   name: 'StreamsGroupDescribeResponse',
   apiKey: 89,

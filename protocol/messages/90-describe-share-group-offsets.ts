@@ -13,10 +13,7 @@ import {
   withDefault,
 } from '../schema';
 
-/**
- * DescribeShareGroupOffsets (key 90): how far share groups have come (KIP-932); null topics mean all of
- * them.
- */
+/** DescribeShareGroupOffsets (key 90): the progress of share groups (KIP-932); null topics mean all of them. */
 export const DescribeShareGroupOffsetsRequest = message({
   name: 'DescribeShareGroupOffsetsRequest',
   apiKey: 90,

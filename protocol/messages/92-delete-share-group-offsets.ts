@@ -11,7 +11,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** DeleteShareGroupOffsets (key 92): a share group forgets topics (KIP-932). */
+/** DeleteShareGroupOffsets (key 92): delete a share group's offsets for some topics (KIP-932). */
 export const DeleteShareGroupOffsetsRequest = message({
   name: 'DeleteShareGroupOffsetsRequest',
   apiKey: 92,

@@ -20,10 +20,7 @@ const TopologyDescriptionNode = struct({
   successors: array(string),
 });
 
-/**
- * StreamsGroupTopologyDescriptionUpdate (key 93): what the topology of a streams application looks like
- * (KIP-1331).
- */
+/** StreamsGroupTopologyDescriptionUpdate (key 93): the topology description of a streams application (KIP-1331). */
 export const StreamsGroupTopologyDescriptionUpdateRequest = message({
   name: 'StreamsGroupTopologyDescriptionUpdateRequest',
   apiKey: 93,
@@ -53,7 +50,7 @@ export type StreamsGroupTopologyDescriptionUpdateRequest = ValueOf<
   typeof StreamsGroupTopologyDescriptionUpdateRequest
 >;
 
-/** Whether it is stored. */
+/** Whether the description was stored. */
 export const StreamsGroupTopologyDescriptionUpdateResponse = message({
   name: 'StreamsGroupTopologyDescriptionUpdateResponse',
   apiKey: 93,

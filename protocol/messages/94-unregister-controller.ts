@@ -1,6 +1,6 @@
 import { int16, int32, message, nullable, string, type ValueOf, withDefault } from '../schema';
 
-/** UnregisterController (key 94): forget a controller that is gone for good. */
+/** UnregisterController (key 94): remove the registration of a decommissioned controller. */
 export const UnregisterControllerRequest = message({
   name: 'UnregisterControllerRequest',
   apiKey: 94,
@@ -12,7 +12,7 @@ export const UnregisterControllerRequest = message({
 });
 export type UnregisterControllerRequest = ValueOf<typeof UnregisterControllerRequest>;
 
-/** Whether it is forgotten. */
+/** Whether the controller was unregistered. */
 export const UnregisterControllerResponse = message({
   name: 'UnregisterControllerResponse',
   apiKey: 94,

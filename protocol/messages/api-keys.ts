@@ -129,8 +129,8 @@ export interface Api {
   readonly request: Message;
   readonly response: Message;
   /**
-   * Versions that are served, inclusive. A schema may have one more: Kafka does not advertise a version before
-   * it is stable.
+   * Supported versions, inclusive. A schema may have one more: Kafka does not advertise a version before it
+   * is stable.
    */
   readonly served: readonly [number, number];
   /** Versions in ApiVersions. Differs from `served` for Produce only: old librdkafka looks for version 0. */
@@ -274,7 +274,7 @@ const byKey: readonly (Api | undefined)[] = Array.from(
   (_, key) => apis.find((one) => one.key === key),
 );
 
-/** undefined for a key without a schema. A broker serves an API only if it has a handler for it. */
+/** undefined for a key without a schema. A broker supports an API only if it has a handler for it. */
 export function apiByKey(key: number): Api | undefined {
   return byKey[key];
 }

@@ -1,15 +1,15 @@
 /**
- * What clients push as PushTelemetry (KIP-714): `MetricsData` of OpenTelemetry's protocol 1, as protobuf. Kafka
+ * The payload of PushTelemetry (KIP-714): `MetricsData` of OpenTelemetry protocol 1, as protobuf. Kafka
  * clients send gauges and sums of single numbers; other kinds of data are skipped.
  */
 
 export interface ClientMetric {
   readonly name: string;
   readonly kind: 'gauge' | 'sum';
-  /** The value is what was added since the last push. */
+  /** The value is the increase since the last push. */
   readonly isDelta: boolean;
   readonly value: number;
-  /** Of the client and of the data point. */
+  /** Attributes of both the client and the data point. */
   readonly attributes: ReadonlyMap<string, string>;
 }
 
@@ -174,7 +174,7 @@ function addAttributes(attributes: Map<string, string>, message: Fields, number:
   }
 }
 
-/** Of a value of any type; '' for lists and maps. */
+/** The text of a value of any type; '' for lists and maps. */
 function textOf(value: Fields): string {
   while (value.next()) {
     if (value.is(1)) return value.text();

@@ -101,7 +101,7 @@ export const ConsumerGroupMemberMetadataValue = message({
     subscribedTopicRegex: nullable(string),
     rebalanceTimeoutMs: withDefault(int32, -1),
     serverAssignor: nullable(string),
-    // null unless the member speaks the classic protocol
+    // null unless the member uses the classic protocol
     classicMemberMetadata: tagged(
       0,
       withDefault(
@@ -162,7 +162,7 @@ export const ConsumerGroupTargetAssignmentMemberKey = message({
 });
 export type ConsumerGroupTargetAssignmentMemberKey = ValueOf<typeof ConsumerGroupTargetAssignmentMemberKey>;
 
-/** The partitions that the member will have in the end. */
+/** The partitions that the member should eventually own. */
 export const ConsumerGroupTargetAssignmentMemberValue = message({
   name: 'ConsumerGroupTargetAssignmentMemberValue',
   apiKey: 7,

@@ -52,7 +52,7 @@ export const RegisterBrokerRecord = message({
 });
 export type RegisterBrokerRecord = ValueOf<typeof RegisterBrokerRecord>;
 
-/** A broker left for good. */
+/** A broker was unregistered permanently. */
 export const UnregisterBrokerRecord = message({
   name: 'UnregisterBrokerRecord',
   apiKey: 1,
@@ -65,7 +65,7 @@ export const UnregisterBrokerRecord = message({
 });
 export type UnregisterBrokerRecord = ValueOf<typeof UnregisterBrokerRecord>;
 
-/** A topic exists. */
+/** A topic was created. */
 export const TopicRecord = message({
   name: 'TopicRecord',
   apiKey: 2,
@@ -78,7 +78,7 @@ export const TopicRecord = message({
 });
 export type TopicRecord = ValueOf<typeof TopicRecord>;
 
-/** A partition exists, with its replicas. v1 directories (KIP-858); v2 eligible leaders (KIP-966). */
+/** A partition was created, with its replicas. v1 directories (KIP-858); v2 eligible leaders (KIP-966). */
 export const PartitionRecord = message({
   name: 'PartitionRecord',
   apiKey: 3,
@@ -123,7 +123,7 @@ export const ConfigRecord = message({
 });
 export type ConfigRecord = ValueOf<typeof ConfigRecord>;
 
-/** What changed in a partition; fields left out did not. */
+/** The changed fields of a partition; omitted fields are unchanged. */
 export const PartitionChangeRecord = message({
   name: 'PartitionChangeRecord',
   apiKey: 5,
@@ -145,7 +145,7 @@ export const PartitionChangeRecord = message({
 });
 export type PartitionChangeRecord = ValueOf<typeof PartitionChangeRecord>;
 
-/** A topic is gone, with all its partitions. */
+/** A topic was deleted, with all its partitions. */
 export const RemoveTopicRecord = message({
   name: 'RemoveTopicRecord',
   apiKey: 9,
@@ -158,7 +158,7 @@ export const RemoveTopicRecord = message({
 });
 export type RemoveTopicRecord = ValueOf<typeof RemoveTopicRecord>;
 
-/** A delegation token was made, or ends at another time (KIP-900). */
+/** A delegation token was created, or its expiry time changed (KIP-900). */
 export const DelegationTokenRecord = message({
   name: 'DelegationTokenRecord',
   apiKey: 10,
@@ -176,7 +176,7 @@ export const DelegationTokenRecord = message({
 });
 export type DelegationTokenRecord = ValueOf<typeof DelegationTokenRecord>;
 
-/** What a broker keeps of a user's password (KIP-900). */
+/** The SCRAM credential that a broker stores for a user's password (KIP-900). */
 export const UserScramCredentialRecord = message({
   name: 'UserScramCredentialRecord',
   apiKey: 11,
@@ -236,7 +236,7 @@ export const ProducerIdsRecord = message({
 });
 export type ProducerIdsRecord = ValueOf<typeof ProducerIdsRecord>;
 
-/** What changed in a registration: 0 leaves a field as it was. */
+/** The changed fields of a registration; 0 leaves a field unchanged. */
 export const BrokerRegistrationChangeRecord = message({
   name: 'BrokerRegistrationChangeRecord',
   apiKey: 17,
@@ -253,7 +253,7 @@ export const BrokerRegistrationChangeRecord = message({
 });
 export type BrokerRegistrationChangeRecord = ValueOf<typeof BrokerRegistrationChangeRecord>;
 
-/** A rule of the authorizer was added (KIP-801). */
+/** An ACL was added (KIP-801). */
 export const AccessControlEntryRecord = message({
   name: 'AccessControlEntryRecord',
   apiKey: 18,
@@ -272,7 +272,7 @@ export const AccessControlEntryRecord = message({
 });
 export type AccessControlEntryRecord = ValueOf<typeof AccessControlEntryRecord>;
 
-/** The rule with this id was removed. */
+/** The ACL with this id was removed. */
 export const RemoveAccessControlEntryRecord = message({
   name: 'RemoveAccessControlEntryRecord',
   apiKey: 19,
@@ -284,7 +284,7 @@ export const RemoveAccessControlEntryRecord = message({
 });
 export type RemoveAccessControlEntryRecord = ValueOf<typeof RemoveAccessControlEntryRecord>;
 
-/** A user has no credential for this mechanism any more. */
+/** A user's credential for this mechanism was removed. */
 export const RemoveUserScramCredentialRecord = message({
   name: 'RemoveUserScramCredentialRecord',
   apiKey: 22,
@@ -297,7 +297,7 @@ export const RemoveUserScramCredentialRecord = message({
 });
 export type RemoveUserScramCredentialRecord = ValueOf<typeof RemoveUserScramCredentialRecord>;
 
-/** A delegation token has ended. */
+/** A delegation token was removed. */
 export const RemoveDelegationTokenRecord = message({
   name: 'RemoveDelegationTokenRecord',
   apiKey: 26,
@@ -309,7 +309,7 @@ export const RemoveDelegationTokenRecord = message({
 });
 export type RemoveDelegationTokenRecord = ValueOf<typeof RemoveDelegationTokenRecord>;
 
-/** Without content it only advances the log. */
+/** Has no content; it only advances the log. */
 export const NoOpRecord = message({
   name: 'NoOpRecord',
   apiKey: 20,

@@ -101,7 +101,7 @@ export const ShareGroupTargetAssignmentMemberKey = message({
 });
 export type ShareGroupTargetAssignmentMemberKey = ValueOf<typeof ShareGroupTargetAssignmentMemberKey>;
 
-/** The partitions that the member will have in the end. */
+/** The partitions that the member should eventually own. */
 export const ShareGroupTargetAssignmentMemberValue = message({
   name: 'ShareGroupTargetAssignmentMemberValue',
   apiKey: 13,

@@ -143,7 +143,7 @@ const TargetTaskIds = struct({
   partitions: array(int32),
 });
 
-/** The tasks that the member will have in the end. */
+/** The tasks that the member should eventually own. */
 export const StreamsGroupTargetAssignmentMemberValue = message({
   name: 'StreamsGroupTargetAssignmentMemberValue',
   apiKey: 21,

@@ -1,13 +1,13 @@
 /** Up to this size a result may be joined from several pieces. */
 const JOINED_SIZE_BYTES_MAX = 256 << 10;
-/** node:zlib takes a piece that is full for a sign that more follows, and allocates another one. */
+/** node:zlib assumes that more output follows a full chunk, and allocates another one. */
 const SPARE_SIZE_BYTES = 64;
 
 /**
- * Size of the pieces in which node:zlib returns a result. It copies them when there are several, so a large
- * result must fit into one: it would be in memory twice.
+ * Chunk size for node:zlib's output. It concatenates multiple chunks by copying, so a large result must fit
+ * in one chunk or it would be in memory twice.
  *
- * @param expectedSizeBytes  What the compressed bytes say about the size of the result. It may be wrong.
+ * @param expectedSizeBytes  The decompressed size that the input declares. It may be wrong.
  */
 export function chunkSizeFor(compressed: Buffer, expectedSizeBytes: number, sizeBytesMax: number): number {
   if (expectedSizeBytes > JOINED_SIZE_BYTES_MAX) {

@@ -83,6 +83,6 @@ export function decompress(code: number, bytes: Buffer, sizeBytesMax: number): B
     case CompressionCode.zstd:
       return decompressZstd(bytes, sizeBytesMax);
     default:
-      throw new CompressionError('UNKNOWN_CODEC', `no codec has the number ${code}`);
+      throw new CompressionError('UNKNOWN_CODEC', `unknown compression codec ${code}`);
   }
 }

@@ -11,12 +11,12 @@ const REPEATED = 1;
 const COMPRESSED = 2;
 const RESERVED = 3;
 const CHECKSUM_SIZE_BYTES = 4;
-/** Most that a block may decompress to. */
+/** Maximum decompressed size of a block. */
 const BLOCK_SIZE_BYTES_MAX = 128 << 10;
 
 export interface Frame {
   readonly end: number;
-  /** Most that the frame can decompress to. */
+  /** Maximum decompressed size of the frame. */
   readonly contentSizeBytesMax: number;
 }
 

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 
 /**
- * The main file of the package would load the library asynchronously, so this loads what lies behind it. It is not
- * loaded by `require`, which would share its memory and functions with other users of the package in this process:
- * clients in a test with an embedded broker, for example.
+ * The package's main file loads the library asynchronously, so this loads the underlying files directly. It
+ * avoids `require`, which would share the library's memory and functions with other users of the package in
+ * this process, such as clients in a test with an embedded broker.
  */
 export function zstdLibrary(): { readonly module: unknown; readonly code: Buffer } {
   const directory = require.resolve('@bokuweb/zstd-wasm').replace(/[^/\\]*$/, '');

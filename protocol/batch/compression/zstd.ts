@@ -48,7 +48,7 @@ const loaded: { codec: Codec | null; library: ReturnType<typeof zstdLibrary> | n
 };
 
 /**
- * Reads the library, where Node has none, without compiling it. An update of the packages may remove its files while
+ * Reads the library without compiling it, if Node has no zstd. A package update may remove its files while
  * this process runs.
  */
 export function keepZstdLibrary(): void {
@@ -56,7 +56,7 @@ export function keepZstdLibrary(): void {
   try {
     loaded.library ??= zstdLibrary();
   } catch {
-    // The first record that needs it tells why.
+    // The error is reported when a record first needs the library.
   }
 }
 

@@ -331,14 +331,14 @@ describe('damaged records are refused', () => {
     ['fewer records than announced', 1, []],
     ['record is cut off', 1, [18, 0, 0, 0, 2, 107, 2, 118, 0]],
     ['the length of a record does not end', 1, [0x80, 0x80, 0x80, 0x80, 0x80, 0x80]],
-    ['bytes behind the last record', 1, [16, 0, 0, 0, 2, 107, 2, 118, 0, 0]],
+    ['unexpected bytes after the last record', 1, [16, 0, 0, 0, 2, 107, 2, 118, 0, 0]],
     ['impossible number of headers', 1, [16, 0, 0, 0, 2, 107, 2, 118, 20]],
     ['impossible number of headers', 1, [16, 0, 0, 0, 2, 107, 2, 118, 1]],
     // With a negative length of the key, the reader would take it for the length of the value too.
     ['header without a key', 1, [18, 0, 0, 0, 2, 107, 2, 118, 2, 1]],
     ['broken record', 1, [16, 0, 0, 0, 2, 107, 60, 118, 0]],
     ['broken header', 1, [20, 0, 0, 0, 2, 107, 2, 118, 2, 60, 1]],
-    ['length of a record and what it holds differ', 1, [14, 0, 0, 0, 2, 107, 2, 118, 0]],
+    ['the length of a record does not match its contents', 1, [14, 0, 0, 0, 2, 107, 2, 118, 0]],
   ] as const)('%s', (words, recordCount, bytes) => expect(walk(recordCount, ...bytes)).toBe(words));
 });
 
