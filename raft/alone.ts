@@ -1,4 +1,4 @@
-/** One of two voters goes on without the other (docs/decisions/0020-two-replicas.md). */
+/** Lets one of two voters continue without the other (docs/decisions/0020-two-replicas.md). */
 import assert from 'node:assert/strict';
 import { NOTHING } from './lists';
 import { allReplicas, includesReplica, isJoint, sameReplica } from './membership';
@@ -7,7 +7,10 @@ import { appendEntry, becomeFollower, isBelowFloor, type Raft } from './raft';
 import { campaign } from './step-candidate';
 import { type Entry, RaftEntryKind, type ReplicaId } from './types';
 
-/** Every quorum includes this replica: it has all that is committed, and no other commits or is elected without it. */
+/**
+ * Whether every quorum includes this replica. If so, it has all committed entries, and no other replica can
+ * commit or be elected without it.
+ */
 export function isIndispensable<E extends Entry>(raft: Raft<E>): boolean {
   const { membership, self } = raft;
   if (raft.conflict !== null) return false;
@@ -17,7 +20,10 @@ export function isIndispensable<E extends Entry>(raft: Raft<E>): boolean {
   return needsSelf(membership.voters) && (!isJoint(membership) || needsSelf(membership.outgoing));
 }
 
-/** Makes learners of all other replicas, in a term that no other can lead because it would need this vote. */
+/**
+ * Demotes all other replicas to learners, in a term that none of them can lead because they would need this
+ * replica's vote.
+ */
 export function goOnAlone<E extends Entry>(raft: Raft<E>, term: number): void {
   assert(term > raft.term && isIndispensable(raft));
   const { host, log, self } = raft;

@@ -12,7 +12,7 @@ export function fence<E extends Entry>(raft: Raft<E>, conflict: string): void {
   becomeFollower(raft, raft.term, null);
 }
 
-/** Why this follower must not take the append, or null. */
+/** Why this follower must reject the append, or null. */
 export function conflictOf<E extends Entry>(raft: Raft<E>, message: Append<E>): string | null {
   const { from, term } = message;
   if (!isWellFormed(message)) return `node ${from.nodeId} sends malformed entries in term ${term}`;

@@ -27,7 +27,7 @@ export function contactLost<E extends Entry>(raft: Raft<E>, nodeId: number): voi
   if (!hearsQuorum(raft)) becomeFollower(raft, raft.term, null);
 }
 
-/** The leader probes its follower on that node again: messages under way in either direction may be lost. */
+/** The leader probes its follower on that node again: messages in flight in either direction may have been lost. */
 export function contactMade<E extends Entry>(raft: Raft<E>, nodeId: number): void {
   if (raft.role !== 'leader') return;
   for (const progress of raft.progress) {
@@ -40,7 +40,7 @@ export function contactMade<E extends Entry>(raft: Raft<E>, nodeId: number): voi
   }
 }
 
-/** Answers the pre-vote that was held back while this follower still trusted its leader. */
+/** Responds to the pre-vote that was deferred while this follower still trusted its leader. */
 function answerDeferred<E extends Entry>(raft: Raft<E>): void {
   const { deferredPreVote } = raft;
   raft.deferredPreVote = null;

@@ -21,7 +21,7 @@ export class RaftLog<E extends Entry> {
   /** Leaders keep entries in memory after the host has taken them, to send them to followers. */
   keepsTail = false;
 
-  /** Start index and term of each run of entries of one term, ascending. Replaced, never changed in place. */
+  /** Start index and term of each run of entries with the same term, ascending. Replaced, never changed in place. */
   #runStarts: readonly number[] = NOTHING;
   #runTerms: readonly number[] = NOTHING;
   /** Term of the entry before `firstIndex`; undefined when not known. */
@@ -46,7 +46,7 @@ export class RaftLog<E extends Entry> {
     assert(this.durableIndex <= this.lastIndex);
     // Elections compare last terms, so the term must be known even when retention removed every entry.
     assert(this.lastIndex >= this.firstIndex || this.#baseTerm !== undefined, 'last term unknown');
-    assert(commitIndex <= this.lastIndex, 'what was committed is missing from the recovered log');
+    assert(commitIndex <= this.lastIndex, 'committed entries are missing from the recovered log');
     this.commitIndex = Math.max(commitIndex, this.firstIndex - 1);
   }
 

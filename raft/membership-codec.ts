@@ -114,7 +114,9 @@ function openReader(bytes: Uint8Array): Reader {
   const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength), at: 0 };
   const version = readUint(reader, 1);
   if (version !== VERSION) {
-    throw new MembershipFormatError(`membership version ${version}; this release knows ${VERSION}`);
+    throw new MembershipFormatError(
+      `membership version ${version}; this release supports version ${VERSION}`,
+    );
   }
   return reader;
 }

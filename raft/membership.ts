@@ -79,7 +79,7 @@ export function leaveJoint(current: Membership): Membership {
   return { voters: current.voters, outgoing: NONE, learners, learnersNext: NONE };
 }
 
-/** Newest membership at or below `index`, or undefined. `history` is ascending. */
+/** Newest membership at or below `index`, or undefined. `history` is in ascending order. */
 export function membershipAt(history: readonly MembershipAt[], index: number): MembershipAt | undefined {
   for (let i = history.length - 1; i >= 0; i--) if (history[i]!.index <= index) return history[i];
   return undefined;

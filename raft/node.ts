@@ -60,7 +60,7 @@ import {
   type StableLog,
 } from './types';
 
-/** Others campaign within two election timeouts, and need two more if their first votes split. */
+/** The other voters campaign within two election timeouts, and need two more after a split vote. */
 const HEAD_START_TIMEOUTS = 5;
 
 export interface NodeOptions<E extends Entry> {
@@ -76,7 +76,7 @@ export interface NodeOptions<E extends Entry> {
    * replica that joins a group: it learns everything from the leader.
    */
   readonly bootstrap: Membership | null;
-  /** Known to be committed (what a saved state has applied); 0 when nothing is known. */
+  /** Highest index known to be committed (applied in the saved state); 0 if none is known. */
   readonly commitIndex: number;
   /** See `setFloor`. */
   readonly floor?: LogPosition | null;
@@ -153,8 +153,8 @@ export class Node<E extends Entry> {
   }
 
   /**
-   * This replica may have forgotten its votes in terms up to `term`: it casts none in them, and ends a campaign
-   * or a leadership of its own.
+   * Called when this replica may have lost its votes in terms up to `term`. It casts no vote in those terms,
+   * and ends its own campaign or leadership.
    */
   abstain(term: number): void {
     const raft = this.#raft;
@@ -182,7 +182,7 @@ export class Node<E extends Entry> {
     // The message is for the replica that was here before this directory was wiped.
     if (!sameReplica(message.to, raft.self) || raft.conflict !== null) return;
     if (message.kind === 'pre-vote' && raft.role === 'leader') {
-      // The follower lost contact with this leader; a heartbeat makes an election needless.
+      // The follower lost contact with this leader; a heartbeat avoids an election.
       const progress = progressOf(raft, message.from);
       if (progress !== undefined) sendHeartbeat(raft, progress);
       return;
@@ -195,7 +195,7 @@ export class Node<E extends Entry> {
     }
   }
 
-  /** Why `propose` would refuse now, or null. Ask before entries get offsets and timestamps. */
+  /** Why `propose` would be rejected now, or null. Check this before entries get offsets and timestamps. */
   proposalRefusal(sizeBytes: number): ProposalRefusal | null {
     const raft = this.#raft;
     if (raft.role !== 'leader') return 'not-leader';
@@ -222,8 +222,8 @@ export class Node<E extends Entry> {
   }
 
   /**
-   * Asks for a read barrier. False when this replica does not lead; otherwise a ReadState with `context`
-   * follows, at once when this leader is the only voter and its term is committed.
+   * Requests a read barrier. False if this replica is not the leader; otherwise a ReadState with `context`
+   * follows, immediately if this leader is the only voter and its term is committed.
    */
   readIndex(context: number): boolean {
     return requestRead(this.#raft, context);
@@ -247,8 +247,8 @@ export class Node<E extends Entry> {
   }
 
   /**
-   * Hands leadership to a voter. Proposals are refused until it leads or an election timeout has passed. This
-   * replica leads until `ready` has reported everything it accepted as committed: see `isTransferDue`.
+   * Transfers leadership to a voter. Proposals are rejected until it leads or an election timeout has passed.
+   * This replica leads until `ready` has reported all its accepted entries as committed: see `isTransferDue`.
    */
   transferLeadership(target: ReplicaId): boolean {
     const raft = this.#raft;
@@ -261,33 +261,34 @@ export class Node<E extends Entry> {
     return true;
   }
 
-  /** A transfer is under way: this replica leads, or stepped down and knows no new leader yet. */
+  /** A transfer is in progress: this replica leads, or has stepped down and knows no new leader yet. */
   get isHandingOver(): boolean {
     return this.#raft.transferTarget !== null;
   }
 
-  /** The next `ready` hands leadership over. */
+  /** The next `ready` transfers leadership. */
   get isTransferDue(): boolean {
     return isTransferDue(this.#raft);
   }
 
   /**
-   * Names an entry that is committed. No log that lacks it gets this replica's vote, its own included. A replica
-   * that was removed, deleted and added again needs that: old memberships name it, and it has forgotten the
-   * entries that ended them.
+   * Sets an entry that is known to be committed. This replica votes for no log that lacks it, including its
+   * own. A replica that was removed, deleted and added again needs this: old memberships name it, and it has
+   * lost the entries that superseded them.
    */
   setFloor(floor: LogPosition | null): void {
     this.#raft.floor = floor;
   }
 
-  /** No quorum can be reached, and this replica has everything that it would need to go on alone. */
+  /** No quorum is reachable, and this replica has everything it would need to continue alone. */
   get isStranded(): boolean {
     return this.#raft.leader === null && isIndispensable(this.#raft) && !isQuorumConnected(this.#raft);
   }
 
   /**
-   * A witness outside the group lets this replica, and no other, become the only voter, unless it has passed
-   * `term`. It has passed it afterwards in any case, so that the witness can take its permit back.
+   * A witness outside the group permits this replica, and no other, to become the only voter, unless its term
+   * is already past `term`. Afterwards its term is past `term` in either case, so that the witness can revoke
+   * the permit.
    */
   usePermit(term: number): void {
     const raft = this.#raft;
@@ -303,9 +304,9 @@ export class Node<E extends Entry> {
   }
 
   /**
-   * This leader cannot read entries that a follower needs, so no transfer to it ends. It steps down if the
-   * other voters can elect without it, and gives them a head start. They do not if one that is absent may have
-   * committed those entries.
+   * Called when this leader cannot read entries that a follower needs, so that a transfer to that follower
+   * would never finish. It steps down if the other voters can elect a leader without it, and gives them a
+   * head start. They elect none if an absent voter may have committed those entries.
    */
   resign(): void {
     const raft = this.#raft;
@@ -314,7 +315,7 @@ export class Node<E extends Entry> {
     raft.electionTimeoutTicks = HEAD_START_TIMEOUTS * raft.config.electionTicks;
   }
 
-  /** The process of this node is unreachable: it counts for no quorum, its followers lose their leader. */
+  /** The node's process is unreachable: it counts toward no quorum, and its followers lose their leader. */
   contactLost(nodeId: number): void {
     contactLost(this.#raft, nodeId);
   }
@@ -401,7 +402,7 @@ export class Node<E extends Entry> {
     countOwnVote(raft);
   }
 
-  /** Answers an EntryRead: entries from its `fromIndex` on, or none when the read failed. */
+  /** Completes an EntryRead with the entries from its `fromIndex` on, or none if the read failed. */
   entriesRead(to: ReplicaId, entries: readonly E[]): void {
     const raft = this.#raft;
     const progress = progressOf(raft, to);
@@ -417,7 +418,7 @@ export class Node<E extends Entry> {
     sentTo(progress, first.index + entries.length - 1);
   }
 
-  /** Answers an EntryRead whose entries were removed meanwhile: the follower needs a snapshot. */
+  /** Completes an EntryRead whose entries were removed meanwhile: the follower needs a snapshot. */
   entriesGone(to: ReplicaId): void {
     const progress = progressOf(this.#raft, to);
     if (progress === undefined || !progress.readPending) return;
@@ -426,7 +427,7 @@ export class Node<E extends Entry> {
     this.#raft.snapshotsWanted = added(this.#raft.snapshotsWanted, progress.id);
   }
 
-  /** Answers `snapshotsWanted`: the follower has everything up to `index`, or null after a failure. */
+  /** Reports the result for `snapshotsWanted`: the follower has everything up to `index`, or null after a failure. */
   snapshotSent(to: ReplicaId, index: number | null): void {
     const progress = progressOf(this.#raft, to);
     if (progress === undefined || progress.state !== 'snapshot') return;
@@ -540,7 +541,7 @@ function hasWork<E extends Entry>(raft: Raft<E>): boolean {
   );
 }
 
-/** The sender has an older term. Only requests are answered, so that the sender learns the current one. */
+/** The sender has an older term. Only requests get a response, so that the sender learns the current term. */
 function answerOldTerm<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
   const answer = { from: raft.self, to: message.from, term: raft.term };
   switch (message.kind) {

@@ -64,7 +64,7 @@ export function becomeProbe(progress: Progress, nextIndex: number): void {
   progress.inflight = NOTHING;
 }
 
-/** Appends under way may be lost. The probe also shows whether the replica still has `matchIndex`. */
+/** Appends in flight may have been lost. The probe also shows whether the replica still has `matchIndex`. */
 export function contactRenewed(progress: Progress): void {
   progress.isConnected = true;
   progress.isActive = true;
@@ -126,7 +126,8 @@ export function rejected(progress: Progress, rejectedIndex: number, nextIndex: n
   }
   if (progress.nextIndex - 1 !== rejectedIndex) return false;
   if (rejectedIndex <= progress.matchIndex) {
-    // Its disk was rolled back. If the response is only late, assuming less than it has costs a probe.
+    // The replica's disk was rolled back. If the response is merely late, underestimating its log costs one
+    // probe.
     progress.lostIndex = Math.max(progress.lostIndex, progress.matchIndex);
     progress.matchIndex = 0;
   }

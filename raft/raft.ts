@@ -1,4 +1,4 @@
-/** The state of one replica, what all roles share, and how terms change. */
+/** The state of one replica, the logic that all roles share, and term changes. */
 import assert from 'node:assert/strict';
 import { added, NOTHING } from './lists';
 import type { RaftLog } from './log';
@@ -70,9 +70,9 @@ export interface Raft<E extends Entry> {
 
   /** Candidates: votes by replica. With a mere count, a duplicated response would count twice. */
   votes: readonly { readonly id: ReplicaId; readonly granted: boolean }[];
-  /** Candidates: voters are not asked yet, since the old leader's vote comes unasked and is enough. */
+  /** Candidates: vote requests are not sent yet, because the old leader's unsolicited vote is enough. */
   hasVotesToAsk: boolean;
-  /** Followers: the last pre-vote that was not answered because we had a leader. */
+  /** Followers: the last pre-vote that was deferred because we had a leader. */
   deferredPreVote: PreVote | null;
 
   /** Leaders: every replica, this one included. Empty otherwise. */
@@ -84,8 +84,8 @@ export interface Raft<E extends Entry> {
   unmarkedSizeBytes: number;
   uncommittedMarks: readonly { readonly index: number; readonly sizeBytes: number }[];
   /**
-   * Leadership is being handed to this replica; proposals are refused, since new entries would make it lose
-   * the election. Kept after this leader steps down, until another leader is known.
+   * The target of a leadership transfer. Proposals are rejected, since new entries would make it lose the
+   * election. Kept after this leader steps down, until another leader is known.
    */
   transferTarget: ReplicaId | null;
   /** There may be something to send to followers. */
@@ -132,7 +132,7 @@ export function send<E extends Entry>(raft: Raft<E>, message: Message<E>): void 
   else hold(raft, { message, voteRank: voteRank(message.term, false), index: 0 });
 }
 
-/** Sends, once durable, a promise of the current hard state and, with `index`, of the log up to there. */
+/** Sends a message once the current hard state and, with `index`, the log up to that index are durable. */
 export function sendAfterAppend<E extends Entry>(raft: Raft<E>, message: Message<E>, index: number): void {
   const rank = voteRank(raft.term, raft.votedFor !== null);
   if (raft.durableVoteRank >= rank && raft.log.durableIndex >= index) sendUnbound(raft, message);

@@ -1,7 +1,7 @@
 /**
- * Linearizable reads without a log write (thesis 6.4): note the commit index, confirm by a heartbeat round
- * that this replica still leads, answer. A new leader does not know the commit index until its no-op is
- * committed, so its reads wait for that.
+ * Linearizable reads without a log write (thesis 6.4): record the commit index, confirm with a heartbeat
+ * round that this replica still leads, then respond. A new leader does not know the commit index until its
+ * no-op is committed, so its reads wait for that.
  */
 import { added, NOTHING } from './lists';
 import { sameReplica } from './membership';

@@ -1,4 +1,4 @@
-/** What a leader sends, and when it commits. */
+/** The leader's replication messages and commit rule. */
 import assert from 'node:assert/strict';
 import { added, NOTHING } from './lists';
 import { isJoint, isVoter, leaveJoint, sameReplica } from './membership';
@@ -52,7 +52,10 @@ function needsSnapshot<E extends Entry>(raft: Raft<E>, progress: Progress): bool
   return true;
 }
 
-/** Checks, window or not, if the follower has all that was sent. A rejection shows what was lost. */
+/**
+ * Checks, regardless of the window, whether the follower has all entries sent so far. A rejection shows which
+ * were lost.
+ */
 export function askAgain<E extends Entry>(raft: Raft<E>, progress: Progress): void {
   if (!progress.readPending && !needsSnapshot(raft, progress)) sendAppend(raft, progress, []);
 }
@@ -83,7 +86,7 @@ export function broadcastHeartbeat<E extends Entry>(raft: Raft<E>): void {
   }
 }
 
-/** Announces the leader. The response also shows that the follower can take what it still lacks. */
+/** Announces the leader. The response also shows that the follower is ready for the entries it still lacks. */
 export function sendHeartbeat<E extends Entry>(raft: Raft<E>, progress: Progress): void {
   send(raft, {
     kind: 'heartbeat',
@@ -117,7 +120,10 @@ export function noteOwnDurable<E extends Entry>(raft: Raft<E>): void {
   own.matchIndex = raft.log.durableIndex;
 }
 
-/** Commits what a quorum holds, if of this term: copies alone do not save older terms (the paper, 5.4.2). */
+/**
+ * Commits the entries that a quorum holds, if they are of this term: counting replicas is not safe for older
+ * terms (the paper, 5.4.2).
+ */
 export function maybeCommit<E extends Entry>(raft: Raft<E>): boolean {
   const { log } = raft;
   const index = raft.isSoleVoter ? log.durableIndex : quorumOf(raft, matchIndexOf);
@@ -140,7 +146,7 @@ function forgetCommitted<E extends Entry>(raft: Raft<E>): void {
   if (committed > 0) raft.uncommittedMarks = committed === marks.length ? NOTHING : marks.slice(committed);
 }
 
-/** Completes a committed joint configuration. A leader that is no voter any more then steps down. */
+/** Completes a committed joint configuration. A leader that is no longer a voter then steps down. */
 function afterMembershipCommit<E extends Entry>(raft: Raft<E>): void {
   const newest = raft.memberships[raft.memberships.length - 1];
   if (newest === undefined || newest.index > raft.log.commitIndex) return;

@@ -18,7 +18,7 @@ import {
 import { becomeLeader, beginTerm } from './step-leader';
 import type { Entry, PreVote, PreVoteResponse, ReplicaId, Vote, VoteResponse } from './types';
 
-/** Starts a campaign. `leader` is the one that asked for it, which makes a pre-vote needless; or null. */
+/** Starts a campaign. `leader` is the leader that requested it, which makes a pre-vote unnecessary, or null. */
 export function campaign<E extends Entry>(raft: Raft<E>, leader: ReplicaId | null): void {
   assert(raft.role !== 'leader');
   resetElectionTimer(raft);
@@ -32,8 +32,9 @@ export function campaign<E extends Entry>(raft: Raft<E>, leader: ReplicaId | nul
 }
 
 /**
- * A voter may, and also a replica that the newest membership removes while that is not known to be committed:
- * it may have the only log that can win (thesis 4.2.2). It then steps down when the change is committed.
+ * A voter may campaign. So may a replica that the newest membership removes, while that is not known to be
+ * committed: it may have the only log that can win (thesis 4.2.2). It then steps down when the change is
+ * committed.
  */
 export function mayCampaign<E extends Entry>(raft: Raft<E>): boolean {
   if (raft.conflict !== null) return false;
@@ -68,7 +69,8 @@ function becomeCandidate<E extends Entry>(raft: Raft<E>, leader: ReplicaId | nul
     beginTerm(raft);
     return;
   }
-  // A leader that hands over sends its vote too. If that is lost, the second tick asks the others.
+  // A leader that transfers leadership also sends its vote. If that is lost, the second tick requests the
+  // other votes.
   raft.hasVotesToAsk = leader !== null && isEnough(raft, [raft.self, leader]);
   if (!raft.hasVotesToAsk) askForVotes(raft, leader !== null);
 }
@@ -136,7 +138,7 @@ function otherVoters<E extends Entry>(raft: Raft<E>): ReplicaId[] {
   return all.filter((id) => !sameReplica(id, raft.self));
 }
 
-/** The candidate's log is behind ours: it cannot win, we may. Random ticks keep several such voters apart. */
+/** The candidate's log is behind ours, so it cannot win but we may. Random delays keep several such voters apart. */
 function hastenElection<E extends Entry>(raft: Raft<E>): void {
   if (raft.role !== 'follower' || raft.leader !== null) return;
   const soonTicks = raft.electionElapsedTicks + 1 + raft.host.random(3);
@@ -152,7 +154,7 @@ export function hearsLeader<E extends Entry>(raft: Raft<E>): boolean {
 }
 
 /**
- * A replica that asks for votes in a later term no longer leads. The host reports no lost contact, since its
+ * A replica that requests votes in a later term no longer leads. The host reports no lost contact, since its
  * process is alive.
  */
 export function disownLeader<E extends Entry>(raft: Raft<E>, candidate: ReplicaId): void {
@@ -160,8 +162,8 @@ export function disownLeader<E extends Entry>(raft: Raft<E>, candidate: ReplicaI
 }
 
 /**
- * Answers any candidate, member or not: a learner may have been promoted without knowing it yet. A pre-vote
- * gets the answer that the vote would get, and changes nothing here.
+ * Responds to any candidate, member or not: a learner may have been promoted without knowing it yet. A
+ * pre-vote gets the response that the vote would get, and changes no state.
  */
 export function answerVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vote): void {
   const { from } = message;
@@ -174,7 +176,7 @@ export function answerVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vo
   const granted = isFree && isComplete;
   const answer = { from: raft.self, to: from, granted };
   if (isPreVote) {
-    // A grant carries the requested term; a refusal carries ours, from which the candidate may learn.
+    // A grant carries the requested term; a rejection carries ours, so that the candidate can catch up.
     const term = granted ? message.term : raft.term;
     const response = { kind: 'pre-vote-response', ...answer, term } as const;
     if (granted) sendUnbound(raft, response);

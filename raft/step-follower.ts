@@ -52,7 +52,7 @@ function onAppend<E extends Entry>(raft: Raft<E>, message: Append<E>): void {
   const { log } = raft;
   const { previousIndex, entries } = message;
   const sentIndex = previousIndex + entries.length;
-  // The leader's log contains all that is committed here. Only entries after that can differ.
+  // The leader's log contains every entry that is committed here. Only later entries can differ.
   const known = log.commitIndex - previousIndex;
   if (known > 0 && sentIndex < log.commitIndex) {
     accept(raft, message, log.commitIndex);

@@ -162,8 +162,8 @@ export function isTransferDue<E extends Entry>(raft: Raft<E>): boolean {
 }
 
 /**
- * Tells the target to campaign and sends it this leader's vote unasked: the logs are equal, so the vote would
- * be granted. With three voters that decides the election.
+ * Tells the target to campaign and sends it this leader's vote unsolicited: the logs are equal, so the vote
+ * would be granted. With three voters that decides the election.
  */
 export function finishTransfer<E extends Entry>(raft: Raft<E>, target: ReplicaId): void {
   sendTimeoutNow(raft, target);
@@ -175,7 +175,7 @@ export function finishTransfer<E extends Entry>(raft: Raft<E>, target: ReplicaId
   sendAfterAppend(raft, { kind: 'vote-response', from: self, to: target, term, granted: true }, 0);
 }
 
-/** This leader's disk may hold up the commit for good: the target can win without this leader's vote. */
+/** This leader's disk may block the commit forever; the target can win without this leader's vote. */
 function maybeUrgeTarget<E extends Entry>(raft: Raft<E>): void {
   const { log, transferTarget } = raft;
   if (transferTarget === null || log.commitIndex === log.lastIndex) return;

@@ -23,7 +23,7 @@ export interface Entry {
   readonly bytes: Uint8Array;
 }
 
-/** What a replica must store before it sends any promise (the paper, figure 2). */
+/** The state that a replica must persist before it sends any promise (the paper, figure 2). */
 export interface HardState {
   readonly term: number;
   /** Node that got our vote in `term`, -1 for none. */
@@ -51,7 +51,7 @@ export interface MembershipAt {
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** What the constructor of `Node` reads of the recovered log. The log objects of `storage/` fit. */
+/** The part of the recovered log that the `Node` constructor reads. The logs of `storage/` implement it. */
 export interface StableLog {
   /** First index present; `lastIndex === firstIndex - 1` when empty. */
   readonly firstIndex: number;
@@ -98,7 +98,7 @@ export interface Vote extends Envelope {
   readonly kind: 'vote';
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader asked for this election, so voters must not refuse for its sake (thesis 3.10). */
+  /** The leader requested this election, so voters must not reject it to protect that leader (thesis 3.10). */
   readonly transfer: boolean;
 }
 export interface VoteResponse extends Envelope {
@@ -155,7 +155,7 @@ export type Message<E extends Entry> =
   | TermNotice
   | TimeoutNow;
 
-/** Answer to `readIndex`: serve the read once `index` is applied; -1 when leadership was lost. */
+/** Result of `readIndex`: serve the read once `index` is applied; -1 if leadership was lost. */
 export interface ReadState {
   readonly context: number;
   readonly index: number;
@@ -167,7 +167,7 @@ export interface Leadership {
   readonly leader: ReplicaId | null;
 }
 
-/** A follower needs entries that are no longer in memory: the host answers with `entriesRead`. */
+/** A follower needs entries that are no longer in memory: the host responds with `entriesRead`. */
 export interface EntryRead {
   readonly to: ReplicaId;
   readonly fromIndex: number;
@@ -194,11 +194,11 @@ export interface Ready<E extends Entry> {
   /** Present when role, term or leader changed since the last Ready. */
   readonly leadership: Leadership | null;
   readonly entryReads: readonly EntryRead[];
-  /** Followers that need entries below the start of the log: the host answers with `snapshotSent`. */
+  /** Followers that need entries below the start of the log: the host responds with `snapshotSent`. */
   readonly snapshotsWanted: readonly ReplicaId[];
 }
 
-/** What a node needs from its host. */
+/** The services that a node needs from its host. */
 export interface NodeHost<E extends Entry> {
   /** Builds an entry that Raft appends. Called in log order, so that the host can assign offsets. */
   internalEntry(index: number, term: number, kind: RaftEntryKind, bytes: Uint8Array): E;
@@ -218,7 +218,7 @@ export type MembershipRefusal =
   | 'term-not-committed'
   | 'invalid';
 
-/** The place of an entry in the log of a group. */
+/** The position of an entry in a group's log. */
 export interface LogPosition {
   readonly term: number;
   readonly index: number;

@@ -47,7 +47,7 @@ test('a newer version, a cut or a longer payload is refused', () => {
   const newer = bytes.slice();
   newer[0] = 2;
   expect(() => decodeMembership(newer)).toThrow(MembershipFormatError);
-  expect(() => decodeMembership(newer)).toThrow('membership version 2; this release knows 1');
+  expect(() => decodeMembership(newer)).toThrow('membership version 2; this release supports version 1');
   for (let size = 0; size < bytes.length; size++) {
     expect(() => decodeMembership(bytes.subarray(0, size))).toThrow(MembershipFormatError);
   }
