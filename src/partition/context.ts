@@ -1,4 +1,4 @@
-/** What the replicas of a broker share, as far as their logs and Raft members use it. */
+/** The broker-wide context that replicas' logs and Raft members use. */
 import assert from 'node:assert/strict';
 import type { LogPosition, Node, RaftConfig, ReplicaId, SharedMemberships } from '../../raft';
 import type { LogEntry, LogKey } from '../../storage';
@@ -9,7 +9,7 @@ import type { DeadlineWheel } from './deadlines';
 /** The Raft state machine of one replica. Its entries carry their Kafka offsets. */
 export type RaftNode = Node<LogEntry>;
 
-/** A Raft member, as far as the timer of all members knows it. */
+/** A Raft member, as seen by the shared tick timer. */
 export interface TickedMember {
   readonly node: RaftNode;
   /** Returns false when the member needs no more ticks for now. */
@@ -17,8 +17,8 @@ export interface TickedMember {
 }
 
 /**
- * Calls `read` when the next piece of a log may be sent to a replica on `nodeId` that is behind. `read` calls `over`
- * with what it has read.
+ * Calls `read` when the next chunk of a log may be sent to a lagging replica on `nodeId`. `read` reports what
+ * it has read by calling `over`.
  */
 export type Pace = (
   key: LogKey,
@@ -28,11 +28,11 @@ export type Pace = (
 
 export const fullPace: Pace = (_key, _nodeId, read) => read(() => {});
 
-/** Where the metadata has the replicas of a partition. */
+/** A partition's replica assignment in the metadata. */
 export interface Assignment {
   /** All nodes that may have a replica, preferred leader first. */
   readonly replicas: readonly number[];
-  /** The number of replicas without those that a move adds for a while. */
+  /** The number of replicas, excluding those that a reassignment adds temporarily. */
   readonly replicationFactor: number;
   /** See `Node.setFloor`. */
   readonly floor: LogPosition | null;
@@ -46,7 +46,7 @@ export interface ReplicaContext {
   readonly peers: ReplicaPeers;
   /** See `EntryReads`. */
   readonly entryReads: { take: Pace };
-  /** Gives ticks to `member` until its `tick` returns false. */
+  /** Ticks `member` until its `tick` returns false. */
   wake(member: TickedMember): void;
   readonly raftConfig: RaftConfig;
   readonly memberships: SharedMemberships;
@@ -60,8 +60,8 @@ export interface ReplicaPeers {
   /** See `Peers.tell`. */
   tell(nodeId: number, topic: string, body: Buffer): void;
   /**
-   * Both brokers receive messages of each other. With `incarnation`: and the node still has that data
-   * directory.
+   * Whether both brokers receive each other's messages and, if `incarnation` is given, the node still has
+   * that data directory.
    */
   isConnected(nodeId: number, incarnation?: string): boolean;
   /** See `Peers.doubt`. */
@@ -93,14 +93,14 @@ export function replicaPeersOf(peers: Peers): ReplicaPeers {
   };
 }
 
-/** The ticks are those of `liveness.ts`. */
+/** Times are in ticks of `liveness.ts`. */
 export const defaultRaftConfig: RaftConfig = {
   electionTicks: 10,
   heartbeatTicks: 2,
   appendSizeBytesMax: 1 << 20,
   inflightMessagesMax: 16,
-  // Above `queued.request.bytes`: the server stops reading from a client of one partition before its appends
-  // are refused.
+  // Larger than `queued.request.bytes`, so that the server stops reading from a single-partition client
+  // before its appends are rejected.
   uncommittedSizeBytesMax: 256 << 20,
   tailSizeBytesMax: 1 << 20,
 };

@@ -5,7 +5,7 @@ const SLOT_COUNT = 2048;
 const SLOT_MASK = SLOT_COUNT - 1;
 
 const NOT_WAITING = -1;
-/** Taken out of its slot and about to be called: another deadline of the same moment may still remove it. */
+/** Removed from its slot and about to fire. Another deadline of the same tick may still cancel it. */
 const PASSING = -2;
 
 /** An object with a timeout. Only the wheel that it is in changes its fields. */

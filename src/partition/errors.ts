@@ -1,4 +1,4 @@
-/** Maps errors of storage and refusals of Raft to Kafka's error codes. */
+/** Maps storage errors and Raft rejections to Kafka error codes. */
 import { ErrorCode } from '../../protocol';
 import type { ProposalRefusal } from '../../raft';
 import {
@@ -32,7 +32,7 @@ export function isDamage(error: Error): boolean {
   return error instanceof CorruptEntryError || (error instanceof DiskError && error.code === 'EIO');
 }
 
-/** Whether the disk takes no appends (for now or for good), rather than a bug. */
+/** Whether the error means that the disk rejects appends (temporarily or permanently), rather than a bug. */
 export function isStorageRefusal(error: unknown): error is DiskFullError | StorageFailedError | DiskError {
   return error instanceof DiskFullError || error instanceof StorageFailedError || error instanceof DiskError;
 }

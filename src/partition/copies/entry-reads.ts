@@ -30,7 +30,7 @@ export class EntryReads {
     this.#whenRoom = whenRoom;
   }
 
-  /** Calls `read` when there is room. Its place is free again when it calls `over`. */
+  /** Calls `read` when a slot is free. Calling `over` releases the slot. */
   take(nodeId: number, read: Read): void {
     const lane = this.#lanes.get(nodeId) ?? { running: 0, waiting: [] };
     this.#lanes.set(nodeId, lane);
@@ -52,7 +52,7 @@ export class EntryReads {
   }
 }
 
-/** A read waits for its pace first, so that a throttled one takes no place from the others. */
+/** A read waits for its throttle first, so that a throttled read does not occupy a slot. */
 export function paced(pace: Pace, reads: EntryReads): Pace {
   return (key, nodeId, read) =>
     pace(key, nodeId, (charge) =>

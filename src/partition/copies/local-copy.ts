@@ -6,10 +6,10 @@ import { ProducerState } from '../producers/producer-state';
 const PIECE_SIZE_BYTES = 1 << 20;
 
 /**
- * Neither log may be open as a replica. `to` is replaced at once and durably before `done(null)`; after an
+ * Neither log may be open as a replica. `to` is replaced atomically and durably before `done(null)`; after an
  * error or a crash it is unchanged.
  *
- * @param last  An entry without records to put behind those of `from`.
+ * @param last  An entry without records to append after those of `from`.
  */
 export function copyLog(
   { from, to }: { readonly from: StoredLog; readonly to: StoredLog },

@@ -16,14 +16,14 @@ import type { RaftMembership } from '../raft/membership';
 import { encodeRebuildStep, type RebuildStep } from './rebuild-codec';
 import { RebuildAnswer, rebuildTopic } from './rebuild-target';
 
-/** Limit on copies at the same time. Each has one piece of this size in flight. */
+/** Limit on concurrent copies. Each has one chunk of this size in flight. */
 const COPIES_MAX = 4;
 const PIECE_SIZE_BYTES = 1 << 20;
 const ANSWER_TIMEOUT_MS = 30_000;
-/** A copy that failed is tried again after this time at the earliest. */
+/** Minimum backoff before a failed copy is retried. */
 const PAUSE_MS = 500;
 
-/** The replica of the leader. */
+/** The leader's replica. */
 export interface CopiedReplica {
   /** `topic-index`, for messages. */
   readonly name: string;
@@ -46,7 +46,7 @@ interface Copy {
   isWhole: boolean;
 }
 
-/** What one copy consists of, decided when it begins. */
+/** The contents of one copy, decided when it starts. */
 interface Plan {
   readonly beginning: LogBeginning;
   readonly edge: LogEdge;
@@ -69,9 +69,9 @@ export class RebuildSource {
   }
 
   /**
-   * Copies the log to the follower `to` when it is its turn.
+   * Queues a copy of the log to the follower `to`.
    *
-   * @param isWhole  The log of the follower is damaged.
+   * @param isWhole  The follower's log is corrupt.
    */
   want(replica: CopiedReplica, to: ReplicaId, isWhole = false): void {
     const isKnown = (copy: Copy): boolean => copy.replica === replica && copy.to.nodeId === to.nodeId;
@@ -139,7 +139,7 @@ export class RebuildSource {
         }
         const within = entries.filter((entry) => entry.index <= edge.index);
         const last = within[within.length - 1];
-        // The disk of the leader refuses some of the entries, perhaps for good.
+        // The leader's disk has rejected some of the entries, perhaps permanently.
         if (last === undefined && edge.index > log.lastIndex) return this.#end(copy, null);
         if (last === undefined) return finish();
         ask({ ...head, step: 'add' }, undefined, within, () => add(last.index + 1));

@@ -9,15 +9,15 @@ import { decodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebui
 
 export const rebuildTopic = 'partition.rebuild';
 
-/** The first byte of an answer. */
+/** The first byte of a response. */
 export const RebuildAnswer = { done: 1, refused: 2 } as const;
 
 export interface RebuiltReplica {
   readonly log: StoredLog;
   readonly membership: RaftMembership;
-  /** The term of the leader that sends the copy. It must be durable not later than the new log. */
+  /** Records the term of the leader that sends the copy. It must be durable no later than the new log. */
   meetTerm(term: number): void;
-  /** Replaces log and state. `done(false)`: not now, and nothing was changed. */
+  /** Replaces log and state. `done(false)` means that this is not possible now and nothing was changed. */
   becomeRebuilt(rebuild: LogRebuild, edge: LogEdge, done: (isDone: boolean) => void): void;
 }
 
@@ -77,8 +77,8 @@ export class RebuildTarget {
 }
 
 /**
- * A damaged log needs a whole copy, from a leader whose term is not older than its own. Any other log needs a
- * part only.
+ * A corrupt log needs a full copy, from a leader whose term is not older than its own. Any other log needs
+ * only a partial copy.
  */
 function isWanted({ log, membership }: RebuiltReplica, { isWhole, term }: RebuildStep): boolean {
   const { awaitsRepair, member } = membership;

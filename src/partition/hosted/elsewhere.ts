@@ -23,10 +23,7 @@ export interface PartitionPlace {
   readonly inSyncReplicas: readonly number[];
 }
 
-/**
- * A partition of which this broker has no replica. It knows the leader, and refuses every request with its
- * node id.
- */
+/** A partition that has no replica on this broker. It rejects every request and reports the leader's node id. */
 export class PartitionElsewhere implements Partition {
   readonly topicId: string;
   readonly topicName: string;

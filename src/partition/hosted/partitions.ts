@@ -37,20 +37,23 @@ export interface RegistryOptions {
   readonly uncommittedSizeBytesMax?: number;
   /** Absent: the number of producers has no limit. */
   readonly producerMemory?: ProducerMemory;
-  /** The other brokers; left out: there are none. Their messages go to `PartitionRegistry.peerListener`. */
+  /** The other brokers, if there are any. Their messages go to `PartitionRegistry.peerListener`. */
   readonly peers?: Peers;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax?: number;
-  /** Limit on replicas in one turn of the event loop. Default: one for each kind of work. */
+  /** Limit on replicas per event loop turn. By default each kind of work has its own limit. */
   readonly replicasPerTurn?: number | undefined;
   /**
-   * Leader, epoch, in-sync replicas or `isReady` of a partition changed, as far as this broker knows. Called
-   * at the end of a turn. A ready leader has the state that counts for all brokers.
+   * Called at the end of a turn when this broker sees a change in a partition's leader, epoch, in-sync
+   * replicas or `isReady`. A ready leader's state is authoritative for all brokers.
    */
   readonly onLeadershipChanged?: (partition: PartitionReplica) => void;
-  /** See `MemberOwner`; left out: every target counts at once. A late `done` must mark the partition. */
+  /**
+   * See `MemberOwner`. If omitted, every target is confirmed at once. An asynchronous `done` must mark the
+   * partition.
+   */
   readonly confirmTarget?: PartitionContext['confirmTarget'];
-  /** Left out: replicas catch up as fast as they can. */
+  /** If omitted, replicas catch up without throttling. */
   readonly pace?: Pace;
 }
 
@@ -62,14 +65,14 @@ export interface ReplicaSpec {
   readonly replicas: readonly number[];
   readonly config: TopicConfig;
   /**
-   * The first voters of the Raft group, with their incarnations at that time, even if others replaced them
-   * since; left out: this broker alone. Any other replica gets all state from the leader. Ignored if the log
-   * exists.
+   * The initial voters of the Raft group, with their incarnations at that time, even if they have been
+   * replaced since. Defaults to this broker alone. Any other replica gets all state from the leader. Ignored
+   * if the log exists.
    */
   readonly voters?: readonly ReplicaId[];
-  /** The first leader of a new group has a higher epoch; left out: 0. */
+  /** The first leader of a new group gets a higher epoch than this. Defaults to 0. */
   readonly epochFloor?: number;
-  /** Left out: the replicas have never moved. */
+  /** Omitted if the replicas were never reassigned. */
   readonly assignment?: Assignment | undefined;
   /** See `LogConfig`. */
   readonly fullDiskUse?: FullDiskUse;
@@ -158,7 +161,7 @@ export class PartitionRegistry implements Partitions {
     return source;
   }
 
-  /** Takes the messages of other brokers, and their connections. */
+  /** Receives other brokers' messages and connection events. */
   get peerListener(): PeerListener {
     return this.#liveness;
   }
@@ -178,9 +181,9 @@ export class PartitionRegistry implements Partitions {
   }
 
   /**
-   * Opens the log of the replica, or creates it if the store has none. `done(null)` when the replica follows
-   * a leader or is ready: appends and exact answers about the log succeed from then on. After an error the
-   * replica exists, and refuses everything. It is no error if the replica exists already.
+   * Opens the replica's log, or creates it if the store has none. Calls `done(null)` when the replica follows
+   * a leader or is ready: from then on, appends succeed and log queries are exact. After an error the replica
+   * exists but rejects all requests. An existing replica is not an error.
    */
   create(spec: ReplicaSpec, done: (error: Error | null) => void): void {
     const { topicId, index } = spec;
@@ -236,9 +239,9 @@ export class PartitionRegistry implements Partitions {
   }
 
   /**
-   * The replicas that the partition should have, preferred leader first. A node with a new incarnation is a
-   * new replica. Every replica is told, and the leader changes the Raft group step by step:
-   * `onLeadershipChanged` is called when the `members` changed. A replica that is no longer a member may be
+   * Sets the replicas that the partition should have, preferred leader first. A node with a new incarnation
+   * is a new replica. This is called on every replica, and the leader changes the Raft group step by step:
+   * `onLeadershipChanged` is called when `members` has changed. A replica that is no longer a member may be
    * removed. `learners` get the log but do not vote.
    */
   setTarget(
@@ -255,8 +258,8 @@ export class PartitionRegistry implements Partitions {
   }
 
   /**
-   * Closes the replicas of the topic and deletes their logs, durably with the next journal write. If there
-   * are very many, some are deleted in later turns. An unknown topic is no error.
+   * Closes the topic's replicas and deletes their logs, durably with the next journal write. If there are
+   * very many, some are deleted in later turns. An unknown topic is not an error.
    */
   delete(topicId: string): void {
     for (const replica of this.#topics.get(topicId) ?? [])
@@ -313,7 +316,7 @@ export class PartitionRegistry implements Partitions {
     return parkFetch(this.#context.wheel, this.#parks ? request : { ...request, waitMs: 0 }, wake);
   }
 
-  /** No fetch is parked from now on, and parked ones are woken, so that a stop need not wait for them. */
+  /** Stops parking fetches and wakes the parked ones, so that shutdown need not wait for them. */
   stopParking(): void {
     this.#parks = false;
     for (const replica of this.#leaving.splice(0)) this.#remove(replica);
@@ -321,7 +324,7 @@ export class PartitionRegistry implements Partitions {
     this.#context.driver.schedule();
   }
 
-  /** Stops everything. Waiting clients get no answer. The owner of the store closes it afterwards. */
+  /** Stops everything. Waiting clients get no response. The store's owner closes the store afterwards. */
   close(): void {
     // The next start deletes the logs of these deleted topics.
     this.#leaving = [];

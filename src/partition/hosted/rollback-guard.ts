@@ -1,7 +1,7 @@
 /**
- * Keeps the replicas of a rolled-back directory from acting on what they have forgotten
- * (docs/decisions/0022-rollbacks.md). Such a replica neither votes, leads nor goes on alone until it knows how far
- * the other copies reach. That position becomes its floor, and ordinary replication does the rest.
+ * Keeps the replicas of a rolled-back directory from acting on incomplete state
+ * (docs/decisions/0022-rollbacks.md). Such a replica does not vote, lead or continue alone until it knows how
+ * far the other copies reach. That position becomes its floor, and normal replication does the rest.
  */
 import type { LogPosition } from '../../../raft';
 import type { LogKey, LogStore } from '../../../storage';
@@ -21,7 +21,7 @@ const NAMES_MAX = 10;
 /** The state of a copy on another node. */
 interface CopyState {
   readonly term: number;
-  /** Of a ready leader the last committed entry, of any other copy the last entry. */
+  /** The last committed entry on a ready leader; the last entry on any other copy. */
   readonly position: LogPosition;
   readonly isLeader: boolean;
 }
@@ -118,13 +118,13 @@ export class RollbackGuard {
     onCaughtUp();
   }
 
-  /** A node that has responded is asked again only about replicas that still wait: it may lead them by now. */
+  /** A node that has responded is queried again only for replicas that are still waiting: it may lead them by now. */
   #ask(nodeId: number): void {
     if (this.#asked.has(nodeId) || this.#suspended.size === 0) return;
     const all = [...this.#suspended];
     const unanswered = all.filter(([, responses]) => !responses.has(nodeId));
     const some = (unanswered.length > 0 ? unanswered : all).slice(0, KEYS_PER_REQUEST);
-    // Asked last next time, so that all get their turn.
+    // Move them to the end of the queue, so that every replica gets its turn.
     for (const [replica, responses] of some)
       if (this.#suspended.delete(replica)) this.#suspended.set(replica, responses);
     const body = Buffer.from(JSON.stringify(some.map(([{ log }]) => log.key)));
@@ -140,7 +140,7 @@ export class RollbackGuard {
     });
   }
 
-  /** A current leader has everything that is committed. Without one, any of the other copies may be the only one. */
+  /** A current leader has all committed entries. Without a leader, any other copy may be the only complete one. */
   #maybeResume(replica: PartitionReplica, responses: ReadonlyMap<number, CopyState>): void {
     const { member } = replica.membership;
     if (member === null) return;

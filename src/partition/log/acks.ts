@@ -12,14 +12,14 @@ import {
   type PendingEntry,
 } from './pending';
 
-/** What acknowledgements ask of their log. */
+/** The part of the log that acknowledgements use. */
 export interface AckOwner {
   readonly startOffset: number;
   /** The last index on stable storage. With write caching, an entry counts as stored before it is durable. */
   readonly durableIndex: number;
   /**
-   * Whether a completed sync covers the entry (index, term), as this promise requires. It looks at the store
-   * itself, and is asserted before every acknowledgement, whatever path led there.
+   * Whether a completed fsync covers the entry (index, term), as this guarantee requires. It checks the store
+   * itself, and is asserted before every acknowledgement, on every code path.
    */
   isCovered(index: number, term: number, promise: Awaiting): boolean;
   /** Counts bytes of entries that are not applied yet, over all partitions of the broker. */
@@ -27,9 +27,8 @@ export interface AckOwner {
 }
 
 /**
- * The newest entries of one replica, and the appends that wait for them. An append is answered when its own
- * entry (same index and same term) has reached what its `acks` asked for, when that became impossible, or
- * after its timeout.
+ * The newest entries of one replica, and the appends that wait for them. An append completes when its own
+ * entry (same index and term) meets the requested `acks`, when that has become impossible, or on timeout.
  */
 export class Acks {
   readonly #owner: AckOwner;
@@ -39,13 +38,13 @@ export class Acks {
   /** The storage no longer reads the memory of these entries: their leases are released. */
   #releasedIndex: number;
   #appliedIndex: number;
-  /** Entries up to here have been answered as durable on min.insync.replicas. */
+  /** Entries up to here have been acknowledged as durable on min.insync.replicas. */
   #ackedIndex: number;
   /** The last index passed to `committed`. `#ackedIndex` may be ahead of it. */
   #committedIndex = 0;
   /** Memory of truncated entries. A write of it may be in progress until the next report about this log. */
   #orphans: readonly Lease[] = NOTHING;
-  /** The log is lost for good: its entries no longer count as uncommitted. */
+  /** The log is permanently lost: its entries no longer count as uncommitted. */
   #isAbandoned = false;
 
   constructor(owner: AckOwner, wheel: DeadlineWheel, storedIndex: number) {
@@ -72,7 +71,7 @@ export class Acks {
     entry.lease = lease;
   }
 
-  /** Tells `listener` when `entry` has reached `awaiting`, or after `timeoutMs` (-1: no timeout). */
+  /** Notifies `listener` when `entry` has reached `awaiting`, or after `timeoutMs` (-1: no timeout). */
   expect(entry: PendingEntry, awaiting: Awaiting, timeoutMs: number, listener: OutcomeListener): void {
     entry.awaiting = awaiting;
     entry.listener = listener;
@@ -82,9 +81,9 @@ export class Acks {
   }
 
   /**
-   * A producer sent a batch again: it gets the answer of the first one, when the promise holds for that
-   * entry. If the entry is no longer in memory, it was in the log before this replica led. Then the first
-   * entry of the leader's term covers it, and so does the newest entry.
+   * Handles a duplicate batch: it gets the original's result once the guarantee holds for that entry. If the
+   * entry is no longer in memory, it was in the log before this replica led. Then the first entry of the
+   * leader's term covers it, and so does the newest entry.
    */
   expectDuplicate(
     awaiting: Awaiting,
@@ -95,7 +94,7 @@ export class Acks {
     const own = this.#entries.byOffset(first.offset);
     const entry = own ?? this.#entries.get(this.#entries.lastIndex);
     if (awaiting === Awaiting.nothing || entry === undefined || (own === undefined && first.isCommitted)) {
-      // An entry leaves the memory only after all promises hold.
+      // An entry leaves memory only after all guarantees hold.
       assert(awaiting === Awaiting.nothing || first.isCommitted);
       listener.done(this.#success(first.offset, first.timestamp));
       return;
@@ -169,7 +168,7 @@ export class Acks {
       this.#answerDuplicates(entry, Awaiting.majority, ErrorCode.NONE);
   }
 
-  /** Entries up to `index` are committed and have enough copies; or `errorCode` says that they have not. */
+  /** Entries up to `index` are committed and have enough copies, unless `errorCode` says otherwise. */
   acknowledge(index: number, errorCode: ErrorCode): void {
     for (let at = this.#ackedIndex + 1; at <= index; at++) {
       const entry = this.#entries.get(at);
@@ -185,14 +184,17 @@ export class Acks {
     this.#forget();
   }
 
-  /** This replica can no longer keep the promises. The entries themselves may still be committed. */
+  /**
+   * Fails all waiting appends, because this replica can no longer guarantee them. The entries themselves may
+   * still be committed.
+   */
   failAll(errorCode: ErrorCode): void {
     for (let at = this.#entries.firstIndex; at <= this.#entries.lastIndex; at++) {
       this.#fail(this.#entries.get(at)!, errorCode);
     }
   }
 
-  /** The log was cut from `index` on. */
+  /** The log was truncated from `index` on. */
   truncate(index: number, errorCode: ErrorCode): void {
     for (const entry of this.#entries.truncate(index)) {
       if (entry.index > this.#appliedIndex) this.#weigh(-entry.bytes.length);
@@ -215,8 +217,8 @@ export class Acks {
   }
 
   /**
-   * The disk has lost this log for good: its entries are never committed, and must not count against other
-   * partitions.
+   * The disk has lost this log permanently: its entries will never be committed, and must not count against
+   * other partitions.
    */
   abandon(): void {
     if (this.#isAbandoned) return;

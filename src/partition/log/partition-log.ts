@@ -1,9 +1,10 @@
 /**
- * The log of one replica. Two positions matter: its end, where entries count as soon as they are proposed or
- * received, and its committed part, which is applied and which readers may see. The stored log follows a
- * moment later and may refuse an entry.
+ * The log of one replica. Two positions matter: its end, which includes entries as soon as they are proposed
+ * or received, and the end of its committed part, which is applied and visible to readers. The stored log
+ * follows a moment later and may reject an entry.
  *
- * `appliedIndex <= lastIndex`, `highWatermark <= endOffset`; what is applied is committed and is never cut.
+ * `appliedIndex <= lastIndex` and `highWatermark <= endOffset`. Applied entries are committed and never
+ * truncated.
  */
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../protocol';
@@ -44,7 +45,7 @@ export interface LogDriver {
   addUncommitted(sizeBytes: number): void;
 }
 
-/** What a log asks of its partition. */
+/** The part of the partition that its log uses. */
 export interface PartitionLogOwner {
   /** Whether a quorum has the entry at `index` on its disks, as far as this leader knows. */
   isKept(index: number): boolean;
@@ -63,7 +64,7 @@ export class PartitionLog implements AckOwner {
   #isDeleted = false;
   #isRefused = false;
   #isLost = false;
-  /** Entries that are in Raft's log and that the disk has refused so far. */
+  /** Entries in Raft's log that the disk has rejected so far. */
   #held: readonly LogEntry[] = NOTHING;
   #highWatermark: number;
   #appliedIndex = 0;
@@ -73,8 +74,8 @@ export class PartitionLog implements AckOwner {
   #recoveredStarts: RecoveredState['starts'] = NOTHING;
   #savedIndex = 0;
   /**
-   * The start that was asked for last. The log may not reach that far yet: an entry that the disk refuses is
-   * applied too.
+   * The last requested start offset. The log may not reach it yet: an entry that the disk rejects is still
+   * applied.
    */
   #wantedStartOffset = 0;
   /** The last report of the storage that `tellStored` has not passed on yet; 0: none. */
@@ -118,7 +119,7 @@ export class PartitionLog implements AckOwner {
     return this.#appliedIndex;
   }
 
-  /** Damage was found: only what lies before it can be read. */
+  /** Corruption was found: only the data before it can be read. */
   get isQuarantined(): boolean {
     return this.stored.quarantine !== null;
   }
@@ -128,19 +129,19 @@ export class PartitionLog implements AckOwner {
     return this.#isDeleted;
   }
 
-  /** The disk refuses appends, for now or for good. */
+  /** The disk rejects appends, temporarily or permanently. */
   get isRefused(): boolean {
     return this.#isRefused;
   }
 
-  /** The disk refuses appends for good. */
+  /** The disk rejects appends permanently. */
   get isLost(): boolean {
     return this.#isLost;
   }
 
   /**
    * Entries without a batch are accepted even on a full disk: the journal has reserved room for them, and
-   * they can free space. Not while refused entries wait before them.
+   * they can free space. False while rejected entries are waiting ahead of them.
    */
   get takesCommands(): boolean {
     return !this.#isLost && this.#held.length === 0;
@@ -152,8 +153,8 @@ export class PartitionLog implements AckOwner {
   }
 
   /**
-   * The end of a transaction may be appended now. A full disk takes it too: without it, readers of committed
-   * data would stop at the transaction, and so would compaction.
+   * Whether a transaction marker may be appended now. A full disk accepts it too: without it, read_committed
+   * consumers and compaction would be stuck at the transaction.
    */
   get takesMarkers(): boolean {
     return this.takesCommands && (this.stored.hasSpace || this.stored.hasSpaceFor('half'));
@@ -189,13 +190,13 @@ export class PartitionLog implements AckOwner {
     this.acks.restart(this.#lastIndex);
   }
 
-  /** The disk refuses appends from now on; with `isFinal` for good. */
+  /** The disk rejects appends from now on; permanently if `isFinal`. */
   refuse(isFinal: boolean): void {
     this.#isRefused = true;
     this.#isLost ||= isFinal;
   }
 
-  /** The log has new files: the earlier errors of the disk do not count for them. */
+  /** The log has new files, so earlier disk errors no longer apply. */
   forgive(): void {
     this.#isRefused = this.#isLost = false;
   }
@@ -209,7 +210,7 @@ export class PartitionLog implements AckOwner {
     this.#endOffset = entry.nextOffset;
   }
 
-  /** Adds an entry of Raft itself, which takes no offset. */
+  /** Adds an internal Raft entry, which has no offset. */
   addInternal(index: number, term: number, kind: RaftEntryKind, bytes: Uint8Array): PendingEntry {
     const own = bytes.length === 0 ? NO_BYTES : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     const entry = new PendingEntry(index, term, kind, this.#endOffset, this.#endOffset, -1, own);
@@ -229,8 +230,8 @@ export class PartitionLog implements AckOwner {
   }
 
   /**
-   * Hands the entries that Raft wants stored to the stored log. Entries of another leader are added to the
-   * end first. Returns the error if the disk refuses them: they stay in Raft's log, and are kept here until
+   * Passes the entries that Raft wants stored to the stored log. Entries from another leader are added to the
+   * end first. Returns the error if the disk rejects them: they stay in Raft's log, and are kept here until
    * `healed`.
    */
   store(entries: readonly LogEntry[]): Error | null {
@@ -245,7 +246,7 @@ export class PartitionLog implements AckOwner {
     return this.#append(entries, isOwn);
   }
 
-  /** The disk accepts appends again. Returns the error if it refuses at once. */
+  /** Called when the disk accepts appends again. Returns the error if it immediately rejects them again. */
   healed(): Error | null {
     if (!this.#isLost) {
       this.#isRefused = false;
@@ -291,8 +292,8 @@ export class PartitionLog implements AckOwner {
   }
 
   /**
-   * Cuts the log from `fromIndex` on, where the log of the new leader differs. `done` may be called before
-   * this returns; until then the log must not be used. After an error nothing was cut.
+   * Truncates the log from `fromIndex` on, where the new leader's log differs. `done` may be called
+   * synchronously; until then the log must not be used. After an error nothing was truncated.
    */
   truncate(fromIndex: number, done: (error: Error | null) => void): void {
     this.stored.truncateSuffix(fromIndex, (error) => {
@@ -314,7 +315,7 @@ export class PartitionLog implements AckOwner {
     assert(fromIndex > this.#appliedIndex);
     this.#recoveredIndex = Math.min(this.#recoveredIndex, fromIndex - 1);
     this.#recoveredStarts = this.#recoveredStarts.filter(({ index }) => index < fromIndex);
-    // A report about the entries that were cut says nothing about those that follow.
+    // A report about the truncated entries does not apply to their replacements.
     if (this.#storedIndex >= fromIndex) {
       this.#storedIndex = fromIndex - 1;
       this.#storedTerm = this.stored.termAt(fromIndex - 1) ?? 0;
@@ -328,7 +329,7 @@ export class PartitionLog implements AckOwner {
     this.#storedTerm = term;
   }
 
-  /** Answers the appends that wait for what `noteStored` reported. */
+  /** Completes the appends that wait for the entries reported by `noteStored`. */
   tellStored(): void {
     if (this.#storedIndex === 0) return;
     this.acks.stored(this.#storedIndex, this.#storedTerm);
@@ -352,7 +353,7 @@ export class PartitionLog implements AckOwner {
     this.#driver.addUncommitted(sizeBytes);
   }
 
-  /** Applies the entries up to `commitIndex`, and collects the parked fetches that can be answered now. */
+  /** Applies the entries up to `commitIndex`, and collects the parked fetches that can complete now. */
   advance(commitIndex: number, listener: PartitionListener | null): void {
     if (commitIndex <= this.#appliedIndex || commitIndex < this.#recoveredIndex) return;
     const { acks, watchers } = this;
@@ -379,7 +380,7 @@ export class PartitionLog implements AckOwner {
     if (watchers.first !== null) this.#wakeGrown(watermarkBefore, stableBefore, sizeBytes);
   }
 
-  /** What was in the log when it was opened is committed as a whole, by the first entry of a newer term. */
+  /** The entries found when the log was opened are committed together, by the first entry of a newer term. */
   #advanceRecovered(): void {
     this.#highWatermark = this.acks.get(this.#recoveredIndex + 1)?.baseOffset ?? this.stored.endOffset;
     this.#appliedIndex = this.#recoveredIndex;
@@ -410,16 +411,13 @@ export class PartitionLog implements AckOwner {
     watchers.grew('read_committed', stableBefore, stable, stableSizeBytes, woken);
   }
 
-  /** The partition was deleted: every append that waits is refused. */
+  /** The partition was deleted: all waiting appends fail. */
   delete(): void {
     this.#isDeleted = true;
     this.acks.close(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
 
-  /**
-   * Leader, epoch, content or existence of the log changed: every parked fetch must be answered or checked
-   * again.
-   */
+  /** The log's leader, epoch, content or existence changed: every parked fetch must be completed or rechecked. */
   wakeFetches(): void {
     this.watchers.changed(this.#driver.woken);
   }

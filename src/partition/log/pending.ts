@@ -10,10 +10,10 @@ import type { AppendListener, Lease } from '../types';
 export const Awaiting = { nothing: 0, stored: 1, committed: 2, majority: 3 } as const;
 export type Awaiting = (typeof Awaiting)[keyof typeof Awaiting];
 
-/** Is told the result of an append. */
+/** Receives the result of an append. */
 export type OutcomeListener = Pick<AppendListener, 'done'>;
 
-/** Answers appends after their timeout. */
+/** Completes appends that time out. */
 export interface TimeoutOwner {
   onAppendTimeout(pending: PendingEntry): void;
 }
@@ -26,9 +26,9 @@ export interface TimeoutOwner {
 export class PendingEntry extends Deadline implements LogEntry {
   awaiting: Awaiting = Awaiting.nothing;
   lease: Lease | null = null;
-  /** The client that waits. */
+  /** The waiting client. */
   listener: OutcomeListener | null = null;
-  /** Appends of the same batch, sent again, that wait for the same entry; rare. */
+  /** Retries of the same batch that wait for this entry; rare. */
   duplicates: DuplicateWaiter[] | null = null;
   owner: TimeoutOwner | null = null;
 
@@ -56,7 +56,7 @@ export function pendingOf(entry: LogEntry): PendingEntry {
   return new PendingEntry(index, term, kind, baseOffset, nextOffset, maxTimestamp, bytes);
 }
 
-/** A batch that a producer sent again before the first append was answered. */
+/** A batch that a producer retried before the first append completed. */
 export class DuplicateWaiter extends Deadline {
   constructor(
     readonly awaiting: Awaiting,

@@ -17,8 +17,8 @@ export interface RecoveredState {
   /** Applied view as of `appliedIndex`, appended view as of the end of the log. */
   readonly producers: ProducerState;
   /**
-   * Moves of the start by entries above `appliedIndex`, ascending. The entries may still be cut instead of
-   * committed.
+   * Start offset changes by entries above `appliedIndex`, ascending. These entries may still be truncated
+   * instead of committed.
    */
   starts: readonly { readonly index: number; readonly startOffset: number }[];
 }
@@ -94,8 +94,8 @@ function stateAtSave(log: StoredLog): RecoveredState {
 }
 
 /**
- * Visits every entry from `fromIndex` to the end of the log, including entries that are added meanwhile. Of a
- * batch only the header is read. An error that `visit` throws ends the walk like an error of the disk.
+ * Visits every entry from `fromIndex` to the end of the log, including entries added meanwhile. Only the
+ * header of each batch is read. An error thrown by `visit` ends the walk like a disk error.
  */
 export function visitEntries(
   log: StoredLog,

@@ -43,7 +43,9 @@ export function encodeSavedState({
 export function decodeSavedState(bytes: Buffer): SavedState {
   const version = bytes[0];
   if (version !== VERSION) {
-    throw new SavedStateFormatError(`partition state version ${version}; this release knows ${VERSION}`);
+    throw new SavedStateFormatError(
+      `partition state version ${version}; this release supports version ${VERSION}`,
+    );
   }
   if (bytes.length < HEADER_SIZE_BYTES) throw new SavedStateFormatError('partition state ends early');
   const producersAt = HEADER_SIZE_BYTES + bytes.readUInt32BE(9);

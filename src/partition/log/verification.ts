@@ -1,7 +1,6 @@
 /**
- * A transactional batch is accepted only if the transaction of its producer includes this partition
- * (KIP-890). For the first batch of a transaction the coordinator is asked. After that the log itself has the
- * open transaction.
+ * A transactional batch is accepted only if its producer's transaction includes this partition (KIP-890). The
+ * coordinator verifies a transaction's first batch. After that, the log itself shows the open transaction.
  */
 import { ErrorCode } from '../../../protocol';
 import { AppendErrorCode } from '../../../protocol/batch';
@@ -37,7 +36,7 @@ export class Verifications {
     return this.#byProducer.size;
   }
 
-  /** A `verification` of null: the transaction is open in this log, and the coordinator need not be asked. */
+  /** A null `verification` means that the transaction is open in this log, so no coordinator request is needed. */
   begin(
     writer: TransactionalWriter,
     leaderEpoch: number,
@@ -70,7 +69,7 @@ export class Verifications {
     return { errorCode: ErrorCode.NONE, verification };
   }
 
-  /** Returns null if the transaction of this batch admits it. */
+  /** Returns null if the batch's transaction allows it. */
   check(
     facts: BatchFacts,
     verification: Verification | null,
@@ -92,7 +91,7 @@ export class Verifications {
     if (!isTooEarly) return null;
     return {
       errorCode: AppendErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-      message: `producer ${producerId}, sequence ${baseSequence}: the first batch of its transaction has not come`,
+      message: `producer ${producerId}, sequence ${baseSequence}: the first batch of its transaction has not arrived`,
     };
   }
 
@@ -100,8 +99,8 @@ export class Verifications {
   appended({ producerId, producerEpoch, marker }: BatchFacts): void {
     const verification = this.#byProducer.get(producerId);
     if (verification === undefined) return;
-    // The marker that ends a transaction has the epoch of the next one, and may overtake the first batch of
-    // that.
+    // The marker that ends a transaction carries the next transaction's epoch, and may overtake that
+    // transaction's first batch.
     if (marker !== null && verification.bumpsEpoch && verification.producerEpoch === producerEpoch) return;
     this.#byProducer.delete(producerId);
   }

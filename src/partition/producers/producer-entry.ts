@@ -1,4 +1,4 @@
-/** What a partition remembers of one producer, and the rules for its next batch (KIP-98, KIP-890). */
+/** A partition's state for one producer, and the rules for that producer's next batch (KIP-98, KIP-890). */
 import {
   AppendErrorCode,
   baseOffsetOf,
@@ -13,7 +13,7 @@ import {
   readEndMarker,
 } from '../../../protocol/batch';
 
-/** Kafka's number: an idempotent producer has at most five requests in flight. */
+/** As in Kafka: an idempotent producer has at most five requests in flight. */
 const REMEMBERED_BATCHES_MAX = 5;
 const SEQUENCE_MAX = 0x7fff_ffff;
 const EPOCH_MAX = 0x7fff;
@@ -25,11 +25,11 @@ export interface MarkerFacts {
   readonly transactionVersion: number;
 }
 
-/** What of a batch concerns its producer. */
+/** The producer-related fields of a batch. */
 export interface BatchFacts {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1 in what coordinators write: no order to check. */
+  /** -1 in batches written by coordinators, which have no sequence to check. */
   readonly baseSequence: number;
   readonly lastSequence: number;
   readonly firstOffset: number;
@@ -39,13 +39,13 @@ export interface BatchFacts {
   readonly marker: MarkerFacts | null;
 }
 
-/** Null for a batch that concerns no producer. Offsets are those stamped into it. */
+/** Null for a batch without a producer. Offsets are the ones assigned in the batch. */
 export function factsOf(batch: Buffer, at: number, transactionVersion = 0): BatchFacts | null {
   const producerId = producerIdOf(batch, at);
   if (producerId < 0) return null;
   const firstOffset = baseOffsetOf(batch, at);
   const marker = readEndMarker(batch, at);
-  // The cleaner took its record: the whole transaction is gone from the log.
+  // Compaction removed the marker's record: the whole transaction is gone from the log.
   if (marker === null && isControl(batch, at)) return null;
   return {
     producerId,
@@ -70,14 +70,14 @@ export interface RememberedBatch {
 
 export interface ProducerEntry {
   readonly producerId: number;
-  /** -1 for a producer that was never met. */
+  /** -1 for an unknown producer. */
   producerEpoch: number;
-  /** Of the coordinator that wrote the last marker; -1 for none. */
+  /** Epoch of the coordinator that wrote the last marker; -1 for none. */
   coordinatorEpoch: number;
   lastTimestamp: number;
   /** First offset of the open transaction; -1 for none. */
   transactionFirstOffset: number;
-  /** Of the current epoch, oldest first, at most five. */
+  /** The last batches of the current epoch, oldest first, at most five. */
   batches: RememberedBatch[];
 }
 
@@ -99,7 +99,7 @@ export const copyEntry = (entry: ProducerEntry): ProducerEntry => ({
 
 export type ProducerVerdict =
   | { readonly kind: 'append' }
-  /** It is in the log already: success with these offsets. `timestamp` is the largest one of that batch. */
+  /** The batch is already in the log: succeed with these offsets. `timestamp` is that batch's largest. */
   | {
       readonly kind: 'duplicate';
       readonly firstOffset: number;
@@ -115,8 +115,8 @@ function refused(errorCode: AppendErrorCode, errorMessage: string): ProducerVerd
 }
 
 /**
- * A marker with an epoch of its own comes after everything of its transaction. One that is there already may
- * come again: a coordinator that did not hear of it asks twice, and the second one ends nothing.
+ * A marker with its own epoch follows all batches of its transaction. It may arrive twice, because a
+ * coordinator that got no response retries; the duplicate ends nothing.
  */
 function isOldMarker(entry: ProducerEntry, { producerEpoch }: BatchFacts, marker: MarkerFacts): boolean {
   if (marker.transactionVersion < 2 || producerEpoch !== entry.producerEpoch) {
@@ -130,14 +130,14 @@ function checkMarker(entry: ProducerEntry, facts: BatchFacts, marker: MarkerFact
   if (isOldMarker(entry, facts, marker)) {
     return refused(
       AppendErrorCode.INVALID_PRODUCER_EPOCH,
-      `the marker of producer ${producerId} has epoch ${producerEpoch}, the log epoch ${entry.producerEpoch}`,
+      `the marker of producer ${producerId} has epoch ${producerEpoch}, but the log has epoch ${entry.producerEpoch}`,
     );
   }
   if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
     return refused(
       AppendErrorCode.TRANSACTION_COORDINATOR_FENCED,
       `the marker of producer ${producerId} comes from coordinator epoch ${marker.coordinatorEpoch}, ` +
-        `the log knows ${entry.coordinatorEpoch}`,
+        `but the log has epoch ${entry.coordinatorEpoch}`,
     );
   }
   return APPEND;
@@ -152,7 +152,7 @@ function outOfOrder(facts: BatchFacts, reason: string): ProducerVerdict {
 
 function checkSequence(entry: ProducerEntry, facts: BatchFacts): ProducerVerdict {
   const { baseSequence } = facts;
-  // Nothing is known of it, perhaps because retention took its records: any sequence may come.
+  // The producer is unknown, perhaps because retention removed its records: any sequence is accepted.
   if (entry.producerEpoch < 0) return APPEND;
   if (facts.producerEpoch !== entry.producerEpoch) {
     return baseSequence === 0 ? APPEND : outOfOrder(facts, 'a new epoch begins with 0');
@@ -162,7 +162,7 @@ function checkSequence(entry: ProducerEntry, facts: BatchFacts): ProducerVerdict
   return isNext ? APPEND : outOfOrder(facts, `the last one was ${last}`);
 }
 
-/** May this batch follow what `entry` says? */
+/** Checks whether this batch may follow the state in `entry`. */
 export function checkFacts(entry: ProducerEntry, facts: BatchFacts): ProducerVerdict {
   if (facts.marker !== null) return checkMarker(entry, facts, facts.marker);
   if (facts.producerEpoch === entry.producerEpoch && facts.baseSequence >= 0) {
@@ -175,7 +175,7 @@ export function checkFacts(entry: ProducerEntry, facts: BatchFacts): ProducerVer
   if (facts.producerEpoch < entry.producerEpoch) {
     return refused(
       AppendErrorCode.INVALID_PRODUCER_EPOCH,
-      `producer ${facts.producerId} has epoch ${facts.producerEpoch}, the log epoch ${entry.producerEpoch}`,
+      `producer ${facts.producerId} has epoch ${facts.producerEpoch}, but the log has epoch ${entry.producerEpoch}`,
     );
   }
   if (facts.baseSequence >= 0) {
@@ -191,7 +191,7 @@ export function checkFacts(entry: ProducerEntry, facts: BatchFacts): ProducerVer
   return APPEND;
 }
 
-/** Brings `entry` to the state after this batch. What is in the log is not judged again. */
+/** Updates `entry` with this batch. Batches in the log are not validated again. */
 export function noteFacts(entry: ProducerEntry, facts: BatchFacts): void {
   if (facts.producerEpoch !== entry.producerEpoch) {
     entry.producerEpoch = facts.producerEpoch;

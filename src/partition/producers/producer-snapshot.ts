@@ -12,7 +12,7 @@ export interface ProducerSnapshot {
   readonly aborted: readonly AbortedTransaction[];
 }
 
-/** Bytes that are no state of ours: damaged, or written by a newer version. */
+/** The bytes are not a valid producer state: they are corrupt, or were written by a newer version. */
 export class SnapshotFormatError extends Error {
   override readonly name = 'SnapshotFormatError';
   readonly code = 'SNAPSHOT_FORMAT';
@@ -74,7 +74,7 @@ function writeEntry(bytes: Buffer, start: number, entry: ProducerEntry): number 
   return at;
 }
 
-/** Reads one part after the other and refuses to leave the buffer. */
+/** A sequential reader with bounds checks. */
 class Reader {
   at = 0;
 
@@ -101,7 +101,7 @@ export function decodeSnapshot(bytes: Buffer): ProducerSnapshot {
     throw new SnapshotFormatError(`producer state has version ${version}, this release reads ${VERSION}`);
   }
   if (bytes.readUInt32BE(end) !== crc32c(bytes, 0, end)) {
-    throw new SnapshotFormatError('the checksum of the producer state does not fit');
+    throw new SnapshotFormatError('the checksum of the producer state does not match');
   }
   const reader = new Reader(bytes, end);
   reader.take(HEADER_SIZE_BYTES);
@@ -117,7 +117,7 @@ export function decodeSnapshot(bytes: Buffer): ProducerSnapshot {
       lastStableOffset: readInt64(bytes, at + 24),
     });
   }
-  if (reader.at !== end) throw new SnapshotFormatError('bytes behind the producer state');
+  if (reader.at !== end) throw new SnapshotFormatError('unexpected bytes after the producer state');
   return { startOffset: readInt64(bytes, 2), entries, aborted };
 }
 
@@ -146,8 +146,8 @@ function readEntry(reader: Reader): ProducerEntry {
 }
 
 /**
- * Payload of an entry of kind `producerExpiry`: the leader stamps the cutoff, so that all replicas expire the
- * same.
+ * Payload of a `producerExpiry` entry. The leader sets the cutoff, so that all replicas expire the same
+ * producers.
  */
 export function encodeProducerExpiry(cutoffMs: number): Buffer {
   const bytes = Buffer.alloc(10);

@@ -1,10 +1,10 @@
 /**
- * The producers of one partition, in two views. `appended` is everything in the log, committed or not:
- * sequences are checked against it, and truncation takes back from it. `applied` is what is committed: the
- * last stable offset, the aborted transactions and snapshots come from it. The difference is a list of what
- * is still pending, so that nothing is kept twice but the entries of producers that have something under way.
+ * The producers of one partition, in two views. `appended` covers the whole log, committed or not: sequences
+ * are checked against it, and truncation rolls it back. `applied` covers the committed entries: the last
+ * stable offset, the aborted transactions and snapshots come from it. The difference is kept as a list of
+ * pending items, so that only producers with uncommitted batches are stored twice.
  *
- * Everything is keyed by the index of the log entry: some entries span no offsets.
+ * Everything is keyed by log entry index, because some entries span no offsets.
  */
 
 import assert from 'node:assert/strict';
@@ -21,14 +21,14 @@ type Pending =
   | { readonly index: number; readonly facts: BatchFacts }
   | { readonly index: number; readonly facts: null; readonly cutoffMs: number; producerIds: number[] };
 
-/** A producer as the appended view has it; `entry` is null when it expired there. */
+/** A producer in the appended view; `entry` is null if it has expired there. */
 interface Appended {
   entry: ProducerEntry | null;
-  /** Pending items that name it; with none left the applied view says the same. */
+  /** Number of pending items for this producer. At zero, both views agree. */
   pendingCount: number;
 }
 
-/** Most partitions never have a producer: nothing is ever put into what they share until then. */
+/** Most partitions never have a producer, so they share these empty collections, which are never modified. */
 const NONE_APPLIED: ReadonlyMap<number, ProducerEntry> = new Map();
 const NONE_APPENDED: ReadonlyMap<number, Appended> = new Map();
 const NO_TRANSACTIONS: Readonly<TransactionIndex> = new TransactionIndex();
@@ -38,11 +38,11 @@ export class ProducerState {
   private appended = NONE_APPENDED as Map<number, Appended>;
   private transactions = NO_TRANSACTIONS as TransactionIndex;
   private pending: readonly Pending[] = NOTHING;
-  /** Pending items before this position have been applied; they go in one piece now and then. */
+  /** Pending items before this position have been applied; they are removed in bulk from time to time. */
   private pendingFrom = 0;
   private startOffset = 0;
 
-  /** Restores what `encode` gave. @throws SnapshotFormatError */
+  /** Restores the output of `encode`. @throws SnapshotFormatError */
   static decode(bytes: Buffer): ProducerState {
     const snapshot = decodeSnapshot(bytes);
     const state = new ProducerState();
@@ -73,9 +73,9 @@ export class ProducerState {
   }
 
   /**
-   * The applied view for a replica that replays the log from `offset` on: without the producers that it will
-   * meet there, and with all aborted transactions that began before, whose markers alone would tell it
-   * nothing.
+   * The applied view for a replica that replays the log from `offset` on. It omits the producers that the
+   * replay will find, and includes all aborted transactions that began earlier, which their markers alone
+   * cannot reconstruct.
    */
   encodeBelow(offset: number): Buffer {
     return encodeSnapshot({
@@ -92,7 +92,7 @@ export class ProducerState {
     return this.applied.size === 0 && this.transactions.allAborted().length === 0;
   }
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     const abortedBytes = this.transactions.allAborted().length * ABORTED_TRANSACTION_BYTES;
     return (this.applied.size + this.appended.size) * PRODUCER_BYTES + abortedBytes;
@@ -103,29 +103,27 @@ export class ProducerState {
     return appended === undefined ? (this.applied.get(producerId) ?? null) : appended.entry;
   }
 
-  /** May a batch with these facts be appended at the end of the log? Changes nothing. */
+  /** Checks whether this batch may be appended to the log. Changes nothing. */
   check(facts: BatchFacts): ProducerVerdict {
     return checkFacts(this.lastOf(facts.producerId) ?? newEntry(facts.producerId), facts);
   }
 
-  /** Epoch of what this producer wrote last, in the appended view; -1 for one that is not known. */
+  /** Epoch of the producer's last write in the appended view; -1 for an unknown producer. */
   epochOf(producerId: number): number {
     return this.lastOf(producerId)?.producerEpoch ?? -1;
   }
 
-  /** Has this producer an open transaction in the appended view? */
+  /** Whether the producer has an open transaction in the appended view. */
   hasOpenTransaction(producerId: number): boolean {
     return (this.lastOf(producerId)?.transactionFirstOffset ?? -1) >= 0;
   }
 
-  /** Notes a batch that the log took at `index`: on a leader after `check`, on a follower as it comes. */
+  /** Records a batch appended at `index`: after `check` on a leader, unchecked on a follower. */
   append(index: number, facts: BatchFacts): void {
     this.push({ index, facts });
   }
 
-  /**
-   * Notes an entry that lets producers expire whose last batch is not younger than `cutoffMs` (broker time).
-   */
+  /** Records an entry that expires the producers whose last batch is not newer than `cutoffMs` (broker time). */
   appendExpiry(index: number, cutoffMs: number): void {
     this.push({ index, facts: null, cutoffMs, producerIds: [] });
   }
@@ -148,7 +146,7 @@ export class ProducerState {
     for (const producerId of pending.producerIds) this.appendedOf(producerId).entry = null;
   }
 
-  /** The appended entry of a producer, its own copy, with one more pending item. */
+  /** Returns the producer's own copy in the appended view, and counts one more pending item. */
   private appendedOf(producerId: number): Appended {
     let appended = this.appended.get(producerId);
     if (appended === undefined) {
@@ -161,9 +159,7 @@ export class ProducerState {
     return appended;
   }
 
-  /**
-   * Those of the appended view that an expiry with this cutoff takes: idle, and without an open transaction.
-   */
+  /** The producers in the appended view that expire at this cutoff: idle, and without an open transaction. */
   private expiredAt(cutoffMs: number): number[] {
     const producerIds: number[] = [];
     const consider = (entry: ProducerEntry | null): void => {
@@ -176,7 +172,7 @@ export class ProducerState {
     return producerIds;
   }
 
-  /** Would an expiry entry with this cutoff take any producer? */
+  /** Whether any producer would expire at this cutoff. */
   hasExpired(cutoffMs: number): boolean {
     return this.expiredAt(cutoffMs).length > 0;
   }
@@ -239,27 +235,24 @@ export class ProducerState {
     for (const pending of kept) this.advanceAppended(pending);
   }
 
-  /** The end of what readers of committed data may see: below it every transaction is decided. */
+  /** The end of the range that read_committed consumers may see: every transaction below it is decided. */
   lastStableOffset(highWatermark: number): number {
     const unstable = this.transactions.firstUnstableOffset();
     if (unstable === null) return highWatermark;
     return Math.min(highWatermark, Math.max(unstable, this.startOffset));
   }
 
-  /**
-   * Applied aborted transactions that a reader of [fromOffset, endOffset) may meet, by ascending first
-   * offset.
-   */
+  /** Applied aborted transactions that overlap [fromOffset, endOffset), by ascending first offset. */
   abortedBetween(fromOffset: number, endOffset: number): AbortedTransaction[] {
     return this.transactions.abortedBetween(fromOffset, endOffset);
   }
 
-  /** Compaction has left nothing of these aborted transactions for readers to skip. */
+  /** Drops aborted transactions whose records compaction has removed, so that readers have nothing to skip. */
   forgetAborted(transactions: readonly AbortedTransaction[]): void {
     this.transactions.forget(transactions);
   }
 
-  /** What compaction keeps of each applied producer: see `LastOfProducer`. */
+  /** The entries that compaction keeps for each applied producer: see `LastOfProducer`. */
   lastOfProducers(): Map<number, LastOfProducer> {
     const last = new Map<number, LastOfProducer>();
     for (const { producerId, producerEpoch, batches } of this.applied.values()) {
@@ -268,7 +261,7 @@ export class ProducerState {
     return last;
   }
 
-  /** The log now begins at `startOffset`. Producers stay known: their sequences go on. */
+  /** The log now starts at `startOffset`. Producers stay known, and their sequences continue. */
   advanceStart(startOffset: number): void {
     if (startOffset <= this.startOffset) return;
     this.startOffset = startOffset;

@@ -1,11 +1,11 @@
 /**
- * Which transactions of a partition are open, and which ranges belong to aborted ones: what readers of
- * committed data must wait for, and what they must skip.
+ * Tracks a partition's open transactions, which read_committed consumers must wait for, and the ranges of
+ * aborted ones, which they must skip.
  */
 import assert from 'node:assert/strict';
 import { type AbortedTransaction, added, NOTHING } from '../../../storage';
 
-/** Most partitions never have a transaction: nothing is ever put into what they share until then. */
+/** Most partitions never have a transaction, so they share this empty map, which is never modified. */
 const NONE_OPEN: ReadonlyMap<number, number> = new Map();
 
 export class TransactionIndex {
@@ -38,21 +38,21 @@ export class TransactionIndex {
   }
 
   /**
-   * The aborted transactions that a reader of [fromOffset, endOffset) may meet, in ascending order of their
-   * first offsets, which clients rely on.
+   * The aborted transactions that overlap [fromOffset, endOffset), in ascending order of first offset, which
+   * clients rely on.
    */
   abortedBetween(fromOffset: number, endOffset: number): AbortedTransaction[] {
     const found: AbortedTransaction[] = [];
     for (let at = this.firstEndingAt(fromOffset); at < this.aborted.length; at++) {
       const transaction = this.aborted[at]!;
       if (transaction.firstOffset < endOffset) found.push(transaction);
-      // All that end later began at or after this last stable offset.
+      // All transactions that end later began at or after this last stable offset.
       if (transaction.lastStableOffset >= endOffset) break;
     }
     return found.sort((a, b) => a.firstOffset - b.firstOffset);
   }
 
-  /** Position of the first aborted transaction whose marker stands at `offset` or behind it. */
+  /** Position of the first aborted transaction whose marker is at or after `offset`. */
   private firstEndingAt(offset: number): number {
     let low = 0;
     let high = this.aborted.length;
@@ -70,18 +70,18 @@ export class TransactionIndex {
     if (at > 0) this.aborted = this.aborted.slice(at);
   }
 
-  /** Nothing of these is left in the log for readers to skip. */
+  /** Drops transactions that have no records left in the log for readers to skip. */
   forget(transactions: readonly AbortedTransaction[]): void {
     const ends = new Set(transactions.map(({ lastOffset }) => lastOffset));
     this.aborted = this.aborted.filter(({ lastOffset }) => !ends.has(lastOffset));
   }
 
-  /** All of them, in order of their ends: for snapshots. */
+  /** All aborted transactions, ordered by last offset, for snapshots. */
   allAborted(): readonly AbortedTransaction[] {
     return this.aborted;
   }
 
-  /** Takes over what a snapshot kept. */
+  /** Restores the state from a snapshot. */
   restore(
     open: readonly { readonly producerId: number; readonly firstOffset: number }[],
     aborted: readonly AbortedTransaction[],

@@ -43,7 +43,7 @@ export class EarlyMessages {
       this.#replicas.set(name, kept);
       this.#wheel.add(kept, KEPT_MS);
     }
-    // Newer messages are more useful: a leader without an answer sends from there on again.
+    // Newer messages are more useful: a leader that gets no response resends from there.
     if (kept.messages.length === MESSAGES_PER_REPLICA_MAX) this.#sizeBytes -= sizeOf(kept.messages.shift()!);
     kept.messages.push(message);
     this.#sizeBytes += sizeBytes;
@@ -75,7 +75,7 @@ export class EarlyMessages {
   }
 }
 
-/** Bytes of entries, and about what the objects take. */
+/** Bytes of the entries, plus an estimate for the objects. */
 function sizeOf(message: RaftMessage): number {
   let sizeBytes = 256;
   if (message.kind === 'append') {

@@ -4,18 +4,15 @@
  */
 import type { RaftMember } from './member';
 
-/**
- * Limit on running elections of partitions in use. With so few, each one takes only some turns of the event
- * loop.
- */
+/** Limit on concurrent elections for partitions in use. With so few, each takes only a few event loop turns. */
 const IN_USE_MAX = 32;
 /** The limit for all other partitions, so that they leave time for those that are written to. */
 const OTHERS_MAX = 8;
-/** A longer election waits for a node that does not answer, and no longer counts. */
+/** An election that takes longer is waiting for an unresponsive node, and no longer counts toward the limit. */
 const SLOW_TICKS = 5;
 /** After an urgent election, other work waits for this long, while clients look for their next leaders. */
 const HURRY_TICKS = 5;
-/** A member that gets no turn campaigns after this time anyway. */
+/** A member that is still queued after this time campaigns anyway. */
 const PATIENCE_TICKS = 20;
 
 export class Elections {
@@ -28,23 +25,23 @@ export class Elections {
   #tickCount = HURRY_TICKS;
   #hurriedTick = 0;
 
-  /** No election runs or waits, and none that was urgent ended recently: there is time for other work. */
+  /** No election is running or queued, and no urgent one ended recently, so there is time for other work. */
   get isCalm(): boolean {
     if (this.#running.size + this.#inUse.length + this.#others.length + this.#watched.size > 0) return false;
     return this.#tickCount - this.#hurriedTick >= HURRY_TICKS;
   }
 
-  /** Another member of the same Raft group campaigns. */
+  /** Records that another member of the same Raft group is campaigning. */
   watch(member: RaftMember): void {
     this.#watched.set(member, this.#tickCount);
   }
 
-  /** Clients wait for the elections that are running. */
+  /** Marks the running elections as urgent, because clients are waiting for them. */
   hurry(): void {
     this.#hurriedTick = this.#tickCount;
   }
 
-  /** Has `member` campaign when it is its turn. Partitions in use come first. */
+  /** Queues a campaign for `member`. Partitions in use come first. */
   plan(member: RaftMember, isInUse: boolean): void {
     const waiting = isInUse ? this.#inUse : this.#others;
     waiting.push(member);
@@ -88,7 +85,7 @@ export class Elections {
     while (this.#running.size < countMax) {
       const member = waiting.shift();
       if (member === undefined) return;
-      // Without a connected majority an election cannot succeed; the next connection begins it again.
+      // Without a connected majority an election cannot succeed; the next connection restarts it.
       if (member.node.leader !== null || !member.node.needsTime) continue;
       this.#running.set(member, this.#tickCount);
       member.expectLeader(0);

@@ -1,7 +1,4 @@
-/**
- * What a leader knows about the copies of its log on other replicas, and which appends it may acknowledge for
- * them.
- */
+/** The leader's view of its followers' logs, and the appends that it may acknowledge as a result. */
 import { ErrorCode } from '../../../protocol';
 import { NOTHING } from '../../../storage';
 import type { MonotonicClock } from '../../host/host';
@@ -11,7 +8,7 @@ import type { ReplicaFacts } from '../types';
 
 type Progress = RaftNode['state']['progress'][number];
 
-/** A follower that is behind: the index that it has to reach, and since when. */
+/** A lagging follower: the index that it must reach, and since when it has lagged. */
 interface Lag {
   readonly nodeId: number;
   readonly index: number;
@@ -76,7 +73,7 @@ export class InSyncReplicas {
   }
 }
 
-/** The nodes of `inSyncIds` that have everything that is committed. */
+/** The nodes in `inSyncIds` that have all committed entries. */
 export function caughtUpNodes(leader: RaftNode, inSyncIds: readonly number[]): number[] {
   const { commitIndex } = leader;
   return leader.state.progress
@@ -132,7 +129,7 @@ export function acknowledge(
   }
 }
 
-/** What the leader knows about each replica, for DescribeQuorum. */
+/** The leader's view of each replica, for DescribeQuorum. */
 export function replicaFacts(leader: RaftNode, endOffset: number, acks: Acks): readonly ReplicaFacts[] {
   const { log, progress, self } = leader.state;
   return progress.map(({ id, isConnected, isOutgoing, isVoter, matchIndex }) => ({

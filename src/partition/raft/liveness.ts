@@ -13,28 +13,25 @@ import type { RaftMember } from './member';
 import type { RaftMembership } from './membership';
 
 const TICK_MS = 20;
-/** A leader whose log grows gets only one tick of so many, because its followers answer anyway. */
+/** A leader whose log is growing gets only one tick in this many, because its followers respond anyway. */
 const TICKS_PER_BUSY_TICK = 10;
 /** Limits on the work in one turn of the event loop when a node connects or disconnects. */
 const REPLICAS_PER_TURN = 1_000;
 const CHANGES_PER_TURN = 16;
-/**
- * The second replica in the order of the assignment leaves the first one this much time to win, the third
- * twice as much.
- */
+/** The second replica in the assignment gives the first this much time to win; the third waits twice as long. */
 const PRECEDENCE_TICKS = 5;
 /**
- * So many elections fit into one tick. If there are more, time passes more slowly for all of them: a member
- * that asked for votes again before it has read the first answers would only begin from the start.
+ * This many elections fit in one tick. With more, ticks slow down for all of them: a member that requested
+ * votes again before reading the first responses would only start over.
  */
 const ELECTIONS_PER_TICK = 50;
 /**
- * After a new connection, a member waits this long for a message of an unknown leader, or of the leader that
- * it knows.
+ * After a new connection, a member waits this long for a message from an unknown leader, or from its known
+ * leader.
  */
 const GREETING_TICKS = 3;
 const LEADER_TICKS = 10;
-/** How long partitions that are not in use let others go first after a node has failed. */
+/** How long idle partitions let others go first after a node has failed. */
 const PATIENCE_TICKS = 25;
 /** Election timeouts grow with the silence limit up to this factor, so that slow votes do not start new elections. */
 const SLOWDOWN_MAX = 5;
@@ -43,7 +40,7 @@ export interface LivenessOptions {
   readonly host: Pick<Host, 'monotonic' | 'endOfTurn'>;
   readonly early: EarlyMessages;
   readonly selfId: number;
-  /** Of every replica of this broker. */
+  /** The memberships of all replicas on this broker. */
   memberships(): Iterable<RaftMembership>;
   find(topicId: string, partition: number): RaftMembership | undefined;
   isConnected(nodeId: number): boolean;
@@ -55,13 +52,13 @@ export interface LivenessOptions {
   readonly replicasPerTurn?: number | undefined;
 }
 
-/** Returns whether it changed anything, which costs more than a look. */
+/** Returns whether it changed anything, which costs more than a check. */
 type Visit = (member: RaftMember, membership: RaftMembership) => boolean;
 
-/** A visit to every replica of this broker, in slices. */
+/** An iteration over all replicas of this broker, in slices. */
 interface Walk {
   readonly visit: Visit;
-  /** The walk begins when elections leave time for it, and in this tick at the latest. */
+  /** The walk starts when elections leave time for it, and no later than this tick. */
   readonly latestTick: number;
   /** null: the walk has not begun. */
   memberships: Iterator<RaftMembership> | null;
@@ -151,7 +148,7 @@ export class Liveness implements PeerListener {
       const isFollower = member.node.role !== 'leader';
       // The walk may arrive late: the leader may have sent a message by then.
       if (isFollower && member.hasHeardLeaderSince(sinceMs)) return false;
-      // A new process on that node leads nothing of what the old one led.
+      // A new process on that node leads none of the partitions that the old one led.
       const isOrphan = isOther && isFollower && this.#lost(member, membership, nodeId);
       return isOrphan || this.#met(member, membership, nodeId);
     });
@@ -163,8 +160,8 @@ export class Liveness implements PeerListener {
   }
 
   /**
-   * Partitions in use get their next leader first, then the others. Last come the partitions that this broker
-   * leads: they go on with one replica less. Thousands of changes at once would delay every election.
+   * Partitions in use elect their next leader first, then the others. The partitions that this broker leads
+   * come last: they continue with one replica fewer. Thousands of changes at once would delay every election.
    */
   #lose(nodeId: number): void {
     // The walk may arrive late: if the node is connected again, the walk after that connection follows.
@@ -209,10 +206,7 @@ export class Liveness implements PeerListener {
     return true;
   }
 
-  /**
-   * Has the member campaign after `patienceTicks`, and later if connected replicas precede it in the
-   * assignment.
-   */
+  /** Makes the member campaign after `patienceTicks`, or later if connected replicas precede it in the assignment. */
   #elect(member: RaftMember, { replicas, isInUse }: RaftMembership, patienceTicks: number): void {
     let precedence = 0;
     for (const nodeId of replicas) {

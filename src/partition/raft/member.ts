@@ -25,7 +25,7 @@ import type { RecoveredState } from '../log/recovery';
 import { Approach, reachedAt } from './target';
 
 const AWAY_MS_MAX = 3_600_000;
-/** A follower that gives no sign of progress is reminded less and less often, down to one tick of so many. */
+/** A follower that makes no progress is probed less and less often, down to one tick in this many. */
 const STALLED_TICKS_MAX = 128;
 
 export interface MemberOwner {
@@ -36,9 +36,9 @@ export interface MemberOwner {
    * old metadata would bring back replicas that are about to be deleted.
    */
   confirmTarget(done: (isConfirmed: boolean) => void): void;
-  /** The disk refuses entries that Raft wants stored. */
+  /** The disk rejects entries that Raft wants stored. */
   onRefusal(error: Error): void;
-  /** The reads of this round can be answered when `index` is applied; -1: this replica does not lead. */
+  /** The reads of this round can be served once `index` is applied; -1 if this replica does not lead. */
   onReadState(index: number): void;
   /** Entries for another replica cannot be read from the disk. */
   onUnreadable(error: Error, to: ReplicaId): void;
@@ -46,7 +46,7 @@ export interface MemberOwner {
   onTruncated(fromOffset: number, endOffset: number): void;
   /** This follower lacks entries that the log no longer has. */
   onSnapshotWanted(to: ReplicaId): void;
-  /** Has the driver take the partition through a turn. */
+  /** Schedules the partition for the driver's next turn. */
   mark(): void;
 }
 
@@ -59,10 +59,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   readonly #context: ReplicaContext;
   readonly #log: PartitionLog;
   readonly #owner: MemberOwner;
-  /**
-   * The process of the leader was restarted, or its connection was: this member waits for a message that
-   * proves that it leads.
-   */
+  /** The leader's process or connection was restarted: this member waits for a message that proves it still leads. */
   #awaitsLeader = false;
   /** Sum of the indexes of all replicas at the last tick, and the number of ticks since it changed. */
   #reached = 0;
@@ -70,10 +67,10 @@ export class RaftMember implements NodeHost<LogEntry> {
   #isLeft = false;
   #writtenAtMs = Number.NEGATIVE_INFINITY;
   #heardAtMs = Number.NEGATIVE_INFINITY;
-  /** Of a leader: since when it leads, and since when each absent node has been absent. */
+  /** Leaders only: when this leadership began, and since when each absent node has been absent. */
   #ledSinceMs = 0;
   #awaySinceMs: Map<number, number> | null = null;
-  /** To the members that the metadata wants; null: unchanged. */
+  /** Progress toward the members that the metadata specifies; null if they are unchanged. */
   #approach: Approach | null = null;
 
   /** @param bootstrapVoters  The first voters of a new Raft group; null: joins an existing one. */
@@ -129,7 +126,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     return this.#isPaused;
   }
 
-  /** Appends an entry as the leader. The caller has asked `proposalRefusal` of the node. */
+  /** Appends an entry as the leader. The caller must have checked the node's `proposalRefusal`. */
   propose(
     kind: EntryKind,
     nextOffset: number,
@@ -181,7 +178,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /**
-   * Hands leadership to the replica that has the most entries. Returns false if this one does not lead, or no
+   * Transfers leadership to the replica with the most entries. Returns false if this one does not lead, or no
    * other can.
    */
   handOver(): boolean {
@@ -198,7 +195,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     return true;
   }
 
-  /** This leader will never be able to send `to` what it lacks. It resigns unless another can take over. */
+  /** This leader can never send `to` its missing entries. It resigns unless another replica can take over. */
   giveUpOn(to: ReplicaId): void {
     this.handOver();
     const { transferTarget } = this.node.state;
@@ -230,7 +227,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     return node.leader === null || node.leader.nodeId === nodeId;
   }
 
-  /** Every member is told; the leader carries it out. */
+  /** Called on every member; the leader carries out the change. */
   setTarget(wanted: MembershipTarget): void {
     this.#approach = new Approach(wanted, (done) => this.#owner.confirmTarget(done));
     this.#owner.mark();
@@ -241,14 +238,14 @@ export class RaftMember implements NodeHost<LogEntry> {
     return this.node.role === 'leader' && this.#approach?.awaitsConfirmation === true;
   }
 
-  /** See `reachedAt`; null too unless this member leads. */
+  /** See `reachedAt`. Also null unless this member leads. */
   get targetReachedAt(): LogPosition | null {
     return this.#approach === null ? null : reachedAt(this.node, this.#approach.target);
   }
 
   /** See `Node.usePermit`. No effect while the member is paused. */
   usePermit(term: number): void {
-    // The new entry takes its offset from the end of the log, which must include all that was received.
+    // The new entry takes its offset from the end of the log, which must include all received entries.
     if (!this.#isPaused) this.takeReady();
     if (!this.#isPaused) this.node.usePermit(term);
     this.#owner.mark();
@@ -313,8 +310,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   }
 
   /**
-   * While the log grows, followers answer without a reminder. A follower with a full disk may not answer for
-   * days.
+   * While the log grows, followers respond without being probed. A follower with a full disk may not respond
+   * for days.
    */
   #isReminderDue(isBusyTick: boolean): boolean {
     const { state, commitIndex } = this.node;
@@ -333,7 +330,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     this.#isLeft = true;
   }
 
-  /** Hands the new entries to the log, and the messages to the peers. No client is answered yet. */
+  /** Passes the new entries to the log and the messages to the peers. No client gets a response yet. */
   takeReady(): void {
     const { node } = this;
     const { stored } = this.#log;

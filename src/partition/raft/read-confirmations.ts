@@ -4,15 +4,15 @@ interface ReadIndexSource {
 }
 
 /**
- * Reads that must not be answered by a deposed leader (ReadIndex, section 6.4 of the Raft thesis). All reads
- * that arrive during one round share the next one.
+ * Reads that a deposed leader must not serve (ReadIndex, section 6.4 of the Raft thesis). All reads that
+ * arrive during one round share the next one.
  */
 export class ReadConfirmations {
   #waiting: ((isConfirmed: boolean) => void)[] = [];
   #asked: ((isConfirmed: boolean) => void)[] = [];
   /**
-   * Index that must be applied before `#asked` is answered; -1: leadership was lost; undefined: the round is
-   * still open.
+   * Index that must be applied before `#asked` completes; -1 if leadership was lost; undefined while the
+   * round is open.
    */
   #index: number | undefined;
 
@@ -20,7 +20,7 @@ export class ReadConfirmations {
     this.#waiting.push(done);
   }
 
-  /** Starts a round if reads wait and none is under way. */
+  /** Starts a round if reads are waiting and none is in progress. */
   ask(node: ReadIndexSource): void {
     if (this.#waiting.length === 0 || this.#asked.length > 0) return;
     this.#asked = this.#waiting;
@@ -28,12 +28,12 @@ export class ReadConfirmations {
     this.#index = node.readIndex(0) ? undefined : -1;
   }
 
-  /** The answer of the round: an index, or -1. */
+  /** The round's result: an index, or -1. */
   onReadState(index: number): void {
     this.#index = index;
   }
 
-  /** Answers the reads of the round if it is decided. Returns whether others wait for the next round. */
+  /** Completes the round's reads if it is decided. Returns whether other reads wait for the next round. */
   answer(appliedIndex: number): boolean {
     const index = this.#index;
     if (index === undefined || index > appliedIndex) return false;

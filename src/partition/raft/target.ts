@@ -10,7 +10,7 @@ import {
 } from '../../../raft';
 import type { RaftNode } from '../context';
 
-/** In a target: whichever replica the group has on that node. */
+/** In a target, matches whichever replica the group has on that node. */
 export const ANY_INCARNATION = '00000000-0000-0000-0000-000000000000';
 
 const includes = (ids: readonly ReplicaId[], id: ReplicaId): boolean =>
@@ -60,7 +60,7 @@ export function nextChange(
   return hasMajority && newcomers.every(isAble) ? wanted : null;
 }
 
-/** A committed entry from which on the group has exactly the members of `target`; null if there is none yet. */
+/** A committed entry since which the group has exactly the members of `target`; null if there is none yet. */
 export function reachedAt(leader: RaftNode, target: MembershipTarget): LogPosition | null {
   const newest = leader.memberships.at(-1);
   if (newest === undefined || !leader.isTermCommitted || newest.index > leader.commitIndex) return null;
@@ -72,12 +72,12 @@ export function reachedAt(leader: RaftNode, target: MembershipTarget): LogPositi
 }
 
 /**
- * A learner has caught up when it has what was committed at most this long ago. It may never have the very last
- * entry, because commits do not wait for it.
+ * A learner has caught up when it has the entries that were committed at most this long ago. It may never
+ * have the very last entry, because commits do not wait for it.
  */
 const ROUND_MS = 100;
 
-/** The way of one member to one target. */
+/** One member's progress toward one target. */
 export class Approach {
   readonly target: MembershipTarget;
   readonly #confirm: (done: (isConfirmed: boolean) => void) => void;
@@ -98,7 +98,7 @@ export class Approach {
     return this.#awaitsConfirmation;
   }
 
-  /** Called in each turn of a leader. A refused change is tried again: an entry has to be committed first. */
+  /** Called in each turn of a leader. A rejected change is retried: an entry has to be committed first. */
   step(leader: RaftNode, clock: { nowMs(): number }): void {
     const { membership, term } = leader;
     if (membership === this.#reached || !leader.isTermCommitted) return;

@@ -1,6 +1,4 @@
-/**
- * Appends to one partition: checks a batch, gives it its place in the log, and proposes it to the Raft group.
- */
+/** Appends to one partition: validates a batch, assigns its offsets, and proposes it to the Raft group. */
 
 import { ErrorCode } from '../../../protocol';
 import {
@@ -39,7 +37,7 @@ import type {
 } from '../types';
 import type { PartitionDriver } from './driver';
 
-/** What appends ask of their partition. */
+/** The part of the partition that appends use. */
 export interface AppendSide {
   readonly topicName: string;
   readonly index: number;
@@ -49,19 +47,19 @@ export interface AppendSide {
 
 export interface AppendContext extends ReplicaContext {
   readonly driver: Pick<PartitionDriver, 'proposed' | 'uncommittedSizeBytes'>;
-  /** Above so many bytes of entries that are not applied yet, over all partitions of the broker, appends are refused. */
+  /** Appends are rejected above this many bytes of unapplied entries, across all partitions of the broker. */
   readonly uncommittedSizeBytesMax: number;
   readonly producerMemory?: ProducerMemory | undefined;
 }
 
-/** Is told when an entry that no client wrote is applied here and has its copies, or why that failed. */
+/** Notified when an internal entry is applied here and replicated, or when that has failed. */
 export interface AwaitedCommand {
   /** -1: no timeout. */
   readonly timeoutMs: number;
   readonly done: (errorCode: ErrorCode) => void;
 }
 
-/** Kafka answers these errors without the start of the log, because it has not looked at the log by then. */
+/** Kafka returns these errors without the log start offset, because it has not looked at the log yet. */
 const WITHOUT_LOG_START: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -71,16 +69,13 @@ const WITHOUT_LOG_START: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-/**
- * A batch that is kept for longer stays in its frame only if it is at least this part (one of so many) of the
- * frame's memory.
- */
+/** A batch that is retained stays in its frame only if it fills at least 1/N of the frame's memory. */
 const SHARED_PART_MIN = 5;
 
 /** Longer than a transfer of leadership takes, and too short for a client to notice. */
 const HELD_MS_MAX = 200;
 
-/** A refusal that waits for the next leader. */
+/** An error response that is held until the next leader is known. */
 class HeldRefusal extends Deadline {
   #tell: (() => void) | null;
 
@@ -148,7 +143,7 @@ export class Appends {
     listener.ordered();
   }
 
-  /** Validates the batch on another thread. The leader may be another one when that is done. */
+  /** Validates the batch on another thread. The leader may have changed by the time that finishes. */
   #appendLarge(request: AppendRequest, config: ValidateConfig, listener: AppendListener): void {
     const { records, apiVersion } = request;
     this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (verdict) => {
@@ -179,13 +174,13 @@ export class Appends {
     const { acks } = log;
     const { traffic } = this.#side;
     const timeoutMs = Math.max(request.timeoutMs, 0);
-    // If the validation has written the records anew, they are in new memory. Views are compared first,
-    // because V8 is slow to tell their memory.
+    // If validation rewrote the records, they are in new memory. Views are compared first, because getting
+    // their ArrayBuffer is slow in V8.
     const isConverted = valid !== request.records && valid.buffer !== request.records.buffer;
     const batch = isConverted ? valid : this.#detached(valid);
     const limit = this.#sizeRefusal(batch.length);
     if (limit !== ErrorCode.NONE) {
-      this.#refuse(limit, 'too much is waiting to be committed', listener);
+      this.#refuse(limit, 'too much data is waiting to be committed', listener);
       return;
     }
 
@@ -227,8 +222,8 @@ export class Appends {
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {
       request.lease.retain();
-      // With other replicas, no event tells when the bytes were sent to the last of them: the memory is never
-      // reused.
+      // With other replicas, no event signals that the bytes were sent to the last of them, so the memory is
+      // never reused.
       if (this.#membership.replicas.length <= 1) acks.hold(entry, request.lease);
     }
     if (request.acks === 0) acks.expect(entry, Awaiting.stored, -1, listener);
@@ -236,8 +231,8 @@ export class Appends {
   }
 
   /**
-   * Other replicas, and a later sync, need the bytes after the request was answered. A small batch is copied
-   * then, because it would keep the memory of the whole frame.
+   * Other replicas, and a later fsync, need the bytes after the response is sent. A small batch is then
+   * copied, because it would otherwise retain the whole frame's memory.
    */
   #detached(batch: Buffer): Buffer {
     const isKept = this.#membership.replicas.length > 1 || this.#side.config.writeCaching !== null;
@@ -281,12 +276,10 @@ export class Appends {
     return baseOffset;
   }
 
-  /**
-   * Proposes an entry that no client wrote; it takes no offset. Returns NONE, or why it cannot be proposed.
-   */
+  /** Proposes an internal entry, which has no offset. Returns NONE, or why it cannot be proposed. */
   proposeCommand(kind: EntryKind, bytes: Buffer, awaited: AwaitedCommand | null = null): ErrorCode {
     const { acks, endOffset, producers, takesCommands } = this.#log;
-    // A full disk takes them, because they free space.
+    // These are accepted on a full disk, because they free space.
     let refusal = this.#refusal(-1, takesCommands);
     if (refusal === ErrorCode.NONE) refusal = this.#sizeRefusal(bytes.length);
     if (refusal !== ErrorCode.NONE) return refusal;
@@ -346,10 +339,7 @@ export class Appends {
     return isOver && driver.uncommittedSizeBytes > 0 ? ErrorCode.NOT_ENOUGH_REPLICAS : ErrorCode.NONE;
   }
 
-  /**
-   * min.insync.replicas, but not more than there are replicas, because then no append could succeed
-   * (KIP-966).
-   */
+  /** min.insync.replicas, capped at the number of replicas, because otherwise no append could succeed (KIP-966). */
   get copiesMin(): number {
     return Math.min(this.#side.config.minInsyncReplicas, this.#membership.replicationFactor);
   }
@@ -391,8 +381,8 @@ export class Appends {
   }
 
   /**
-   * While leadership is handed over, the refusal waits until it can name the next leader: a client that is
-   * refused earlier has to search for the leader.
+   * During a leadership transfer, the error is held until it can name the next leader: a client that is
+   * rejected earlier would have to search for the leader.
    */
   #refuse(errorCode: ErrorCode, errorMessage: string | null, listener: OutcomeListener): void {
     const outcome = this.#refused(errorCode, errorMessage);

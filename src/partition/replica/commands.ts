@@ -1,4 +1,4 @@
-/** Commands of a leader to all replicas of its partition: entries of the log that no client wrote. */
+/** Commands from a leader to all replicas of its partition: log entries that no client wrote. */
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../protocol';
 import { EntryKind } from '../../../storage';
@@ -9,7 +9,7 @@ import type { ProducerState } from '../producers/producer-state';
 import type { DeleteRecordsOutcome, Partition } from '../types';
 import type { Appends, AwaitedCommand } from './append';
 
-/** What commands ask of their partition. */
+/** The part of the partition that commands use. */
 export interface CommandSide extends Partition {
   readonly config: Pick<TopicConfig, 'cleanupPolicies'>;
   readonly producers: ProducerState;
@@ -30,9 +30,7 @@ export function proposeLogStart(
   return partition.appends.proposeCommand(EntryKind.logStart, encodeLogStart(startOffset), awaited);
 }
 
-/**
- * The shortest timeout: Kafka moves the start in memory and can answer at once, but here a sync comes first.
- */
+/** Minimum timeout: Kafka moves the log start in memory and can respond at once, but here an fsync comes first. */
 const OWN_COPY_WAIT_MS = 1_000;
 const TO_HIGH_WATERMARK = -1;
 
@@ -64,9 +62,9 @@ export function deleteRecords(
 }
 
 /**
- * Forgets producers whose last batch is not newer than `cutoffMs`. All replicas do it at the same place of
- * the log, so that they judge later batches alike. Returns NONE too if this replica does not lead, or no
- * producer is that old.
+ * Expires producers whose last batch is not newer than `cutoffMs`. All replicas do so at the same log
+ * position, so that they validate later batches identically. Also returns NONE if this replica does not lead,
+ * or no producer is that old.
  */
 export function expireProducers(partition: CommandSide, cutoffMs: number): ErrorCode {
   partition.appends.expireVerifications(cutoffMs);

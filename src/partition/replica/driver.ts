@@ -17,17 +17,17 @@ export type StoreEvents = Pick<
   | 'snapshotState'
 >;
 
-/** A replica, as the driver turns it. */
+/** A replica, as seen by the driver. */
 export interface DrivenReplica {
   readonly log: StoredLog;
-  /** First half of a turn: hands to the store what Raft wants stored. No client is answered yet. */
+  /** First half of a turn: passes Raft's new state and entries to the store. No client gets a response yet. */
   takeReady(): void;
-  /** Second half: applies what is committed, and answers the clients that wait for it. */
+  /** Second half: applies the committed entries, and responds to the clients that wait for them. */
   finishReady(): void;
-  /** The log is stored up to (index, term). Returns false if that is no news for this replica. */
+  /** The log is stored up to (index, term). Returns false if that changes nothing for this replica. */
   onStored(index: number, term: number): boolean;
   onHardStateStored(state: HardState): void;
-  /** Appends fail from now on; with `isFinal` for good. */
+  /** Appends fail from now on; permanently if `isFinal`. */
   onStorageFailed(error: Error, isFinal: boolean): void;
   onStorageHealed(): void;
   /** The state to save beside the log; null if it has not changed since the last time. */
@@ -35,23 +35,23 @@ export interface DrivenReplica {
 }
 
 /**
- * Limit on replicas in one turn; the others wait for the next one. When thousands are created or elected at
- * once, this broker still answers its peers in time, and the first replicas need not wait for the last.
+ * Limit on replicas per turn; the others wait for the next one. When thousands are created or elected at
+ * once, this broker still responds to its peers in time, and the first replicas need not wait for the last.
  */
 const REPLICAS_PER_TURN = 128;
 
 /**
- * Reading and checking so many bytes takes about as long as writing them. So a batch of this size begins its write
- * before the next one is read, and its answer does not wait for that either.
+ * Reading and validating this many bytes takes about as long as writing them. So a batch of this size starts
+ * its write before the next one is read, and its response does not wait for that read either.
  */
 const LARGE_SIZE_BYTES = 100 << 10;
 
-/** Only a full disk can heal. */
+/** Only a full disk is recoverable. */
 function isFinal(error: DiskError): boolean {
   return error.code !== 'ENOSPC';
 }
 
-/** Waits until an entry has its place in the journal (`StoredLog.placedIndex`). */
+/** Waits until an entry has its journal position (`StoredLog.placedIndex`). */
 interface PlaceWaiter {
   readonly log: StoredLog;
   readonly index: number;
@@ -59,10 +59,10 @@ interface PlaceWaiter {
 }
 
 /**
- * The loop that moves all partitions. Every event (a proposal, a stored entry, a message) marks its
- * partition. At the end of the event loop's turn each marked partition hands its new entries to the store;
- * one flush makes them one journal write; then each partition applies what is committed and answers its
- * clients.
+ * The loop that drives all partitions. Every event (a proposal, a stored entry, a message) marks its
+ * partition. At the end of the event loop turn, each marked partition passes its new entries to the store,
+ * and one flush makes them one journal write. Then each partition applies its committed entries and responds
+ * to its clients.
  */
 export class PartitionDriver implements LogDriver {
   readonly #host: Host;
@@ -79,12 +79,12 @@ export class PartitionDriver implements LogDriver {
   /** The last batch of a client was large. */
   #isAmongLarge = false;
   #isClosed = false;
-  /** Why the whole store refuses appends, or null. */
+  /** Why the whole store rejects appends, or null. */
   #failure: DiskError | null = null;
   #uncommittedSizeBytes = 0;
   /**
-   * Parked fetches that are due. They are woken after the answers of the turn were sent, so that one read
-   * serves all partitions.
+   * Parked fetches that are due. They are woken after the turn's responses are sent, so that one read serves
+   * all partitions.
    */
   readonly woken: FetchPark[] = [];
   /** Called when an entry or a vote has become durable. */
@@ -155,7 +155,7 @@ export class PartitionDriver implements LogDriver {
     this.#placeWaiters = this.#placeWaiters.filter(({ log }) => log !== replica.log);
   }
 
-  /** Takes `replica` through a turn when this turn of the event loop ends. */
+  /** Schedules `replica` for the end of this event loop turn. */
   mark(replica: DrivenReplica): void {
     this.#markedByPlaced?.push(replica);
     if (this.#marked.has(replica)) return;
@@ -172,8 +172,8 @@ export class PartitionDriver implements LogDriver {
   }
 
   /**
-   * Entries have their place in the journal. What is appended because of that belongs to the same journal
-   * write, so it does not wait for a turn. Returns whether there is any.
+   * Called when entries have their journal position. Entries appended as a result join the same journal
+   * write, without waiting for a turn. Returns whether there are any.
    */
   #onPlaced(): boolean {
     if (this.#isClosed || this.#placeWaiters.length === 0) return false;
@@ -202,7 +202,7 @@ export class PartitionDriver implements LogDriver {
     if (this.#isAmongLarge) this.#hurry();
   }
 
-  /** A turn follows the current callback, before the other sockets are read. */
+  /** Runs a turn right after the current callback, before the other sockets are read. */
   #hurry(): void {
     if (this.#isHurried) return;
     this.#isHurried = true;
@@ -235,7 +235,7 @@ export class PartitionDriver implements LogDriver {
     }
     this.#store.flush();
     for (const replica of turning) replica.finishReady();
-    // The answers of this turn are sent before any parked fetch begins to read.
+    // This turn's responses are sent before any parked fetch starts to read.
     if (this.woken.length > 0) this.#host.endOfTurn(this.#wake);
   }
 

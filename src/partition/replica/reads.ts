@@ -22,12 +22,12 @@ import type {
   Partition,
 } from '../types';
 
-/** What reads ask of their partition. */
+/** The part of the partition that reads use. */
 export interface ReadSide extends Partition {
   readonly log: StoredLog;
   readonly producers: ProducerState;
   readonly config: Pick<TopicConfig, 'maxDecompressedSizeBytes'>;
-  /** The log is damaged: only what lies before the damage can be read. */
+  /** The log is corrupt: only the data before the corruption can be read. */
   readonly isQuarantined: boolean;
   readonly membership: Pick<RaftMembership, 'confirmLeadership'>;
 }
@@ -165,8 +165,8 @@ function abortedIn(
 
 /**
  * See `Partition.endOffsetForEpoch`. An epoch without records is skipped, as in Kafka: no client can have a
- * record of it. Epochs begin at 1, so 0 comes from clients that do not know the epoch of their position: nothing
- * that they have read was lost, and the answer sends none of them back.
+ * record of it. Epochs begin at 1, so 0 comes from clients that do not know the epoch of their position.
+ * Nothing that they have read was lost, and the response makes none of them rewind.
  */
 export function endOffsetForEpoch(side: ReadSide, epoch: number): { epoch: number; endOffset: number } {
   const undefinedEnd = { epoch: -1, endOffset: -1 };
@@ -181,7 +181,7 @@ export function endOffsetForEpoch(side: ReadSide, epoch: number): { epoch: numbe
     if (at.epoch <= epoch && startOffset < nextStart) return { epoch: at.epoch, endOffset: nextStart };
     nextStart = Math.min(nextStart, startOffset);
   }
-  // Older than the whole log: Kafka answers with the epoch that was asked for, and the start of the log.
+  // Older than the whole log: Kafka returns the requested epoch and the start of the log.
   return { epoch, endOffset: nextStart };
 }
 
@@ -189,9 +189,7 @@ function offsetOutcome(errorCode: ErrorCode, offset = -1, timestamp = -1, leader
   return { errorCode, offset, timestamp, leaderEpoch };
 }
 
-/**
- * See `Partition.listOffset`. The handler checks which special timestamps the version of the request knows.
- */
+/** See `Partition.listOffset`. The handler checks which special timestamps the request version supports. */
 export function listOffset(
   side: ReadSide,
   request: { readonly timestamp: number; readonly isolation: Isolation; readonly currentLeaderEpoch: number },

@@ -1,6 +1,6 @@
 /**
- * The compaction of all logs of a broker: the dirtiest log first, one after the other, then a pause of broker
- * time. `cleaning.ts` decides what is due.
+ * Compacts all logs of a broker one after another, dirtiest first, then pauses in broker time. `cleaning.ts`
+ * decides which logs are due.
  */
 import { ErrorCode } from '../../../protocol';
 import type { CompactionResult } from '../../../storage';
@@ -36,17 +36,17 @@ interface Candidate {
 
 export class Cleaner {
   readonly #options: CleanerOptions;
-  /** Their files are damaged. Each start of the broker tries them once more. */
+  /** Replicas with corrupt files. They are retried after each broker restart. */
   readonly #uncleanable = new WeakSet<PartitionReplica>();
-  /** They were cleaned in this round, and are checked again after the pause. */
+  /** Replicas cleaned in this round, which are checked again after the pause. */
   readonly #resting = new Set<PartitionReplica>();
-  /** Their saved state still has aborted transactions that compaction has removed. */
+  /** Replicas whose saved state still has aborted transactions that compaction has removed. */
   readonly #withOldState = new WeakSet<PartitionReplica>();
-  /** To be cleaned whatever their settings say, each with who waits for it. */
+  /** Replicas to clean regardless of their settings, each with its callback. */
   readonly #wanted = new Map<PartitionReplica, () => void>();
-  /** Some were added since the last look began. */
+  /** Some were added since the last scan began. */
   #isWantedAnew = false;
-  /** It looks at logs or cleans one. */
+  /** A scan or a compaction is running. */
   #isAtWork = false;
   #pause: Timer | null = null;
   #isClosed = false;

@@ -1,4 +1,4 @@
-/** Decides what compaction does: which part of a log is new since the last time, and how dirty the log is. */
+/** Plans compaction: which part of a log is new since the last run, and how dirty the log is. */
 import type { CompactionLimits, SegmentFacts } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
 
@@ -20,13 +20,13 @@ export interface CleaningPlan {
   readonly firstDirtyOffset: number;
   /** Exclusive; the end of a segment. */
   readonly endOffset: number;
-  /** Dirty bytes as a part of all bytes that would be read. */
+  /** Dirty bytes as a fraction of all bytes that would be read. */
   readonly ratio: number;
 }
 
 /**
- * What compaction of this log would clean; null when it is clean enough. It ends at the last stable offset,
- * before the newest segment, and before the first dirty segment with a record younger than
+ * The range that compaction of this log would clean; null if the log is clean enough. It ends at the last
+ * stable offset, before the newest segment, and before the first dirty segment with a record younger than
  * `minCompactionLagMs`.
  */
 export function planCleaning(

@@ -59,19 +59,19 @@ export function retainedFrom(facts: RetentionFacts, policy: RetentionPolicy, now
   return startOffset;
 }
 
-/** Whole segments lie below the start, so their files can be removed. */
+/** Whether whole segments are below the log start, so that their files can be removed. */
 function hasFreeable({ log }: PartitionReplica): boolean {
   const first = log.segments[0];
   return first !== undefined && log.segments.length > 1 && first.nextOffset <= log.startOffset;
 }
 
-/** Everything in the segment that is being written lies below the start: the next start begins another one. */
+/** Whether the whole active segment is below the log start. The next move of the start then rolls a new one. */
 function isLastDeleted({ log }: PartitionReplica): boolean {
   const last = log.segments[log.segments.length - 1];
   return last !== undefined && last.sizeBytes > 0 && last.nextOffset <= log.startOffset;
 }
 
-/** Compaction leaves out the segment that is being written, and on a full disk nothing would begin the next one. */
+/** Compaction skips the active segment, and on a full disk nothing else would roll it. */
 function isLastCompactable({ config, log }: PartitionReplica): boolean {
   const last = log.segments[log.segments.length - 1];
   return config.cleanupPolicies.compact && last !== undefined && last.sizeBytes >= COMPACTABLE_SIZE_BYTES_MIN;
@@ -89,7 +89,7 @@ export interface HousekeepingOptions {
   readonly initialDelayMs: number;
   /** The current limit for all logs together; -1: none. */
   totalSizeBytesMax(): number;
-  /** Clients wait for space: checks follow each other soon, and files are removed without a delay. */
+  /** Clients are waiting for space: checks run more often, and files are removed without delay. */
   isDiskFull(): boolean;
   /** Something was handed to the store. */
   schedule(): void;
@@ -97,7 +97,7 @@ export interface HousekeepingOptions {
 
 const REPLICAS_PER_TURN = 500;
 const FULL_DISK_INTERVAL_MS = 1_000;
-/** A new segment takes some blocks of the disk itself. */
+/** A new segment uses a few disk blocks itself. */
 const COMPACTABLE_SIZE_BYTES_MIN = 1 << 20;
 
 /** Runs retention for all replicas of a broker, on broker time. */
@@ -128,9 +128,9 @@ export class Housekeeping {
     this.#due.clear();
   }
 
-  /** The disk has become full: checks all replicas, and removes the files that wait, at once. */
+  /** Called when the disk has become full: checks all replicas and removes the pending files at once. */
   hurry(): void {
-    // Before the start there is nothing to check, and a check that is under way plans the next one itself.
+    // Before startup there is nothing to check, and a running check schedules the next one itself.
     if (this.#isClosed || this.#beat === null) return;
     this.#beat.cancel();
     this.#after(0);
@@ -138,7 +138,7 @@ export class Housekeeping {
     if (this.#due.size > 0) this.#arm(0);
   }
 
-  /** Retention now, for these replicas; limits on all logs together wait for the next check. */
+  /** Runs retention for these replicas now; limits on the total size of all logs wait for the next check. */
   check(replicas: Iterable<PartitionReplica>): void {
     const nowMs = this.#options.host.brokerTime.nowMs();
     for (const replica of replicas) this.#lookAt(replica, nowMs);
@@ -219,7 +219,7 @@ export class Housekeeping {
     return nowMs;
   }
 
-  /** Removes the files after `file.delete.delay.ms`. Files that wait already keep their time. */
+  /** Removes the files after `file.delete.delay.ms`. Files that are already scheduled keep their time. */
   #freeLater(replica: PartitionReplica): void {
     if (this.#isClosed || this.#due.has(replica)) return;
     const delayMs = this.#options.isDiskFull() ? 0 : replica.config.fileDeleteDelayMs;

@@ -5,7 +5,7 @@
 import type { Host, Timer } from '../../host/host';
 import type { PartitionReplica } from '../replica/partition';
 
-/** One piece per pause: 20 MiB a second, which takes some two percent of a core. */
+/** One chunk per pause: 20 MiB per second, which takes about two percent of a core. */
 const PIECE_SIZE_BYTES = 1 << 20;
 const PAUSE_MS = 50;
 const EMPTY_LOGS_PER_TURN = 500;
@@ -14,7 +14,7 @@ export interface ScrubberOptions {
   readonly host: Pick<Host, 'monotonic'>;
   /** The current replicas of this broker. */
   replicas(): Iterable<PartitionReplica>;
-  /** Limit on empty logs that are passed over in one turn of the event loop. Default: 500. */
+  /** Limit on empty logs skipped in one event loop turn. Default: 500. */
   readonly replicasPerTurn?: number | undefined;
 }
 
