@@ -31,7 +31,7 @@ export interface TransactionEnd {
 }
 
 export interface Outcome<Response> {
-  /** Appended as one batch. Empty for a read: its response waits until all that it could see is committed. */
+  /** Appended as one batch. Empty for a read, whose response waits until all state that it could see is committed. */
   readonly records: readonly MachineRecord[];
   readonly response: Response;
   readonly transaction?: RecordsTransaction | undefined;
@@ -65,7 +65,10 @@ export interface Machine {
   reset(): void;
   /** The machine has state that is not in its log, such as timers: it is reset when leadership ends. */
   readonly isMoreThanItsLog?: boolean;
-  /** Its leader deletes old records, also while a follower reads them. What is left makes the whole state. */
+  /**
+   * The leader deletes old records, even while a follower reads them. The remaining records hold the complete
+   * state.
+   */
   readonly prunesItsLog?: boolean;
 }
 
@@ -80,17 +83,17 @@ export type OperationResult<Response> =
   | { readonly refused: Refusal; readonly response: null };
 
 /**
- * `placed`: the caller only continues to write to the disk of this broker. If the log has no other copy, its
- * place in the journal then suffices (`Partition.whenPlaced`), else the commit is awaited.
+ * `placed` is for callers that go on to write only to this broker's disk. If the log has no other copy, a
+ * journal position then suffices (`Partition.whenPlaced`); otherwise the commit is awaited.
  */
 export type AnswersWhen = 'committed' | 'placed';
 
 export interface Runtime<M extends Machine> {
-  /** Includes uncommitted records; read it only inside operations, or where outdated answers are allowed. */
+  /** Includes uncommitted records; read it only inside operations, or where stale results are allowed. */
   readonly machine: M;
   /** True when this node leads and has replayed the whole log. */
   readonly isReady: boolean;
-  /** Operations run in the order of the calls. `done` is called once: after the commit, or with a refusal. */
+  /** Operations run in call order. `done` is called once: after the commit, or with an error. */
   operate<Response>(
     operation: (machine: M, nowMs: number) => Outcome<Response>,
     done: (result: OperationResult<Response>) => void,

@@ -27,7 +27,7 @@ export type MachineLog = Pick<
   | 'whenPlaced'
 >;
 
-/** The log of a machine that deletes what its snapshots have made useless. */
+/** The log of a machine that deletes the records that its snapshots have superseded. */
 export type PrunedLog = MachineLog & Pick<MachinePartition, 'deleteRecords' | 'highWatermark'>;
 
 export interface RuntimeOptions<M extends Machine> {
@@ -54,7 +54,7 @@ export interface RuntimeOptions<M extends Machine> {
 /** A response that waits until the log is committed up to `endOffset`. */
 interface Ticket {
   readonly endOffset: number;
-  /** By `patience.clock`. */
+  /** Time of the request, on `patience.clock`. */
   readonly askedMs: number;
   isCommitted: boolean;
   isDropped: boolean;
@@ -159,14 +159,14 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     const batch = encodeMachineBatch(outcome, nowMs);
     const batchSizeBytesMax = this.#options.batchSizeBytesMax();
     if (batch.length > batchSizeBytesMax) {
-      const message = `The operation needs ${batch.length} bytes in its log; one may take ${batchSizeBytesMax}.`;
+      const message = `The operation needs ${batch.length} bytes in its log; the limit is ${batchSizeBytesMax}.`;
       settle({ errorCode: ErrorCode.RECORD_LIST_TOO_LARGE, message });
       return;
     }
     this.#write(batch, outcome, settle, answersWhen);
   }
 
-  /** Detaches from the partition for good; waiting operations are refused. */
+  /** Detaches from the partition permanently; waiting operations fail. */
   close(): void {
     this.#log.listen(null);
     this.#isLeading = false;
@@ -253,11 +253,11 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     const late = this.#tickets.filter((one) => !one.isAnswered && one.askedMs + timeoutMs <= nowMs);
     for (const ticket of late) ticket.isAnswered = true;
     this.#setTimer();
-    const message = `The log has not kept this operation within ${timeoutMs} ms.`;
+    const message = `The operation was not committed within ${timeoutMs} ms.`;
     for (const ticket of late) ticket.settle({ errorCode: ErrorCode.REQUEST_TIMED_OUT, message });
   }
 
-  /** A batch of this machine is committed, or its fate is unknown. */
+  /** A batch of this machine is committed, or its outcome is unknown. */
   #settled(ticket: Ticket, errorCode: ErrorCode): void {
     if (ticket.isDropped) return;
     if (errorCode !== ErrorCode.NONE) {
@@ -305,7 +305,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     );
   }
 
-  /** Records are gone that the last load had to read: it has failed, or passed them over. */
+  /** Records that the last load needed have been deleted, so it has failed or skipped them. */
   get #isOvertaken(): boolean {
     return (
       this.machine.prunesItsLog === true && !this.#hasFailed && this.#log.startOffset > this.#replayedOffset
@@ -334,7 +334,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   #refusalOf(errorCode: ErrorCode): Refusal {
     const { notLeader } = this.#options.refusals;
     if (errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) return notLeader;
-    return { errorCode, message: 'The log of this operation takes no records now.' };
+    return { errorCode, message: 'The log for this operation is not accepting records.' };
   }
 
   #fail(error: Error): void {
