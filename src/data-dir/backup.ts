@@ -1,7 +1,8 @@
 /**
- * Copies a data directory while its broker writes. The copy is what a crash at some moment after the call would have
- * left: manifest and journal are copied first, and the segments that they name only grow afterwards. Retention,
- * compaction or a checkpoint may come in between, so the copy is verified, and brought up to date if it is not whole.
+ * Copies a data directory while its broker is writing. The copy equals the state after a crash at some moment
+ * after the call: the manifest and journal are copied first, and the segments that they name only grow
+ * afterwards. Retention, compaction or a checkpoint may interfere, so the copy is verified, and updated if it
+ * is incomplete.
  */
 import { constants } from 'node:fs';
 import { copyFile, mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -12,25 +13,25 @@ import { RescueError } from './errors';
 import { type VerifyReport, verifyReport } from './verify';
 
 const ATTEMPTS_MAX = 20;
-/** What an interrupted backup of this or an earlier release leaves in its unfinished directory. */
+/** The names that an interrupted backup of this or an earlier release leaves in its unfinished directory. */
 const OWN_NAMES = /^(copy|lock|logs|manifest|identity|cluster|journals|journal-\d+)$/;
-/** Times of files are coarse: one that changed this recently may change again without a new time. */
+/** File times are coarse: a file that changed this recently may change again without a new mtime. */
 const SETTLED_MS = 2_000;
 
-/** null for a file that does not exist, or no longer. */
+/** null if the file does not exist (any more). */
 const ifThere = <T>(work: Promise<T>): Promise<T | null> =>
   work.catch((error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? null : Promise.reject(error)));
 
-/** `to` appears when the copy is whole and synced. @throws RescueError, and errors of the file system */
+/** `to` appears once the copy is complete and synced. @throws RescueError, and file system errors */
 export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if ((await ifThere(stat(join(from, 'identity')))) === null)
-    throw new RescueError(`${from} is no data directory`);
+    throw new RescueError(`${from} is not a data directory`);
   const unfinished = `${resolve(to)}.unfinished`;
-  if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} exists already`);
+  if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} already exists`);
   if (`${resolve(from)}${sep}`.startsWith(`${unfinished}${sep}`))
     throw new RescueError(`${unfinished} is needed for the copy, and is the directory to be copied`);
   await mkdir(unfinished, { recursive: true });
-  // The lock tells a backup that is running from one that was interrupted.
+  // The lock distinguishes a running backup from an interrupted one.
   const lock = await lockDirectory(unfinished).catch((error: Error) => {
     if (error instanceof DirectoryLockedError)
       throw new RescueError(`Another backup is writing ${unfinished}`);
@@ -39,7 +40,9 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
   try {
     const foreign = (await readdir(unfinished)).find((name) => !OWN_NAMES.test(name));
     if (foreign !== undefined)
-      throw new RescueError(`${unfinished} exists already, and has ${foreign}, which no backup has written`);
+      throw new RescueError(
+        `${unfinished} already exists and contains ${foreign}, which no backup has written`,
+      );
     return await copyThrough(from, unfinished, to);
   } finally {
     lock.release();
@@ -78,7 +81,7 @@ async function copyUntilWhole(from: string, to: string): Promise<VerifyReport> {
     if (report.isWhole) return report;
     reason = `${report.damages[0]!.log ?? 'its journal'} is damaged, or changes too fast`;
   }
-  throw new RescueError(`No whole copy of ${from} in ${ATTEMPTS_MAX} attempts: ${reason}`);
+  throw new RescueError(`Could not make a complete copy of ${from} in ${ATTEMPTS_MAX} attempts: ${reason}`);
 }
 
 /** Retention or compaction has deleted these files since they were copied. */
@@ -94,7 +97,7 @@ async function removeUnusedSegments({ directory, inspection }: OpenedDirectory):
   }
 }
 
-/** False if a checkpoint came meanwhile: journal files may have been used again. */
+/** False if a checkpoint happened meanwhile: journal files may have been reused. */
 async function copyJournal(from: string, to: string): Promise<boolean> {
   const manifestNow = (): Promise<Buffer | null> => ifThere(readFile(join(from, 'manifest')));
   const manifest = await manifestNow();
@@ -105,7 +108,7 @@ async function copyJournal(from: string, to: string): Promise<boolean> {
   return after === null || manifest?.equals(after) === true;
 }
 
-/** @param copied  When each file that was copied had last changed. */
+/** @param copied  The modification time of each file already copied. */
 async function copySegments(from: string, to: string, copied: Map<string, number>): Promise<void> {
   for (const log of await readdir(join(from, 'logs'))) {
     await mkdir(join(to, 'logs', log), { recursive: true });

@@ -45,7 +45,7 @@ const decoders: ReadonlyMap<string, Decode> = new Map<string, Decode>([
   ],
 ]);
 
-/** A reader of these keys can take the place of the broker, or guess the password. */
+/** Anyone who reads these keys could impersonate the broker or guess the password. */
 const withoutSecrets = (value: object): object => ({
   ...value,
   salt: 'hidden',

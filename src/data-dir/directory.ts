@@ -100,7 +100,7 @@ function topicsIn(batch: Buffer): readonly (readonly [string, string])[] {
       }
     }
   } catch {
-    // Of an unknown version, or no metadata record: without a topic name.
+    // An unknown version, or not a metadata record: it yields no topic name.
   }
   return topics;
 }

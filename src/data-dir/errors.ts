@@ -1,4 +1,4 @@
-/** A backup or a recovery cannot be made; the message says why. */
+/** A backup or a recovery is not possible; the message says why. */
 export class RescueError extends Error {
   override readonly name = 'RescueError';
   readonly code = 'RESCUE';

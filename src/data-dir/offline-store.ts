@@ -19,7 +19,7 @@ export const NO_IDENTITY: StoreIdentity = { clusterId: '', nodeId: -1, incarnati
 export const promised = <T = void>(run: (done: LogDone<T>) => void): Promise<T> =>
   new Promise((resolve, reject) => run((error, value) => (error === null ? resolve(value) : reject(error))));
 
-/** What `work` has changed is durable when this resolves. */
+/** The changes made by `work` are durable when this resolves. */
 export function withStore(
   { disk, monotonic }: OfflineHost,
   identityIfNew: StoreIdentity,

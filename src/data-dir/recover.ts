@@ -7,10 +7,10 @@ import { applyRecovery } from './recovery-steps';
 import { type SurveyedStep, surveyRecovery } from './recovery-survey';
 
 /**
- * Holds the lock of the directory while `work` runs.
+ * Holds the directory's lock while `work` runs.
  *
  * @param preferred  See `planRecovery`, also for `metadataFrom`.
- * @throws RescueError, and what `withDirectory` does
+ * @throws RescueError, and the errors of `withDirectory`
  */
 export function surveyDirectory(
   directory: string,

@@ -1,4 +1,7 @@
-/** Decides what becomes of each log when nodes are lost for good. All survivors with the same metadata agree. */
+/**
+ * Decides the outcome for each log when nodes are permanently lost. All survivors with the same metadata
+ * reach the same plan.
+ */
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { hostsOf, originOf, targetOf, without } from '../metadata/transitions';
 import type { MetadataImage } from '../metadata/types';
@@ -20,7 +23,7 @@ export interface RecoveryStep {
 export interface Survivor {
   readonly nodeId: number;
   readonly image: MetadataImage;
-  /** Of the metadata log; two sets while they change. */
+  /** Voters of the metadata log; two sets during a membership change. */
   readonly voterSets: readonly (readonly number[])[];
 }
 

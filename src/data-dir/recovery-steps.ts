@@ -26,7 +26,7 @@ import type { RecoveryStep } from './recovery-plan';
 
 /** The broker applies the settings of the topic when it opens the log. */
 const LOG_CONFIG: LogConfig = { segmentSizeBytesMax: 1 << 30, segmentAgeMsMax: Number.MAX_SAFE_INTEGER };
-/** More generations than a directory has in its life. */
+/** More generations than a directory reaches in its lifetime. */
 const GENERATION_GAP = 2 ** 36;
 
 const isMetadata = ({ topicId }: RecoveryStep): boolean => topicId === METADATA_TOPIC_ID;
@@ -82,7 +82,7 @@ const stateOfEmptyLog = (): Buffer =>
   encodeSavedState({ highWatermark: 0, memberships: [], producers: new ProducerState() });
 
 /**
- * Copies the records into a stray log, since the survivor that goes on may lack some. Returns false for a damaged
+ * Copies the records into a stray log, since the surviving copy may lack some. Returns false for a corrupt
  * log, which stays in place until the leader repairs it.
  */
 async function maybeSetAside(store: LogStore, step: RecoveryStep): Promise<boolean> {
@@ -103,7 +103,10 @@ async function maybeSetAside(store: LogStore, step: RecoveryStep): Promise<boole
   }
 }
 
-/** A repeated recovery gets the same id. A later one has another term or other entries, and gets another. */
+/**
+ * A repeated recovery gets the same id. A later recovery has a different term or entries, and so gets a
+ * different id.
+ */
 function strayTopicId({ hardState, key, lastIndex }: StoredLog): string {
   const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
   const suffix = hex(hardState.term) + hex(lastIndex);

@@ -1,4 +1,4 @@
-/** Reads from a stopped node what `planRecovery` needs. Works on any `Disk`, and changes nothing. */
+/** Reads the input of `planRecovery` from a stopped node. Works on any `Disk`, and changes nothing. */
 import { type MembershipAt, noteMembership } from '../../raft';
 import { EntryKind } from '../../storage';
 import { MetadataMachine } from '../metadata/log/machine';
@@ -41,7 +41,7 @@ export async function surveyRecovery(
 
 /** Treats every entry of the metadata log as committed. null: a recovery has emptied that log, as its last step. */
 async function readSurvivor({ directory, inspection }: Inspected): Promise<Survivor | null> {
-  const unreadable = new RescueError(`${directory} has no whole metadata log: see pyralog log verify`);
+  const unreadable = new RescueError(`${directory} has no intact metadata log: see pyralog log verify`);
   const log = inspection.logs.find(({ key }) => key.topicId === METADATA_TOPIC_ID);
   if (log === undefined || inspection.identity === null || !inspection.isWhole) throw unreadable;
   if (log.lastIndex === 0 && recoveryFloor(log.hardState.term, 0) !== null) return null;

@@ -91,8 +91,8 @@ export function reportLines(report: VerifyReport): {
   if (manifestSequence !== null) before.push(`manifest  ${manifestSequence}`);
   if (journal !== null) before.push(...journalLines(journal));
   const after = damages.map(damageLine);
-  for (const path of orphans) after.push(`orphan: ${path}: no log has it`);
-  for (const path of foreign) after.push(`foreign: ${path}: not of this program, left alone`);
+  for (const path of orphans) after.push(`orphan: ${path}: not used by any log`);
+  for (const path of foreign) after.push(`foreign: ${path}: not created by Pyralog, left unchanged`);
   after.push(report.isWhole ? 'whole' : `damaged: ${damages.length}`);
   return { before, after };
 }
@@ -101,7 +101,7 @@ function journalLines(journal: InspectedJournal): readonly string[] {
   const { files, isClean, writeCount, markCount, place, boot, torn } = journal;
   const sizeBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
   const size = `${files.length} ${files.length === 1 ? 'file' : 'files'}, ${sizeBytes} bytes`;
-  if (isClean) return [`journal   ${size}; closed in order, nothing of it is needed`];
+  if (isClean) return [`journal   ${size}; closed cleanly, no replay needed`];
   const end = `journal-${place.number} at byte ${place.position}, generation ${place.generation}, boot ${boot}`;
   const mark = journal.isMarked ? 'confirmed' : 'not confirmed by a mark';
   const lines = [
@@ -110,7 +110,7 @@ function journalLines(journal: InspectedJournal): readonly string[] {
   ];
   if (torn !== null) {
     const { file, position } = torn;
-    const what = `a group of ${torn.sizeBytes} bytes was begun and not completed`;
+    const what = `a group of ${torn.sizeBytes} bytes was started but not completed`;
     lines.push(`torn      ${file} at byte ${position}: ${what}; nothing in it was acknowledged`);
   }
   return lines;

@@ -31,7 +31,7 @@ test.each([10, 150_000])(
     await writeNumbers(broker.bootstrapServers, 't', onWritten, sizeBytes);
     await backup;
     await broker.stop();
-    await expect(backUp(data, copy)).rejects.toThrow('exists already');
+    await expect(backUp(data, copy)).rejects.toThrow('already exists');
     const restored = await Broker.start({ config, storage: { directory: copy } });
     const numbers = await readNumbers(restored.bootstrapServers, 't');
     await restored.stop();
@@ -41,7 +41,7 @@ test.each([10, 150_000])(
 
 test('a damaged directory gives no copy', async () => {
   const data = join(folder, 'data');
-  await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('is no data directory');
+  await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('is not a data directory');
   await (await Broker.start({ config, storage: { directory: data } })).stop();
   for (const log of readdirSync(join(data, 'logs'))) rmSync(join(data, 'logs', log), { recursive: true });
   await expect(backUp(data, join(folder, 'copy'))).rejects.toThrow('__cluster_metadata-0 is damaged');
@@ -55,7 +55,7 @@ test('a backup replaces what an interrupted one left, and keeps no segment that 
   writeFileSync(join(data, deleted), 'deleted by retention');
   mkdirSync(join(`${copy}.unfinished`, 'copy', 'logs'), { recursive: true });
   writeFileSync(join(`${copy}.unfinished`, 'notes.txt'), '');
-  await expect(backUp(data, copy)).rejects.toThrow('has notes.txt, which no backup has written');
+  await expect(backUp(data, copy)).rejects.toThrow('contains notes.txt, which no backup has written');
   rmSync(join(`${copy}.unfinished`, 'notes.txt'));
   const running = await lockDirectory(`${copy}.unfinished`);
   await expect(backUp(data, copy)).rejects.toThrow('Another backup is writing');

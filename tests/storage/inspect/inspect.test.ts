@@ -184,7 +184,7 @@ test('all damage is reported with file, position and loss, and nothing is writte
   expect(text).toBe(readFileSync(GOLDEN, 'utf8'));
 });
 
-test('a directory of a newer format, or that is no data directory, is refused by name', () => {
+test('a directory of a newer format, or that is not a data directory, is refused by name', () => {
   const newer = (file: string, at = 4) => {
     const { disk, queue } = copyOf('closed');
     disk.damage(file, at, Buffer.from([9]));

@@ -31,7 +31,7 @@ test('verify: a table, and an exit code for scripts', () => {
 "directory DIR
 identity  cluster cluster-1, node 1, incarnation 3d0c4c8a-0000-4000-8000-000000000001
 manifest  1
-journal   1 file, 1048576 bytes; closed in order, nothing of it is needed
+journal   1 file, 1048576 bytes; closed cleanly, no replay needed
 
 TOPIC                TOPIC ID                              PARTITION  SEGMENTS  ENTRIES  START  END  BYTES  STATE
 __cluster_metadata   00000000-0000-0000-0000-000000000001          0         1        2      0    5    251  ok
