@@ -1,6 +1,6 @@
 /**
- * Clocks, timers, random numbers, disk and network, passed as arguments: production uses host-node.ts, tests
- * the simulator. No other code may access them directly.
+ * Clocks, timers, random numbers, disk and network, passed as arguments: production uses node/host.ts, and
+ * tests use the simulator. No other code may access them directly.
  */
 import type { Codecs } from '../../protocol/batch';
 import type { Disk } from '../../storage';
@@ -21,11 +21,11 @@ export interface MonotonicClock {
  * the monotonic clock does not move with them.
  */
 export interface BrokerTime {
-  /** The wall clock, for timestamps and what is compared with them. Whole Unix milliseconds. It may jump. */
+  /** The wall clock, for timestamps and values compared with them. Whole Unix milliseconds. It may jump. */
   nowMs(): number;
   /**
-   * For durations, such as sessions and timeouts of transactions. Milliseconds since an arbitrary start, with
-   * fractions. A wall clock that is set does not change it.
+   * For durations, such as session and transaction timeouts. Fractional milliseconds since an arbitrary
+   * start, unaffected by changes to the wall clock.
    */
   elapsedMs(): number;
   /** Calls `run` when `elapsedMs` has grown by `delayMs`. */
@@ -41,19 +41,19 @@ export interface Random {
 
 export type TlsVersion = 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 
-/** What one side of TLS connections shows and accepts. Keys and certificates are PEM. */
+/** The certificates that one side of a TLS connection presents and accepts. Keys and certificates are PEM. */
 export interface TlsSettings {
-  /** null: it shows no certificate, which only a client may do. */
+  /** null presents no certificate, which only a client may do. */
   readonly own: { readonly key: string; readonly certificates: string } | null;
-  /** Authorities that sign the certificates of the other side; null: those that Node knows. */
+  /** The CAs that sign the peer's certificates; null for Node's default CAs. */
   readonly trusted: string | null;
-  /** Lowest and highest. */
+  /** Minimum and maximum. */
   readonly versions: readonly [TlsVersion, TlsVersion];
-  /** Standard names of cipher suites; null: Node's choice. */
+  /** Standard names of cipher suites; null for Node's defaults. */
   readonly ciphers: readonly string[] | null;
-  /** Whether a server asks its clients for a certificate. An invalid one is refused in any case. */
+  /** Whether a server requests client certificates. An invalid one is always rejected. */
   readonly clientCertificates: 'none' | 'requested' | 'required';
-  /** Whether a client compares the name that it dialled with the certificate. */
+  /** Whether a client verifies the host name against the certificate. */
   readonly checksHostName: boolean;
 }
 
@@ -65,17 +65,17 @@ export interface Stream {
   readonly localAddress: string;
   readonly localPort: number;
   /**
-   * The certificate (DER) whose key the other side has proven to own; null without one. Known when the first
-   * data arrives.
+   * The peer's certificate (DER), whose key it has proved to own; null without one. Known when the first data
+   * arrives.
    */
   readonly peerCertificate: Buffer | null;
-  /** false: it has no TLS, on a listener where that is optional. Known when the first data arrives. */
+  /** False for a plaintext connection on a listener where TLS is optional. Known when the first data arrives. */
   readonly hasTls?: boolean;
   /** The buffers must not change until `written` is called. Writes keep their order. */
   write(buffers: readonly Uint8Array[], written: () => void): void;
   pauseReading(): void;
   resumeReading(): void;
-  /** Sends what was written, then closes. */
+  /** Sends the buffered data, then closes. */
   end(): void;
   /** Drops the connection at once. */
   destroy(): void;
@@ -96,15 +96,15 @@ export interface StreamHandler {
 export interface Listener {
   readonly host: string;
   readonly port: number;
-  /** For connections accepted from now on, of a listener that has TLS. @throws if they do not fit together. */
+  /** Replaces a TLS listener's settings for new connections. @throws if they are inconsistent. */
   replaceTls(settings: TlsSettings): void;
   close(done: () => void): void;
 }
 
 export interface Network {
-  /** Tries settings without using them. A simulated network has no TLS to try. @throws with a reason. */
+  /** Validates settings without using them. A simulated network has no TLS to check. @throws with a reason. */
   checkTls?(settings: TlsSettings): void;
-  /** Calls `done` with the addresses of a host name; without any if it is unknown. */
+  /** Calls `done` with the addresses of a host name; the list is empty if the name is unknown. */
   lookup(name: string, done: (addresses: readonly string[]) => void): void;
   /**
    * Binds all addresses of `host` with the same port. `accept` returns the handler of a new stream, or null to
@@ -116,7 +116,7 @@ export interface Network {
       readonly host: string;
       readonly port: number;
       readonly tls?: TlsSettings | null;
-      /** Connections without TLS are taken too. */
+      /** Also accept connections without TLS. */
       readonly isTlsOptional?: boolean;
     },
     accept: (stream: Stream) => StreamHandler | null,
@@ -139,15 +139,18 @@ export interface Network {
   ): void;
 }
 
-/** Files outside of the data directory, which their owner may replace: certificates and keys. */
+/** Files outside the data directory that the operator may replace: certificates and keys. */
 export interface OwnersFiles {
   /** @param sizeBytesMax  If given, only a regular file of at most this size is read. @throws with a reason. */
   read(path: string, sizeBytesMax?: number): Buffer;
-  /** Calls `changed` some seconds after the file was changed, replaced or made. Returns what ends that. */
+  /**
+   * Calls `changed` a few seconds after the file is changed, replaced or created. Returns a function that
+   * stops watching.
+   */
   watch(path: string, changed: () => void): () => void;
 }
 
-/** Requests of the broker to other services over HTTP. */
+/** The broker's outgoing HTTP requests. */
 export interface Web {
   /** Follows redirects. Calls `done` once, later, with the body or with an error, also for any status but 200. */
   get(url: string, options: WebOptions, done: (error: Error | null, text: string | null) => void): void;
@@ -170,7 +173,7 @@ export interface Host {
   readonly web: Web;
   /** Compression and validation, on another thread if there is one. */
   readonly codecs: Codecs;
-  /** How much the process may keep on its heap. Absent: the host has no such limit. */
+  /** The heap limit of the process. Absent if the host has no such limit. */
   heapLimitBytes?(): number;
   /**
    * Calls `run` at the end of this turn of the event loop (setImmediate). Group commit uses it to collect

@@ -1,10 +1,10 @@
-/** Kafka's settings have the standard names of cipher suites, OpenSSL has its own. */
+/** Kafka's settings use the standard names of cipher suites, while OpenSSL has its own. */
 
 /**
- * Those of the suites that the system has. A list made for Java may name others.
+ * Returns the suites that the system supports. A list written for Java may name others.
  *
- * @param known  Names of OpenSSL in lower case.
- * @throws if none is left.
+ * @param known  OpenSSL's names in lower case.
+ * @throws if none is supported.
  */
 export function opensslCiphers(suites: readonly string[], known: readonly string[]): string {
   const found = suites.map(opensslName).filter((name) => known.includes(name.toLowerCase()));
@@ -26,5 +26,5 @@ function opensslName(suite: string): string {
   return `${exchange}${cipher}`;
 }
 
-/** Their names say nothing of the key exchange: `TLS_AES_256_GCM_SHA384`. */
+/** TLS 1.3 suite names have no key exchange: `TLS_AES_256_GCM_SHA384`. */
 export const isOfTls13 = (suite: string): boolean => suite.startsWith('TLS_') && !suite.includes('_WITH_');

@@ -34,7 +34,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   for (let attempt = 0; ; attempt++) {
     const server = await listen(path, owner);
     if (server !== null) {
-      // Two brokers may both have replaced a stale socket; the one that answers at the path is the owner.
+      // Two brokers may both have replaced a stale socket; the one that responds at the path is the owner.
       if ((await ask(path))?.equals(owner) === true) {
         server.unref();
         return { release: () => void server.close() };
@@ -72,13 +72,13 @@ function listen(path: string, owner: Buffer): Promise<Server | null> {
 }
 
 /**
- * An owner that accepts but does not answer within so many ticks is alive: busy or suspended. A time in which this
- * process stood still counts as one tick, for it also asks itself.
+ * An owner that accepts the connection but does not respond within this many ticks is alive: busy or
+ * suspended. A pause of this process counts as one tick, because it also probes its own socket.
  */
 const answerTicksMax = 10;
 const tickMs = 100;
 
-/** The answer of the owner at `path`, empty if there is none in time; null without an owner. */
+/** The response of the owner at `path`, empty on timeout; null if there is no owner. */
 function ask(path: string): Promise<Buffer | null> {
   return new Promise((fulfil) => {
     const chunks: Buffer[] = [];

@@ -1,7 +1,7 @@
 /**
- * What the code takes for global although a program may have replaced it. The build puts these in the place of the
- * globals with the same names: test environments such as jsdom have timers of their own, no `setImmediate`, and
- * another `Uint8Array` than the one that every Buffer is.
+ * The real globals, which a host program may have replaced. The build substitutes these for the globals of
+ * the same names: test environments such as jsdom have their own timers, no `setImmediate`, and a
+ * `Uint8Array` that Buffer does not extend.
  */
 import { Buffer } from 'node:buffer';
 import { performance } from 'node:perf_hooks';

@@ -20,8 +20,8 @@ import { web } from './web';
 const timeoutMsMax = 2 ** 31 - 1;
 
 /**
- * An idle connection is probed after this time. The peer may have lost power or its network without a word, and
- * firewalls forget connections that are silent for some minutes.
+ * An idle connection is probed after this time. The peer may have silently lost power or its network, and
+ * firewalls drop connections that are idle for a few minutes.
  */
 const KEEP_ALIVE_MS = 120_000;
 
@@ -176,8 +176,8 @@ function listenerOf(servers: readonly OpenedServer[]): Listener {
     replaceTls: (settings) => {
       for (const { replace } of servers) replace?.(settings);
     },
-    // The callback of `close` would never come: it waits for the accepted sockets, whose handles were
-    // moved to others.
+    // The callback of `close` would never fire: it waits for the accepted sockets, whose handles were moved
+    // to other sockets.
     close: (closed) => {
       for (const { server } of servers) server.close();
       setImmediate(closed);
@@ -191,10 +191,10 @@ const PORT_ATTEMPTS = 5;
 type Bound = (error: Error | null, servers: readonly OpenedServer[]) => void;
 
 /**
- * Binds the same port at each address, or none. An address that this machine lacks is left out if it has
- * another one: `localhost` may be `::1` in a container without IPv6.
+ * Binds the same port on every address, or on none. An address that this machine lacks is skipped if another
+ * one works: `localhost` may be `::1` in a container without IPv6.
  *
- * @param addresses  undefined for all of the machine.
+ * @param addresses  undefined for all interfaces.
  */
 function bindAll(
   addresses: readonly (string | undefined)[],
@@ -237,7 +237,7 @@ function bind(
   try {
     opened = open();
   } catch (error) {
-    // A key that does not belong to its certificate, for instance.
+    // For instance, a key that does not match its certificate.
     done(error as Error, null);
     return;
   }
@@ -252,9 +252,9 @@ function bind(
   });
 }
 
-/** The text that the system uses for an address: `0:0:0:0:0:0:0:1` is `::1`. */
+/** The canonical form of an address: `0:0:0:0:0:0:0:1` is `::1`. */
 function canonicalAddress(address: string): string {
-  // An address with a zone (`fe80::1%eth0`) is no part of a URL.
+  // An address with a zone (`fe80::1%eth0`) is not valid in a URL.
   return /^[\da-f.]*:[\da-f:.]*$/i.test(address)
     ? new URL(`http://[${address}]`).hostname.slice(1, -1)
     : address;

@@ -1,12 +1,12 @@
-/** A server whose clients begin with TLS or without, on one port: the first byte tells. */
+/** A server that accepts both TLS and plaintext clients on one port, and tells them apart by the first byte. */
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import type { TlsSettings } from '../host';
 import { createSecureServer, type Handshake, type SecureServer } from './secure-server';
 
-/** Type of the record that holds a TLS hello. Sizes of Kafka's requests begin with 0 up to 256 MiB. */
+/** Record type of a TLS hello. The size prefix of a Kafka request starts with 0 up to 256 MiB. */
 const TLS_HANDSHAKE = 0x16;
 
-/** @param accept  As that of `createSecureServer`. The handshake is done with the socket itself if it has no TLS. */
+/** @param accept  As for `createSecureServer`. A plaintext connection completes its handshake with the raw socket. */
 export function createMixedServer(
   settings: TlsSettings,
   sockets: ServerOpts,

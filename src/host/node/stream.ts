@@ -1,4 +1,4 @@
-/** A socket of Node as a stream of the host: it reads into the handler's memory, and leaves time for other streams. */
+/** Wraps a Node socket as a host stream: it reads into the handler's memory, and yields to other streams. */
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
@@ -38,8 +38,8 @@ const TURN_SIZE_BYTES = 262_144;
 const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
 
 /**
- * A client's stream is not read for the rest of a turn after so many bytes. Node would read on, up to 32 times, as
- * long as more is there, while completed writes of the disk and other clients wait.
+ * After this many bytes, a client's stream is not read for the rest of the turn. Node would keep reading, up
+ * to 32 times while data is available, and delay disk completions and other clients.
  */
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
@@ -67,7 +67,7 @@ export class NodeStream implements Stream {
   peerCertificate: Buffer | null = null;
   hasTls = false;
   #socket: Socket;
-  /** During a TLS handshake: whether it is to be read afterwards. */
+  /** During a TLS handshake: whether to read the stream afterwards. */
   #readsAfterHandshake: boolean | null = null;
   #closeError: Error | null = null;
   /** Oldest first; one piece is written per turn. */
@@ -79,9 +79,9 @@ export class NodeStream implements Stream {
   #isBulk = false;
   /** `smallReads` at the last large write. */
   #knownSmallReads: number;
-  /** Since reading last gave way to other events. */
+  /** Bytes read since reading last yielded to other events. */
   #readSizeBytes = 0;
-  /** By the handler. */
+  /** Paused by the handler. */
   #isPaused = false;
 
   constructor(id: number, socket: Socket, neighbours: Neighbours) {
@@ -128,7 +128,7 @@ export class NodeStream implements Stream {
     };
   }
 
-  /** @param socket  Without TLS where that is optional. */
+  /** @param socket  A plain socket if TLS is optional and unused. */
   startSecured(socket: TLSSocket | Socket, handler: StreamHandler): void {
     this.#socket = socket;
     if ('getPeerX509Certificate' in socket) {
@@ -147,7 +147,7 @@ export class NodeStream implements Stream {
     this.#socket.on('error', (error) => {
       this.#closeError = error;
     });
-    // A client that has stopped sending does not need the answers that it waits for.
+    // A client that has closed its side does not need its pending responses.
     this.#socket.on('end', () => this.#socket.destroy());
     this.#socket.on('close', () => handler.onClose(this.#closeError));
     this.#socket.resume();
