@@ -11,7 +11,7 @@ import {
   integerValue,
   listElements,
 } from './keys';
-import { baseKeyOfListenerKey } from './listener-keys';
+import { affectsTls, baseKeyOfListenerKey } from './listener-keys';
 import { checkSecuritySettings } from './listener-overrides';
 import { type ListenerConfig, parseListeners } from './listeners';
 import { ALLOWED_URLS, ownKeys } from './own-keys';
@@ -169,7 +169,11 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   }
   const defaultOf = (name: string): string | null => brokerKeys.get(name)?.defaultValue ?? null;
   const misplaced = checkSecuritySettings(settings, defaultOf);
-  errors.push(...unservedProtections(settings, defaultOf), ...misplaced.errors);
+  // Every listener and link with TLS needs a key store.
+  const usesTls = [...settings].some(
+    ([name, value]) => /ssl\.keystore\.(?:location|key)$/.test(name) && value.trim() !== '',
+  );
+  errors.push(...unservedProtections(settings, defaultOf, usesTls), ...misplaced.errors);
   warnings.push(...misplaced.warnings);
   const notes = {
     warnings,
@@ -217,7 +221,8 @@ export class LiveBrokerConfig {
 
   /**
    * Applies dynamic settings. They were checked when they were made, but the file may have changed since. A
-   * single invalid value is skipped; if the values contradict each other, none is applied.
+   * single invalid value is skipped; if the values contradict each other, only those of TLS are applied, because
+   * the file may trust an authority that they have removed.
    *
    * @returns The problems found.
    */
@@ -233,10 +238,19 @@ export class LiveBrokerConfig {
         }),
       );
     const layers = { broker: valid(dynamic.broker), cluster: valid(dynamic.cluster) };
-    const { config, errors } = buildConfig(this.#current.settings, layers, this.#current.environmentVariable);
-    if (config === null) return [...problems, ...errors];
-    this.#current = config;
-    return problems;
+    const { dynamic: before, environmentVariable, settings } = this.#current;
+    const { config, errors } = buildConfig(settings, layers, environmentVariable);
+    const withTls = (layer: keyof DynamicSettings): ReadonlyMap<string, string> =>
+      new Map([
+        ...[...before[layer]].filter(([name]) => !affectsTls(name)),
+        ...[...layers[layer]].filter(([name]) => affectsTls(name)),
+      ]);
+    this.#current =
+      config ??
+      buildConfig(settings, { broker: withTls('broker'), cluster: withTls('cluster') }, environmentVariable)
+        .config ??
+      this.#current;
+    return [...problems, ...(errors ?? [])];
   }
 }
 

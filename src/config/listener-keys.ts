@@ -24,3 +24,7 @@ export function listenerValue(
 ): string | null {
   return value(listenerKey(listenerName, key)) ?? value(key);
 }
+
+/** Whether altering the key can change the TLS of a listener. */
+export const affectsTls = (name: string): boolean =>
+  /^listener\.name\..+\.ssl\.|^config\.providers/.test(name);

@@ -46,6 +46,7 @@ export function isFixedSecurityKey(name: string): boolean {
   const key = baseKeyOfListenerKey(name) ?? name;
   // Without a listener and a mechanism it has no effect in Kafka either.
   if (key === 'sasl.jaas.config') return /^listener\.name\.[^.]+\.[^.]+\.sasl\./.test(name);
+  if (key.startsWith('sasl.mechanism.') || (name !== key && key.startsWith('sasl.oauthbearer.'))) return true;
   if (key.startsWith('ssl.') || /^max\.connection(?:s|\.creation\.rate)$/.test(key)) return false;
   return isRestrictingKey(key) && (name !== key || key.startsWith('sasl.') || unsupported.has(key));
 }
@@ -54,11 +55,13 @@ export function isFixedSecurityKey(name: string): boolean {
 export function unservedProtections(
   settings: ReadonlyMap<string, string>,
   defaultValue: (key: string) => string | null,
+  usesTls = true,
 ): string[] {
   const found = new Map<string, string[]>();
   for (const [name, text] of settings) {
     const key = baseKeyOfListenerKey(name) ?? name;
     const [reason, accepted] = unsupported.get(key) ?? [];
+    if (reason === NO_PROVIDERS && !usesTls) continue;
     const value = text.trim();
     if (reason === undefined || value === '' || value === defaultValue(key) || accepted?.test(value))
       continue;

@@ -3,6 +3,7 @@
 import { ErrorCode } from '../../protocol';
 import { withDynamicSettings } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
+import { affectsTls } from '../config/listener-keys';
 import { previewBrokerSettings } from '../metadata/controller/configs';
 import { configsOf } from '../metadata/image';
 import { refused } from '../metadata/refused';
@@ -45,7 +46,5 @@ function mayAffectTls(
   { metadata }: BrokerServices,
 ): boolean {
   const replaced = replacesAll ? configsOf(metadata.image, ResourceType.broker, name).keys() : [];
-  return [...changes.map((change) => change.name), ...replaced].some((key) =>
-    /^listener\.name\.[^.]+\.ssl\.|^config\.providers/.test(key),
-  );
+  return [...changes.map((change) => change.name), ...replaced].some(affectsTls);
 }

@@ -1,16 +1,25 @@
 /** Files outside of the data directory. They are looked at by name, since a replaced file is another one. */
-import { readFileSync, type StatsListener, statSync, unwatchFile, watchFile } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  openSync,
+  readFileSync,
+  readSync,
+  type StatsListener,
+  statSync,
+  unwatchFile,
+  watchFile,
+} from 'node:fs';
 import type { OwnersFiles } from '../host';
 
 const LOOK_MS = 5_000;
+const CHUNK_BYTES = 1 << 16;
 
 export const ownersFiles: OwnersFiles = {
   read(path, sizeBytesMax) {
     if (sizeBytesMax === undefined) return readFileSync(path);
-    const stats = statSync(path);
-    if (!stats.isFile()) throw new Error('it is not a regular file');
-    if (stats.size > sizeBytesMax) throw new Error(`it is larger than ${sizeBytesMax} bytes`);
-    return readFileSync(path);
+    if (!statSync(path).isFile()) throw new Error('it is not a regular file');
+    return readAtMost(path, sizeBytesMax);
   },
   watch(path, changed) {
     const onLook: StatsListener = (now, before) => {
@@ -21,3 +30,21 @@ export const ownersFiles: OwnersFiles = {
     return () => unwatchFile(path, onLook);
   },
 };
+
+/** Files in /proc are regular and have the size 0, yet some block or yield gigabytes. */
+function readAtMost(path: string, sizeBytesMax: number): Buffer {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const chunks: Buffer[] = [];
+    for (let sizeBytes = 0; sizeBytes <= sizeBytesMax; ) {
+      const chunk = Buffer.alloc(CHUNK_BYTES);
+      const count = readSync(file, chunk);
+      if (count === 0) return Buffer.concat(chunks);
+      chunks.push(chunk.subarray(0, count));
+      sizeBytes += count;
+    }
+    throw new Error(`it is larger than ${sizeBytesMax} bytes`);
+  } finally {
+    closeSync(file);
+  }
+}

@@ -126,6 +126,9 @@ function checkClient(
     const alert = socket.getProtocol() === 'TLSv1.3' ? Alert.certificateRequired : Alert.handshakeFailure;
     return { alert, reason: 'the TLS handshake failed: peer did not return a certificate' };
   }
+  // OpenSSL does not verify a resumed session again, and each one yields the ticket for another.
+  if (socket.isSessionReused() && nowMs > Date.parse(certificate.validTo))
+    return { alert: Alert.certificateExpired, reason: 'its certificate is not accepted: CERT_HAS_EXPIRED' };
   if (socket.authorized || trust?.pins(certificate, nowMs)) return null;
   // Node's types say Error; it is a code such as SELF_SIGNED_CERT_IN_CHAIN.
   const code = String(socket.authorizationError);

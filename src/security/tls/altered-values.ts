@@ -42,7 +42,17 @@ export function resolvedValue(
     file: (path) => files.read(path).toString(),
   });
   if (problems.length > 0) throw new RefusedSettingError(`${name} has a variable that cannot be resolved`);
-  return settings.get(name)!;
+  const resolved = settings.get(name)!;
+  // A client can see its own principal, and would read the variable through it.
+  if (key === 'ssl.principal.mapping.rules' && resolved !== altered)
+    throw new RefusedSettingError(`${name} cannot have variables when it is altered`);
+  return resolved;
+}
+
+/** Equal as long as the altered TLS settings of the listener are. */
+export function alteredFingerprint({ dynamic }: BrokerConfig, listenerName: string): string {
+  const prefix = listenerKey(listenerName, 'ssl.');
+  return JSON.stringify([...dynamic.broker].filter(([name]) => name.startsWith(prefix)).sort());
 }
 
 /** Whether an error message about the listener could quote the value of a variable. Secrets are never quoted. */

@@ -63,6 +63,42 @@ export function readTlsSettings(
   return settings;
 }
 
+/**
+ * For altered settings that do not work as a whole. Each part that works applies, and the others stay as in `current`,
+ * except for the truststore: the previous one may hold an authority that was removed, so nobody is trusted.
+ */
+export function readUsableTlsSettings(
+  config: BrokerConfig,
+  listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
+  files: Pick<OwnersFiles, 'read'>,
+  current: TlsSettings,
+  check: Network['checkTls'] = () => {},
+): TlsSettings {
+  const value: Value = (key) => setTo(resolvedValue(config, listener.name, key, files));
+  const parts: readonly (() => Partial<TlsSettings>)[] = [
+    () => ({ trusted: readAuthorities(value, files) }),
+    () => ({ own: readKey(value, files) ?? current.own }),
+    () => ({ versions: versionsOf(value('ssl.enabled.protocols') ?? '') }),
+    () => ({ ciphers: suitesOf(value('ssl.cipher.suites') ?? '') }),
+    () => ({ checksHostName: value('ssl.endpoint.identification.algorithm') !== null }),
+  ];
+  let settings: TlsSettings = {
+    ...current,
+    trusted: '',
+    clientCertificates: clientCertificatesOf(config, listener),
+  };
+  for (const read of parts) {
+    try {
+      const next = { ...settings, ...read() };
+      check(next);
+      settings = next;
+    } catch {
+      // `readTlsSettings` reports it.
+    }
+  }
+  return settings;
+}
+
 /** @throws RefusedSettingError */
 export function readPrincipalRules(
   config: BrokerConfig,

@@ -3,13 +3,14 @@
  */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
+import { listenerProtocols, overrideOf } from '../../config/listener-overrides';
 import type { ListenerConfig } from '../../config/listeners';
 import { unservedProtections } from '../../config/protections';
 import type { Host, Listener, Network, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import { filesFor, mayQuoteVariable } from './altered-values';
+import { alteredFingerprint, filesFor, mayQuoteVariable } from './altered-values';
 import type { PrincipalRules } from './principal-rules';
-import { readPrincipalRules, readTlsSettings, tlsFiles } from './settings';
+import { readPrincipalRules, readTlsSettings, readUsableTlsSettings, tlsFiles } from './settings';
 
 type Named = Pick<ListenerConfig, 'name' | 'securityProtocol'>;
 
@@ -29,9 +30,11 @@ export class TlsListeners {
   readonly #optional: ReadonlySet<string>;
   /** null: this broker dials the others without TLS, or there are none. */
   readonly #links: WatchedTls | null;
+  readonly #config: BrokerConfig;
 
   /** @throws RefusedSettingError  A listener with TLS has no certificate, or one that cannot be read. */
   constructor(options: TlsListenersOptions) {
+    this.#config = options.config;
     const { cluster, listeners } = options.config;
     const all = [...listeners, ...(cluster?.peerListener ? [cluster.peerListener] : [])];
     const isOptional = cluster !== null && options.config.bool('cluster.tls.optional');
@@ -81,7 +84,7 @@ export class TlsListeners {
   }
 
   /**
-   * Reads all settings and files again. What cannot be read leaves the listener as it is.
+   * Reads all settings and files again. A file that has worked and cannot be read now leaves the listener as it is.
    *
    * @param config  Is used instead of the broker's own configuration until the next call.
    */
@@ -94,6 +97,13 @@ export class TlsListeners {
     const altered = [...config.dynamic.broker].filter(([name]) => name.includes('.ssl.'));
     const [unsupported] = unservedProtections(new Map(altered), config.defaultValue);
     if (unsupported !== undefined) return unsupported;
+    const names = [...listenerProtocols(config.value).keys()];
+    for (const [name] of altered) {
+      const { effectiveName = name } = overrideOf(name, names) ?? {};
+      // A value that an earlier release stored must not block other changes.
+      if (effectiveName !== name && !this.#config.dynamic.broker.has(name))
+        return `${name} would have no effect: write it as ${effectiveName}.`;
+    }
     for (const tls of this.#all()) {
       const problem = tls.check(config);
       if (problem !== null) return problem;
@@ -118,6 +128,8 @@ class WatchedTls {
   readonly #listener: Named;
   readonly #options: TlsListenersOptions;
   #config: BrokerConfig;
+  /** The fingerprint of the altered settings that are in effect; null while they apply only in part. */
+  #applied: string | null;
   /** By path: the function that stops watching it. */
   readonly #watched = new Map<string, () => void>();
   /** null until `watch`. */
@@ -128,6 +140,7 @@ class WatchedTls {
     this.#options = options;
     this.#config = options.config;
     [this.settings, this.rules] = this.#read(options.config);
+    this.#applied = alteredFingerprint(options.config, listener.name);
   }
 
   /** @param replace  Throws if the new settings do not fit together. */
@@ -168,16 +181,42 @@ class WatchedTls {
     const { logger } = this.#options;
     const { name } = this.#listener;
     if (this.#replace !== null) this.#watchFiles();
+    const fingerprint = alteredFingerprint(this.#config, name);
     try {
       const [settings, rules] = this.#read(this.#config);
+      if (this.#use(settings)) logger.info(`Listener ${name} has new certificates`);
       this.rules = rules;
-      if (JSON.stringify(settings) === JSON.stringify(this.settings)) return;
-      this.#replace?.(settings);
-      this.settings = settings;
-      logger.info(`Listener ${name} has new certificates`);
+      this.#applied = fingerprint;
     } catch (error) {
-      logger.error(`Listener ${name} keeps its certificates: ${(error as Error).message}`);
+      const { message } = error as Error;
+      if (fingerprint === this.#applied) logger.error(`Listener ${name} keeps its certificates: ${message}`);
+      else logger.error(`Listener ${name} ${this.#useWhatWorks()}: ${message}`);
     }
+  }
+
+  /** Returns whether anything has changed. */
+  #use(settings: TlsSettings): boolean {
+    if (JSON.stringify(settings) === JSON.stringify(this.settings)) return false;
+    this.#replace?.(settings);
+    this.settings = settings;
+    return true;
+  }
+
+  /** The previous settings may admit clients that the altered ones exclude. Returns the effect, for the log. */
+  #useWhatWorks(): string {
+    const [config, listener] = [this.#config, this.#listener];
+    const files = filesFor(config, this.#options.files);
+    this.#applied = null;
+    this.#use(readUsableTlsSettings(config, listener, files, this.settings, this.#options.checkTls));
+    try {
+      this.rules = readPrincipalRules(config, listener, files);
+    } catch {
+      this.rules = () => null;
+      return 'rejects all clients with certificates until its altered settings work';
+    }
+    return this.settings.trusted === ''
+      ? 'trusts no certificate until its altered settings work'
+      : 'applies only a part of its altered settings';
   }
 
   close(): void {

@@ -16,7 +16,7 @@ test.each([
   ['ssl.trustmanager.algorithm', 'SunX509', true],
   ['ssl.keymanager.algorithm', 'PKIX', true],
 ])('%s=%s is accepted: %s', (key, value, isAccepted) => {
-  expect(load({ [key]: value }).errors).toEqual(
+  expect(load({ 'ssl.keystore.location': 'broker.pem', [key]: value }).errors).toEqual(
     isAccepted ? null : [expect.stringContaining(`${key}=${value}: `)],
   );
 });
@@ -26,6 +26,8 @@ test.each([
   'listener.name.a.sasl.enabled.mechanisms',
   'listener.name.a.principal.builder.class',
   'sasl.enabled.mechanisms',
+  'sasl.mechanism.inter.broker.protocol',
+  'listener.name.a.oauthbearer.sasl.oauthbearer.sub.claim.name',
 ])('altering %s is refused, but a stored value blocks nothing', (name) => {
   const config = defaultBrokerConfig();
   const none = { broker: new Map(), cluster: new Map() };
@@ -56,4 +58,8 @@ describe('messages about a setting quote no secret', () => {
     const line = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASC';
     expect(load({ [line]: '' }).warnings).toEqual([expect.not.stringContaining(line)]);
   });
+});
+
+test('a broker without TLS starts with a leftover Java security provider', () => {
+  expect(load({ 'ssl.provider': 'Conscrypt', 'security.providers': 'com.example.Fips' }).errors).toBeNull();
 });

@@ -22,9 +22,13 @@ const base = {
   'ssl.truststore.location': certificatePath('ca'),
 };
 
+const missing = new Set<string>();
+afterEach(() => missing.clear());
+
 function start(overrides = {}, machine?: SimulatedMachine, world = createWorld(1)): Promise<SimulatedBroker> {
   const on = machine ?? new SimulatedMachine(world);
-  on.host.files.read = (path) => (path === '/secrets' ? Buffer.from(SECRETS) : readFileSync(path));
+  on.host.files.read = (path) =>
+    path === '/secrets' ? Buffer.from(SECRETS) : readFileSync(missing.has(path) ? '/nowhere' : path);
   return startOn(world, on, { ...base, ...overrides });
 }
 
@@ -116,4 +120,54 @@ test('altered settings cannot evade allowed.paths of the file', async () => {
     [own('keystore.location')]: variable('/secrets', 'store'),
   });
   expect(errorCode).toBe(ErrorCode.INVALID_REQUEST);
+});
+
+describe('a restart does not trust the authority of the file again', () => {
+  async function restarted(lost: string | null): Promise<SimulatedBroker> {
+    const first = await start({ 'max.connections.per.ip.overrides': '127.0.0.1:100' });
+    const { errorCode } = await alter(first, {
+      [own('keystore.location')]: certificatePath('other/broker'),
+      [own('truststore.location')]: certificatePath('other/ca'),
+      [own('client.auth')]: 'required',
+      'max.connections.per.ip': lost === null ? '0' : '100',
+    });
+    expect(errorCode).toBe(0);
+    first.machine.crash('process');
+    if (lost !== null) missing.add(certificatePath(lost));
+    return start({}, first.machine, first.world);
+  }
+  const altered = { trusted: certificateText('other/ca'), clientCertificates: 'required' };
+
+  test('if the altered truststore is missing', async () => {
+    const broker = await restarted('other/ca');
+    expect(tlsOf(broker)).toMatchObject({ ...altered, trusted: '' });
+    expect(hasKeyOf(broker, 'other/broker')).toBe(true);
+    missing.clear();
+    broker.broker.services.security.tls.reload();
+    expect(tlsOf(broker)).toMatchObject(altered);
+  });
+
+  test('if the altered key store is missing', async () => {
+    const broker = await restarted('other/broker');
+    expect(tlsOf(broker)).toMatchObject(altered);
+    expect(hasKeyOf(broker, 'broker')).toBe(true);
+  });
+
+  test('if another altered setting contradicts the file', async () => {
+    expect(tlsOf(await restarted(null))).toMatchObject(altered);
+  });
+});
+
+test('altered principal rules cannot copy a variable into a principal', async () => {
+  const rules = `RULE:.+/${variable('/secrets', 'other')}/`;
+  const { errorCode } = await alter(await start(fileProvider), { [own('principal.mapping.rules')]: rules });
+  expect(errorCode).toBe(ErrorCode.INVALID_REQUEST);
+});
+
+test('a TLS setting with a misspelled listener name is rejected', async () => {
+  const misspelled = { 'listener.name.SSL.ssl.truststore.location': certificatePath('other/ca') };
+  expect(await alter(await start(), misspelled)).toMatchObject({
+    errorCode: ErrorCode.INVALID_REQUEST,
+    errorMessage: expect.stringContaining(`write it as ${own('truststore.location')}`),
+  });
 });

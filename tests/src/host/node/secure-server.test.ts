@@ -1,7 +1,8 @@
-import { connect as connectPlainly } from 'node:net';
+import { type AddressInfo, connect as connectPlainly } from 'node:net';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { Listener, Stream, TlsSettings } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
+import { createSecureServer } from '../../../../src/host/node/secure-server';
 import type { Disk } from '../../../../storage';
 import { certificateText } from '../../../support/certificates';
 import { waitUntil } from '../../../support/wait';
@@ -248,4 +249,53 @@ test('new settings change whether certificates are required, and sessions from b
   expect(await exchange(listener.port, 'hello', show('alice'))).toBe('hello');
   listener.replaceTls(settings);
   expect(await exchange(listener.port, 'hello')).toBe('hello');
+});
+
+describe.each(['TLSv1.2', 'TLSv1.3'] as const)('a session of %s', (maxVersion) => {
+  const required = { ...settings, clientCertificates: 'required' } as const;
+
+  async function withSession() {
+    const clock = { nowMs: Date.now() };
+    const echoing = {
+      done: (socket: NodeJS.ReadWriteStream) => socket.on('error', () => {}).pipe(socket),
+      failed() {},
+    };
+    const { replace, server } = createSecureServer(
+      required,
+      {},
+      () => echoing,
+      () => clock.nowMs,
+    );
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const { port } = server.address() as AddressInfo;
+    const first = connect({ host: '127.0.0.1', port, ca: authority, maxVersion, ...show('alice') });
+    opened.push(
+      () => first.destroy(),
+      () => server.close(),
+    );
+    const session = await new Promise<Buffer>((resolve) => first.once('session', resolve).resume());
+    const resume = () => exchange(port, 'hello', { maxVersion, session });
+    expect(await resume()).toBe('hello');
+    return { clock, replace, resume };
+  }
+
+  test('is not resumed after its certificate has expired', async () => {
+    const { clock, resume } = await withSession();
+    clock.nowMs = Date.UTC(2300, 0);
+    expect(await resume()).not.toBe('hello');
+  });
+
+  test.each([
+    ['another', certificateText('other/ca')],
+    ['an empty', ''],
+  ])('is not resumed with %s truststore', async (_which, trusted) => {
+    const { replace, resume } = await withSession();
+    replace({ ...required, trusted });
+    expect(await resume()).not.toBe('hello');
+  });
+});
+
+test('an empty truststore accepts no certificate', async () => {
+  const { listener } = await echo({ ...settings, trusted: '', clientCertificates: 'required' });
+  expect(await exchange(listener.port, 'hello', show('alice'))).not.toBe('hello');
 });
