@@ -54,3 +54,5 @@ export function integerOf(element: Asn1 | undefined): number {
 }
 
 export const isSequence = (element: Asn1): boolean => element instanceof library().Sequence;
+
+export const isInteger = (element: Asn1 | undefined): boolean => element instanceof library().Integer;

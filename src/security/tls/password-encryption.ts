@@ -3,7 +3,7 @@
  * ciphers, but reads neither the older schemes nor anything except keys. Libraries for them are asynchronous.
  */
 import { createDecipheriv, createHash, createHmac, pbkdf2Sync } from 'node:crypto';
-import { type Asn1, childrenOf, contentOf, integerOf, isSequence, oidOf } from './asn1';
+import { type Asn1, childrenOf, contentOf, integerOf, isInteger, isSequence, oidOf } from './asn1';
 import { decryptRc2 } from './rc2';
 
 /** Unlike other failures, this one is not caused by a wrong password. */
@@ -104,6 +104,16 @@ function iterationsOf(element: Asn1 | undefined): number {
   const count = integerOf(element);
   if (count >= 1 && count <= ITERATIONS_MAX) return count;
   throw new UnsupportedAlgorithmError(`it uses ${count} iterations, expected 1 to ${ITERATIONS_MAX}`);
+}
+
+/** For a key that OpenSSL decrypts, which has no limit. @throws UnsupportedAlgorithmError */
+export function checkIterations(algorithm: Asn1 | undefined): void {
+  // In every scheme the count is the second element of a sequence, after the salt.
+  for (const child of childrenOf(algorithm).filter(isSequence)) {
+    const [, second] = childrenOf(child);
+    if (isInteger(second)) iterationsOf(second);
+    else checkIterations(child);
+  }
 }
 
 const hash = (digest: string, ...parts: readonly Buffer[]): Buffer =>

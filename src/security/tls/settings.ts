@@ -65,7 +65,7 @@ export function readTlsSettings(
 
 /**
  * For altered settings that do not work as a whole. Each part that works applies, and the others stay as in `current`,
- * except for the truststore: the previous one may hold an authority that was removed, so nobody is trusted.
+ * except for the truststore: the previous one may hold an authority that was removed, so no certificate is trusted.
  */
 export function readUsableTlsSettings(
   config: BrokerConfig,

@@ -4,7 +4,12 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { childrenOf, contentOf, parseAsn1 } from './asn1';
-import { decrypt, hasValidJksChecksum, UnsupportedAlgorithmError } from './password-encryption';
+import {
+  checkIterations,
+  decrypt,
+  hasValidJksChecksum,
+  UnsupportedAlgorithmError,
+} from './password-encryption';
 import { pemBlocks } from './pem';
 import { readPkcs12 } from './pkcs12';
 
@@ -95,11 +100,15 @@ function pemKey(text: string, passwords: Passwords): KeyObject {
     return orFail('its private key cannot be read', () => createPrivateKey(text));
   const passphrase = passwords.key ?? passwords.store;
   if (passphrase === null) throw new Error('its private key needs a password');
+  const der = Buffer.from(text.replace(/-----.*-----/g, ''), 'base64');
+  // A client can send the key in altered settings. OpenSSL's traditional format has no iteration count.
+  if (text.startsWith('-----BEGIN ENCRYPTED'))
+    orFail('its private key cannot be read', () => checkIterations(childrenOf(parseAsn1(der))[0]));
   try {
     return createPrivateKey({ key: text, passphrase });
   } catch {
     // Node lacks the ciphers of older OpenSSL versions.
-    return decryptKey(Buffer.from(text.replace(/-----.*-----/g, ''), 'base64'), passphrase);
+    return decryptKey(der, passphrase);
   }
 }
 

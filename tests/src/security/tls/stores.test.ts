@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readOwnKey, readTrusted } from '../../../../src/security/tls/stores';
@@ -73,4 +73,22 @@ test('names what is wrong with a file', () => {
   expect(() => readOwnKey(read('pss.p12').subarray(0, 500), passwords)).toThrow('not a complete PKCS12');
   expect(() => readOwnKey(read('camellia.p12'), passwords)).toThrow('unsupported algorithm 1.2.392.');
   expect(() => readTrusted(read('trust.jks').subarray(0, 20), null)).toThrow('it is damaged');
+});
+
+test('an encrypted PEM key with a huge iteration count is rejected before it is decrypted', () => {
+  const { privateKey } = generateKeyPairSync('ed25519');
+  const der = privateKey.export({
+    type: 'pkcs8',
+    format: 'der',
+    cipher: 'aes-128-cbc',
+    passphrase: 'secret',
+  });
+  // The salt gives two of its bytes to the count of 2,048, so that all enclosing lengths stay the same.
+  const countAt = der.indexOf(Buffer.from('02020800', 'hex'));
+  const saltBytes = der[countAt - 9] === 8 && der[countAt - 10] === 4 ? 8 : 16;
+  der[countAt - saltBytes - 1] = saltBytes - 2;
+  der.write('02047fffffff', countAt - 2, 'hex');
+  const label = 'ENCRYPTED PRIVATE KEY-----';
+  const pem = `-----BEGIN ${label}\n${der.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END ${label}\n`;
+  expect(() => readOwnKey(Buffer.from(pem), { store: 'secret', key: null })).toThrow('2147483647 iterations');
 });
