@@ -1,5 +1,6 @@
 /** Fills in `${provider:path:key}` in settings, as the providers do that `config.providers` names. */
-import { JavaPattern } from '../text/regex/java-pattern';
+import { matchesWithin } from '../text/regex/backtracking';
+import { parseJavaPattern } from '../text/regex/java-parser';
 import { listElements } from './keys';
 import { parseProperties } from './properties';
 
@@ -25,11 +26,14 @@ type Provider = (path: string, key: string) => string | undefined;
 /** `param` returns a parameter of the provider. */
 type ProviderClass = (sources: ConfigSources, param: (name: string) => string | undefined) => Provider;
 
+/** A client can choose both the pattern and the name in altered settings. */
+const ALLOWLIST_STEPS_MAX = 100_000;
+
 const classes: Readonly<Record<string, ProviderClass>> = {
   'org.apache.kafka.common.config.provider.EnvVarConfigProvider': (sources, param) => (path, key) => {
     if (path !== '') throw new Error(`an environment variable has no path ${path}`);
-    const allowed = new JavaPattern(param('allowlist.pattern') ?? '.*');
-    return allowed.matches(key) ? sources.variable(key) : undefined;
+    const allowed = parseJavaPattern(param('allowlist.pattern') ?? '.*');
+    return matchesWithin(ALLOWLIST_STEPS_MAX, allowed, key) ? sources.variable(key) : undefined;
   },
   'org.apache.kafka.common.config.provider.FileConfigProvider': (sources, param) => (path, key) =>
     parseProperties(sources.file(allowedPath(path, param))).get(key),

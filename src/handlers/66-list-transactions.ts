@@ -8,7 +8,8 @@ import {
 } from '../../protocol';
 import type { Host } from '../host/host';
 import { Operation, Resource } from '../security/authorizer/actions';
-import { compilePattern, MATCH_STEPS_MAX, matchForOneTurn, matchSteps } from '../text/regex/re2';
+import { PatternTooExpensiveError } from '../text/regex/backtracking';
+import { compileExtendedPattern, MATCH_STEPS_MAX, matchForOneTurn, matchSteps } from '../text/regex/re2';
 import { asIs, delayed } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 
@@ -31,8 +32,9 @@ const stateNames: ReadonlySet<string> = new Set([
  * ListTransactions: v0-2.
  *
  * Behaviour: lists the transactional ids that this broker coordinates; clients ask all brokers. State filters
- * that are unknown match nothing and are returned. The pattern has RE2's syntax and sees only the ids that the client
- * may describe; one that is too large or too expensive for them gets INVALID_REGULAR_EXPRESSION.
+ * that are unknown match nothing and are returned. The pattern has RE2's syntax, or Java's if it has lookarounds or back
+ * references. It sees only the ids that the client may describe; one that is too large or too expensive for them gets
+ * INVALID_REGULAR_EXPRESSION.
  * Versions: v1 minimum duration (KIP-994); v2 a pattern that must match the whole id (KIP-1152).
  */
 export const listTransactions: Handler<ListTransactionsRequest, Response> = {
@@ -98,10 +100,15 @@ async function matching(
   const matched = new Set<string>();
   /** Returns the index at which to continue, or null. The compiled pattern does not outlive the call. */
   const matchFrom = (start: number): number | null => {
-    const pattern = compilePattern(expression);
+    const pattern = compileExtendedPattern(expression);
     if (typeof pattern === 'string') return null;
     if (start === 0 && ids.some((id) => matchSteps(pattern, id) > MATCH_STEPS_MAX)) return null;
-    return matchForOneTurn(pattern, ids, start, (id) => matched.add(id));
+    try {
+      return matchForOneTurn(pattern, ids, start, (id) => matched.add(id));
+    } catch (error) {
+      if (error instanceof PatternTooExpensiveError) return null;
+      throw error;
+    }
   };
   for (let next = matchFrom(0); next !== null; next = matchFrom(next)) {
     if (next === ids.length) return matched;

@@ -3,7 +3,7 @@
 import { ResourceType } from '../config/config-entry';
 import type { ReportingClient, Wanted } from '../telemetry/client-metrics/client-metrics';
 import { wantedOf } from '../telemetry/client-metrics/subscriptions';
-import { compileJavaPattern, MATCH_STEPS_MAX, matchSteps } from '../text/regex/re2';
+import { compileJavaPattern, matchesCheaply } from '../text/regex/re2';
 import type { RequestContext } from './handler';
 
 export function reportingClient(
@@ -33,8 +33,6 @@ export function wantedFrom({ properties }: ReportingClient, { broker }: RequestC
     // An empty pattern matches every client.
     if (expression === '') return true;
     const pattern = compileJavaPattern(expression);
-    return (
-      typeof pattern !== 'string' && matchSteps(pattern, text) <= MATCH_STEPS_MAX && pattern.matches(text)
-    );
+    return typeof pattern !== 'string' && matchesCheaply(pattern, text);
   });
 }

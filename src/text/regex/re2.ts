@@ -1,14 +1,16 @@
 /**
  * Regular expressions from clients. RE2 never backtracks: a match takes at most one step for each instruction and
  * character. The number of instructions is limited before the library, which is loaded on first use, sees the pattern.
+ * What RE2 cannot express backtracks, within the same kind of bound.
  */
-import { PatternError, parseJavaPattern } from './java-parser';
+import { matchesWithin, PatternTooExpensiveError } from './backtracking';
+import { type ParsedPattern, PatternError, parseJavaPattern, type RegexNode } from './java-parser';
 import { toRe2 } from './to-re2';
 
 export interface Pattern {
   /** An upper bound on the instructions of the compiled pattern, plus a charge for classes that are slow to build. */
   readonly size: number;
-  /** Whether the whole text matches. */
+  /** Whether the whole text matches. @throws PatternTooExpensiveError only if the pattern backtracks. */
   matches(text: string): boolean;
 }
 
@@ -21,6 +23,9 @@ const TURN_STEPS = 1_000_000;
 
 /** One match cannot be interrupted. The largest pattern and the longest topic name stay within this. */
 export const MATCH_STEPS_MAX = 2_500_000;
+
+/** The steps for each character that a backtracking pattern may take, besides its length. */
+const BACKTRACKING_SIZE = 500;
 
 const PROPERTY_SIZE = 100;
 /** Case folding visits every character of a range. */
@@ -68,14 +73,54 @@ export function compilePattern(expression: string): Pattern | string {
   }
 }
 
-/** The same for Java's syntax, as far as RE2 can express it. */
+/** The same for Java's syntax. */
 export function compileJavaPattern(expression: string): Pattern | string {
+  const parsed = parsedOrReason(expression);
+  if (typeof parsed === 'string') return parsed;
+  try {
+    const linear = compilePattern(toRe2(parsed));
+    if (typeof linear !== 'string') return linear;
+  } catch (error) {
+    if (!(error instanceof PatternError)) throw error;
+  }
+  return backtracking(expression, parsed);
+}
+
+/** RE2's syntax, or else Java's if the expression has a lookaround or a back reference. */
+export function compileExtendedPattern(expression: string): Pattern | string {
+  const linear = compilePattern(expression);
+  if (typeof linear !== 'string') return linear;
+  const parsed = parsedOrReason(expression);
+  return typeof parsed !== 'string' && isExtended(parsed.root) ? backtracking(expression, parsed) : linear;
+}
+
+const isExtended = (node: RegexNode): boolean =>
+  node.kind === 'look' ||
+  node.kind === 'backReference' ||
+  ('items' in node ? node.items.some(isExtended) : 'body' in node && isExtended(node.body));
+
+function parsedOrReason(expression: string): ParsedPattern | string {
   if (expression.length > JAVA_PATTERN_LENGTH_MAX)
     return `it is longer than ${JAVA_PATTERN_LENGTH_MAX} characters`;
   try {
-    return compilePattern(toRe2(parseJavaPattern(expression)));
+    return parseJavaPattern(expression);
   } catch (error) {
     if (error instanceof PatternError) return error.message;
+    throw error;
+  }
+}
+
+function backtracking(expression: string, parsed: ParsedPattern): Pattern {
+  const size = BACKTRACKING_SIZE + expression.length;
+  return { size, matches: (text) => matchesWithin(matchSteps({ size }, text), parsed, text) };
+}
+
+/** False also if the match would take too long. */
+export function matchesCheaply(pattern: Pattern, text: string): boolean {
+  try {
+    return matchSteps(pattern, text) <= MATCH_STEPS_MAX && pattern.matches(text);
+  } catch (error) {
+    if (error instanceof PatternTooExpensiveError) return false;
     throw error;
   }
 }

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { isInstalled, runOk } from '../../../compat-tests/process';
 import { PatternError, UnsupportedPatternError } from '../../../src/text/regex/java-parser';
 import { JavaPattern } from '../../../src/text/regex/java-pattern';
-import { compileJavaPattern } from '../../../src/text/regex/re2';
+import { compileJavaPattern, matchesCheaply } from '../../../src/text/regex/re2';
 import { generatePattern, generateReplacement, generateText } from '../../fuzz/contents/patterns';
 import { SeededRandom } from '../../sim/random';
 import { NoPeerError } from '../peer';
@@ -53,6 +53,8 @@ function compare([source, replacement]: Case) {
   const pattern = attempt(() => new JavaPattern(source));
   const replace = pattern instanceof JavaPattern ? attempt(() => pattern.replacer(replacement)) : null;
   const linear = compileJavaPattern(source);
+  // Patterns of clients may have lookbehinds without a maximum length, most of which Java rejects.
+  const isLenient = (ofJava?: string): boolean => ofJava === 'invalid' && /\(\?<[=!]/.test(source);
   return (text: string, [matches, split, replaced]: readonly string[]) => ({
     matches: [pattern instanceof JavaPattern ? String(pattern.matches(text)) : pattern, matches],
     split: [pattern instanceof JavaPattern ? pattern.split(text).join('/') : pattern, split],
@@ -62,7 +64,12 @@ function compare([source, replacement]: Case) {
       replaced,
     ],
     // The translation to RE2 differs in line terminators and in what a word is.
-    re2: [typeof linear !== 'string' && /^[ -~]*$/.test(text) ? String(linear.matches(text)) : null, matches],
+    re2: [
+      typeof linear !== 'string' && !isLenient(matches) && /^[ -~]*$/.test(text)
+        ? String(matchesCheaply(linear, text))
+        : null,
+      matches,
+    ],
   });
 }
 

@@ -1,13 +1,14 @@
 /** The translator of Java's regular expressions. `npm run differential -- patterns` compares its results with Java's. */
 import assert from 'node:assert';
+import { PatternTooExpensiveError } from '../../../src/text/regex/backtracking';
 import { PatternError } from '../../../src/text/regex/java-parser';
 import { JavaPattern } from '../../../src/text/regex/java-pattern';
-import { compileJavaPattern } from '../../../src/text/regex/re2';
+import { compileJavaPattern, type Pattern } from '../../../src/text/regex/re2';
 import { generatePattern, generateReplacement, generateText, TOKENS } from './patterns';
 import type { FuzzTarget } from './target';
 import { mutateText } from './text';
 
-/** Longer patterns can backtrack for ever, as in Java. Only operators write those; clients get RE2. */
+/** Longer patterns can backtrack for ever, as in Java. Only operators write those; those of clients are bounded. */
 const BACKTRACKING_LENGTH_MAX = 40;
 
 export function createTarget(): FuzzTarget<{ source: string; replacement: string; text: string }> {
@@ -19,7 +20,7 @@ export function createTarget(): FuzzTarget<{ source: string; replacement: string
     },
     run({ replacement, source, text }) {
       const linear = compileJavaPattern(source);
-      const isMatch = typeof linear === 'string' ? null : linear.matches(text);
+      const isMatch = typeof linear === 'string' ? null : resultOf(linear, text);
       if (source.length > BACKTRACKING_LENGTH_MAX) return isMatch === null ? 'rejected' : 'accepted';
       let pattern: JavaPattern | null = null;
       try {
@@ -35,4 +36,14 @@ export function createTarget(): FuzzTarget<{ source: string; replacement: string
       }
     },
   };
+}
+
+/** null: too expensive. */
+function resultOf(pattern: Pattern, text: string): boolean | null {
+  try {
+    return pattern.matches(text);
+  } catch (error) {
+    if (error instanceof PatternTooExpensiveError) return null;
+    throw error;
+  }
 }

@@ -60,3 +60,12 @@ test('a variable that nothing fills in is named, and limits of a provider hold',
     errors({ 'config.providers.env.class': 'com.example.Vault', 'broker.rack': `$\{env:X}` })?.[0],
   ).toContain('config.providers.env.class=com.example.Vault is none of org.apache.kafka');
 });
+
+test('an allowlist.pattern that would backtrack for ever is an error', () => {
+  const { errors } = load({
+    ...providers,
+    'config.providers.env.param.allowlist.pattern': '(A+)+B',
+    'broker.rack': `$\{env:${'A'.repeat(60)}}`,
+  });
+  expect(errors).toEqual([expect.stringContaining('too many steps')]);
+});

@@ -54,6 +54,13 @@ test('a pattern that would backtrack is matched in linear time, and a large one 
   expect(await list(2, { transactionalIdPattern: '.{1000}'.repeat(100) })).toEqual([128]);
 });
 
+test('a pattern may have lookarounds and back references, unless they are too expensive', async () => {
+  expect(await list(2, { transactionalIdPattern: '(?=busy).*' })).toEqual([0, 'busy-2 Ongoing']);
+  await new TransactionalWriter(broker, `${'b'.repeat(60)}!`).init();
+  expect(await list(2, { transactionalIdPattern: '(b+)\\1!' })).toEqual([0, `${'b'.repeat(60)}! Empty`]);
+  expect(await list(2, { transactionalIdPattern: '(?!x)(b+)+' })).toEqual([128]);
+});
+
 test('a pattern that needs several turns finds all ids', async () => {
   const ids = [1, 2, 3].map((number) => `${'x'.repeat(1_000)}${number}`);
   for (const id of ids) await new TransactionalWriter(broker, id).init();
@@ -79,4 +86,7 @@ test('the cost of a pattern does not reveal ids that the client may not describe
   const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'x{1000}' };
   expect(await asBob(66, 2, request)).toMatchObject({ errorCode: 128 });
   expect(await asAlice(66, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
+  const backtracking = { ...request, transactionalIdPattern: '(?=x)(x+)+y' };
+  expect(await asBob(66, 2, backtracking)).toMatchObject({ errorCode: 128 });
+  expect(await asAlice(66, 2, backtracking)).toMatchObject({ errorCode: 0, transactionStates: [] });
 });

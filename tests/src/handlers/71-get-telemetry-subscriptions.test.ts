@@ -25,8 +25,9 @@ test('subscriptions that match a client are joined; a new one counts at once', a
   await subscribe(broker, 'mine', {
     metrics: 'org.apache.kafka.producer.',
     'interval.ms': '1000',
-    match: 'client_id=m.*',
+    match: 'client_id=(?!other)m.*',
   });
+  await subscribe(broker, 'not-mine', { metrics: '*', match: 'client_id=(?!m).*' });
   await subscribe(broker, 'other', { metrics: '*', 'interval.ms': '100', match: 'client_id=other' });
   const first = await ask(broker);
   expect(first).toMatchObject({ pushIntervalMs: 1000, requestedMetrics: ['org.apache.kafka.producer.'] });

@@ -28,9 +28,8 @@ test('a turn matches fewer texts the more each one may cost', () => {
   expect(['b', 'b{1000}'].map(countFor)).toEqual([500, 10]);
 });
 
-test("Java's syntax is translated, except for what needs backtracking", () => {
+test("Java's syntax is translated, up to a length", () => {
   const pattern = compileJavaPattern('\\p{Alpha}+[\\d&&[^0]]') as Pattern;
   expect(['ab1', 'ab0'].map(pattern.matches)).toEqual([true, false]);
   expect(compileJavaPattern('.'.repeat(50_000))).toBe('it is longer than 4096 characters');
-  expect(compileJavaPattern('(?!a).*')).toBe('a lookahead or lookbehind is not supported');
 });
