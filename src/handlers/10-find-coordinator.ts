@@ -12,6 +12,7 @@ import {
 import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
+import { rejectionMessage } from './rejection-message';
 
 type Response = InputOf<typeof FindCoordinatorResponse>;
 
@@ -70,7 +71,7 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
   refuse: (request, errorCode, context) =>
     answer(
       askedKeys(request, context),
-      () => failed(errorCode as ErrorCode, 'The request could not be answered: see the log of the broker.'),
+      () => failed(errorCode as ErrorCode, rejectionMessage(errorCode)),
       context,
     ),
 };

@@ -14,6 +14,7 @@ import { configsOf } from '../metadata/image';
 import { clipped } from '../metadata/refused';
 import { describeLoggers } from './broker-loggers';
 import type { BrokerServices, Handler, RequestContext } from './handler';
+import { rejectionMessage } from './rejection-message';
 import { topicNameProblem } from './topics';
 
 type Response = InputOf<typeof DescribeConfigsResponse>;
@@ -42,9 +43,7 @@ export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {
   },
   refuse: (request, errorCode) => ({
     throttleTimeMs: 0,
-    results: request.resources.map((resource) =>
-      failed(resource, errorCode, 'The request could not be answered: see the log of the broker.'),
-    ),
+    results: request.resources.map((resource) => failed(resource, errorCode, rejectionMessage(errorCode))),
   }),
 };
 
