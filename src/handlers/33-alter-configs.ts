@@ -2,6 +2,7 @@ import type { AlterConfigsRequest, AlterConfigsResponse, ErrorCode, InputOf } fr
 import type { Verdict } from '../metadata/types';
 import { alterSettings } from './alter-settings';
 import type { Handler } from './handler';
+import { isAtController } from './voters';
 
 type Response = InputOf<typeof AlterConfigsResponse>;
 
@@ -14,7 +15,8 @@ type Response = InputOf<typeof AlterConfigsResponse>;
  */
 export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
   apiKey: 33,
-  handle(request, { broker }) {
+  handle(request, context) {
+    const { broker } = context;
     const { validateOnly } = request;
     const resources = request.resources.map(({ resourceType, resourceName, configs }) => ({
       type: resourceType,
@@ -23,7 +25,9 @@ export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
       replacesAll: true,
     }));
     return {
-      response: alterSettings(broker, resources, validateOnly).then((verdicts) => answer(request, verdicts)),
+      response: alterSettings(broker, resources, validateOnly, isAtController(context)).then((verdicts) =>
+        answer(request, verdicts),
+      ),
     };
   },
   refuse: (request, errorCode) =>

@@ -9,6 +9,7 @@ import type { AlteredResource, ConfigOperation, Verdict } from '../metadata/type
 import { alterSettings } from './alter-settings';
 import { alterLoggers } from './broker-loggers';
 import type { Handler } from './handler';
+import { isAtController } from './voters';
 
 type Response = InputOf<typeof IncrementalAlterConfigsResponse>;
 
@@ -26,13 +27,14 @@ const operations: readonly ConfigOperation[] = ['set', 'delete', 'append', 'subt
  */
 export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Response> = {
   apiKey: 44,
-  handle(request, { broker }) {
+  handle(request, context) {
+    const { broker } = context;
     const { resources, validateOnly } = request;
     const isLoggers = ({ resourceType }: Altered): boolean => resourceType === ResourceType.brokerLogger;
     const loggers = alterLoggers(resources.filter(isLoggers), broker, validateOnly);
     const settings = resources.filter((resource) => !isLoggers(resource)).map(asked);
     return {
-      response: alterSettings(broker, settings, validateOnly).then((verdicts) => {
+      response: alterSettings(broker, settings, validateOnly, isAtController(context)).then((verdicts) => {
         const ofLoggers = loggers.values();
         const ofSettings = verdicts.values();
         const inOrder = resources.map(

@@ -19,6 +19,7 @@ export function alterSettings(
   broker: BrokerServices,
   resources: readonly AlteredResource[],
   validateOnly: boolean,
+  isForAllNodes = false,
 ): Promise<readonly Verdict[]> {
   const { config, metadata, nodeId, security } = broker;
   const { accepted, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
@@ -28,7 +29,7 @@ export function alterSettings(
   const forwarded = resources.filter((resource) => !isRejected(resource));
   return delayed((respond) => {
     metadata.alterConfigs(
-      { resources: forwarded, validateOnly },
+      { resources: forwarded, validateOnly, isForAllNodes },
       respond((verdicts) => {
         // As in Kafka, setting a location to the value that it has reloads the file.
         if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();

@@ -322,9 +322,13 @@ export interface Metadata {
     },
     done: (results: readonly DeletedTopic[]) => void,
   ): void;
-  /** One result per resource, in their order. Of single brokers, only this one's settings can be altered. */
+  /** One result per resource, in their order. Of single brokers, only this one's can be altered, unless `isForAllNodes`. */
   alterConfigs(
-    request: { readonly resources: readonly AlteredResource[]; readonly validateOnly: boolean },
+    request: {
+      readonly resources: readonly AlteredResource[];
+      readonly validateOnly: boolean;
+      readonly isForAllNodes?: boolean;
+    },
     done: (verdicts: readonly Verdict[]) => void,
   ): void;
   /** One result per topic, in their order. */

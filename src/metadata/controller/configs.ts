@@ -6,6 +6,7 @@ import { ResourceType } from '../../config/config-entry';
 import { checkDynamicSettings, dynamicKey } from '../../config/dynamic-broker-keys';
 import { checkGroupConfigs } from '../../config/group-config';
 import type { ConfigKey } from '../../config/keys';
+import { affectsTls } from '../../config/listener-keys';
 import { checkTopicConfigs } from '../../config/topic-config';
 import { topicKeyByName } from '../../config/topic-keys';
 import { configsOf, resourceKey } from '../image';
@@ -18,6 +19,8 @@ import type { ControllerContext, ControllerOutcome, ControllerState } from './st
 export interface AlterConfigs {
   /** The broker that a client asked. Of single brokers, only its own settings can be altered. */
   readonly nodeId: number;
+  /** The client is at a controller listener, where it can alter the settings of every registered node. */
+  readonly isForAllNodes?: boolean;
   readonly resources: readonly AlteredResource[];
   readonly validateOnly: boolean;
 }
@@ -62,12 +65,16 @@ function planRequest(image: MetadataImage, request: AlterConfigs, config: Broker
     if (counts.get(resourceKey(resource.type, resource.name)) !== 1) {
       return refused(ErrorCode.INVALID_REQUEST, 'The request names this resource more than once.');
     }
-    const wrongName = checkResourceName(resource, request);
-    const planned = planChanges(image, resource, wrongName, config, brokerLayers);
+    const isOfOther = request.isForAllNodes === true && namesOtherNode(resource, request.nodeId);
+    const wrongName = isOfOther ? checkOtherNode(image, resource) : checkResourceName(resource, request);
+    const layers = isOfOther
+      ? { ...brokerLayers, broker: configsOf(image, ResourceType.broker, resource.name) }
+      : brokerLayers;
+    const planned = planChanges(image, resource, wrongName, config, layers);
     if ('errorCode' in planned) return planned;
     if (!request.validateOnly) records.push(...planned.records);
     // Settings of one broker and of all brokers must be consistent, also if one request changes both.
-    if (resource.type === ResourceType.broker)
+    if (resource.type === ResourceType.broker && !isOfOther)
       brokerLayers = withLayer(brokerLayers, resource, planned.after);
     return { errorCode: ErrorCode.NONE, errorMessage: null };
   });
@@ -145,6 +152,22 @@ function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterCon
     default:
       return invalid(`Resources of type ${type} have no settings.`);
   }
+}
+
+const namesOtherNode = ({ name, type }: AlteredResource, nodeId: number): boolean =>
+  type === ResourceType.broker && /^(?:0|[1-9]\d*)$/.test(name) && name !== String(nodeId);
+
+/** Only a broker itself can try its TLS settings. Deleting them is how one that cannot be reached is repaired. */
+function checkOtherNode({ nodes }: MetadataImage, { changes, name }: AlteredResource): Refused | null {
+  if (!nodes.has(Number(name)))
+    return refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} is registered.`);
+  const ofTls = changes.find((change) => change.operation !== 'delete' && affectsTls(change.name));
+  return ofTls === undefined
+    ? null
+    : refused(
+        ErrorCode.INVALID_REQUEST,
+        `${ofTls.name} can be set only at node ${name}, which validates it.`,
+      );
 }
 
 function keyOf(type: number, name: string): ConfigKey | undefined {

@@ -11,6 +11,7 @@ import {
 import { type ProduceLoad, produceLoad } from '../../../client/perf/produce-load';
 import { randomOctets } from '../../../client/random';
 import { TransactionSession } from '../../../client/transaction-session';
+import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
 import { exitCodeOf } from '../shell/admin';
 import { CONFIG_EXCEPTION, durationOf, readSettings, type Settings } from '../shell/connect';
@@ -120,12 +121,12 @@ async function valuesOf(
   const file = given.text('payload-file')!;
   await terminal.print(`Reading payloads from: ${resolve(file)}\n`);
   const delimiter = given.text('payload-delimiter') ?? '\\n';
-  const texts = (await readText(file)).split(delimiter === '\\n' ? /\r?\n/ : new RegExp(delimiter));
+  const texts = [...new JavaPattern(delimiter === '\\n' ? '\\r?\\n' : delimiter).split(await readText(file))];
   if (texts.at(-1) === '') texts.pop();
   if (texts[0] === '') texts.shift();
   if (texts.length === 0) throw illegal('File does not exist or empty file provided.');
   await terminal.print(`Number of records read: ${texts.length}\n`);
-  const values = texts.map((value = '') => Buffer.from(value));
+  const values = texts.map((value) => Buffer.from(value));
   return () => values[random(values.length)]!;
 }
 

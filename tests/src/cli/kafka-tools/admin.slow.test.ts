@@ -55,6 +55,31 @@ describe('changes to a cluster', () => {
     await waitUntil('the reassignment', async () => (await reassign('--verify')).includes('is completed'));
   });
 
+  test('a controller listener clears the throttles of all brokers', async () => {
+    const rate = 'leader.replication.throttled.rate';
+    const plan = fileOf('cancel.json', '{"partitions":[{"topic":"moved","partition":0,"replicas":[1,2]}]}');
+    await run('kafka-topics --create --topic moved --replica-assignment 1:2');
+    for (const id of [1, 2]) await run(`kafka-configs --alter --broker ${id} --add-config ${rate}=5`);
+    const args = [
+      '--cancel',
+      '--reassignment-json-file',
+      plan,
+      '--bootstrap-controller',
+      cluster.addresses!.QUORUM1!,
+    ];
+    expect(await runOwn('kafka-reassign-partitions', args, '')).toMatchObject({ code: 0 });
+    for (const id of [1, 2]) expect(await run(`kafka-configs --describe --broker ${id}`)).not.toContain(rate);
+  });
+
+  test("--payload-delimiter has the syntax of Java's patterns", async () => {
+    await run('kafka-topics --create --topic payloads --replica-assignment 1');
+    const output = await run(
+      'kafka-producer-perf-test --topic payloads --num-records 1 --throughput -1 --payload-delimiter (\\p{Punct}) --payload-file',
+      fileOf('payloads', 'a;b!c'),
+    );
+    expect(output).toContain('Number of records read: 3');
+  });
+
   test('an upgrade to a release skips the features that the cluster does not have', async () => {
     const args = [
       '--bootstrap-server',

@@ -199,3 +199,22 @@ test('the settings of a broker are altered only through that broker', () => {
   expect(one('broker:2 log.retention.ms=5', 2)).toEqual(['NONE', '4:2 log.retention.ms=5']);
   expect(one('broker:1 log.retention.ms=5', 2)).toEqual(['INVALID_REQUEST']);
 });
+
+test('a controller listener alters the settings of other registered brokers, but sets none of their TLS', () => {
+  const machine = metadataMachine({ brokers: [1, 2], topics: {} });
+  const key = 'listener.name.a.ssl.keystore.location';
+  applyRecords(machine, [
+    { kind: 'resource-config', resourceType: 4, resourceName: '2', name: key, value: '/a' },
+  ]);
+  const one = (text: string, isForAllNodes = true) => {
+    const request = { nodeId: 1, resources: [resource(text)], validateOnly: false, isForAllNodes };
+    const { records, response } = alterConfigs(machine, request, { config: defaultBrokerConfig() });
+    return [errorName(response[0]!.errorCode), ...records.map(written)];
+  };
+  const rate = 'leader.replication.throttled.rate=5';
+  expect(one(`broker:2 ${rate}`)).toEqual(['NONE', `4:2 ${rate}`]);
+  expect(one(`broker:2 ${rate}`, false)).toEqual(['INVALID_REQUEST']);
+  expect(one(`broker:3 ${rate}`)).toEqual(['BROKER_ID_NOT_REGISTERED']);
+  expect(one(`broker:2 ${key}=/b`)).toEqual(['INVALID_REQUEST']);
+  expect(one(`broker:2 !${key}`)).toEqual(['NONE', `4:2 ${key}=null`]);
+});
