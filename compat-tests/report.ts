@@ -7,6 +7,7 @@ import { brokerLogs } from '../tests/support/broker-process';
 export class Report {
   #passed = 0;
   #failed = 0;
+  #skipped = 0;
   #printedLogs = '';
 
   constructor(readonly suite: string) {}
@@ -17,6 +18,15 @@ export class Report {
 
   get failed(): number {
     return this.#failed;
+  }
+
+  get skipped(): number {
+    return this.#skipped;
+  }
+
+  skip(name: string, reason: string): void {
+    this.#skipped += 1;
+    console.log(`  skipped ${this.suite}: ${name}: ${reason}`);
   }
 
   pass(name: string, wallMs?: number): void {

@@ -45,8 +45,8 @@ async function main(suites: readonly Suite[], names: readonly string[]): Promise
   if (ends.passed + ends.failed > 0) reports.push(ends);
 
   console.log('');
-  for (const report of reports)
-    console.log(`${report.suite}: ${report.passed} passed, ${report.failed} failed`);
+  for (const { failed, passed, skipped, suite } of reports)
+    console.log(`${suite}: ${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
   const failed = reports.reduce((sum, report) => sum + report.failed, 0);
   // Tested clients may leave sockets and timers open.
   process.exit(failed === 0 && reports.length > 0 ? 0 : 1);

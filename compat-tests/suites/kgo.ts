@@ -9,45 +9,64 @@ const program = () => join(cacheFolder('kgo'), 'kgo.test');
 const goEnvironment = { GOFLAGS: '-mod=mod', GOTOOLCHAIN: 'local' };
 
 /** franz-go's own tests of its client, from its module; tests.allow lists the selected ones. */
-export const kgoSuite: Suite = {
-  name: 'kgo',
-  programs: ['go'],
-  timeoutMs: 400_000,
-  prepare: async () => {
-    const build = ['test', '-c', '-o', program(), 'github.com/twmb/franz-go/pkg/kgo'];
-    await runOk('go', build, { cwd: module(), env: goEnvironment, timeoutMs: 400_000 });
-  },
-  run: async ({ bootstrap, report }) => {
-    const allowed = allowedTests('kgo');
-    const pattern = `^(${allowed.join('|')})$`;
-    const { stdout, stderr } = await run(program(), ['-test.v', '-test.timeout=380s', '-test.run', pattern], {
-      cwd: cacheFolder('kgo'),
-      timeoutMs: 390_000,
-      env: {
-        KGO_SEEDS: bootstrap,
-        KGO_TEST_RF: '1',
-        KGO_TEST_RECORDS: '50000',
-        KGO_LOG_LEVEL: 'none',
-      },
-    });
-    const verdicts = new Map<string, string>();
-    let skipped = 0;
-    for (const [, verdict = '', name = ''] of stdout.matchAll(/--- (PASS|FAIL|SKIP): (\S+) \(/g)) {
-      verdicts.set(name, verdict);
-      if (verdict === 'SKIP') skipped += 1;
-      else if (verdict === 'PASS') report.pass(name);
-      else report.fail(name, wordsOf(name, stdout));
-    }
-    for (const name of allowed) {
-      if (!verdicts.has(name))
-        report.fail(name, `did not run to its end\n${stdout.slice(-2_000)}\n${stderr}`);
-    }
-    console.log(`${skipped} tests skipped themselves`);
-  },
+export const kgoSuite = suite('kgo', 'tests.allow', () => ({}));
+
+export const kgoScramSuite: Suite = {
+  ...suite('kgo-scram', 'scram.allow', (bootstrap) => ({
+    KGO_TEST_SCRAM: 'alice:secret',
+    KGO_TEST_SCRAM_SEEDS: bootstrap,
+  })),
+  broker: [
+    'listeners=SASL_PLAINTEXT://127.0.0.1:9092',
+    'sasl.enabled.mechanisms=SCRAM-SHA-256',
+    'initial.scram.users=SCRAM-SHA-256=[name=alice,password=secret]',
+  ].flatMap((setting) => ['--override', setting]),
 };
 
+function suite(name: string, list: string, env: (bootstrap: string) => Record<string, string>): Suite {
+  return {
+    name,
+    programs: ['go'],
+    timeoutMs: 400_000,
+    prepare: async () => {
+      const build = ['test', '-c', '-o', program(), 'github.com/twmb/franz-go/pkg/kgo'];
+      await runOk('go', build, { cwd: module(), env: goEnvironment, timeoutMs: 400_000 });
+    },
+    run: async ({ bootstrap, report }) => {
+      const allowed = allowedTests('kgo', list);
+      const pattern = `^(${allowed.join('|')})$`;
+      const { stdout, stderr } = await run(
+        program(),
+        ['-test.v', '-test.timeout=380s', '-test.run', pattern],
+        {
+          cwd: cacheFolder('kgo'),
+          timeoutMs: 390_000,
+          env: {
+            KGO_SEEDS: bootstrap,
+            KGO_TEST_RF: '1',
+            KGO_TEST_RECORDS: '50000',
+            KGO_LOG_LEVEL: 'none',
+            ...env(bootstrap),
+          },
+        },
+      );
+      const verdicts = new Map<string, string>();
+      for (const [, verdict = '', name = ''] of stdout.matchAll(/--- (PASS|FAIL|SKIP): (\S+) \(/g)) {
+        verdicts.set(name, verdict);
+        if (verdict === 'SKIP') report.skip(name, 'it skipped itself');
+        else if (verdict === 'PASS') report.pass(name);
+        else report.fail(name, failureOf(name, stdout));
+      }
+      for (const name of allowed) {
+        if (!verdicts.has(name))
+          report.fail(name, `did not run to its end\n${stdout.slice(-2_000)}\n${stderr}`);
+      }
+    },
+  };
+}
+
 /** The output between a failed test's result and the next line of the test runner. */
-function wordsOf(name: string, output: string): string {
+function failureOf(name: string, output: string): string {
   const lines = output.split('\n');
   const at = lines.findIndex((line) => line.includes(`--- FAIL: ${name} (`));
   const end = lines.findIndex((line, index) => index > at && /^(=== |\s*--- )/.test(line));

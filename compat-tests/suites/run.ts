@@ -4,7 +4,7 @@
  * file name those that must pass.
  */
 import { runSuites } from '../runner';
-import { kgoSuite } from './kgo';
-import { librdkafkaTests, librdkafkaTestsOfMissingTopics } from './librdkafka';
+import { kgoScramSuite, kgoSuite } from './kgo';
+import { librdkafkaSuites } from './librdkafka/suites';
 
-runSuites([kgoSuite, librdkafkaTests, librdkafkaTestsOfMissingTopics], process.argv.slice(2));
+runSuites([kgoSuite, kgoScramSuite, ...librdkafkaSuites], process.argv.slice(2));
