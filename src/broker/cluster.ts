@@ -17,6 +17,7 @@ import { randomUuid } from '../metadata/topic-id';
 import type { BrokerImage } from '../metadata/types';
 import type { BoundListener } from '../server/server';
 import type { Logger } from '../telemetry/logger';
+import { checkEntry } from './entry-check';
 import { type LinkSecurity, linkNetwork } from './link-network';
 import { endpointNamed, RecordTargets, recordTraffic } from './record-links';
 
@@ -305,6 +306,7 @@ export class BrokerCluster {
   }
 
   #onMessage(key: Parameters<PeerListener['onMessage']>[0], message: RaftMessage): void {
+    if (message.kind === 'append') for (const entry of message.entries) checkEntry(entry);
     for (const listener of this.#listeners) listener.onMessage?.(key, message);
   }
 

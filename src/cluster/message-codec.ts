@@ -31,6 +31,8 @@ export const isMessageFrame = (frame: ReceivedFrame): boolean =>
 
 /** Kind, index, term, offset, span and size with one byte each, and eight bytes of the timestamp. */
 const ENTRY_SIZE_BYTES_MIN = 14;
+/** Terms are stored as int32. This leaves room for the elections that follow. */
+export const TERM_MAX = 2 ** 31 - 2 ** 24;
 
 export function writeMessage(writer: FrameWriter, log: number, message: RaftMessage): void {
   writer.begin(kinds[message.kind]);
@@ -109,6 +111,7 @@ export function readMessage(frame: ReceivedFrame, from: ReplicaId, to: ReplicaId
 
 function readBody(frame: ReceivedFrame, from: ReplicaId, to: ReplicaId): RaftMessage {
   const term = frame.number();
+  if (term > TERM_MAX) throw new LinkFormatError(`term ${term} is above ${TERM_MAX}`);
   const kind = kindNames[frame.kind - 1]!;
   switch (kind) {
     case 'pre-vote':

@@ -108,7 +108,7 @@ export function encodeLeaders(notices: Iterable<LeaderNotice>): Buffer {
 }
 
 export function decodeLeaders(bytes: Buffer): LeaderNotice[] {
-  return (JSON.parse(bytes.toString()) as Encoded).flatMap(([topicId, partitions]) =>
+  const notices = (JSON.parse(bytes.toString()) as Encoded).flatMap(([topicId, partitions]) =>
     partitions.map(([index, leaderId, leaderEpoch, inSyncReplicas]) => ({
       topicId,
       index,
@@ -117,4 +117,11 @@ export function decodeLeaders(bytes: Buffer): LeaderNotice[] {
       inSyncReplicas,
     })),
   );
+  const isInt32 = (value: number): boolean => value === (value | 0);
+  for (const { index, inSyncReplicas, leaderEpoch, leaderId, topicId } of notices) {
+    const hasNumbers =
+      isInt32(index) && isInt32(leaderId) && isInt32(leaderEpoch) && inSyncReplicas.every(isInt32);
+    if (typeof topicId !== 'string' || !hasNumbers) throw new TypeError('invalid leader notice');
+  }
+  return notices;
 }

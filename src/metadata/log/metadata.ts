@@ -416,6 +416,9 @@ export class BrokerMetadata implements Metadata {
    */
   decideFor(name: string, request: unknown, timeoutMs: number, done: (response: unknown) => void): void {
     const change = changes.get(name);
+    // A malformed request must throw now, which closes its link, and not later in the timer of its deadline.
+    change?.refuse(request, timedOut);
+    change?.isRepeatable(request);
     const { nodeId, peers } = this.#options;
     const { controllerId } = this;
     if (change !== undefined && this.#runtime.isReady) this.#change(change, request, timeoutMs, done);

@@ -43,6 +43,8 @@ const LEADERS_PER_MESSAGE = 2_000;
 
 const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const decode = (bytes: Buffer): unknown => JSON.parse(bytes.toString());
+const isPartitionName = ({ index, topicId }: PartitionName): boolean =>
+  typeof topicId === 'string' && Number.isInteger(index);
 
 export interface MetadataLinkOptions {
   readonly peers: Peers;
@@ -78,15 +80,24 @@ export class MetadataLink implements MetadataPeers {
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
     peers.onAsked(DECIDE, (from, body, answer) => {
       const { change, level = FIRST_RELEASE_LEVEL, request, timeoutMs } = decode(body) as Decision;
+      if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
       const addressed = change === 'register-broker' ? this.#addressed(from, request, level) : request;
       metadata().decideFor(change, addressed, timeoutMs, (response) =>
         answer(encode({ response, endOffset: metadata().image.endOffset } satisfies Decided)),
       );
     });
     peers.onAsked(HAS, (_from, body, answer) => this.#onHas(decode(body) as Has, answer));
-    peers.onAsked(TRANSFER, (_from, body, answer) =>
-      transfer(decode(body) as Transfer, (isMoved) => answer(encode(isMoved))),
-    );
+    peers.onAsked(TRANSFER, (_from, body, answer) => {
+      const request = decode(body) as Transfer;
+      // The transfer starts in a later turn, where an exception would end the process.
+      if (
+        !isPartitionName(request) ||
+        !Number.isInteger(request.nodeId) ||
+        !Number.isFinite(request.timeoutMs)
+      )
+        throw new TypeError('invalid transfer');
+      transfer(request, (isMoved) => answer(encode(isMoved)));
+    });
     peers.onAsked(LOST, (_from, body, answer) =>
       answer(encode(options.epochIfLost(decode(body) as PartitionName))),
     );
@@ -222,8 +233,10 @@ export class MetadataLink implements MetadataPeers {
   }
 
   #onHas({ endOffset, partitions }: Has, answer: (body: Buffer) => void): void {
+    const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
+    if (!Number.isInteger(endOffset) || !names.every(isPartitionName))
+      throw new TypeError('invalid offset or partition');
     this.whenHere(endOffset, () => {
-      const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
       this.#metadata().whenAllStand(names, () => answer(Buffer.alloc(0)));
     });
   }

@@ -5,6 +5,7 @@
  */
 import { sameReplica } from '../../../raft';
 import type { LogKey, StoredLog } from '../../../storage';
+import { TERM_MAX } from '../../cluster/message-codec';
 import type { Peers } from '../../cluster/types';
 import type { ReplicaContext } from '../context';
 import { Deadline } from '../deadlines';
@@ -60,6 +61,7 @@ export function answerRepairs(
 ): void {
   peers.onTold(repairTopic, ({ nodeId, incarnation }, body) => {
     const { key, term } = JSON.parse(body.toString()) as Question;
+    if (!Number.isInteger(term) || term > TERM_MAX) throw new RangeError('invalid term');
     const replica = find(key);
     const member = replica?.membership.member;
     if (replica === undefined || member?.node.role !== 'leader') return;

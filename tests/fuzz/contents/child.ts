@@ -33,10 +33,11 @@ export async function runJob({ name, seed, first, count, progressFile, isPrintin
     return console.error(inspect(shown, { depth: 8, maxStringLength: 2000 }));
   }
   const { cpuMsMax = CPU_MS_MAX, passedShareMin = PASSED_SHARE_MIN } = target;
+  const runCount = Math.ceil(count * (target.countShare ?? 1));
   const progress = openSync(progressFile, 'r+');
   const setProgress = (index: number): number => writeSync(progress, Float64Array.of(index), 0, 8, 0);
   const counts: Record<Outcome, number> = { malformed: 0, rejected: 0, accepted: 0 };
-  for (let index = first; index < first + count; index++) {
+  for (let index = first; index < first + runCount; index++) {
     setProgress(index);
     const input = inputAt(target, seed, index);
     const { outcome, cpuMs } = await measure(target, input);
@@ -50,7 +51,7 @@ export async function runJob({ name, seed, first, count, progressFile, isPrintin
   setProgress(-1);
   const { user, system } = process.cpuUsage();
   console.log(JSON.stringify({ name, seed, ...counts, cpuSeconds: Math.round((user + system) / 1e5) / 10 }));
-  if (count >= SHARE_COUNT_MIN && counts.rejected + counts.accepted < count * passedShareMin)
+  if (runCount >= SHARE_COUNT_MIN && counts.rejected + counts.accepted < runCount * passedShareMin)
     throw new Error(`Fewer than ${passedShareMin * 100}% of the inputs got past the first check.`);
 }
 

@@ -14,6 +14,8 @@ export interface FuzzTarget<Input = unknown> {
   run(input: Input): Outcome | Promise<Outcome>;
   /** The CPU time that one input may take. Default: 250. */
   readonly cpuMsMax?: number;
+  /** The share of `--count` that is run, for a target whose inputs are expensive. Default: 1. */
+  readonly countShare?: number;
   /** The share of inputs that must get past the first check. Default: 0.2. */
   readonly passedShareMin?: number;
 }

@@ -12,4 +12,6 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'jwt-unsecured': () => import('./jwt-unsecured'),
   jwks: () => import('./jwks'),
   telemetry: () => import('./telemetry'),
+  'link-frames': () => import('./link-frames'),
+  'link-messages': () => import('./link-messages'),
 };
