@@ -9,6 +9,7 @@ import {
   since,
   string,
   struct,
+  tagged,
   type ValueOf,
   withDefault,
 } from '../schema';
@@ -28,6 +29,7 @@ export const DescribeLogDirsRequest = message({
         }),
       ),
     ),
+    includeProblems: tagged(11_000, since(2, bool, false)), // only Pyralog
   },
 });
 export type DescribeLogDirsRequest = ValueOf<typeof DescribeLogDirsRequest>;
@@ -65,6 +67,15 @@ export const DescribeLogDirsResponse = message({
         usableBytes: since(4, int64, -1), // -1: not known
         isCordoned: since(5, bool, false),
       }),
+    ),
+    // Only Pyralog, and only on request: the partitions of the whole cluster that take no writes or have one copy.
+    hasProblemList: tagged(11_000, since(2, bool, false)),
+    problems: tagged(
+      11_001,
+      since(
+        2,
+        array(struct({ topic: string, partition: int32, effect: string, reason: string, message: string })),
+      ),
     ),
   },
 });

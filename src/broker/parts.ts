@@ -51,6 +51,7 @@ import type { BoundListener } from '../server/server';
 import { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import { BrokerCounters } from '../telemetry/counters';
 import type { LogLevels } from '../telemetry/levels';
+import { Availability } from './availability';
 import { BrokerCluster } from './cluster';
 import { Coordinators } from './coordinators';
 import type { DiskTrouble } from './disk-trouble';
@@ -573,6 +574,12 @@ export class BrokerParts {
         return metadata();
       },
       partitions: cluster === null ? this.#registry : new ServedPartitions(this.#registry, metadata),
+      availability: new Availability({
+        config,
+        peers: cluster?.links ?? null,
+        registry: this.#registry,
+        metadata,
+      }),
       groups,
       transactions,
       shareStates,

@@ -230,6 +230,11 @@ export class Cluster {
     return this.#connect(broker);
   }
 
+  /** A separate connection with its own timeout, which the caller closes. */
+  open(address: Address, timeoutMs: number): Promise<ClientConnection> {
+    return ClientConnection.open(address, { ...this.#options, timeoutMs });
+  }
+
   /** A connection to the coordinator of a group. */
   async coordinator(groupId: string): Promise<ClientConnection> {
     return (await this.retrying(() => this.findCoordinator('group', groupId))).connection;

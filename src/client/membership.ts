@@ -1,8 +1,16 @@
 /** The brokers and voters of a cluster, and where its replicas are. Every function throws RefusedError. */
-import type { Cluster, TopicPartition } from './cluster';
+import type { Cluster, ClusterView, TopicPartition } from './cluster';
+import { BrokerConnectionError } from './errors';
 import { describeFeatures, updateFeatures } from './features';
 import { addVoter, describeQuorum, removeVoter, unregisterBroker, unregisterController } from './quorum';
-import { alterReassignments, describeLogDirs, electLeaders, listReassignments } from './replicas';
+import {
+  alterReassignments,
+  describeLogDirs,
+  describeLogDirsAt,
+  electLeaders,
+  type LogDir,
+  listReassignments,
+} from './replicas';
 
 export interface ClusterNode {
   readonly id: number;
@@ -24,6 +32,7 @@ export interface PlacedPartition extends TopicPartition {
 }
 
 export interface Layout {
+  readonly view: ClusterView;
   readonly controllerId: number;
   readonly nodes: readonly ClusterNode[];
   readonly partitions: readonly PlacedPartition[];
@@ -33,14 +42,18 @@ export interface Layout {
 
 const keyOf = (name: string, index: number): string => `${name}-${index}`;
 
-export function describeLayout(cluster: Cluster): Promise<Layout> {
+/**
+ * @param brokerTimeoutMs  Brokers that do not describe their disks within this time are left out of `spaces` and
+ * `sizesBytes`. By default they fail the call.
+ */
+export function describeLayout(cluster: Cluster, brokerTimeoutMs?: number): Promise<Layout> {
   return cluster.retrying(async () => {
     // Before the replicas, so that a move which ends in between is not taken for an assignment.
     const before = await listMoves(cluster);
     const view = await cluster.describe(null);
     const moves = new Map([...before, ...(await listMoves(cluster))]);
     const aliveIds = view.brokers.map(({ id }) => id);
-    const { sizes, spaces } = await describeDisks(cluster, aliveIds);
+    const { sizes, spaces } = await describeDisks(cluster, view, brokerTimeoutMs);
     const partitions = view.topics.flatMap(({ name, partitions: all }) =>
       all.map((partition) => {
         const key = keyOf(name, partition.index);
@@ -54,7 +67,7 @@ export function describeLayout(cluster: Cluster): Promise<Layout> {
         };
       }),
     );
-    return { ...(await describeNodes(cluster, aliveIds)), partitions, spaces };
+    return { ...(await describeNodes(cluster, aliveIds)), view, partitions, spaces };
   });
 }
 
@@ -69,14 +82,36 @@ async function listMoves(
   );
 }
 
+async function logDirsWithin(
+  cluster: Cluster,
+  broker: ClusterView['brokers'][number],
+  timeoutMs: number,
+): Promise<readonly LogDir[]> {
+  try {
+    const connection = await cluster.open(broker, timeoutMs);
+    return await describeLogDirsAt(connection, broker.id).finally(() => connection.close());
+  } catch (error) {
+    if (error instanceof BrokerConnectionError) return [];
+    throw error;
+  }
+}
+
 async function describeDisks(
   cluster: Cluster,
-  nodeIds: readonly number[],
+  { brokers }: ClusterView,
+  timeoutMs: number | undefined,
 ): Promise<Pick<Layout, 'spaces'> & { readonly sizes: Map<string, Map<number, number>> }> {
   const sizes = new Map<string, Map<number, number>>();
   const spaces = new Map<number, { totalBytes: number; usableBytes: number }>();
-  for (const nodeId of nodeIds) {
-    const results = await describeLogDirs(cluster, nodeId);
+  const all = await Promise.all(
+    brokers.map((broker) =>
+      timeoutMs === undefined
+        ? describeLogDirs(cluster, broker.id)
+        : logDirsWithin(cluster, broker, timeoutMs),
+    ),
+  );
+  for (const [at, results] of all.entries()) {
+    const nodeId = brokers[at]!.id;
     for (const { totalBytes, usableBytes } of results) spaces.set(nodeId, { totalBytes, usableBytes });
     for (const { name, partitions } of results.flatMap(({ topics }) => topics)) {
       for (const { partitionIndex, partitionSize } of partitions) {
@@ -91,7 +126,7 @@ async function describeDisks(
 async function describeNodes(
   cluster: Cluster,
   aliveIds: readonly number[],
-): Promise<Omit<Layout, 'partitions' | 'spaces'>> {
+): Promise<Omit<Layout, 'view' | 'partitions' | 'spaces'>> {
   const { brokers } = await cluster.endpoints(true);
   const { currentVoters, leaderId, observers } = await describeQuorum(cluster);
   // A node with a new disk is an observer, beside the voter that it was.
@@ -121,8 +156,9 @@ export async function reassign(
   topic: string,
   partition: number,
   replicas: readonly number[] | null,
+  mayChangeFactor = true,
 ): Promise<void> {
-  const [result] = await alterReassignments(cluster, [{ topic, partition, replicas }]);
+  const [result] = await alterReassignments(cluster, [{ topic, partition, replicas }], mayChangeFactor);
   if (result?.error) throw result.error;
 }
 

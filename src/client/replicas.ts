@@ -14,6 +14,7 @@ import {
   type ValueOf,
 } from '../../protocol';
 import type { Cluster } from './cluster';
+import type { ClientConnection } from './connection';
 import { check, RefusedError } from './errors';
 import { byTopic, comparePartitions, partitionName, type TopicPartition } from './offsets';
 
@@ -128,7 +129,15 @@ export type LogDir = ValueOf<typeof DescribeLogDirsResponse>['results'][number];
 
 /** @throws RefusedError */
 export async function describeLogDirs(cluster: Cluster, brokerId: number): Promise<readonly LogDir[]> {
-  const { errorCode, results } = await (await cluster.broker(brokerId)).send(
+  return describeLogDirsAt(await cluster.broker(brokerId), brokerId);
+}
+
+/** @throws RefusedError */
+export async function describeLogDirsAt(
+  connection: ClientConnection,
+  brokerId: number,
+): Promise<readonly LogDir[]> {
+  const { errorCode, results } = await connection.send(
     { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse },
     { topics: null },
   );

@@ -74,6 +74,8 @@ export interface BrokerConfig {
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
+  /** The keys of `settings` that the user has not set: their values are those for a start without a file. */
+  readonly shippedKeys: ReadonlySet<string>;
   readonly dynamic: DynamicSettings;
   /** Effective value of a key; null if it has none or the key is unknown. */
   value(key: string): string | null;
@@ -180,7 +182,8 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
     withoutEffect: withoutEffectHere([...(file ?? []), ...overrides].map(([name]) => name)),
   };
   if (errors.length > 0) return { errors, config: null, ...notes };
-  const built = buildConfig(settings, NOTHING_DYNAMIC, (name) => sources?.variable(name));
+  const shippedKeys = new Set(file === null ? [...shipped.keys()].filter((key) => !overrides.has(key)) : []);
+  const built = buildConfig(settings, shippedKeys, NOTHING_DYNAMIC, (name) => sources?.variable(name));
   const coordinator = settings.get('zookeeper.connect');
   if (coordinator !== undefined && built.config?.cluster === null) {
     warnings.push(
@@ -238,8 +241,8 @@ export class LiveBrokerConfig {
         }),
       );
     const layers = { broker: valid(dynamic.broker), cluster: valid(dynamic.cluster) };
-    const { dynamic: before, environmentVariable, settings } = this.#current;
-    const { config, errors } = buildConfig(settings, layers, environmentVariable);
+    const { dynamic: before, environmentVariable, settings, shippedKeys } = this.#current;
+    const { config, errors } = buildConfig(settings, shippedKeys, layers, environmentVariable);
     const withTls = (layer: keyof DynamicSettings): ReadonlyMap<string, string> =>
       new Map([
         ...[...before[layer]].filter(([name]) => !affectsTls(name)),
@@ -247,8 +250,12 @@ export class LiveBrokerConfig {
       ]);
     this.#current =
       config ??
-      buildConfig(settings, { broker: withTls('broker'), cluster: withTls('cluster') }, environmentVariable)
-        .config ??
+      buildConfig(
+        settings,
+        shippedKeys,
+        { broker: withTls('broker'), cluster: withTls('cluster') },
+        environmentVariable,
+      ).config ??
       this.#current;
     return [...problems, ...(errors ?? [])];
   }
@@ -270,6 +277,7 @@ export function defaultBrokerConfig(overrides: Readonly<Record<string, string>> 
 
 function buildConfig(
   set: ReadonlyMap<string, string>,
+  shippedKeys: ReadonlySet<string>,
   dynamic: DynamicSettings,
   environmentVariable: ConfigSources['variable'],
 ): BuiltConfig {
@@ -328,6 +336,7 @@ function buildConfig(
     },
     connectionsPerAddressOverrides: addressCounts(value('max.connections.per.ip.overrides')!),
     settings: set,
+    shippedKeys,
     dynamic,
     value,
     int: integer,

@@ -23,23 +23,31 @@ type TopicResponse = Response['results'][number]['topics'][number];
 export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
   apiKey: 35,
   handle(request, context) {
-    const { disk } = context.broker.host;
+    const { availability, host } = context.broker;
+    const { disk } = host;
     return {
       response: delayed((respond) => {
-        disk.space(
-          respond((error, space) => {
-            const { totalBytes, usableBytes } = error === null ? space : { totalBytes: -1, usableBytes: -1 };
-            const directory = {
-              errorCode: ErrorCode.NONE,
-              logDir: disk.location,
-              topics: describeTopics(request, context),
-              totalBytes,
-              usableBytes,
-              isCordoned: false,
-            };
-            return { errorCode: ErrorCode.NONE, results: [directory] };
-          }),
-        );
+        const describe = (): void =>
+          disk.space(
+            respond((error, space) => {
+              const { totalBytes, usableBytes } =
+                error === null ? space : { totalBytes: -1, usableBytes: -1 };
+              const directory = {
+                errorCode: ErrorCode.NONE,
+                logDir: disk.location,
+                topics: describeTopics(request, context),
+                totalBytes,
+                usableBytes,
+                isCordoned: false,
+              };
+              const response = { errorCode: ErrorCode.NONE, results: [directory] };
+              if (!request.includeProblems) return response;
+              const problems = [...availability.problems()].filter((problem) => problem !== null);
+              return { ...response, hasProblemList: true, problems };
+            }),
+          );
+        if (request.includeProblems) availability.refresh(describe);
+        else describe();
       }),
     };
   },

@@ -6,6 +6,7 @@ import type { ShareStates } from '../coordinator/share-state/types';
 import type { JoinTransaction } from '../coordinator/transaction/joining';
 import type { TransactionCoordinator } from '../coordinator/transaction/types';
 import type { Host, Stream, StreamHandler } from '../host/host';
+import type { PartitionProblem } from '../metadata/availability';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
 import type { ClientQuotas } from '../quotas/client-quotas';
@@ -45,6 +46,11 @@ export interface BrokerServices {
   readonly host: Host;
   readonly metadata: Metadata;
   readonly partitions: Partitions;
+  /** The problems of all partitions of the cluster, null for a healthy one; `refresh` asks the other brokers first. */
+  readonly availability: {
+    refresh(done: () => void): void;
+    problems(): Iterable<(PartitionProblem & { readonly leaderId: number }) | null>;
+  };
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
   /** Those that this broker keeps. */

@@ -1,6 +1,7 @@
 /** Handlers for health checks, metrics and the version. */
 import type { RunningBroker } from '../broker/broker';
 import { version } from '../version';
+import { availabilityFamilies } from './metrics/availability-metrics';
 import { brokerFamilies } from './metrics/broker-metrics';
 import { clientMetricFamilies } from './metrics/client-metrics';
 import { connectionFamilies } from './metrics/connection-metrics';
@@ -57,13 +58,11 @@ export function versionInfo(source: AdminSource): HttpResponse {
 export const metrics = (source: AdminSource): HttpResponse =>
   uncachedResponse(200, EXPOSITION_CONTENT_TYPE, expositionOf(families(source)));
 
-/** Await this before `metrics`: it fetches the end offsets of partitions that other brokers lead. */
+/** Await this before `metrics`: it fetches end offsets and the faults of replicas from the other brokers. */
 export async function prepareMetrics(source: AdminSource): Promise<void> {
-  await Promise.all(
-    source
-      .brokers()
-      .map(({ remoteEnds }) => remoteEnds && new Promise<void>((done) => remoteEnds.refresh(done))),
-  );
+  const brokers = source.brokers();
+  const sources = [brokers[0]?.services.availability, ...brokers.map(({ remoteEnds }) => remoteEnds)];
+  await Promise.all(sources.map((one) => one && new Promise<void>((done) => one.refresh(done))));
 }
 
 function* families(source: AdminSource): Generator<Family> {
@@ -74,6 +73,7 @@ function* families(source: AdminSource): Generator<Family> {
     const surveys = brokers.map(({ services }) => new Survey(services));
     yield* topicFamilies(broker.services, surveys);
     yield* replicaFamilies(broker.services, surveys[0]!);
+    yield* availabilityFamilies(brokers);
     yield* trafficFamilies(surveys[0]!);
     yield* groupFamilies(brokers);
     yield* requestFamilies(broker.services.counters);

@@ -11,6 +11,26 @@ export const TRANSACTION_STATE_TOPIC_NAME = '__transaction_state';
 /** What share groups have done with records. */
 export const SHARE_STATE_TOPIC_NAME = '__share_group_state';
 
+/** By topic name. */
+export const REPLICATION_FACTOR_KEYS = {
+  [CONSUMER_OFFSETS_TOPIC_NAME]: 'offsets.topic.replication.factor',
+  [TRANSACTION_STATE_TOPIC_NAME]: 'transaction.state.log.replication.factor',
+  [SHARE_STATE_TOPIC_NAME]: 'share.coordinator.state.topic.replication.factor',
+} as const;
+
+/**
+ * The replicas that internal topics get as brokers join, by topic name. The single replica of a start without a
+ * properties file is meant for a lone broker, so there Kafka's default applies.
+ */
+export function internalFactors(config: BrokerConfig): ReadonlyMap<string, number> {
+  return new Map(
+    Object.entries(REPLICATION_FACTOR_KEYS).map(([name, key]) => [
+      name,
+      config.shippedKeys.has(key) ? Number(config.defaultValue(key)) : config.int(key),
+    ]),
+  );
+}
+
 /** Whatever the broker's default for other topics is. */
 const neverCached = { name: 'write.caching', value: 'false' };
 

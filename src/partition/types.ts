@@ -353,3 +353,6 @@ export interface MachinePartition extends Partition {
     done: (error: Error | null, nextOffset: number) => void,
   ): void;
 }
+
+/** Why a replica on a running broker cannot do its part. `empty`: it has no entry and knows no leader. */
+export type ReplicaFault = 'disk-full' | 'disk-failed' | 'damaged' | 'fenced' | 'rolled-back' | 'empty';

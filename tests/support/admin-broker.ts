@@ -49,7 +49,7 @@ export function useAdminBroker(): AdminBroker {
   };
 }
 
-async function runCommand(declare: (command: Argv) => Argv, args: readonly string[]): Promise<string> {
+export async function runCommand(declare: (command: Argv) => Argv, args: readonly string[]): Promise<string> {
   let text = '';
   const capture = (stream: NodeJS.WriteStream, prefix: string) =>
     jest.spyOn(stream, 'write').mockImplementation((chunk, written?: unknown) => {

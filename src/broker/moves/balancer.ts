@@ -15,6 +15,7 @@ import type { Metadata, Reassignment } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
 import type { Logger } from '../../telemetry/logger';
 import type { FreeSpace } from './free-space';
+import { InternalReplicas } from './internal-replicas';
 import { type Usage, UsageSurvey } from './usage';
 
 export interface BalancerOptions {
@@ -39,6 +40,9 @@ const SLACK_COUNT = 8;
 export class Balancer {
   readonly #options: BalancerOptions;
   readonly #survey: UsageSurvey;
+  readonly #internalReplicas: InternalReplicas;
+  /** Until the next round, if internal topics are to grow but cannot yet, as while their leaders are elected. */
+  #retryMs = BUSY_MS;
   /** Moves whose preferred leader is to be elected when they are over. */
   #begun: Reassignment[] = [];
   readonly #spaces = new Map<number, DiskSpace>();
@@ -51,6 +55,7 @@ export class Balancer {
   constructor(options: BalancerOptions) {
     this.#options = options;
     this.#survey = new UsageSurvey(options);
+    this.#internalReplicas = new InternalReplicas(options);
     this.#wait(false);
   }
 
@@ -62,13 +67,14 @@ export class Balancer {
   /** Settings, brokers or the controller have changed. */
   hurry(): void {
     this.#isHurried = true;
+    this.#retryMs = BUSY_MS;
     if (this.#timer !== null) this.#wait(true);
   }
 
-  #wait(isBusy: boolean): void {
+  #wait(isBusy: boolean, idleMsMax = Number.POSITIVE_INFINITY): void {
     if (this.#isClosed) return;
     const { clock, config } = this.#options;
-    const intervalMs = config.int('cluster.balance.interval.ms');
+    const intervalMs = Math.min(idleMsMax, config.int('cluster.balance.interval.ms'));
     this.#timer?.cancel();
     this.#timer = clock.after(isBusy || this.#isHurried ? BUSY_MS : intervalMs, () => this.#round());
   }
@@ -81,15 +87,20 @@ export class Balancer {
     const { isController, metadata } = this.#options;
     this.#timer = null;
     this.#isHurried = false;
-    const isWanted = this.#isOn || this.#brokers().some(({ isLeaving }) => isLeaving);
-    if (!isWanted || !isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
-    this.#electLeaders();
-    this.#measureSpace(() =>
-      this.#survey.ask((usageOf) => {
-        if (this.#isClosed || !isController()) this.#wait(false);
-        else this.#begin(usageOf);
-      }),
-    );
+    if (!isController() || !servesMoves(metadata().image.features)) return this.#wait(false);
+    const brokers = this.#brokers();
+    const takerIds = brokers.filter(({ isAlive, isLeaving }) => isAlive && !isLeaving).map(({ id }) => id);
+    this.#internalReplicas.findShort(takerIds, (factors) => {
+      const isWanted = this.#isOn || factors.size > 0 || brokers.some(({ isLeaving }) => isLeaving);
+      if (!isWanted || this.#isClosed) return this.#wait(false);
+      this.#electLeaders();
+      this.#measureSpace(() =>
+        this.#survey.ask((usageOf) => {
+          if (this.#isClosed || !isController()) this.#wait(false);
+          else this.#begin(usageOf, factors);
+        }),
+      );
+    });
   }
 
   #measureSpace(done: () => void): void {
@@ -121,7 +132,11 @@ export class Balancer {
     }));
   }
 
-  #begin(usageOf: (topicId: string, index: number) => Usage | undefined): void {
+  /** @param factors  Of the topics that are to get more replicas. */
+  #begin(
+    usageOf: (topicId: string, index: number) => Usage | undefined,
+    factors: ReadonlyMap<string, number>,
+  ): void {
     const { config, logger, metadata } = this.#options;
     const brokers = this.#brokers();
     const staying = new Set(brokers.filter(({ isLeaving }) => !isLeaving).map(({ id }) => id));
@@ -157,11 +172,16 @@ export class Balancer {
       evens: this.#isOn && isComplete,
       movesMax,
       slackCount: SLACK_COUNT,
+      factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
     });
     if (movingCount === 0) this.#noteBlockedDrain(moves.length === 0, brokers, partitions);
-    if (moves.length === 0) return this.#wait(movingCount > 0);
+    this.#retryMs = moves.length === 0 && movingCount === 0 && factors.size > 0 ? 2 * this.#retryMs : BUSY_MS;
+    if (moves.length === 0) return this.#wait(movingCount > 0, factors.size > 0 ? this.#retryMs : undefined);
+    const mayChangeFactor = moves.some(
+      ({ partition, replicas }) => replicas.length > partition.replicas.length,
+    );
     const asked = moves.map(({ partition: { name, index }, replicas }) => ({ name, index, replicas }));
-    metadata().reassign({ partitions: asked, mayChangeFactor: false, timeoutMs: ANSWER_MS }, (verdicts) => {
+    metadata().reassign({ partitions: asked, mayChangeFactor, timeoutMs: ANSWER_MS }, (verdicts) => {
       for (const [at, { errorCode, errorMessage }] of verdicts.entries()) {
         const { partition, replicas } = moves[at]!;
         const way = `${partition.name}-${partition.index} from brokers ${partition.replicas.join()} to ${replicas.join()}`;

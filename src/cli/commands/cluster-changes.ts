@@ -1,6 +1,7 @@
 /** Takes nodes into a cluster and out of it, and evens it out. Each command may be interrupted and given again. */
 
-import { alterConfigs } from '../../client/configs';
+import { alterConfigs, describeConfigs, ResourceType } from '../../client/configs';
+import { RefusedError } from '../../client/errors';
 import {
   type ClusterNode,
   describeLayout,
@@ -10,8 +11,15 @@ import {
   setVoter,
   unregister,
 } from '../../client/membership';
+import { listElements } from '../../config/keys';
 import { DRAINED_BROKERS } from '../../config/own-keys';
-import { type PlannedMove, planMoves } from '../../metadata/controller/balance';
+import {
+  type BalancedBroker,
+  type BalancedPartition,
+  type PlannedMove,
+  planMoves,
+} from '../../metadata/controller/balance';
+import { REPLICATION_FACTOR_KEYS } from '../../metadata/internal-topics';
 import { ALL_BROKERS, drainedOf, isMoving, megabytesOf, sizeOf, targetOf, watch } from './cluster-status';
 import { ArgumentError } from './output';
 import type { Session } from './session';
@@ -87,48 +95,95 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
   });
 }
 
-export async function remove(session: Session, nodeId: number, passesVote: boolean): Promise<void> {
-  const { cluster } = session;
-  const before = await describeLayout(cluster);
-  const node = nodeOf(before, nodeId);
+/** The static settings of the living broker with the lowest id. */
+async function brokerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
+  const [configs] = await cluster.retrying(async () => {
+    const nodeId = Math.min(...(await cluster.describe([])).brokers.map(({ id }) => id));
+    return describeConfigs(cluster, [{ type: ResourceType.broker, name: String(nodeId) }]);
+  });
+  return new Map(configs!.map(({ name, value }) => [name, value]));
+}
+
+/**
+ * Whether the quorum has a voter more than its size, as after a `replace` that was interrupted between its two changes.
+ * The size is not stored anywhere. It is odd, unless the configuration lists an even number of voters.
+ *
+ * @param isDrained  The node to be replaced is drained. Two voters may be meant to be two, so they need this sign too.
+ */
+export function hasSurplusVoter(voterCount: number, configuredCount: number, isDrained: boolean): boolean {
+  const surplus = voterCount - configuredCount;
+  if (configuredCount > 0 && configuredCount % 2 === 0 && (surplus === 0 || surplus === 1))
+    return surplus === 1;
+  return voterCount % 2 === 0 && (voterCount > 2 || isDrained);
+}
+
+async function needsHeir(session: Session, { nodes }: Layout, isDrained: boolean): Promise<boolean> {
+  const settings = await brokerSettings(session);
+  const configured =
+    settings.get('controller.quorum.voters') || settings.get('controller.quorum.bootstrap.servers');
+  const voterCount = nodes.filter(({ isVoter }) => isVoter).length;
+  if (!hasSurplusVoter(voterCount, listElements(configured ?? '').length, isDrained)) return true;
+  if (!session.isJson)
+    await session.line(`No node is promoted: ${voterCount - 1} of the ${voterCount} voters remain`);
+  return false;
+}
+
+export async function remove(session: Session, nodeId: number, isReplaced: boolean): Promise<void> {
+  const before = await describeLayout(session.cluster);
   const drained = await drainedOf(session);
+  // An interrupted command may have left nothing but the mark of the drain.
+  const isUnregistered = drained.includes(nodeId) && before.nodes.every(({ id }) => id !== nodeId);
+  if (!isUnregistered) await retire(session, before, nodeOf(before, nodeId), drained, isReplaced);
+  await setDrained(session, nodeId, false);
+  await session.show({ node: nodeId, result: 'removed' }, () => session.line(`Node ${nodeId} is removed`));
+}
+
+async function retire(
+  session: Session,
+  before: Layout,
+  node: ClusterNode,
+  drained: readonly number[],
+  isReplaced: boolean,
+): Promise<void> {
+  const { cluster } = session;
+  const nodeId = node.id;
+  const passesVote =
+    isReplaced && node.isVoter && (await needsHeir(session, before, drained.includes(nodeId)));
   // A controller is followed by a controller, where there is one.
   const heirs = before.nodes.filter(
     ({ id, isAlive, isVoter }) => isAlive && !isVoter && !drained.includes(id),
   );
   const heir = heirs.find(({ address }) => (address === null) === (node.address === null)) ?? heirs[0];
-  if (passesVote && node.isVoter && heir === undefined)
+  if (passesVote && heir === undefined)
     throw new ArgumentError(`No node can take the vote of node ${nodeId}: start another one first`);
   await evacuate(session, nodeId);
-  if (passesVote && node.isVoter) await setVoter(cluster, heir!, true);
+  if (passesVote) await setVoter(cluster, heir!, true);
   if (node.isVoter) await setVoter(cluster, node, false);
   await watch(session, (layout) =>
     nodeOf(layout, nodeId).isAlive ? `Node ${nodeId} has no replicas and is not a voter: stop it now` : null,
   );
   await cluster.retrying(() => unregister(cluster, node));
-  await setDrained(session, nodeId, false);
-  await session.show({ node: nodeId, result: 'removed' }, () => session.line(`Node ${nodeId} is removed`));
 }
 
-const MOVES_MAX = 8;
+export const MOVES_MAX = 8;
 
 /** A broker without which nothing can be evened out. */
 const downOf = ({ nodes }: Layout, drained: readonly number[]): ClusterNode | undefined =>
   nodes.find(({ address, id, isAlive }) => address !== null && !isAlive && !drained.includes(id));
 
-/** @throws ArgumentError */
-function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMove[] {
+export function balanceInputOf(
+  layout: Layout,
+  drained: readonly number[],
+): { readonly brokers: readonly BalancedBroker[]; readonly partitions: readonly BalancedPartition[] } {
   const { nodes, partitions } = layout;
   const brokers = nodes
     .filter(({ address }) => address !== null)
     .map((node) => ({ ...node, isLeaving: drained.includes(node.id), space: layout.spaces.get(node.id) }));
-  const down = downOf(layout, drained);
-  if (down !== undefined)
-    throw new ArgumentError(`Broker ${down.id} is down: start it, or pyralog cluster remove ${down.id}`);
   const placed = partitions.map((partition) => ({
     name: partition.name,
     index: partition.index,
     replicas: targetOf(partition),
+    inSyncReplicas: partition.inSyncReplicas,
     adding: partition.adding,
     removing: partition.removing,
     // No request tells the traffic: only the controller weighs it.
@@ -136,13 +191,48 @@ function movesOf(layout: Layout, drained: readonly number[]): readonly PlannedMo
     bytesPerSecond: 0,
     isMovable: partition.leaderId >= 0 && !isMoving(partition),
   }));
-  return planMoves(brokers, placed, { evens: true, movesMax: Number.POSITIVE_INFINITY, slackCount: 1 });
+  return { brokers, partitions: placed };
+}
+
+/** @param factors  Internal topics with fewer replicas get more. @throws ArgumentError */
+function movesOf(
+  layout: Layout,
+  drained: readonly number[],
+  factors: ReadonlyMap<string, number>,
+): readonly PlannedMove[] {
+  const down = downOf(layout, drained);
+  if (down !== undefined)
+    throw new ArgumentError(`Broker ${down.id} is down: start it, or pyralog cluster remove ${down.id}`);
+  const { brokers, partitions } = balanceInputOf(layout, drained);
+  return planMoves(brokers, partitions, {
+    evens: true,
+    movesMax: Number.POSITIVE_INFINITY,
+    slackCount: 1,
+    factorOf: ({ name, replicas }) => Math.max(replicas.length, factors.get(name) ?? 0),
+  });
+}
+
+/** The controller may have added replicas since the plan was made. Then the move is left to the next plan. */
+async function startMove({ cluster }: Session, { partition, replicas }: PlannedMove): Promise<void> {
+  const mayChangeFactor =
+    replicas.length !== partition.replicas.length || !Object.hasOwn(REPLICATION_FACTOR_KEYS, partition.name);
+  try {
+    await cluster.retrying(() =>
+      reassign(cluster, partition.name, partition.index, replicas, mayChangeFactor),
+    );
+  } catch (error) {
+    if (!(error instanceof RefusedError && error.code === 'INVALID_REPLICATION_FACTOR')) throw error;
+  }
 }
 
 export async function balance(session: Session, isDryRun: boolean): Promise<void> {
   const { cluster } = session;
   const drained = await drainedOf(session);
-  if (isDryRun) return showMoves(session, movesOf(await describeLayout(cluster), drained));
+  const settings = await brokerSettings(session);
+  const factors = new Map(
+    Object.entries(REPLICATION_FACTOR_KEYS).map(([name, key]) => [name, Number(settings.get(key) ?? 0)]),
+  );
+  if (isDryRun) return showMoves(session, movesOf(await describeLayout(cluster), drained, factors));
   let wholeMs = performance.now();
   await watch(session, async (layout) => {
     // A busy broker may be silent for a moment, and moves make brokers busy.
@@ -151,9 +241,8 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
     else if (performance.now() - wholeMs < cluster.timeoutMs)
       return `Waiting for broker ${down.id}, which is down`;
     const moving = layout.partitions.filter(isMoving);
-    const moves = movesOf(layout, drained);
-    for (const { partition, replicas } of moves.slice(0, Math.max(0, MOVES_MAX - moving.length)))
-      await cluster.retrying(() => reassign(cluster, partition.name, partition.index, replicas));
+    const moves = movesOf(layout, drained, factors);
+    for (const move of moves.slice(0, Math.max(0, MOVES_MAX - moving.length))) await startMove(session, move);
     if (moving.length + moves.length === 0) return null;
     return `${moving.length} partitions with ${megabytesOf(moving)} are moving, ${moves.length} are queued`;
   });

@@ -1,13 +1,18 @@
 /** What the `cluster` commands know of a cluster, and how they show it. */
 import { pause } from '../../client/cluster';
 import { describeConfigs, ResourceType } from '../../client/configs';
+import { RefusedError } from '../../client/errors';
 import { describeLayout, type Layout, type PlacedPartition } from '../../client/membership';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
+import type { PartitionProblem } from '../../metadata/availability';
+import { problemRows, problemsOf } from './partition-problems';
 import type { Session } from './session';
 
 export const ALL_BROKERS = { type: ResourceType.broker, name: '' } as const;
 const LOOK_MS = 200;
 const PROGRESS_MS = 2_000;
+/** The share of `--timeout` for which the status waits for the sizes of one broker. */
+const BROKER_TIMEOUT_SHARE = 1 / 4;
 
 export const isMoving = ({ adding, removing }: PlacedPartition): boolean =>
   adding.length + removing.length > 0;
@@ -43,9 +48,34 @@ export async function watch(
   }
 }
 
+async function showProblems({ table }: Session, problems: readonly PartitionProblem[]): Promise<void> {
+  if (problems.length > 0) await table(['TOPIC', 'PARTITIONS', 'PROBLEM', 'REASON'], problemRows(problems));
+}
+
 export async function status(session: Session): Promise<void> {
-  const { controllerId, nodes: all, partitions } = await describeLayout(session.cluster);
-  const drained = await drainedOf(session);
+  const { cluster } = session;
+  let layout: Layout;
+  try {
+    layout = await describeLayout(cluster, Math.ceil(cluster.timeoutMs * BROKER_TIMEOUT_SHARE));
+  } catch (error) {
+    if (!(error instanceof RefusedError && error.isRetriable)) throw error;
+    // Without a controller the voters are unknown, but a broker still knows the state of the partitions.
+    session.failed(error);
+    const problems = await problemsOf(cluster, await cluster.describe(null));
+    return void (await session.show({ problems }, () => showProblems(session, problems)));
+  }
+  await showStatus(session, layout, await drainedOf(session), await problemsOf(cluster, layout.view));
+}
+
+async function showStatus(
+  session: Session,
+  { controllerId, nodes: all, partitions, spaces }: Layout,
+  drained: readonly number[],
+  problems: readonly PartitionProblem[],
+): Promise<void> {
+  const unresponsive = all
+    .filter(({ address, id, isAlive }) => isAlive && address !== null && !spaces.has(id))
+    .map(({ id }) => id);
   const nodes = all.map(({ address, id, isAlive, isVoter, rack }) => {
     const own = partitions.filter(({ replicas }) => replicas.includes(id));
     const whileUp = drained.includes(id) ? (own.length > 0 ? 'draining' : 'drained') : 'up';
@@ -57,7 +87,10 @@ export async function status(session: Session): Promise<void> {
       quorum: id === controllerId ? 'leader' : isVoter ? 'voter' : 'observer',
       replicas: own.length,
       leaders: own.filter(({ leaderId }) => leaderId === id).length,
-      sizeBytes: isAlive ? own.reduce((sum, { sizesBytes }) => sum + (sizesBytes.get(id) ?? 0), 0) : null,
+      sizeBytes:
+        isAlive && !unresponsive.includes(id)
+          ? own.reduce((sum, { sizesBytes }) => sum + (sizesBytes.get(id) ?? 0), 0)
+          : null,
     };
   });
   const moves = partitions.filter(isMoving).map((partition) => {
@@ -78,15 +111,17 @@ export async function status(session: Session): Promise<void> {
     ({ adding, inSyncReplicas, replicas }) => inSyncReplicas.length < replicas.length - adding.length,
   ).length;
   await session.show(
-    { nodes, partitions: partitions.length, leaderless, underReplicated, moves },
+    { nodes, partitions: partitions.length, leaderless, underReplicated, moves, unresponsive, problems },
     async () => {
       await session.table(
         ['NODE', 'ADDRESS', 'RACK', 'STATE', 'QUORUM', 'REPLICAS', 'LEADERS', 'BYTES'],
         nodes.map((node) => Object.values(node)),
       );
+      for (const id of unresponsive) await session.line(`Broker ${id} does not respond to this client`);
       await session.line(
         `${partitions.length} partitions: ${leaderless} without a leader, ${underReplicated} under-replicated, ${moves.length} moving`,
       );
+      await showProblems(session, problems);
       if (moves.length === 0) return;
       await session.table(
         ['TOPIC', 'PARTITION', 'FROM', 'TO', 'COPIED', 'BYTES'],

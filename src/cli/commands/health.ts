@@ -5,7 +5,10 @@ import { addressText } from '../../../protocol';
 import { Cluster, parseBootstrap } from '../../client/cluster';
 import type { Address } from '../../client/connection';
 import { AuthenticationError } from '../../client/errors';
+import type { PartitionProblem } from '../../metadata/availability';
+import { printable } from '../../text/printable';
 import { jsonText, tell, write } from './output';
+import { problemRows, problemsOf } from './partition-problems';
 import { type ProtectionArguments, protectionOf, withProtectionOptions } from './protections';
 import { BOOTSTRAP_VARIABLE } from './session';
 
@@ -40,7 +43,10 @@ function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
   return { host: host ?? 'localhost', port: port ?? 9092 };
 }
 
-/** Healthy: the broker answers ApiVersions and Metadata, and every partition in its metadata has a leader. */
+/**
+ * Healthy: the broker responds to ApiVersions and Metadata, and every partition in its metadata has a leader. Other
+ * problems of partitions are reported, but do not fail the check: a restart of this broker would not solve them.
+ */
 export async function runHealth(argv: HealthArguments): Promise<void> {
   const { json, timeout: timeoutMs } = argv;
   const address = addressOf(argv);
@@ -59,10 +65,14 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   const startMs = performance.now();
   let problem: string | null = null;
   let leaderless = 0;
+  let partitionProblems: readonly PartitionProblem[] = [];
+  let respondedMs: number | null = null;
   try {
     const protection = await protectionOf(argv);
     cluster = new Cluster({ ...protection, bootstrap: [address], clientId: 'pyralog-health', timeoutMs });
     const view = await cluster.describe(null);
+    respondedMs = performance.now();
+    partitionProblems = await problemsOf(cluster, view);
     for (const { partitions } of view.topics)
       leaderless += partitions.filter(({ leaderId }) => leaderId < 0).length;
     if (leaderless > 0) problem = `${leaderless} partitions have no leader`;
@@ -72,9 +82,12 @@ export async function runHealth(argv: HealthArguments): Promise<void> {
   } finally {
     cluster?.close();
   }
-  const answerMs = Math.round(performance.now() - startMs);
-  if (json) await write(jsonText({ healthy: problem === null, host, port, answerMs, problem }));
+  const answerMs = Math.round((respondedMs ?? performance.now()) - startMs);
+  if (json)
+    await write(jsonText({ healthy: problem === null, host, port, answerMs, problem, partitionProblems }));
   else if (problem === null) await write(`${at} is healthy, responded in ${answerMs} ms\n`);
   else tell(`pyralog: ${at}: ${problem}\n`);
+  for (const [topic, partitions, effect, message] of json ? [] : problemRows(partitionProblems))
+    tell(`${printable(`${topic} [${partitions}]: ${effect}: ${message}`)}\n`);
   process.exitCode = problem === null ? 0 : 1;
 }

@@ -76,11 +76,11 @@ export async function inSession(
   }
 }
 
-/** `key=value` words. @throws ArgumentError */
+/** Parses `key=value` arguments. A malformed one is not quoted: it may be a password. @throws ArgumentError */
 export function parsePairs(option: string, words: readonly string[]): readonly (readonly [string, string])[] {
-  return words.map((word) => {
+  return words.map((word, index) => {
     const equals = word.indexOf('=');
-    if (equals <= 0) throw new ArgumentError(`${option} ${word}: expected key=value`);
+    if (equals <= 0) throw new ArgumentError(`${option} number ${index + 1}: expected key=value`);
     return [word.slice(0, equals), word.slice(equals + 1)];
   });
 }

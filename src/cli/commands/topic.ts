@@ -16,6 +16,7 @@ import {
 } from '../../client/topics';
 import { ArgumentError } from './output';
 import { offsetsAt, POINT_HELP, parsePoint } from './points';
+import { setReplicationFactor } from './replication-factor';
 import {
   inSession,
   parsePairs,
@@ -92,8 +93,13 @@ export function topicCommand(command: Argv): Argv {
     )
     .command(
       'alter <name...>',
-      'Change topic settings',
-      (own) => withChanges(names(own)),
+      'Change topic settings or the replication factor',
+      (own) =>
+        withChanges(names(own)).option('replicas', {
+          alias: ['r', 'replication-factor'],
+          type: 'number',
+          describe: 'New replication factor; waits until the replicas are copied',
+        }),
       (argv) => inSession(argv, (session) => alter(session, argv)),
     )
     .command(
@@ -270,15 +276,24 @@ async function alter(
     readonly delete: readonly string[];
     readonly append: readonly string[];
     readonly subtract: readonly string[];
+    readonly replicas: number | undefined;
   },
 ): Promise<void> {
   const pairs = (operation: 'set' | 'append' | 'subtract'): readonly ConfigChange[] =>
     parsePairs(`--${operation}`, argv[operation]).map(([key, value]) => ({ operation, key, value }));
   const deletions = argv.delete.map((key): ConfigChange => ({ operation: 'delete', key, value: null }));
   const changes = [...pairs('set'), ...deletions, ...pairs('append'), ...pairs('subtract')];
-  if (changes.length === 0)
-    throw new ArgumentError('Nothing to change: use --set, --delete, --append or --subtract');
-  await eachTopic(session, argv.name, 'altered', (name) => alterTopic(session.cluster, name, changes));
+  const { replicas } = argv;
+  if (changes.length === 0 && replicas === undefined)
+    throw new ArgumentError(
+      'Nothing to change: use --set, --delete, --append, --subtract or --replication-factor',
+    );
+  if (replicas !== undefined && !(Number.isInteger(replicas) && replicas >= 1))
+    throw new ArgumentError(`--replication-factor ${replicas}: expected a whole number from 1`);
+  await eachTopic(session, argv.name, 'altered', async (name) => {
+    if (changes.length > 0) await alterTopic(session.cluster, name, changes);
+    if (replicas !== undefined) await setReplicationFactor(session, name, replicas);
+  });
 }
 
 async function addPartitions(

@@ -23,6 +23,8 @@ export interface BalancedPartition {
   readonly adding?: readonly number[] | undefined;
   /** Brokers that still have the replica, and need no room to keep it. */
   readonly removing?: readonly number[] | undefined;
+  /** Left out: all replicas. */
+  readonly inSyncReplicas?: readonly number[];
   /** It has a leader, and no move in progress. */
   readonly isMovable: boolean;
 }
@@ -38,6 +40,8 @@ export interface PlanOptions {
   readonly movesMax: number;
   /** Brokers that differ by no more than so many empty partitions count as even. */
   readonly slackCount: number;
+  /** The number of replicas that a partition should have. Left out: those that it has. */
+  readonly factorOf?: (partition: BalancedPartition) => number;
 }
 
 /** Brokers are even when they differ by no more than this part of their mean. */
@@ -60,13 +64,14 @@ interface Item {
   replicas: readonly number[];
 }
 
-/** Moves never change the number of replicas, and those that even out never lower the number of racks. */
+/** Only `factorOf` changes the number of replicas. Moves that even out never lower the number of racks. */
 export function planMoves(
   brokers: readonly BalancedBroker[],
   partitions: readonly BalancedPartition[],
   options: PlanOptions,
 ): readonly PlannedMove[] {
   const plan = new Plan(brokers, partitions, options);
+  plan.resize();
   plan.evacuate();
   // A broker that is away for a restart would get back what is moved now.
   if (options.evens && brokers.every(({ isAlive, isLeaving }) => isAlive || isLeaving)) {
@@ -129,6 +134,22 @@ class Plan {
     return [...this.#moved]
       .filter(({ partition, replicas }) => replicas.join() !== partition.replicas.join())
       .map(({ partition, replicas }) => ({ partition, replicas }));
+  }
+
+  /** As far as living brokers have room. */
+  resize(): void {
+    const { factorOf } = this.#options;
+    if (factorOf === undefined) return;
+    for (const item of this.#movable) {
+      if (this.#isFull) return;
+      const factor = factorOf(item.partition);
+      while (item.replicas.length > factor) this.#move(item, this.#bestWithOneLess(item));
+      for (let count = item.replicas.length; count < factor; count++)
+        this.#move(
+          item,
+          this.#best(item, (to) => [...item.replicas, to]),
+        );
+    }
   }
 
   /** A broker that is not listed was unregistered. */
@@ -195,12 +216,33 @@ class Plan {
     return this.#moved.size >= this.#options.movesMax;
   }
 
-  /** With the most racks, then on the emptiest broker; unchanged if every broker has a replica or no room. */
+  /** Drops a replica that is down, leaving or behind; otherwise keeps the preferred leader and the most racks. */
+  #bestWithOneLess({ partition, replicas }: Item): readonly number[] {
+    const choices = replicas.map((id, at) => ({
+      next: replicas.filter((other) => other !== id),
+      isSound: Number(this.#held.has(id) && partition.inSyncReplicas?.includes(id) !== false),
+      isPreferred: Number(at === 0),
+      weight: this.#held.get(id) ?? 0,
+    }));
+    return choices.sort(
+      (left, right) =>
+        left.isSound - right.isSound ||
+        left.isPreferred - right.isPreferred ||
+        this.#rackCount(right.next) - this.#rackCount(left.next) ||
+        right.weight - left.weight,
+    )[0]!.next;
+  }
+
   #bestWithout(item: Item, from: number): readonly number[] {
+    return this.#best(item, (to) => replaced(item.replicas, from, to));
+  }
+
+  /** With the most racks, then on the emptiest broker; unchanged if every broker has a replica or no room. */
+  #best(item: Item, withBroker: (to: number) => readonly number[]): readonly number[] {
     const { replicas } = item;
     const choices = [...this.#held]
       .filter(([to]) => !replicas.includes(to) && this.#fits(item, to))
-      .map(([to, weight]) => ({ next: replaced(replicas, from, to), weight }))
+      .map(([to, weight]) => ({ next: withBroker(to), weight }))
       .sort(
         (left, right) =>
           this.#rackCount(right.next) - this.#rackCount(left.next) || left.weight - right.weight,

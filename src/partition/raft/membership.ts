@@ -306,6 +306,10 @@ export class RaftMembership implements MemberOwner {
     this.#owner.mark();
   }
 
+  get isSuspended(): boolean {
+    return this.#isSuspended;
+  }
+
   /** See `raiseFloor` and `Node.abstain`. */
   resume(floor: LogPosition | null, term: number): void {
     this.#isSuspended = false;

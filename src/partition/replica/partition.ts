@@ -27,6 +27,7 @@ import type {
   PartitionListener,
   ProducerDescription,
   ProposedTransaction,
+  ReplicaFault,
   TransactionalWriter,
 } from '../types';
 import { type AppendContext, Appends } from './append';
@@ -377,6 +378,16 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
 
   get isQuarantined(): boolean {
     return this.#partitionLog.isQuarantined;
+  }
+
+  get fault(): ReplicaFault | null {
+    const { membership } = this;
+    if (membership.isFenced) return 'fenced';
+    if (this.isQuarantined || membership.awaitsRepair) return 'damaged';
+    if (this.#partitionLog.isLost) return 'disk-failed';
+    if (!this.#partitionLog.takesBatches) return 'disk-full';
+    if (membership.isSuspended) return 'rolled-back';
+    return membership.node?.lastIndex === 0 && this.leaderId < 0 ? 'empty' : null;
   }
 
   get startOffset(): number {

@@ -6,6 +6,7 @@ import { code, table } from './table';
 /** Labels of the metrics for which that broker has no samples. */
 const labelsWithoutSamples: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^kafka_server_(produce|fetch|request|controllermutation)_/, ['user', 'client_id']],
+  [/^pyralog_partition_problem$/, ['topic', 'partition', 'effect', 'reason']],
   [/^nodejs_gc_/, ['kind']],
 ];
 

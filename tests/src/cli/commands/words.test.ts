@@ -142,7 +142,7 @@ test('pairs and partitions', () => {
     ['a', 'b=c'],
     ['d', ''],
   ]);
-  expect(() => parsePairs('--config', ['a'])).toThrow('--config a: expected key=value');
+  expect(() => parsePairs('--config', ['a=1', 'secret'])).toThrow(/^--config number 2: expected key=value$/);
   expect(parsePartitions('-p', '0, 2,5-7,2')).toEqual([0, 2, 5, 6, 7]);
   expect(parsePartitions('-p', undefined)).toBe(null);
   for (const wrong of ['1,x', '5-1', '0-99999999999'])

@@ -99,3 +99,34 @@ test('a broker gets no more than fits beside a quarter of its disk and the moves
   );
   expect(planMoves(brokers, partitions, options).map(({ replicas }) => replicas)).toEqual([[2], [2]]);
 });
+
+describe('a change of the replication factor', () => {
+  const resized = (
+    brokers: readonly BalancedBroker[],
+    partitions: readonly BalancedPartition[],
+    factor: number,
+  ) =>
+    planMoves(brokers, partitions, { ...options, evens: false, factorOf: () => factor }).map(
+      ({ replicas }) => replicas,
+    );
+
+  test('adds replicas in other racks, and only on living brokers with room', () => {
+    const space = { totalBytes: 1_000, usableBytes: 300 };
+    const brokers = [
+      broker(1, { rack: 'a' }),
+      broker(2, { rack: 'a' }),
+      broker(3, { rack: 'b' }),
+      broker(4, { isAlive: false }),
+      broker(5, { space }),
+    ];
+    const partitions = partitionsOn([[1]], () => ({ sizeBytes: 100 }));
+    expect(resized(brokers, partitions, 2)).toEqual([[1, 3]]);
+    expect(resized(brokers, partitions, 5)).toEqual([[1, 3, 2]]);
+  });
+
+  test('drops replicas that are behind first, and otherwise keeps the preferred leader', () => {
+    const all = [2, 1, 3];
+    const partitions = partitionsOn([all, all], (index) => ({ inSyncReplicas: index === 0 ? all : [3] }));
+    expect(resized([broker(1), broker(2), broker(3)], partitions, 1)).toEqual([[2], [3]]);
+  });
+});

@@ -1,0 +1,85 @@
+/** The problems of all partitions of the cluster. Faults of replicas are known only to their brokers, which are asked. */
+import type { Peers } from '../cluster/types';
+import type { BrokerConfig } from '../config/broker-config';
+import { integerValue } from '../config/keys';
+import { diagnose, type PartitionProblem } from '../metadata/availability';
+import { originOf } from '../metadata/transitions';
+import type { Metadata } from '../metadata/types';
+import type { PartitionRegistry } from '../partition/hosted/partitions';
+import type { ReplicaFault } from '../partition/types';
+
+export interface AvailabilityOptions {
+  readonly config: BrokerConfig;
+  /** null: a single broker. */
+  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peer' | 'peers'> | null;
+  readonly registry: Pick<PartitionRegistry, 'all' | 'get'>;
+  readonly metadata: () => Pick<Metadata, 'image' | 'leadership'>;
+}
+
+const FAULTS = 'partition.faults';
+/** A health check or a scrape does not wait longer for a broker that hangs. */
+const REQUEST_TIMEOUT_MS = 500;
+
+const keyOf = (topicId: string, index: number): string => `${topicId}/${index}`;
+
+export class Availability {
+  readonly #options: AvailabilityOptions;
+  /** By node id, as of the last refresh. */
+  readonly #faults = new Map<number, ReadonlyMap<string, ReplicaFault>>();
+
+  constructor(options: AvailabilityOptions) {
+    this.#options = options;
+    options.peers?.onAsked(FAULTS, (_from, _body, respond) => {
+      const rows = [...options.registry.all()].flatMap(({ fault, index, topicId }) =>
+        fault === null ? [] : [[keyOf(topicId, index), fault]],
+      );
+      respond(Buffer.from(JSON.stringify(rows)));
+    });
+  }
+
+  /** Fetches the faults of the other brokers. One that does not respond, or runs an older release, has none. */
+  refresh(done: () => void): void {
+    const { peers } = this.#options;
+    const heard = [...(peers?.peers() ?? [])].filter(({ isHeard }) => isHeard);
+    let missing = heard.length;
+    if (missing === 0) done();
+    for (const { identity } of heard) {
+      peers!.ask(identity.nodeId, FAULTS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) => {
+        this.#faults.set(identity.nodeId, new Map(error === null ? JSON.parse(response!.toString()) : []));
+        if (--missing === 0) done();
+      });
+    }
+  }
+
+  /** Yields once for each partition, null for a healthy one, so that the caller can pause in between. */
+  *problems(): Generator<(PartitionProblem & { readonly leaderId: number }) | null> {
+    const { config } = this.#options;
+    const metadata = this.#options.metadata();
+    const { brokers, topicsByName } = metadata.image;
+    const inherited = config.int('min.insync.replicas');
+    for (const { configs, id, name, partitions } of topicsByName.values()) {
+      const own = configs.get('min.insync.replicas');
+      for (const partition of partitions) {
+        const { index, transition } = partition;
+        const { inSyncReplicas, leaderId } = metadata.leadership(id, index);
+        const state = {
+          replicas: originOf(partition),
+          leaderId,
+          inSyncReplicas,
+          minInSyncCount: own === undefined ? inherited : integerValue(own),
+          permitHolder: transition?.permit?.nodeId ?? -1,
+          faultOf: (nodeId: number) => this.#faultOf(nodeId, id, index),
+        };
+        const diagnosis = diagnose(state, brokers.size);
+        yield diagnosis && { topic: name, partition: index, leaderId, ...diagnosis };
+      }
+    }
+  }
+
+  #faultOf(nodeId: number, topicId: string, index: number): ReplicaFault | 'down' | null {
+    const { config, peers, registry } = this.#options;
+    if (nodeId === config.nodeId) return registry.get(topicId, index)?.fault ?? null;
+    if (peers?.peer(nodeId)?.isHeard !== true) return 'down';
+    return this.#faults.get(nodeId)?.get(keyOf(topicId, index)) ?? null;
+  }
+}

@@ -1,0 +1,50 @@
+/** `pyralog topic alter --replication-factor`: adds or removes replicas, and waits until that is done. */
+import { check } from '../../client/errors';
+import { type Layout, reassign } from '../../client/membership';
+import { planMoves } from '../../metadata/controller/balance';
+import { balanceInputOf, MOVES_MAX } from './cluster-changes';
+import { drainedOf, isMoving, megabytesOf, targetOf, watch } from './cluster-status';
+import { ArgumentError } from './output';
+import type { Session } from './session';
+
+export async function setReplicationFactor(session: Session, name: string, factor: number): Promise<void> {
+  const { cluster } = session;
+  check((await cluster.describe([name])).topics[0]!.errorCode, `Topic ${name}`);
+  const drained = await drainedOf(session);
+  let progressMs = performance.now();
+  await watch(session, async (layout) => {
+    const own = layout.partitions.filter((partition) => partition.name === name);
+    const moving = own.filter(isMoving);
+    const open = own.filter((partition) => targetOf(partition).length !== factor);
+    if (moving.length + open.length === 0) return null;
+    const { brokers, partitions } = balanceInputOf(layout, drained);
+    const registered = brokers.filter(({ isLeaving }) => !isLeaving).length;
+    if (factor > registered && open.some((partition) => targetOf(partition).length < factor))
+      throw new ArgumentError(
+        `Topic ${name}: ${factor} replicas need ${factor} brokers that are not drained, and there are ${registered}`,
+      );
+    const moves = planMoves(
+      brokers,
+      partitions.map((partition) => ({
+        ...partition,
+        isMovable: partition.isMovable && partition.name === name,
+      })),
+      { evens: false, movesMax: MOVES_MAX - moving.length, slackCount: 0, factorOf: () => factor },
+    );
+    for (const { partition, replicas } of moves)
+      await cluster.retrying(() => reassign(cluster, name, partition.index, replicas));
+    if (moving.length + moves.length > 0) progressMs = performance.now();
+    else if (performance.now() - progressMs > cluster.timeoutMs)
+      throw new ArgumentError(
+        `Topic ${name}: ${open.length} partitions cannot be changed: ${obstacleOf(layout, name)}`,
+      );
+    return `${moving.length} partitions of ${name} with ${megabytesOf(moving)} are moving, ${open.length} are queued`;
+  });
+}
+
+function obstacleOf({ nodes, partitions }: Layout, name: string): string {
+  const leaderless = partitions.find((partition) => partition.name === name && partition.leaderId < 0);
+  if (leaderless !== undefined) return `${name}-${leaderless.index} has no leader`;
+  const down = nodes.find(({ address, isAlive }) => address !== null && !isAlive);
+  return down === undefined ? 'no broker has enough free space' : `broker ${down.id} is down`;
+}

@@ -1,0 +1,79 @@
+/** Finds out why a partition takes no writes or has only one copy. Status, health and metrics all report this. */
+import type { ReplicaFault } from '../partition/types';
+
+export interface PartitionState {
+  /** Without those that a move has yet to fill. */
+  readonly replicas: readonly number[];
+  /** -1 without a leader. */
+  readonly leaderId: number;
+  readonly inSyncReplicas: readonly number[];
+  readonly minInSyncCount: number;
+  /** The one of two replicas that continues alone (docs/decisions/0020-two-replicas.md), or -1. */
+  readonly permitHolder: number;
+  /** null for a replica of which nothing bad is known. */
+  faultOf(nodeId: number): ReplicaFault | 'down' | null;
+}
+
+export interface Diagnosis {
+  /** `degraded`: a replica on a running broker has a fault, and enough others remain. */
+  readonly effect: 'no-writes' | 'one-copy' | 'degraded';
+  readonly reason: ReplicaFault | 'no-leader' | 'below-min-insync' | 'one-replica' | 'one-in-sync';
+  /** For people. */
+  readonly message: string;
+}
+
+export interface PartitionProblem extends Diagnosis {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+const faultTexts: Readonly<Record<ReplicaFault | 'down', string>> = {
+  down: 'is down',
+  'disk-full': 'has a full disk',
+  'disk-failed': 'has a failed disk',
+  damaged: 'has a damaged log',
+  fenced: 'has fenced its replica',
+  'rolled-back': 'was rolled back and waits for the other replicas',
+  empty: 'has an empty replica',
+};
+
+/** null for a healthy partition. One copy is a problem only where there are several brokers. */
+export function diagnose(state: PartitionState, brokerCount: number): Diagnosis | null {
+  const { faultOf, inSyncReplicas, leaderId, permitHolder, replicas } = state;
+  const result = (effect: Diagnosis['effect'], reason: Diagnosis['reason'], summary: string): Diagnosis => {
+    const causes = replicas.flatMap((id) => causeOf(state, id) ?? []);
+    return { effect, reason, message: [summary, ...causes].join('; ') };
+  };
+  if (leaderId < 0) {
+    const only = permitHolder < 0 ? '' : `, and only broker ${permitHolder} may lead`;
+    return result('no-writes', 'no-leader', `no leader${only}`);
+  }
+  const sound = replicas.filter((id) => faultOf(id) === null);
+  // A replica that is empty beside a leader is merely catching up.
+  const [fault] = [leaderId, ...replicas]
+    .map(faultOf)
+    .filter((one) => one !== null && one !== 'down' && one !== 'empty');
+  if (fault !== undefined) {
+    if (faultOf(leaderId) === fault) return result('no-writes', fault, 'the leader cannot append');
+    if (permitHolder !== leaderId && sound.length * 2 <= replicas.length)
+      return result('no-writes', fault, 'no majority can append');
+  }
+  const copies = inSyncReplicas.filter((id) => id === leaderId || faultOf(id) === null).length;
+  const copiesMin = Math.min(state.minInSyncCount, replicas.length);
+  if (copies < copiesMin) {
+    const summary = `acks=all is rejected: ${copies} in sync, min.insync.replicas is ${state.minInSyncCount}`;
+    return result('no-writes', 'below-min-insync', summary);
+  }
+  if (copies === 1 && brokerCount > 1) {
+    return replicas.length === 1
+      ? result('one-copy', 'one-replica', 'replication factor 1')
+      : result('one-copy', 'one-in-sync', 'only the leader is in sync');
+  }
+  return fault === undefined ? null : result('degraded', fault, `${copies} of ${replicas.length} copies`);
+}
+
+function causeOf({ faultOf, inSyncReplicas, leaderId }: PartitionState, nodeId: number): string | null {
+  const fault = faultOf(nodeId);
+  if (fault !== null) return `broker ${nodeId} ${faultTexts[fault]}`;
+  return leaderId < 0 || inSyncReplicas.includes(nodeId) ? null : `broker ${nodeId} is behind`;
+}

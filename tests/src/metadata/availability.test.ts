@@ -1,0 +1,59 @@
+import { diagnose, type PartitionState } from '../../../src/metadata/availability';
+
+type Case = Partial<PartitionState> & {
+  readonly faults?: Record<number, ReturnType<PartitionState['faultOf']>>;
+};
+
+function describeCase({ faults = {}, replicas = [1, 2, 3], ...rest }: Case, brokerCount = 3): string | null {
+  const state = {
+    replicas,
+    leaderId: 1,
+    inSyncReplicas: replicas,
+    minInSyncCount: 1,
+    permitHolder: -1,
+    ...rest,
+  };
+  const diagnosis = diagnose({ ...state, faultOf: (nodeId) => faults[nodeId] ?? null }, brokerCount);
+  return diagnosis && `${diagnosis.effect} ${diagnosis.reason}: ${diagnosis.message}`;
+}
+
+test.each<[string | null, Case]>([
+  [null, {}],
+  [null, { inSyncReplicas: [1, 2], faults: { 3: 'down' } }],
+  ['one-copy one-replica: replication factor 1', { replicas: [1], minInSyncCount: 2 }],
+  [
+    'one-copy one-in-sync: only the leader is in sync; broker 2 is behind',
+    { replicas: [1, 2], inSyncReplicas: [1] },
+  ],
+  [
+    'one-copy one-in-sync: only the leader is in sync; broker 2 has a full disk',
+    { replicas: [1, 2], inSyncReplicas: [1], permitHolder: 1, faults: { 2: 'disk-full' } },
+  ],
+  [
+    'no-writes no-leader: no leader, and only broker 2 may lead; broker 2 is down',
+    { replicas: [1, 2], leaderId: -1, permitHolder: 2, faults: { 2: 'down' } },
+  ],
+  [
+    'no-writes no-leader: no leader; broker 1 has an empty replica',
+    { replicas: [1], leaderId: -1, faults: { 1: 'empty' } },
+  ],
+  [
+    'no-writes below-min-insync: acks=all is rejected: 2 in sync, min.insync.replicas is 3; broker 3 has a full disk',
+    { minInSyncCount: 3, faults: { 3: 'disk-full' } },
+  ],
+  [
+    'no-writes disk-failed: the leader cannot append; broker 1 has a failed disk',
+    { faults: { 1: 'disk-failed' } },
+  ],
+  [
+    'no-writes disk-full: no majority can append; broker 2 has a full disk',
+    { replicas: [1, 2], faults: { 2: 'disk-full' } },
+  ],
+  ['degraded fenced: 2 of 3 copies; broker 2 has fenced its replica', { faults: { 2: 'fenced' } }],
+])('the diagnosis is %s', (expected, state) => {
+  expect(describeCase(state)).toBe(expected);
+});
+
+test('one replica is no problem on a lone broker', () => {
+  expect(describeCase({ replicas: [1] }, 1)).toBeNull();
+});
