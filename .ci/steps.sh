@@ -62,6 +62,7 @@ step all librdkafka-security 3600 suites 'npm run -s compat -- suites librdkafka
 step all chaos-cluster 900 one 'npm run -s chaos -- cluster --seed $SEED'
 step all chaos-transactions 900 one 'npm run -s chaos -- transactions --seconds 60'
 step all chaos-recovery 900 one 'npm run -s chaos -- recovery'
+step all chaos-rolling 1500 one 'npm run -s chaos -- rolling'
 step all chaos-groups 900 one 'npm run -s chaos -- groups --seconds 60'
 step all chaos-overload 1200 one 'npm run -s chaos -- overload'
 step all containers 3600 suites '.ci/containers'

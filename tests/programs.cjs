@@ -116,6 +116,12 @@ const COMMANDS = {
       build: true,
       about: 'leaders stay under CPU overload, and fail over quickly without it',
     },
+    rolling: {
+      file: 'tests/chaos/rolling.ts',
+      build: true,
+      options: '--probe PATH --replicas N',
+      about: 'a rolling restart under load, gated by the probe alone',
+    },
     upgrade: { file: 'tests/chaos/upgrade.ts', build: true, about: 'rolling upgrades from earlier releases' },
     fsync: {
       file: 'tests/sync-proof/run.ts',

@@ -68,6 +68,8 @@ export interface RunningBroker {
   connect(nodeId: number, stream: Stream, caller: Caller): Promise<StreamHandler>;
   /** null when clients are served in full, otherwise the reason, for readiness checks. */
   impediment(): string | null;
+  /** Names of the replicas here that have not been in sync since the start. Once empty, it stays empty. */
+  replicasBehind(): Promise<readonly string[]>;
   /**
    * Refuses new work, gives pending answers a short time to leave, and closes the store in order. Further
    * calls return the same promise.
@@ -171,6 +173,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       await server?.stop(ANSWERS_GRACE_MS);
       await close();
     };
+    const catchUp = parts.newCatchUp();
     let stopping: Promise<void> | null = null;
     return {
       clusterId: parts.clusterId,
@@ -182,6 +185,8 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       upkeep: parts.upkeep,
       connect: (nodeId, stream, caller) => parts.inProcessClients.connect(nodeId, stream, caller),
       impediment: () => (stopping !== null ? 'stopping' : trouble.words),
+      replicasBehind: () =>
+        new Promise((resolve) => (catchUp === null ? resolve([]) : catchUp.check(resolve))),
       stop: () => {
         stopping ??= stop();
         return stopping;

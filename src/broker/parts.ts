@@ -52,6 +52,7 @@ import { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import { BrokerCounters } from '../telemetry/counters';
 import type { LogLevels } from '../telemetry/levels';
 import { Availability } from './availability';
+import { CatchUp } from './catch-up';
 import { BrokerCluster } from './cluster';
 import { Coordinators } from './coordinators';
 import type { DiskTrouble } from './disk-trouble';
@@ -468,6 +469,22 @@ export class BrokerParts {
       for (const replica of this.#registry.all()) expireProducers(replica, cutoffMs);
       this.#keepHouse();
     });
+  }
+
+  /** Call it after the start. null: a single broker. */
+  newCatchUp(): CatchUp | null {
+    const { config, host } = this.#options;
+    const { remoteEnds } = this;
+    return (
+      remoteEnds &&
+      new CatchUp({
+        config,
+        clock: host.monotonic,
+        registry: this.#registry,
+        metadata: this.#metadata!,
+        remoteEnds,
+      })
+    );
   }
 
   /** Transfers the leaderships of this broker, while it still serves its clients. */

@@ -12,7 +12,7 @@ add.partitions.to.txn.retry.backoff.ms First pause between attempts to add parti
 admin.allowed.hosts Public DNS names that requests to the admin port may have in their Host header; * allows all.
 admin.host Address that the admin port is bound to; empty for every address. A broker with TLS, SASL or an authorizer has it at localhost unless this is set, or admin.token.
 admin.port Port for health checks and metrics over HTTP; -1 for none.
-admin.token Token that the admin port wants in the header Authorization, as Bearer TOKEN; /livez and /readyz answer without it.
+admin.token Token that the admin port wants in the header Authorization, as Bearer TOKEN; /livez, /readyz and /syncz answer without it.
 advertised.listeners Addresses that clients are told to connect to. Without it each client is told the address at which it arrived.
 allow.everyone.if.no.acl.found Whether everybody may use what no ACL names.
 alter.config.policy.class.name Class that may veto changes of settings.

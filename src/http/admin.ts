@@ -26,7 +26,7 @@ export interface AdminSource {
   readonly process: ProcessWatch;
 }
 
-const PATHS: readonly string[] = ['/livez', '/readyz', '/metrics', '/version'];
+const PATHS: readonly string[] = ['/livez', '/readyz', '/syncz', '/metrics', '/version'];
 
 export const index = (): HttpResponse => textResponse(200, `${PATHS.join('\n')}\n`);
 
@@ -40,6 +40,19 @@ export function readiness(source: AdminSource): HttpResponse {
   const [broker] = source.brokers();
   const reason = broker === undefined ? 'starting' : broker.impediment();
   return reason === null ? textResponse(200, 'ready\n') : textResponse(503, `${reason}\n`);
+}
+
+/**
+ * 200 once the replicas of this process have been in sync since its start, and from then on. It needs no token, so it
+ * names no topics.
+ */
+export async function syncState(source: AdminSource): Promise<HttpResponse> {
+  const brokers = source.brokers();
+  if (brokers.length === 0) return textResponse(503, 'starting\n');
+  const behind = (await Promise.all(brokers.map((broker) => broker.replicasBehind()))).flat();
+  return behind.length === 0
+    ? textResponse(200, 'in sync\n')
+    : textResponse(503, `replicas that are not in sync yet: ${behind.length}\n`);
 }
 
 export function versionInfo(source: AdminSource): HttpResponse {

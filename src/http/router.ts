@@ -52,6 +52,7 @@ export const routes: readonly Route[] = [
   // Container probes send no token.
   get('/livez', [], admin.liveness),
   get('/readyz', [], admin.readiness),
+  get('/syncz', [], admin.syncState),
   get('/metrics', ['admin-token'], (context) =>
     admin.prepareMetrics(context).then(() => admin.metrics(context)),
   ),

@@ -56,6 +56,11 @@ export class Fleet {
     return this.nodeIds.map((nodeId) => this.address(nodeId)).join();
   }
 
+  /** Of a running broker; resolves when it listens there. */
+  adminPort(nodeId: number): Promise<number> {
+    return this.#processes.get(nodeId)!.adminPort();
+  }
+
   get pids(): number[] {
     return [...this.#processes.values()].flatMap(({ child }) => child.pid ?? []);
   }

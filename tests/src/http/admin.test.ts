@@ -9,6 +9,7 @@ import {
   metrics,
   notFound,
   readiness,
+  syncState,
   versionInfo,
 } from '../../../src/http/admin';
 import { ProcessWatch } from '../../../src/http/metrics/process-metrics';
@@ -150,6 +151,7 @@ test('live at once, ready only between start and stop', async () => {
   const world = new BrokerWorld();
   await world.start();
   expect(bodyOf(readiness, world)).toBe('200 ready\n');
+  expect(await syncState({ brokers: () => [world.broker], process: watch })).toMatchObject({ status: 200 });
   const version = JSON.parse(bodyOf(versionInfo, world).replace('200 ', '')) as Record<string, unknown>;
   expect(Object.keys(version)).toEqual(['name', 'version', 'node', 'clusterId', 'nodeId']);
   expect([version.clusterId, version.nodeId]).toEqual([world.broker.clusterId, 1]);
@@ -157,7 +159,7 @@ test('live at once, ready only between start and stop', async () => {
   expect(bodyOf(readiness, world)).toBe('503 stopping\n');
   await world.until(stopping);
   expect(bodyOf(() => notFound('/nothing'), world)).toBe(
-    '404 /nothing is not served; there are: /livez /readyz /metrics /version\n',
+    '404 /nothing is not served; there are: /livez /readyz /syncz /metrics /version\n',
   );
 });
 

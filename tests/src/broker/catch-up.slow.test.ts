@@ -1,0 +1,53 @@
+import { MovingCluster } from '../../support/moving-cluster';
+
+const behindAt = (cluster: MovingCluster, nodeId: number): Promise<readonly string[]> =>
+  cluster.until(cluster.broker(nodeId).replicasBehind());
+
+async function untilInSync(cluster: MovingCluster, nodeId: number): Promise<void> {
+  for (let count = 0; (await behindAt(cluster, nodeId)).length > 0; count++) {
+    expect(count).toBeLessThan(2_000);
+    await cluster.pass(5);
+  }
+}
+
+test.each([[[4, 5]], [[4, 5, 1]]])(
+  'a restarted replica of %j is behind until it has every record, and then stays in sync',
+  async (replicas) => {
+    const cluster = await MovingCluster.with([replicas]);
+    await cluster.stop(5);
+    await cluster.pass(1_000);
+    for (const text of ['a', 'b']) expect(await cluster.write(text)).toBe('NONE');
+    // It hears of the leader's partition from no one, as if the link were slow.
+    cluster.cut(5, [4]);
+    await cluster.until(cluster.launch(5));
+    expect(await behindAt(cluster, 5)).toEqual(['t-0']);
+    cluster.world.network.heal();
+    await untilInSync(cluster, 5);
+    expect(cluster.replicaOn(5)!.endOffset).toBe(2);
+    expect(cluster.partition.transition?.permit ?? null).toBeNull();
+    cluster.cut(5, [4]);
+    await cluster.pass(1_000);
+    expect(await behindAt(cluster, 5)).toEqual([]);
+  },
+);
+
+test('a partition without a leader holds the probe only for the time of an election', async () => {
+  const cluster = await MovingCluster.with([[3, 4, 5]]);
+  for (const nodeId of [3, 4, 5]) cluster.crash(nodeId, 'process');
+  await cluster.until(cluster.launch(5));
+  expect(await behindAt(cluster, 5)).toEqual(['t-0']);
+  await cluster.pass(5_000);
+  expect(await behindAt(cluster, 5)).toEqual([]);
+});
+
+test('a voter on a new disk is behind until it votes on the metadata and on its partitions', async () => {
+  const cluster = await MovingCluster.with([[1, 2, 3]], { nodeIds: [1, 2, 3] });
+  await cluster.write('a');
+  cluster.wipe(3);
+  await cluster.until(cluster.launch(3));
+  await untilInSync(cluster, 3);
+  cluster.crash(1, 'process');
+  await cluster.pass(1_000);
+  expect(await cluster.write('b')).toBe('NONE');
+  expect(await cluster.voters()).toContain(3);
+});
