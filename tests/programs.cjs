@@ -161,6 +161,11 @@ const COMMANDS = {
       file: 'compat-tests/containers/run.ts',
       about: 'the image, testcontainers and compose files',
     },
+    kubernetes: {
+      file: 'compat-tests/kubernetes/run.ts',
+      build: true,
+      about: 'the Helm chart in a real API server',
+    },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },
   },
 };

@@ -18,4 +18,5 @@ jobs:
           fetch-depth: 0 # The upgrade test builds earlier commits.
           persist-credentials: false
       - uses: ./.github/actions/toolchains
+      - uses: mamba-org/setup-micromamba@v2 # For the kubernetes step.
       - run: .ci/run --all

@@ -1,0 +1,195 @@
+/**
+ * Stands in for the kubelet: runs each pod of a namespace as a process, with the command, environment and volumes of its
+ * spec, and reports the result of its readiness probe. There is no container, so three things are translated: a pod gets
+ * a loopback address of its own, DNS names of pods become those addresses, and mount paths become folders.
+ */
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { BrokerProcess } from '../../tests/support/broker-process';
+import type { ControlPlane } from './control-plane';
+
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: {
+    readonly fieldRef?: { readonly fieldPath: string };
+    readonly secretKeyRef?: { readonly name: string; readonly key: string };
+  };
+}
+
+interface Container {
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: readonly Variable[];
+  readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly readinessProbe: { readonly httpGet: { readonly path: string; readonly port: string } };
+}
+
+interface Volume {
+  readonly name: string;
+  readonly persistentVolumeClaim?: { readonly claimName: string };
+  readonly configMap?: { readonly name: string };
+  readonly secret?: { readonly secretName: string };
+}
+
+interface Pod {
+  readonly metadata: {
+    readonly name: string;
+    readonly uid: string;
+    readonly labels: Readonly<Record<string, string>>;
+  };
+  readonly spec: {
+    readonly subdomain: string;
+    readonly containers: readonly [Container];
+    readonly volumes: readonly Volume[];
+  };
+}
+
+interface RunningPod {
+  readonly pod: Pod;
+  readonly process: BrokerProcess;
+  isReady: boolean;
+}
+
+/** Where docker/Dockerfile puts the executable. */
+const EXECUTABLE = '/usr/local/bin/pyralog';
+const INTERVAL_MS = 200;
+
+/**
+ * For up to four pods. Voters dial any other node at the address that its connections come from. On loopback that is
+ * always 127.0.0.1, so the fourth pod, the only one without a vote, has it.
+ */
+export const podAddress = (podName: string): string => `127.0.0.${4 - Number(/\d+$/.exec(podName)![0])}`;
+
+export class PodRunner {
+  /** `start NAME`, `ready NAME` and `stop NAME`, in order. */
+  readonly events: string[] = [];
+  /** Rejects when a pod cannot be run, or its process exits by itself. */
+  readonly done: Promise<void>;
+  readonly #plane: ControlPlane;
+  readonly #namespace: string;
+  readonly #folder: string;
+  readonly #running = new Map<string, RunningPod>();
+  #isStopped = false;
+
+  constructor(plane: ControlPlane, namespace: string, folder: string) {
+    this.#plane = plane;
+    this.#namespace = namespace;
+    this.#folder = folder;
+    this.done = this.#run();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.done.catch(() => {});
+    await Promise.all([...this.#running.values()].map(({ process }) => process.kill()));
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopped) {
+      const { items } = await this.#get<{ items: readonly Pod[] }>('pods');
+      for (const [uid, { pod, process }] of this.#running) {
+        if (items.some(({ metadata }) => metadata.uid === uid)) continue;
+        this.events.push(`stop ${pod.metadata.name}`);
+        await process.stop();
+        this.#running.delete(uid);
+      }
+      for (const pod of items)
+        await this.#probe(this.#running.get(pod.metadata.uid) ?? (await this.#start(pod)));
+      await delay(INTERVAL_MS);
+    }
+  }
+
+  #get<T>(path: string): Promise<T> {
+    return this.#plane.send('GET', `/api/v1/namespaces/${this.#namespace}/${path}`);
+  }
+
+  async #start(pod: Pod): Promise<RunningPod> {
+    const { name, uid } = pod.metadata;
+    const [{ args, command, env, volumeMounts }] = pod.spec.containers;
+    const variables: Record<string, string> = {};
+    const expand = (text: string): string =>
+      text.replace(/\$\$|\$\((\w+)\)/g, (all, key) => (all === '$$' ? '$' : (variables[key] ?? all)));
+    for (const variable of env)
+      variables[variable.name] = variable.valueFrom
+        ? await this.#valueOf(pod, variable)
+        : expand(variable.value!);
+    const service = await this.#get<{ spec: Record<string, unknown> }>(`services/${pod.spec.subdomain}`);
+    assert.ok(
+      service.spec.clusterIP === 'None' && service.spec.publishNotReadyAddresses,
+      'unready pods have no name',
+    );
+    const dnsName = new RegExp(
+      `([\\w-]+)\\.${pod.spec.subdomain}\\.${this.#namespace}\\.svc\\.cluster\\.local`,
+      'g',
+    );
+    let words = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
+      expand(word)
+        .replace(dnsName, (_all, podName) => podAddress(podName))
+        .replaceAll('://:', '://POD_IP:')
+        .replaceAll('POD_IP', podAddress(name)),
+    );
+    for (const mount of volumeMounts) {
+      const folder = await this.#mount(pod.spec.volumes.find((volume) => volume.name === mount.name)!);
+      words = words.map((word) => word.replace(mount.mountPath, folder));
+    }
+    assert.equal(words[0], EXECUTABLE);
+    assert.doesNotMatch(words.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
+    const running = {
+      pod,
+      process: new BrokerProcess({
+        name,
+        command: [process.execPath, 'dist/pyralog.js'],
+        args: words.slice(1),
+        env: variables,
+      }),
+      isReady: false,
+    };
+    this.#running.set(uid, running);
+    this.events.push(`start ${name}`);
+    return running;
+  }
+
+  async #valueOf({ metadata }: Pod, { valueFrom }: Variable): Promise<string> {
+    const { fieldRef, secretKeyRef } = valueFrom!;
+    if (secretKeyRef !== undefined) {
+      const { data } = await this.#get<{ data: Record<string, string> }>(`secrets/${secretKeyRef.name}`);
+      return Buffer.from(data[secretKeyRef.key]!, 'base64').toString();
+    }
+    if (fieldRef!.fieldPath === 'metadata.name') return metadata.name;
+    return metadata.labels[/^metadata\.labels\['(.*)'\]$/.exec(fieldRef!.fieldPath)![1]!]!;
+  }
+
+  /** Returns the folder of a volume. That of a claim outlives its pod. */
+  async #mount({ configMap, persistentVolumeClaim, secret }: Volume): Promise<string> {
+    const source = configMap ? `configmaps/${configMap.name}` : secret && `secrets/${secret.secretName}`;
+    const folder = join(this.#folder, this.#namespace, source ?? persistentVolumeClaim!.claimName);
+    mkdirSync(folder, { recursive: true });
+    if (source === undefined) return folder;
+    const { data } = await this.#get<{ data: Record<string, string> }>(source);
+    for (const [file, text] of Object.entries(data))
+      writeFileSync(join(folder, file), text, secret ? 'base64' : 'utf8');
+    return folder;
+  }
+
+  async #probe(running: RunningPod): Promise<void> {
+    const { name } = running.pod.metadata;
+    assert.ok(running.process.isRunning, `${name} has exited\n${running.process.describe()}`);
+    if (running.isReady) return;
+    const [{ ports, readinessProbe }] = running.pod.spec.containers;
+    const { path, port } = readinessProbe.httpGet;
+    const url = `http://${podAddress(name)}:${ports.find((one) => one.name === port)!.containerPort}${path}`;
+    const response = await fetch(url).catch(() => null);
+    await response?.text();
+    if (response?.ok !== true) return;
+    running.isReady = true;
+    this.events.push(`ready ${name}`);
+    const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date().toISOString() }];
+    await this.#plane.send('PATCH', `/api/v1/namespaces/${this.#namespace}/pods/${name}/status`, {
+      status: { phase: 'Running', conditions },
+    });
+  }
+}

@@ -1,0 +1,211 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readBack, write } from '../../tests/chaos/clients';
+import { Ledger } from '../../tests/chaos/ledger';
+import { freePorts } from '../../tests/support/ports';
+import { waitUntil } from '../../tests/support/wait';
+import { runOk } from '../process';
+import type { Report } from '../report';
+import type { Suite } from '../suite';
+import { ControlPlane, installKubernetes } from './control-plane';
+import { PodRunner, podAddress } from './pod-runner';
+
+const CHART = 'docker/chart';
+const CASE_TIMEOUT_MS = 420_000;
+const PARTITIONS = 3;
+
+/** A release named `pyralog` in a namespace of its own, whose pods run as processes. */
+class Release {
+  private constructor(
+    readonly plane: ControlPlane,
+    readonly namespace: string,
+    readonly pods: PodRunner,
+    readonly ports: Readonly<Record<'client' | 'controller' | 'admin', number>>,
+  ) {}
+
+  /** @param secret  The data of the Secret `credentials`. */
+  static async create(
+    plane: ControlPlane,
+    folder: string,
+    namespace: string,
+    secret: Record<string, string>,
+  ) {
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    await plane.send('POST', '/api/v1/namespaces', { metadata: { name: namespace, labels } });
+    await plane.send('POST', `/api/v1/namespaces/${namespace}/secrets`, {
+      metadata: { name: 'credentials' },
+      stringData: secret,
+    });
+    const [client, controller, admin] = await freePorts(3);
+    const ports = { client: client!, controller: controller!, admin: admin! };
+    return new Release(plane, namespace, new PodRunner(plane, namespace, folder), ports);
+  }
+
+  get bootstrap(): string {
+    return [0, 1, 2].map((index) => `${podAddress(`pyralog-${index}`)}:${this.ports.client}`).join();
+  }
+
+  /** Installs or upgrades, and waits until all pods are updated and ready. */
+  async apply(values: object): Promise<void> {
+    const args = ['upgrade', '--install', 'pyralog', CHART, '-n', this.namespace, '--wait', '-f', '-'];
+    const applied = this.plane.helm(args, JSON.stringify({ ports: this.ports, ...values }));
+    const finished = await Promise.race([applied, this.pods.done]);
+    assert.equal(finished?.code, 0, finished?.stderr);
+  }
+
+  pyralog(line: string, env: Record<string, string> = {}): Promise<string> {
+    const args = ['dist/pyralog.js', ...line.split(' '), '-b', this.bootstrap, '--timeout', '30000'];
+    return runOk(process.execPath, args, { env });
+  }
+
+  /** Id, state and role of each node. */
+  async nodes(): Promise<readonly string[]> {
+    const { nodes } = JSON.parse(await this.pyralog('cluster status --json'));
+    return nodes.map(({ id, quorum, state }: Record<string, string>) =>
+      [id, state, quorum === 'observer' ? quorum : 'voter'].join(' '),
+    );
+  }
+}
+
+const secretRef = (key: string) => ({ name: 'credentials', key });
+
+const plainValues = {
+  config: {
+    'offsets.topic.num.partitions': 3,
+    'log.retention.ms': 86_400_000_000,
+    'broker.rack': 'a$(POD_NAME)$$',
+  },
+  secretConfig: { 'admin.token': secretRef('token') },
+  seeds: [
+    { topic: 'stream', partitions: PARTITIONS, replicas: 3, configs: { 'min.insync.replicas': '2' } },
+    { topic: 'greetings', value: '<hello>' },
+  ],
+};
+
+async function installs(release: Release): Promise<void> {
+  await release.apply(plainValues);
+  assert.deepEqual(await release.nodes(), ['0 up voter', '1 up voter', '2 up voter']);
+  const seeded = (): Promise<string> => release.pyralog('consume greetings -e').catch(() => '');
+  await waitUntil('the seeds', async () => (await seeded()) === '<hello>\n');
+  assert.match(await release.pyralog('cluster status'), / a\$\(POD_NAME\)\$\$ /);
+  assert.match(await release.pyralog('topic describe stream --all-configs'), /^retention\.ms +86400000000$/m);
+  const metrics = `http://${podAddress('pyralog-0')}:${release.ports.admin}/metrics`;
+  assert.equal((await fetch(metrics)).status, 401);
+  assert.equal((await fetch(metrics, { headers: { authorization: 'Bearer admin-token' } })).status, 200);
+}
+
+async function upgradesUnderLoad(release: Release): Promise<void> {
+  let isOver = false;
+  const ledger = new Ledger(PARTITIONS);
+  const load = { bootstrap: release.bootstrap, topic: 'stream', ledger, isOver: () => isOver };
+  const writers = ledger.acknowledged.map((_, partition) =>
+    write(load, partition, { acks: -1, batchRecords: 10, recordsPerS: 100 }),
+  );
+  const before = release.pods.events.length;
+  const upgrade = release.apply({ ...plainValues, podAnnotations: { revision: '2' } }).finally(() => {
+    isOver = true;
+  });
+  await Promise.all([upgrade, ...writers]);
+  assert.deepEqual(
+    release.pods.events.slice(before),
+    [2, 1, 0].flatMap((index) => ['stop', 'start', 'ready'].map((event) => `${event} pyralog-${index}`)),
+  );
+  const { acknowledged, duplicated, lost } = ledger.judge(await readBack(load));
+  assert.ok(acknowledged > 0);
+  assert.deepEqual({ lost, duplicated }, { lost: 0, duplicated: 0 });
+}
+
+async function scales(release: Release): Promise<void> {
+  const before = release.pods.events.length;
+  await release.apply({ ...plainValues, podAnnotations: { revision: '2' }, replicas: 4 });
+  assert.deepEqual(release.pods.events.slice(before), ['start pyralog-3', 'ready pyralog-3']);
+  await release.pyralog('cluster add 3');
+  assert.deepEqual(await release.nodes(), ['0 up voter', '1 up voter', '2 up voter', '3 up observer']);
+}
+
+const JAAS =
+  'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret" user_admin="secret";';
+
+/** The example of docs/kubernetes.md, with one of the two JAAS lines in a mounted file. */
+async function authenticates(release: Release): Promise<void> {
+  await release.apply({
+    securityProtocol: 'SASL_PLAINTEXT',
+    config: {
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'sasl.mechanism.controller.protocol': 'PLAIN',
+      'java.security.auth.login.config': '/etc/pyralog/secrets/credentials/jaas.conf',
+    },
+    secretConfig: {
+      'admin.token': secretRef('token'),
+      'listener.name.client.plain.sasl.jaas.config': secretRef('jaas'),
+    },
+    secretMounts: ['credentials'],
+  });
+  const env = { PYRALOG_PASSWORD: 'secret' };
+  const { nodes } = JSON.parse(
+    await release.pyralog('cluster status --json --sasl admin --sasl-mechanism PLAIN', env),
+  );
+  assert.equal(nodes.length, 3);
+  await assert.rejects(release.pyralog('topic list'));
+}
+
+async function rejectsMistakes(plane: ControlPlane): Promise<void> {
+  for (const [values, message] of [
+    [{ replicas: 1 }, 'voters=3 needs as many pods'],
+    [{ config: { 'node.id': 7 } }, 'node.id is set by the chart'],
+    [{ securityProtocol: 'SSL' }, 'needs admin.token'],
+    [{ replicaCount: 5 }, 'replicaCount'],
+    [{ config: { num: { partitions: 3 } } }, 'config/num'],
+  ] as const) {
+    const { code, stderr } = await plane.helm(['template', CHART, '-f', '-'], JSON.stringify(values));
+    assert.ok(code !== 0 && stderr.includes(message), `${JSON.stringify(values)}: ${stderr}`);
+  }
+}
+
+async function runCases(plane: ControlPlane, folder: string, report: Report): Promise<void> {
+  const check = (name: string, body: () => Promise<void>) => report.case(name, body, CASE_TIMEOUT_MS);
+  await check('helm lint accepts the chart', async () => {
+    const { code, stdout } = await plane.helm(['lint', '--strict', CHART]);
+    assert.equal(code, 0, stdout);
+  });
+  await check('values that cannot work are rejected', () => rejectsMistakes(plane));
+  const plain = await Release.create(plane, folder, 'plain', { token: 'admin-token' });
+  try {
+    await check('three pods form a cluster, with settings, seeds and a secret', () => installs(plain));
+    await check('an upgrade replaces one pod at a time and loses no record', () => upgradesUnderLoad(plain));
+    await check('a fourth pod joins without a restart of the others', () => scales(plain));
+  } finally {
+    await plain.pods.stop();
+  }
+  const secret = { token: 'admin-token', jaas: JAAS, 'jaas.conf': `KafkaServer { ${JAAS} };` };
+  const secured = await Release.create(plane, folder, 'secured', secret);
+  try {
+    await check('brokers and clients authenticate with credentials from a Secret', () =>
+      authenticates(secured),
+    );
+  } finally {
+    await secured.pods.stop();
+  }
+}
+
+/** The Helm chart in a real API server, whose StatefulSet controller creates and replaces the pods. */
+export const kubernetesSuite: Suite = {
+  name: 'kubernetes',
+  programs: ['micromamba'],
+  timeoutMs: 1_500_000,
+  broker: null,
+  prepare: installKubernetes,
+  run: async ({ report }) => {
+    const folder = mkdtempSync(join(tmpdir(), 'pyralog-kubernetes-'));
+    const plane = new ControlPlane(folder);
+    try {
+      await plane.start();
+      await runCases(plane, folder, report);
+    } finally {
+      await plane.stop();
+      rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    }
+  },
+};

@@ -1,0 +1,51 @@
+# docs/kubernetes.md explains these values.
+
+# Built from this repository, and pushed to a registry that the cluster can reach.
+image: pyralog
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+replicas: 3
+# The first pods vote on metadata. At most `replicas`; keep it when you scale.
+voters: 3
+
+# Broker settings, as in a properties file.
+config: {}
+# Broker settings whose values are in Secrets, such as `admin.token: { name: pyralog-admin, key: token }`.
+secretConfig: {}
+# Names of Secrets to mount at /etc/pyralog/secrets/NAME, for certificates.
+secretMounts: []
+# Of both listeners: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.
+securityProtocol: PLAINTEXT
+
+# Topics, records and group offsets for a new cluster: the lines of a seed file, as a list.
+seeds: []
+
+storage:
+  size: 10Gi
+  # Empty: the default class.
+  className: ""
+
+ports:
+  client: 9092
+  controller: 9093
+  admin: 9644
+clusterDomain: cluster.local
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 512Mi
+
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+nodeSelector: {}
+tolerations: []
+# Empty: the pods prefer different nodes.
+affinity: {}
