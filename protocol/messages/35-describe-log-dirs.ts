@@ -14,7 +14,7 @@ import {
   withDefault,
 } from '../schema';
 
-/** DescribeLogDirs (key 35): what lies in the log directories (KIP-113); null topics mean all of them. */
+/** DescribeLogDirs (key 35): the contents of the log directories (KIP-113); null topics mean all of them. */
 export const DescribeLogDirsRequest = message({
   name: 'DescribeLogDirsRequest',
   apiKey: 35,
@@ -35,8 +35,8 @@ export const DescribeLogDirsRequest = message({
 export type DescribeLogDirsRequest = ValueOf<typeof DescribeLogDirsRequest>;
 
 /**
- * Sizes per directory and partition. v3 an error for the whole answer; v4 size and free space of the volume
- * (KIP-827); v5 whether a directory takes no more partitions (KIP-1066).
+ * Sizes per directory and partition. v3 top-level error; v4 size and free space of the volume (KIP-827); v5
+ * whether a directory is cordoned (KIP-1066).
  */
 export const DescribeLogDirsResponse = message({
   name: 'DescribeLogDirsResponse',
