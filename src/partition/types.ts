@@ -1,7 +1,7 @@
 /**
- * What the rest of the broker may ask of a partition. `PartitionReplica` implements `Partition` with a Raft
+ * The partition interface for the rest of the broker. `PartitionReplica` implements `Partition` with a Raft
  * member and a stored log; `PartitionRegistry` implements `Partitions`. Everything is event-driven: `done` is
- * called exactly once, and may be called before the submitting call returns (a refusal, a read from memory).
+ * called exactly once, possibly synchronously (for a rejection or a read from memory).
  *
  * Offsets are safe integers; `startOffset` is inclusive, `endOffset` exclusive. Error codes are Kafka's.
  */
@@ -27,33 +27,31 @@ export interface AppendRequest {
   readonly lease: Lease;
   /** -1: committed and durable on min.insync.replicas; 1: synced by the leader; 0: nothing is promised. */
   readonly acks: -1 | 0 | 1;
-  /** Milliseconds until REQUEST_TIMED_OUT. Bounds the wait for the answer, not the append. */
+  /** Milliseconds until REQUEST_TIMED_OUT. Bounds the wait for the response, not the append. */
   readonly timeoutMs: number;
   /** Version of the Produce request (compression rules depend on it). */
   readonly apiVersion: number;
   /** `client`: fully validated. `coordinator`: written by this broker; control batches are allowed. */
   readonly origin: 'client' | 'coordinator';
   /**
-   * Of a transactional batch: the result of `verify`, after the coordinator has confirmed the transaction. If
-   * left out, the transaction is not checked.
+   * For a transactional batch: the result of `verify`, after the coordinator has confirmed the transaction.
+   * If omitted, the transaction is not checked.
    */
   readonly verification?: Verification | null | undefined;
-  /**
-   * Of a transaction marker: from version 2 on, each transaction has a producer epoch of its own (KIP-890).
-   */
+  /** For a transaction marker: since version 2, each transaction has its own producer epoch (KIP-890). */
   readonly transactionVersion?: number | undefined;
 }
 
-/** Is told about the progress of one append. Each method is called exactly once, in either order. */
+/** Receives the progress of one append. Each method is called exactly once, in either order. */
 export interface AppendListener {
   /**
-   * The batch has its place in the log, or was refused: a later append comes after it. For all but large
-   * batches this is called before `append` returns.
+   * The batch has its position in the log, or was rejected: later appends come after it. Except for large
+   * batches, this is called before `append` returns.
    */
   ordered(): void;
   /**
-   * The promise of `acks` holds, or the append failed. With acks 0 it is called when the batch is stored,
-   * whatever `timeoutMs` says: its memory is in use until then, and counts as in flight.
+   * The `acks` guarantee is met, or the append failed. With acks 0 it is called when the batch is stored,
+   * regardless of `timeoutMs`: until then its memory is in use and counts as in flight.
    */
   done(outcome: AppendOutcome): void;
 }
@@ -78,7 +76,7 @@ export interface AppendOutcome {
 export interface TransactionalWriter {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Of the first batch; -1 for what coordinators write. */
+  /** Base sequence of the first batch; -1 for batches written by coordinators. */
   readonly baseSequence: number;
   /**
    * Each of its transactions has an epoch of its own (transaction version 2), and so begins with sequence 0.
@@ -87,8 +85,9 @@ export interface TransactionalWriter {
 }
 
 /**
- * One question to the transaction coordinator. Its answer admits the first batch of one transaction. A marker
- * that is written meanwhile invalidates it, so that an answer about an earlier transaction admits nothing.
+ * One verification request to the transaction coordinator. Its response admits the first batch of one
+ * transaction. A marker written meanwhile invalidates it, so that a response about an earlier transaction
+ * admits nothing.
  */
 export interface Verification {
   readonly leaderEpoch: number;
@@ -112,12 +111,12 @@ export interface ProducerDescription {
   readonly transactionStartOffset: number;
 }
 
-/** What the leader knows of one replica, for DescribeQuorum. */
+/** The leader's view of one replica, for DescribeQuorum. */
 export interface ReplicaFacts {
   readonly nodeId: number;
   readonly incarnation: string;
   readonly isVoter: boolean;
-  /** Next offset after what is durable there; -1 if the leader no longer remembers the offset. */
+  /** Next offset after that replica's durable entries; -1 if the leader no longer remembers the offset. */
   readonly endOffset: number;
   readonly isConnected: boolean;
 }
@@ -135,7 +134,8 @@ export interface FetchRequest {
   /** -1: no divergence check. The field comes from KIP-595; consumers send it too. */
   readonly lastFetchedEpoch: number;
   /**
-   * A follower may answer too, with what it knows to be committed (KIP-392). Left out: only the leader may.
+   * Allows a follower to serve the records that it knows to be committed (KIP-392). By default only the
+   * leader may.
    */
   readonly readsFollowers?: boolean;
 }
@@ -183,7 +183,7 @@ export interface Partition {
   /** The Raft term, as clients see it in Metadata, Fetch, batches and OffsetForLeaderEpoch. */
   readonly leaderEpoch: number;
   readonly isLeader: boolean;
-  /** This leader has committed an entry of its own term: its answers about the end of the log are final. */
+  /** This leader has committed an entry of its own term, so the log end that it reports is final. */
   readonly isReady: boolean;
   readonly startOffset: number;
   readonly endOffset: number;
@@ -193,27 +193,27 @@ export interface Partition {
   /** Node ids. */
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
-  /** The fetch handler counts `bytesOut` when it answers; the partition counts the rest. */
+  /** The fetch handler counts `bytesOut` when it responds; the partition counts the rest. */
   readonly traffic: PartitionTraffic;
 
   /**
-   * Validates the batch, gives it its place in the log, and proposes it to the Raft group. A batch that would
-   * take too long to validate is validated on another thread first: `ordered` comes later then, and a caller
-   * that keeps its appends in order waits for it.
+   * Validates the batch, assigns its offsets, and proposes it to the Raft group. A batch that would take too
+   * long to validate is validated on another thread first. `ordered` is then called later, and a caller that
+   * needs its appends in order must wait for it.
    */
   append(request: AppendRequest, listener: AppendListener): void;
   /** This broker leads the partition and has its only copy. */
   readonly isOnlyCopy: boolean;
   /**
-   * Of an only copy: calls `go` once when everything that was appended so far has its place in the journal. A
-   * later append, to any partition of this broker, is durable only if that is too, so it need not wait for
-   * the sync. Never called if the disk refuses the data.
+   * For an only copy: calls `go` once, when all entries appended so far have their journal position. A later
+   * append to any partition of this broker can be durable only if they are too, so it need not wait for the
+   * fsync. Never called if the disk rejects the data.
    */
   whenPlaced(go: () => void): void;
   /**
-   * Asked before a transactional batch of a producer is appended (KIP-890). If the result has a
-   * `verification`, the transaction coordinator must confirm that the transaction includes this partition.
-   * null: that is known, or there is an error.
+   * Called before a transactional batch is appended (KIP-890). If the result has a `verification`, the
+   * transaction coordinator must confirm that the transaction includes this partition. It is null if that is
+   * already known, or on error.
    */
   verify(writer: TransactionalWriter): {
     readonly errorCode: ErrorCode;
@@ -232,8 +232,8 @@ export interface Partition {
     done: (outcome: OffsetOutcome) => void,
   ): void;
   /**
-   * The largest epoch that is not above `epoch`, and its end offset; -1 and -1 when there is none. Many clients say 0
-   * for an epoch that they do not know: it ends with the log.
+   * The largest epoch not above `epoch`, and its end offset; both -1 if there is none. Many clients send 0
+   * for an unknown epoch, which ends at the end of the log.
    */
   endOffsetForEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number };
   /**
@@ -250,22 +250,19 @@ export interface Partition {
   admitProducer(producerId: number): string | null;
   /**
    * NONE, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR. The
-   * epochs -1 and 0 are not checked: clients say so when they do not know it.
+   * epochs -1 and 0 are not checked: clients send them when they do not know the epoch.
    */
   checkLeader(currentLeaderEpoch: number): ErrorCode;
   /** The same for a reader that may read from a follower: NONE also on a replica that follows a leader. */
   checkReplica(currentLeaderEpoch: number): ErrorCode;
-  /**
-   * Of a ready leader: the in-sync replicas that have everything that is committed, itself included.
-   * Elsewhere empty.
-   */
+  /** On a ready leader: the in-sync replicas that have all committed entries, including itself. Otherwise empty. */
   readonly caughtUpReplicas: readonly number[];
   /** This replica has handed leadership to another one and has not heard from the next leader yet. */
   readonly isHandingOver: boolean;
   /**
-   * Hands leadership to the replica on this node, which must be in sync. Returns false when this replica does
-   * not lead or the other one cannot. The transfer takes some milliseconds and may fail. Appends are refused
-   * meanwhile, with an answer that is held back until it can name the next leader.
+   * Transfers leadership to the replica on this node, which must be in sync. Returns false if this replica
+   * does not lead or the other one cannot. The transfer takes a few milliseconds and may fail. Appends are
+   * rejected meanwhile, and their responses are held until they can name the next leader.
    */
   transferLeadership(nodeId: number): boolean;
 }
@@ -308,7 +305,8 @@ export interface PartitionListener {
    */
   onLeading(epoch: number): void;
   /**
-   * It no longer leads, or its disk refuses appends for good. What was proposed may or may not be committed.
+   * This replica no longer leads, or its disk rejects appends permanently. Proposed batches may or may not be
+   * committed.
    */
   onFollowing(): void;
   /** The log was replaced by a copy of the leader's: the state machine must be replayed from the start. */
@@ -338,8 +336,8 @@ export interface MachinePartition extends Partition {
    */
   propose(batch: Buffer, done: (errorCode: ErrorCode) => void, transaction?: ProposedTransaction): number;
   /**
-   * The largest batch that `propose` accepts now; 0 when this replica does not lead or too much waits for its
-   * commit.
+   * The largest batch that `propose` accepts now; 0 if this replica does not lead or too much data is
+   * uncommitted.
    */
   readonly proposalSizeBytesMax: number;
   /**

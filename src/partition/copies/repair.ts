@@ -29,7 +29,7 @@ export interface DamagedReplica {
   readonly membership: RaftMembership;
 }
 
-/** Asks the other brokers again and again, until the replica no longer awaits a repair. */
+/** Keeps sending the request to the other brokers until the replica no longer awaits a repair. */
 export class RepairRequest extends Deadline {
   readonly #context: Pick<ReplicaContext, 'peers' | 'self' | 'wheel'>;
   readonly #replica: DamagedReplica;
@@ -53,7 +53,7 @@ export class RepairRequest extends Deadline {
   }
 }
 
-/** Answers the requests of damaged replicas on other brokers. */
+/** Handles repair requests from corrupt replicas on other brokers. */
 export function answerRepairs(
   peers: Pick<Peers, 'onTold'>,
   find: (key: LogKey) => CopiedReplica | undefined,

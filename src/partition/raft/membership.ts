@@ -1,7 +1,7 @@
 /**
- * The place of one replica in its Raft group: the member while it takes part, what is known of the leader,
- * and who was told of it. The state machine kept in the partition, waiting clients and the broker hear of
- * each change once.
+ * One replica's participation in its Raft group: the member while it takes part, the known leader, and who
+ * has been notified of it. The partition's state machine, waiting clients and the broker are notified of each
+ * change once.
  */
 import { ErrorCode } from '../../../protocol';
 import {
@@ -23,11 +23,11 @@ import { type MemberOwner, RaftMember } from './member';
 import { laterOf } from './positions';
 import { ReadConfirmations } from './read-confirmations';
 
-/** What a membership asks of its partition. */
+/** The part of the partition that its membership uses. */
 export interface MembershipOwner {
   /** `topic-index`, for messages. */
   readonly name: string;
-  /** Has the driver take the partition through a turn. */
+  /** Schedules the partition for the driver's next turn. */
   mark(): void;
   /** See `MemberOwner`. */
   confirmTarget(done: (isConfirmed: boolean) => void): void;
@@ -37,7 +37,7 @@ export interface MembershipOwner {
   onSnapshotWanted(to: ReplicaId): void;
 }
 
-/** What the broker is told about the leadership of a partition. */
+/** The leadership state of a partition that is reported to the broker. */
 interface Standing {
   readonly leaderId: number;
   readonly term: number;
@@ -79,7 +79,7 @@ export class RaftMembership implements MemberOwner {
   /** Created for the first read that needs one. */
   #confirmations: ReadConfirmations | null = null;
   #listener: PartitionListener | null = null;
-  /** Term in which the listener was told that this replica leads; 0: it was not. */
+  /** Term in which the listener was notified that this replica leads; 0 if it was not. */
   #announcedTerm = 0;
   #seenTerm = 0;
   #wasLeader = false;
@@ -142,7 +142,7 @@ export class RaftMembership implements MemberOwner {
     return this.#damage !== null && this.#member === null && !this.#log.isDeleted;
   }
 
-  /** Why this member should leave its Raft group; null if its log is sound or has no other copy. */
+  /** Why this member should leave its Raft group; null if its log is intact or has no other copy. */
   get damage(): string | null {
     return this.isAlone ? null : (this.#log.stored.quarantine?.reason ?? this.#damage);
   }
@@ -160,7 +160,7 @@ export class RaftMembership implements MemberOwner {
     return this.node?.role === 'leader' || this.servesDamaged;
   }
 
-  /** See `Partition`. The listener knows too: what it replayed is complete. */
+  /** See `Partition`. The listener has been notified too, so its replay is complete. */
   get isReady(): boolean {
     const { node } = this;
     return (node !== null && this.#isReady(node)) || this.servesDamaged;
@@ -199,10 +199,7 @@ export class RaftMembership implements MemberOwner {
     return node?.role === 'leader' && membership !== null && allReplicas(membership).length === 1;
   }
 
-  /**
-   * All members of the Raft group, learners and members that are being removed included, as far as this is
-   * committed.
-   */
+  /** All members in the committed membership, including learners and members that are being removed. */
   get members(): readonly ReplicaId[] {
     const membership = this.node === null ? null : committedMembership(this.node);
     return membership === null ? [] : allReplicas(membership);
@@ -249,8 +246,8 @@ export class RaftMembership implements MemberOwner {
   }
 
   /**
-   * Other replicas have a sound copy of what is damaged here: this member hands over leadership if it leads,
-   * and leaves when it follows another leader. Returns whether it has left.
+   * Called when other replicas have an intact copy of this corrupt log. This member transfers leadership if
+   * it leads, and leaves the group once it follows another leader. Returns whether it has left.
    */
   withdraw(): boolean {
     const member = this.#member!;
@@ -279,7 +276,7 @@ export class RaftMembership implements MemberOwner {
     this.#damage = damage;
   }
 
-  /** The damaged log was replaced by a sound one. */
+  /** The corrupt log was replaced by an intact one. */
   forgetDamage(): void {
     this.#damage = null;
   }
@@ -292,13 +289,13 @@ export class RaftMembership implements MemberOwner {
     this.node?.setFloor(this.floor);
   }
 
-  /** Sets a floor that holds beside that of the assignment: this replica has lost entries up to there. */
+  /** Sets a floor in addition to the assignment's: this replica has lost entries up to there. */
   raiseFloor(floor: LogPosition | null): void {
     this.#ownFloor = laterOf(this.#ownFloor, floor);
     this.node?.setFloor(this.floor);
   }
 
-  /** Until `resume`, this replica follows a leader but does not vote, campaign or go on alone. */
+  /** Until `resume`, this replica follows a leader but does not vote, campaign or continue alone. */
   suspend(): void {
     this.#isSuspended = true;
     this.node?.setFloor(this.floor);
@@ -376,8 +373,8 @@ export class RaftMembership implements MemberOwner {
   }
 
   /**
-   * `done(true)` once this replica has proved that it still led when it was asked (ReadIndex, section 6.4 of
-   * the Raft thesis).
+   * Calls `done(true)` once this replica has proved that it still led at the time of the call (ReadIndex,
+   * section 6.4 of the Raft thesis).
    */
   confirmLeadership(done: (isConfirmed: boolean) => void): void {
     if (this.servesDamaged) {
@@ -402,8 +399,8 @@ export class RaftMembership implements MemberOwner {
   }
 
   /**
-   * `done(null)` when a leader is known and ready the next time, or an error if the disk refuses or the
-   * partition is deleted.
+   * Calls `done(null)` the next time a leader is known and ready, or with an error if the disk rejects
+   * appends or the partition is deleted.
    */
   whenLeaderKnown(done: (error: Error | null) => void): void {
     this.#waiting = this.#waiting.concat(done);
@@ -428,9 +425,9 @@ export class RaftMembership implements MemberOwner {
   }
 
   /**
-   * Second half of a turn, first step: did the term or the role change? Then the listener hears that this
-   * replica no longer leads, and waiting clients are sent to the next leader. A parked fetch is answered only
-   * when that leader is known, which takes a moment longer if leadership was handed over.
+   * Second half of a turn, first step. If the term or role changed, notifies the listener that this replica
+   * no longer leads, and redirects waiting clients to the next leader. A parked fetch completes only when
+   * that leader is known, which takes a moment longer after a leadership transfer.
    */
   noteRole(node: RaftNode): void {
     const isLeader = node.role === 'leader';
@@ -443,8 +440,7 @@ export class RaftMembership implements MemberOwner {
     const isHandingOver = !isLeader && node.isHandingOver;
     const isLeaderKnown = (isNew || this.#wasHandingOver) && !isHandingOver;
     this.#wasHandingOver = isHandingOver;
-    // The next leader may still commit these batches. A producer that sends one again is recognised by its
-    // sequence.
+    // The next leader may still commit these batches. A producer's retry is recognised by its sequence.
     if (isNew && hadLed) this.#log.acks.failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (isLeaderKnown) this.#log.wakeFetches();
   }
@@ -457,7 +453,7 @@ export class RaftMembership implements MemberOwner {
 
   /**
    * Second half of a turn, last step, after the committed entries were applied: a leader that has applied all
-   * is ready.
+   * of them is ready.
    */
   announce(node: RaftNode): void {
     const { appliedIndex } = this.#log;
@@ -475,7 +471,7 @@ export class RaftMembership implements MemberOwner {
     if (this.#confirmations?.answer(appliedIndex) === true) this.#owner.mark();
   }
 
-  /** Whether leader, term, in-sync replicas or members changed since this was last asked. */
+  /** Whether the leader, term, in-sync replicas or members changed since the last call. */
   takeNews(node: RaftNode): boolean {
     const isReady = this.#isReady(node);
     const now: Standing = {

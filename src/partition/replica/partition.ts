@@ -35,7 +35,7 @@ import { deleteRecords, proposeLogStart } from './commands';
 import type { DrivenReplica, PartitionDriver } from './driver';
 import { endOffsetForEpoch, fetchBatches, listOffset, readableEnd } from './reads';
 
-/** What all partitions of a broker share. */
+/** The context shared by all partitions of a broker. */
 export interface PartitionContext extends AppendContext {
   readonly driver: PartitionDriver;
   readonly rebuilds: Pick<RebuildSource, 'want'>;
@@ -59,11 +59,10 @@ export interface PartitionOptions {
 }
 
 /**
- * The replica of one Kafka partition on this broker. It consists of its log, its Raft membership and its
- * appends, and connects them: here Raft's words (index, term, commit) meet Kafka's (offset, leader epoch,
- * high watermark).
+ * The replica of one Kafka partition on this broker. It connects its log, its Raft membership and its
+ * appends, and maps Raft's terms (index, term, commit) to Kafka's (offset, leader epoch, high watermark).
  *
- * It reacts to calls and to the turns of the driver. It waits for nothing and has no timer.
+ * It reacts to calls and to the driver's turns. It waits for nothing and has no timer.
  */
 export class PartitionReplica implements MachinePartition, DrivenReplica {
   /** The stored part of the log; `#partitionLog` knows what is not stored or not committed yet. */
@@ -143,7 +142,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     });
   }
 
-  /** Has every parked fetch check the partition again. */
+  /** Makes every parked fetch check the partition again. */
   wakeFetches(): void {
     this.#partitionLog.wakeFetches();
   }
@@ -158,7 +157,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     this.#context.driver.schedule();
   }
 
-  /** Has the driver take this partition through a turn. */
+  /** Schedules this partition for the driver's next turn. */
   mark(): void {
     this.#context.driver.mark(this);
   }
@@ -183,7 +182,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
       const inSyncCount = membership.inSyncReplicas.length;
       acknowledge(log.acks, node, inSyncCount, log.appliedIndex, this.appends.copiesMin);
     } else {
-      // No client waits for a promise of a follower.
+      // No client waits for an acknowledgement from a follower.
       log.acks.acknowledge(log.appliedIndex, ErrorCode.NONE);
     }
     membership.announce(node);
@@ -197,7 +196,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   /** See `DrivenReplica`. */
   onStored(index: number, term: number): boolean {
     const { member } = this.membership;
-    // A report about entries that were cut since is no news.
+    // Ignore reports about entries that have been truncated since.
     if (member === null || member.isPaused || index > this.log.storedIndex) return false;
     member.node.stored(index, term);
     this.#partitionLog.noteStored(index, term);
@@ -210,7 +209,8 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   }
 
   /**
-   * See `DrivenReplica`. No entry is cut: after a full disk has healed, all of them may still become durable.
+   * See `DrivenReplica`. No entry is truncated: once a full disk has space again, all of them may still
+   * become durable.
    */
   onStorageFailed(error: Error, isFinal: boolean): void {
     const log = this.#partitionLog;
@@ -340,10 +340,7 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     this.#copyCount--;
   }
 
-  /**
-   * See `CopiedReplica`. If the start of the log moved beyond the copy meanwhile, the follower hears of it
-   * again.
-   */
+  /** See `CopiedReplica`. If the log start has moved past the copy meanwhile, the follower is told again. */
   onCopied(to: ReplicaId, index: number | null): void {
     const { node } = this.membership;
     if (node === null) return;
