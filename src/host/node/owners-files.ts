@@ -1,4 +1,4 @@
-/** Files outside of the data directory. They are looked at by name, since a replaced file is another one. */
+/** Files outside the data directory. They are watched by path, since replacing a file creates a new one. */
 import {
   closeSync,
   constants,

@@ -9,16 +9,16 @@ import { type Trust, trustOf } from './trust';
 /** Loaded on first use, because most brokers have no TLS. */
 const tls = (): typeof import('node:tls') => require('node:tls') as typeof import('node:tls');
 
-/** The other side has no TLS, no valid certificate, or no version or cipher in common. */
+/** The peer has no TLS, no valid certificate, or no version or cipher in common. */
 export class TlsHandshakeError extends Error {
   override readonly name = 'TlsHandshakeError';
   readonly code = 'TLS_HANDSHAKE';
 }
 
-/** Gets the outcome of one handshake: one call. */
+/** Receives the outcome of one handshake, in exactly one call. */
 export interface Handshake {
   done(socket: TLSSocket | Socket): void;
-  /** null: the other side has gone, as health checks do that only connect. */
+  /** null if the peer disconnected, as connect-only health checks do. */
   failed(error: TlsHandshakeError | null): void;
 }
 
@@ -29,7 +29,8 @@ export interface SecureServer {
 }
 
 /**
- * @param accept  Called before the handshake; null refuses the connection. @throws if key and certificate do not fit.
+ * @param accept  Called before the handshake; null rejects the connection. @throws if key and certificate do
+ *   not match.
  */
 export function createSecureServer(
   settings: TlsSettings,
@@ -71,7 +72,7 @@ export function createSecureServer(
       return;
     }
     waiting.set(socket, handshake);
-    // The reason may follow.
+    // An error with the reason may still follow.
     socket.on('close', () => setImmediate(() => take(socket)?.failed(null)));
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
@@ -102,7 +103,7 @@ interface ClientPolicy {
   readonly trust: Trust | null;
 }
 
-/** By OpenSSL's verification error. */
+/** Keyed by OpenSSL's verification error. */
 const alerts: Readonly<Record<string, number>> = {
   CERT_HAS_EXPIRED: Alert.certificateExpired,
   CERT_NOT_YET_VALID: Alert.certificateExpired,
@@ -120,7 +121,7 @@ function checkClient(
   nowMs: number,
 ): { readonly alert: number; readonly reason: string } | null {
   const certificate = socket.getPeerX509Certificate();
-  // `authorized` does not tell: Node sets it for a resumed session that never had a certificate.
+  // `authorized` is not enough: Node sets it for a resumed session that never had a certificate.
   if (certificate === undefined) {
     if (clientCertificates !== 'required') return null;
     const alert = socket.getProtocol() === 'TLSv1.3' ? Alert.certificateRequired : Alert.handshakeFailure;
@@ -151,7 +152,7 @@ export function checkTls(settings: TlsSettings): void {
   }
 }
 
-/** Connects and shakes hands; `done` is called when both have succeeded. */
+/** Connects and performs the TLS handshake; `done` is called when both have succeeded. */
 export function connectSecurely(
   settings: TlsSettings,
   at: ConnectionOptions & { readonly host: string },
@@ -162,7 +163,7 @@ export function connectSecurely(
     ...at,
     ...contextOptions(settings),
     rejectUnauthorized: true,
-    // TLS has no names that are addresses.
+    // SNI does not allow IP addresses.
     ...(/^[\d.]+$|:/.test(host) ? {} : { servername: host }),
     ...(settings.checksHostName ? {} : { checkServerIdentity: () => undefined }),
   };
