@@ -105,17 +105,17 @@ export class TestControls implements Controlled {
   }
 
   get #host(): Host {
-    if (this.#real === null) throw new TestControlError('no broker runs');
+    if (this.#real === null) throw new TestControlError('no broker is running');
     return this.#real;
   }
 
   get #clock(): MovedTime {
-    if (this.#time === null) throw new TestControlError('no broker runs');
+    if (this.#time === null) throw new TestControlError('no broker is running');
     return this.#time;
   }
 
   get #brokers(): TestWorld {
-    if (this.#world === null) throw new TestControlError('no broker runs');
+    if (this.#world === null) throw new TestControlError('no broker is running');
     return this.#world;
   }
 
@@ -141,7 +141,8 @@ export class TestControls implements Controlled {
   /** Ends the recording, and returns it. */
   recorded(): readonly Line[] {
     const lines = this.#recorder.take();
-    if (lines === null) throw new TestControlError('recorded: there was no record before');
+    if (lines === null)
+      throw new TestControlError('recorded: no recording is in progress; start one with record');
     return lines;
   }
 
@@ -169,7 +170,7 @@ export class TestControls implements Controlled {
     if (topic !== undefined) return explainTopic(context, topic);
     if (transaction !== undefined) return explainTransaction(context, transaction);
     if (disk === true) return explainDisk(context);
-    throw new TestControlError('explain: name a group, a topic, a transaction, or disk');
+    throw new TestControlError('explain: specify a group, a topic, a transaction, or disk');
   }
 
   /** Unix milliseconds, as the brokers see them. */
@@ -195,7 +196,7 @@ export class TestControls implements Controlled {
    */
   advance(duration: number | string): Promise<void> {
     const ms = durationMs(duration);
-    const expected = 'expected milliseconds, or such as 30s, 2h, 7d';
+    const expected = 'expected milliseconds, or a duration such as 30s, 2h, 7d';
     if (ms === null) throw new TestControlError(`advance: ${JSON.stringify(duration)}: ${expected}`);
     return this.#next(() => this.#advance(ms));
   }
@@ -257,7 +258,7 @@ export class TestControls implements Controlled {
     });
   }
 
-  /** As after the first start on an empty directory, without faults and with the real time. */
+  /** Delete all data and faults, and return to real time, without faults and with the real time. */
   reset(): Promise<void> {
     return this.#next(async () => {
       this.#faults.remove();
@@ -332,7 +333,7 @@ export class TestControls implements Controlled {
     const latestMs = this.#host.monotonic.nowMs() + QUIET_MS_MAX;
     while (disks.some(({ runningCount }) => runningCount > 0)) {
       if (this.#host.monotonic.nowMs() > latestMs)
-        throw new TestControlError(`the disk does not end its operations within ${QUIET_MS_MAX / 1000} s`);
+        throw new TestControlError(`disk operations did not complete within ${QUIET_MS_MAX / 1000} s`);
       await this.#turn();
     }
   }

@@ -147,4 +147,4 @@ export class ControlledDisk {
 }
 
 const failure = ({ file, name, words }: Operation, code: 'EIO' | 'ENOENT' | 'ENOSPC'): DiskError =>
-  new DiskError(code, name, file?.path ?? String(words[0] ?? ''), 'ordered by a test');
+  new DiskError(code, name, file?.path ?? String(words[0] ?? ''), 'injected by a test');

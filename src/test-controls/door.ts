@@ -41,7 +41,7 @@ export async function say(controls: TestControls, word: string, given: unknown):
   const known = Object.hasOwn(words, word) ? words[word]! : null;
   if (known === null) throw new TestControlError(unknown('word', word, Object.keys(words)));
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new TestControlError(`${word}: expected an object with its values`);
+    throw new TestControlError(`${word}: expected an object with its arguments`);
   const values = given as Values;
   // A rule explains its own words.
   if (word !== 'fault') check(word, values);

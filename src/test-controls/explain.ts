@@ -47,7 +47,8 @@ function explainPartition(leader: PartitionReplica, nowMs: number): string[] {
   const lines = [
     `${name}: offsets ${startOffset} to ${endOffset} in ${counted(log.segments.length, 'segment')}, ${sizeBytes} bytes`,
   ];
-  if (leader.isQuarantined) lines.push(`${name}: its log is damaged; only reads below the damage go on`);
+  if (leader.isQuarantined)
+    lines.push(`${name}: its log is corrupt; only records before the corruption can be read`);
   if (highWatermark < endOffset) {
     const late = leader.replicas.filter((id) => !leader.caughtUpReplicas.includes(id));
     const who = late.length === 0 ? 'a majority of the replicas' : `replicas ${late.join(', ')}`;
@@ -59,7 +60,7 @@ function explainPartition(leader: PartitionReplica, nowMs: number): string[] {
     );
     const whose = open === undefined ? '' : ` of producer ${open.producerId}`;
     lines.push(
-      `${name}: readers of committed records stand at offset ${lastStableOffset}, where an open transaction${whose} begins`,
+      `${name}: read_committed consumers are blocked at offset ${lastStableOffset}, where an open transaction${whose} begins`,
     );
   }
   return [...lines, ...whatIsKept(leader, nowMs)];
@@ -72,7 +73,7 @@ function whatIsKept({ config, log, name, startOffset }: PartitionReplica, nowMs:
     lines.push(`${name}: compacted up to offset ${log.cleanedOffset}; the newest segment is never compacted`);
   const oldest = log.segments.find(({ nextOffset }) => nextOffset > startOffset);
   if (!cleanupPolicies.delete || oldest === undefined) return lines;
-  if (retentionMs < 0) lines.push(`${name}: records are kept for ever (retention.ms=-1)`);
+  if (retentionMs < 0) lines.push(`${name}: records are kept forever (retention.ms=-1)`);
   else if (oldest.maxTimestamp >= 0) {
     const dueMs = oldest.maxTimestamp + retentionMs;
     const when = dueMs <= nowMs ? 'with the next check' : `after ${timeText(dueMs)}`;
@@ -183,8 +184,7 @@ export async function explainTransaction(context: ExplainContext, id: string): P
       `${id}: open since ${timeText(startTimeMs)}; it is aborted at ${timeText(startTimeMs + timeoutMs)} if the producer does not end it`,
     );
   for (const { partitions, topic } of topics)
-    for (const index of partitions)
-      lines.push(`${id}: holds back readers of committed records of ${topic}-${index}`);
+    for (const index of partitions) lines.push(`${id}: blocks read_committed consumers of ${topic}-${index}`);
   return withHistory(lines, context, id);
 }
 

@@ -92,14 +92,14 @@ export function readFault(rule: unknown): Fault | readonly string[] {
   for (const name of Object.keys(given)) {
     if (names.includes(name)) continue;
     const meant = nearest(name, names);
-    problems.push(`${name}: there is no such word${meant === null ? '' : `; did you mean ${meant}?`}`);
+    problems.push(`${name}: unknown field${meant === null ? '' : `; did you mean ${meant}?`}`);
   }
   for (const name of texts)
     if (given[name] !== undefined && typeof given[name] !== 'string') wrong(name, 'text');
   for (const name of counts) {
     const value = given[name];
     if (value !== undefined && !(Number.isInteger(value) && (value as number) >= 0))
-      wrong(name, 'a whole number from 0 on');
+      wrong(name, 'a whole number of at least 0');
   }
   const { probability } = given;
   if (probability !== undefined && !(typeof probability === 'number' && probability >= 0 && probability <= 1))
@@ -112,21 +112,22 @@ export function readFault(rule: unknown): Fault | readonly string[] {
     const allowed: readonly string[] = namesOf[subject];
     for (const name of Object.keys(given))
       if (names.includes(name) && !allowed.includes(name))
-        problems.push(`${name}: not together with ${subject}`);
+        problems.push(`${name}: cannot be combined with ${subject}`);
   }
   if (subject === 'disk' && !diskFaults.includes(given.disk)) wrong('disk', 'full, failing or slow');
-  if (subject === 'link' && !isPair(given.link)) wrong('link', 'the numbers of two brokers, as [0, 1]');
+  if (subject === 'link' && !isPair(given.link)) wrong('link', 'the ids of two brokers, such as [0, 1]');
 
   const ordered = deeds.filter((name) => given[name] !== undefined && given[name] !== false);
   const delayMs = durationMs(given.delay ?? 0);
   const throttleMs = durationMs(given.throttle ?? 0);
-  if (delayMs === null) wrong('delay', 'milliseconds, or such as 200ms, 5s, 2m');
-  if (throttleMs === null) wrong('throttle', 'milliseconds, or such as 200ms, 5s, 2m');
-  if (ordered.length > 1) problems.push(`${ordered.join(' and ')}: one request can have only one of them`);
+  if (delayMs === null) wrong('delay', 'milliseconds, or a duration such as 200ms, 5s, 2m');
+  if (throttleMs === null) wrong('throttle', 'milliseconds, or a duration such as 200ms, 5s, 2m');
+  if (ordered.length > 1)
+    problems.push(`${ordered.join(' and ')}: a fault can have only one of these actions`);
   const isDone = ordered.length > 0 || delayMs !== 0 || throttleMs !== 0;
   if (subject === 'request' && !isDone)
-    problems.push(`nothing is to happen: add one of ${[...deeds, 'delay', 'throttle'].join(', ')}`);
-  if (subject === 'link' && !isDone) problems.push('nothing is to happen: add silence or delay');
+    problems.push(`the fault has no action: add one of ${[...deeds, 'delay', 'throttle'].join(', ')}`);
+  if (subject === 'link' && !isDone) problems.push('the fault has no action: add silence or delay');
   if (given.disk === 'slow' && delayMs === 0) problems.push('disk: slow: add a delay');
   const error = errorCodes.find(({ name, code }) => code !== 0 && name === given.error);
   if (given.error !== undefined && error === undefined) {

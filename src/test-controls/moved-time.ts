@@ -106,7 +106,7 @@ export class MovedTime implements BrokerTime {
     return this.#ahead.elapsedMs;
   }
 
-  /** While no broker runs: one that saw time go back would be a fault. */
+  /** While no broker is running: one that saw time go back would be a fault. */
   setAhead(ms: number): void {
     this.#stopped = null;
     this.#ahead = { unixMs: ms, elapsedMs: ms };

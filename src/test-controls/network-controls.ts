@@ -54,7 +54,7 @@ export function controlledNetwork(real: Network, options: ControlledNetworkOptio
       const faultNow = (): Fault | null =>
         peer === null || faults.isEmpty ? null : faults.ofLink(nodeId, peer);
       if (faultNow()?.deed === 'silence') {
-        const error = Object.assign(new Error('the link is silent, as a test ordered'), {
+        const error = Object.assign(new Error('the link is down because of an injected fault'), {
           code: 'ETIMEDOUT',
         });
         clock.after(at.timeoutMs, () => done(error, null));

@@ -122,12 +122,14 @@ test('faults of another topic or client do not hit', async () => {
 test('wrong words are named', () => {
   expect(() => broker.test.fault({ api: 'Produse', eror: 'X' } as never)).toThrow(
     [
-      'eror: there is no such word; did you mean error?',
-      'nothing is to happen: add one of error, close, silence, loseAnswer, delay, throttle',
+      'eror: unknown field; did you mean error?',
+      'the fault has no action: add one of error, close, silence, loseAnswer, delay, throttle',
       'api: there is no Produse; did you mean Produce?',
     ].join('\n'),
   );
-  expect(() => broker.test.advance('a week')).toThrow('expected milliseconds, or such as 30s, 2h, 7d');
+  expect(() => broker.test.advance('a week')).toThrow(
+    'expected milliseconds, or a duration such as 30s, 2h, 7d',
+  );
 });
 
 test('retention and compaction now', async () => {
@@ -293,14 +295,14 @@ test('why: a reader that is behind, a record that was refused, a transaction, th
   const topic = (await broker.test.explain({ topic: 'orders' })).join('\n');
   expect(topic).toMatch(/orders-0: offsets 0 to 3 in 1 segment,/);
   expect(topic).toMatch(
-    /readers of committed records stand at offset 2, where an open transaction of producer \d+/,
+    /read_committed consumers are blocked at offset 2, where an open transaction of producer \d+/,
   );
   expect(topic).toMatch(/orders-0 refused records of client kafkajs: MESSAGE_TOO_LARGE/);
   const group = (await broker.test.explain({ group: 'shipping' })).join('\n');
   expect(group).toMatch(/orders-0: committed 1 of 3, 2 behind, and no member reads it/);
   const held = (await broker.test.explain({ transaction: 'payments' })).join('\n');
   expect(held).toMatch(/payments: Ongoing, producer \d+ in epoch 0/);
-  expect(held).toMatch(/holds back readers of committed records of orders-0/);
+  expect(held).toMatch(/blocks read_committed consumers of orders-0/);
   expect((await broker.test.explain({ disk: true })).join('\n')).toMatch(/orders takes \d+ bytes/);
   await transaction.abort();
   await producer.disconnect();

@@ -49,10 +49,14 @@ test('each word does what it does in a program', async () => {
 test.each([
   ['advanse', '', 'there is no word "advanse"; did you mean advance?'],
   ['advance', '', 'advance: duration is missing'],
-  ['advance', '{"duration":"soon"}', 'advance: "soon": expected milliseconds, or such as 30s, 2h, 7d'],
+  [
+    'advance',
+    '{"duration":"soon"}',
+    'advance: "soon": expected milliseconds, or a duration such as 30s, 2h, 7d',
+  ],
   ['advance', '{"time":1}', 'advance: there is no value "time"; there are duration'],
   ['compact', '{"topic":["t"]}', 'compact: topic: ["t"]: expected a text'],
-  ['freeze', '[]', 'freeze: expected an object with its values'],
+  ['freeze', '[]', 'freeze: expected an object with its arguments'],
   ['remove-fault', '{"id":7}', 'there is no fault 7'],
 ])('%s %s: %s', async (word, body, error) => {
   expect(await say(word, body)).toEqual([400, { error }]);
@@ -77,7 +81,7 @@ test('a file of faults, and where it is wrong', () => {
   ]);
   const mistakes = (text: string) => () => orderFaults(controls, 'f.yaml', text);
   expect(mistakes('- close: true\n- api: Produce\n  clos: true\n')).toThrow(
-    'f.yaml:2: clos: there is no such word; did you mean close?',
+    'f.yaml:2: clos: unknown field; did you mean close?',
   );
   expect(mistakes('api: Produce')).toThrow('f.yaml: expected a list of faults');
   expect(mistakes('- a: [')).toThrow('f.yaml:1: ');
