@@ -244,8 +244,10 @@ test('a stop does not wait for a long poll', async () => {
   await produce(cluster, 't', 'a');
   const positions = [{ topic: 't', partition: 0, offset: 1, endOffset: null }];
   const reader = new Reader(cluster, positions, { isolation: 'read_committed', waitMs: 600_000 });
+  // This fault affects no request; it only counts the fetches that have arrived.
+  broker.test.fault({ api: 'Fetch', close: true, skip: 1_000 });
   const polled = reader.poll().catch(() => []);
-  await cluster.describe(['t']);
+  await waitUntil('the fetch to arrive', () => broker.test.faults()[0]!.seen > 0);
   await broker.stop();
   expect(await polled).toEqual([]);
 });

@@ -70,6 +70,6 @@ test('a client is who its certificate says, as far as the listener asks for one'
   expect(who(sessionOf('alice', rules))).toBe('User:ALICE');
   expect(who(sessionOf('bob', rules))).toBe('no rule of ssl.principal.mapping.rules applies to CN=bob');
   expect(() => sessionOf('bob', { ...asked, 'ssl.principal.mapping.rules': 'upper' })).toThrow(
-    'upper is no rule',
+    'upper is not a rule',
   );
 });
