@@ -55,7 +55,7 @@ export const ShareSnapshotValue = message({
       struct({
         firstOffset: int64,
         lastOffset: int64,
-        deliveryState: int8, // 0 available, 2 acknowledged, 4 archived
+        deliveryState: int8, // 0 available, 2 acknowledged, 3 archiving, 4 archived
         deliveryCount: int16,
       }),
     ),
@@ -91,7 +91,7 @@ export const ShareUpdateValue = message({
       struct({
         firstOffset: int64,
         lastOffset: int64,
-        deliveryState: int8, // 0 available, 2 acknowledged, 4 archived
+        deliveryState: int8, // 0 available, 2 acknowledged, 3 archiving, 4 archived
         deliveryCount: int16,
       }),
     ),

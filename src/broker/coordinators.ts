@@ -20,8 +20,10 @@ import {
 } from '../metadata/internal-topics';
 import type { MetadataImage, TopicImage } from '../metadata/types';
 import type { PartitionReplica } from '../partition/replica/partition';
+import { DeadLetterWriter } from '../share/dead-letter-writer';
 import { SharePartitions } from '../share/share-partitions';
 import type { Logger } from '../telemetry/logger';
+import { deadLetterRoute } from './dead-letter-route';
 import { RoutedShareStates } from './share-states';
 
 export interface CoordinatorsOptions {
@@ -70,6 +72,13 @@ export class Coordinators {
       config,
       image,
       states: this.#routedStates,
+      deadLetters: new DeadLetterWriter({
+        host,
+        config,
+        logger,
+        image,
+        route: deadLetterRoute(services, peers),
+      }),
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => services().partitions,
       sessionMemory: new MemoryLimit('max.share.session.memory.bytes', { config, host, logger }),

@@ -10,7 +10,7 @@ import { rebuildTopic } from '../partition/copies/rebuild-target';
 import type { Logger } from '../telemetry/logger';
 
 /** Forwarded clients, and what Kafka's coordinators send over the inter-broker listener. */
-const recordTopics = /^(?:tunnel-|transaction\.|share-state$)/;
+const recordTopics = /^(?:tunnel-|transaction\.|share-(?:state|dead-letters)$)/;
 
 export const recordTraffic: RecordTraffic = {
   includesLog: ({ topicId }) => topicId !== METADATA_TOPIC_ID,

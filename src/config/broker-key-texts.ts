@@ -73,8 +73,8 @@ delegation.token.secret.key Secret with which delegation tokens are made and che
 delete.records.purgatory.purge.interval.requests Requests after which waiting record deletions are swept.
 delete.topic.enable Whether topics may be deleted.
 early.start.listeners Listeners that accept connections before authorization is ready.
-errors.deadletterqueue.auto.create.topics.enable Whether topics for undeliverable records are created when needed.
-errors.deadletterqueue.topic.name.prefix Beginning of the names of topics for undeliverable records.
+errors.deadletterqueue.auto.create.topics.enable Whether the dead-letter topic of a share group is created when it is first needed.
+errors.deadletterqueue.topic.name.prefix Prefix that the name of a dead-letter topic must have. Empty: any name.
 fetch.max.bytes Most that one fetch is answered with, whatever the client asks for.
 fetch.unsent.bytes Most bytes that are read for consumers and wait to be sent; beyond it an answer has 256 KiB, or one batch.
 fetch.purgatory.purge.interval.requests Requests after which waiting fetches are swept.

@@ -50,14 +50,14 @@ const rows: readonly Row[] = [
     'BOOLEAN',
     'false',
     '',
-    'Stored and reported only: records that a share group gives up are not copied.',
+    'Whether a dead letter of this share group contains the key and value of its record.',
   ],
   [
     'errors.deadletterqueue.topic.name',
     'STRING',
     '',
     '',
-    'Stored and reported only: records that a share group gives up are not copied.',
+    'Topic that gets a dead letter for each record that this share group rejects or delivers too often. Empty: none.',
   ],
   [
     'share.assignment.interval.ms',
@@ -234,6 +234,8 @@ export function checkGroupConfigs(values: ReadonlyMap<string, string>, broker: B
     if (name === 'share.auto.offset.reset' && !/^(earliest|latest)$/.test(value) && !ago.test(value)) {
       return `Invalid value ${value} for configuration ${name}: expected earliest, latest or by_duration:PnDTnHnMn.nS`;
     }
+    if (name === 'errors.deadletterqueue.topic.name' && value.trim().startsWith('__'))
+      return `Invalid value ${value} for configuration ${name}: the name must not start with __`;
     const unfit = whatIsUnfit(name, value, broker);
     if (unfit !== null) return unfit;
     const dot = name.indexOf('.');

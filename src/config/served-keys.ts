@@ -31,6 +31,8 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'delegation.token.max.lifetime.ms',
   'delegation.token.secret.key',
   'delete.topic.enable',
+  'errors.deadletterqueue.auto.create.topics.enable',
+  'errors.deadletterqueue.topic.name.prefix',
   'fetch.max.bytes',
   'group.consumer.assignment.interval.ms',
   'group.consumer.assignors',

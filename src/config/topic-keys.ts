@@ -111,7 +111,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     null,
-    'Stored and reported only: records that a share group gives up are not copied.',
+    'Whether share groups may write dead letters to this topic.',
   ],
   [
     'file.delete.delay.ms',

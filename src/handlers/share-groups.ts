@@ -8,7 +8,7 @@ import type { TopicPartitionId } from '../share/share-sessions';
 import type { RequestContext } from './handler';
 import { leaderEndpoints } from './topics';
 
-export const NOT_SERVED = `Share groups are off: the level of ${SHARE_VERSION} must be 1.`;
+export const NOT_SERVED = `Share groups are off: the level of ${SHARE_VERSION} must be at least 1.`;
 
 /** As in Kafka, `group.coordinator.rebalance.protocols` has no say in it. */
 export const areSharesServed = ({ broker }: RequestContext): boolean =>

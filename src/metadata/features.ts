@@ -36,8 +36,16 @@ export const GROUP_VERSION = 'group.version';
 /** 1: groups to which the broker assigns the tasks of an application (KIP-1071). */
 export const STREAMS_VERSION = 'streams.version';
 
-/** 1: groups whose members share partitions (KIP-932). */
+/** 1: groups whose members share partitions (KIP-932); 2: dead letters for them (KIP-1191). */
 export const SHARE_VERSION = 'share.version';
+
+export const SHARE_VERSION_LEVEL = 2;
+
+/** The highest level of a broker that does not announce one. */
+export const FIRST_SHARE_LEVEL = 1;
+
+export const supportsDeadLetters = (features: ReadonlyMap<string, number>): boolean =>
+  (features.get(SHARE_VERSION) ?? 0) >= SHARE_VERSION_LEVEL;
 
 export const servedFeatures: readonly ServedFeature[] = [
   { name: METADATA_VERSION, minLevel: 7, maxLevel: METADATA_VERSION_LEVEL, isLowerable: false },
@@ -45,7 +53,7 @@ export const servedFeatures: readonly ServedFeature[] = [
   { name: TRANSACTION_VERSION, minLevel: 0, maxLevel: 2, isLowerable: true },
   { name: GROUP_VERSION, minLevel: 0, maxLevel: 1, isLowerable: true },
   { name: STREAMS_VERSION, minLevel: 0, maxLevel: 1, isLowerable: true },
-  { name: SHARE_VERSION, minLevel: 0, maxLevel: 1, isLowerable: true },
+  { name: SHARE_VERSION, minLevel: 0, maxLevel: SHARE_VERSION_LEVEL, isLowerable: true },
 ];
 
 /** Levels that are finalized when a cluster starts for the first time. */

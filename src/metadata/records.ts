@@ -10,7 +10,13 @@ import type { DelegationToken } from '../security/sasl/delegation-token';
 import { type ScramCredential, type ScramMechanism, scramMechanisms } from '../security/sasl/scram';
 import type { DeletedEpoch } from './deleted-epochs';
 import { MetadataLogError } from './errors';
-import { METADATA_VERSION, METADATA_VERSION_LEVEL, servedFeatures } from './features';
+import {
+  METADATA_VERSION,
+  METADATA_VERSION_LEVEL,
+  SHARE_VERSION,
+  SHARE_VERSION_LEVEL,
+  servedFeatures,
+} from './features';
 import type { AclImage, BrokerImage, Transition } from './types';
 
 export type MetadataRecord =
@@ -191,6 +197,10 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
 }
 
 function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
+  const olderLevels: Readonly<Record<string, number | undefined>> = {
+    [METADATA_VERSION]: broker.olderLevel,
+    [SHARE_VERSION]: broker.olderShareLevel,
+  };
   return encodeKafkaRecord(
     'RegisterBrokerRecord',
     {
@@ -206,7 +216,7 @@ function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
       features: servedFeatures.map(({ name, minLevel, maxLevel }) => ({
         name,
         minSupportedVersion: minLevel,
-        maxSupportedVersion: name === METADATA_VERSION ? (broker.olderLevel ?? maxLevel) : maxLevel,
+        maxSupportedVersion: olderLevels[name] ?? maxLevel,
       })),
       rack: broker.rack,
       fenced: broker.isFenced,
@@ -352,6 +362,7 @@ function scramMechanismOf(type: number, offset: number): ScramMechanism {
 
 function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord' }>['value']): BrokerImage {
   const level = value.features.find(({ name }) => name === METADATA_VERSION)?.maxSupportedVersion;
+  const shareLevel = value.features.find(({ name }) => name === SHARE_VERSION)?.maxSupportedVersion ?? 0;
   return {
     id: value.brokerId,
     incarnation: value.incarnationId,
@@ -365,6 +376,7 @@ function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord'
     rack: value.rack,
     isFenced: value.fenced,
     olderLevel: level !== undefined && level < METADATA_VERSION_LEVEL ? level : undefined,
+    olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : undefined,
     isControllerOnly: value.controllerOnly || undefined,
   };
 }

@@ -22,6 +22,8 @@ export interface BrokerImage {
   readonly isFenced: boolean;
   /** The highest `metadata.version` that it serves, if its release is older than this one. */
   readonly olderLevel?: number | undefined;
+  /** The highest `share.version` that it supports, if that is lower than in this release. */
+  readonly olderShareLevel?: number | undefined;
   /** It only keeps the metadata log (`process.roles=controller`). */
   readonly isControllerOnly?: boolean | undefined;
 }

@@ -11,15 +11,23 @@ import {
 import type { Host } from '../host/host';
 import type { MetadataImage } from '../metadata/types';
 import type { Partition } from '../partition/types';
+import type { DeadLetterWriter } from './dead-letter-writer';
 import { acknowledge, release } from './partition/acknowledge';
-import { SharePartition, type Transition } from './partition/share-partition';
-import { type AcknowledgedBatch, type ReadBatch, type ShareLimits, ShareRefusal } from './partition/types';
+import { SharePartition, stateOf, type Transition } from './partition/share-partition';
+import {
+  type AcknowledgedBatch,
+  type GivenUp,
+  type ReadBatch,
+  type ShareLimits,
+  ShareRefusal,
+} from './partition/types';
 import { type SettingsSource, shareLimits, startTimestamp } from './settings';
 
 export interface ServedPartitionOptions extends SettingsSource {
   readonly host: Pick<Host, 'afterCall' | 'brokerTime'>;
   readonly states: ShareStates;
   readonly deadlines: DeadlineHeap;
+  readonly deadLetters: DeadLetterWriter;
   /** This broker, or this state, no longer counts. */
   readonly onFenced: (served: ServedPartition) => void;
 }
@@ -64,6 +72,12 @@ export class ServedPartition {
   #isReading = false;
   #isFenced = false;
   #isWaking = false;
+  /** Fenced for members, but it still writes the dead letters that are due. */
+  #isRetiring = false;
+  /** Changes of the state that the coordinator has not confirmed yet. */
+  #writeCount = 0;
+  /** Cancels the dead letters that are being written; null if there are none. */
+  #letters: { cancel(): void } | null = null;
   /** Of the last read; null if it found nothing. */
   #density: { readonly bytesPerOffset: number; readonly bytesPerBatch: number } | null = null;
 
@@ -154,6 +168,22 @@ export class ServedPartition {
 
   /** Another broker leads the partition, or the group begins anew. Nothing is read or changed here any more. */
   fence(): void {
+    this.#isRetiring = false;
+    this.#letters?.cancel();
+    this.#letters = null;
+    this.#dismissMembers();
+  }
+
+  /** The last member has left. Calls `onFenced` once no record waits for its dead letter. */
+  retire(): void {
+    if (this.#isFenced) return;
+    this.#isRetiring = true;
+    this.#dismissMembers();
+    this.#writeDeadLetters();
+  }
+
+  #dismissMembers(): void {
+    if (this.#isFenced) return;
     this.#isFenced = true;
     this.#options.deadlines.cancel(this.#deadline);
     this.wake();
@@ -185,6 +215,7 @@ export class ServedPartition {
         }
         this.#isLoading = false;
         this.#share = new SharePartition(found, leaderEpoch, startOffset);
+        this.#writeDeadLetters();
         this.wake();
       });
     });
@@ -220,7 +251,7 @@ export class ServedPartition {
   }
 
   release(memberId: string, done: Settled): void {
-    if (this.#share === null) done(null);
+    if (this.#share === null || this.#isFenced) done(null);
     else this.#store(release(this.#share, memberId, this.limits), done);
   }
 
@@ -242,11 +273,38 @@ export class ServedPartition {
     const { completeCount, startOffset, stateEpoch } = this.#share!;
     const { leaderEpoch } = this;
     const written = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: completeCount, batches };
+    this.#writeCount++;
     this.#options.states.ask('write', this.place, written, (answer) => {
       const refusal = answer.errorCode === ErrorCode.NONE ? null : storedError(answer);
       done(refusal);
       if (refusal !== null && refusal.errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE)
         this.#options.onFenced(this);
+      this.#writeCount--;
+      this.#writeDeadLetters();
+    });
+  }
+
+  /** Takes all records that are `archiving` now. Those that are given up meanwhile go together next time. */
+  #writeDeadLetters(): void {
+    if (this.#letters !== null || (this.#isFenced && !this.#isRetiring)) return;
+    const ranges = this.#share?.archiving() ?? [];
+    if (ranges.length === 0) {
+      if (this.#isRetiring && this.#writeCount === 0) this.#options.onFenced(this);
+      return;
+    }
+    const { deliveryCountMax } = this.limits;
+    const records = ranges.map(({ firstOffset, flight: { cause, deliveryCount }, lastOffset }): GivenUp => {
+      const likelyCause = deliveryCount >= deliveryCountMax ? 'delivery-limit' : 'rejected';
+      return { firstOffset, lastOffset, deliveryCount, cause: cause ?? likelyCause };
+    });
+    this.#letters = this.#options.deadLetters.write(this.place.groupId, this.log, records, () => {
+      this.#letters = null;
+      for (const { flight } of ranges) flight.archive();
+      // If this is not stored, the next leader writes the dead letters again.
+      this.#write(ranges.map(stateOf), () => {
+        this.#share!.moveStart();
+        this.wake();
+      });
     });
   }
 

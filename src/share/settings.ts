@@ -2,7 +2,9 @@
 import type { BrokerConfig } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { groupConfigValue } from '../config/group-config';
+import { booleanValue } from '../config/keys';
 import { groupSetting } from '../coordinator/group/modern/settings';
+import { supportsDeadLetters } from '../metadata/features';
 import { configsOf } from '../metadata/image';
 import type { MetadataImage } from '../metadata/types';
 import type { Isolation } from '../partition/types';
@@ -21,7 +23,15 @@ export const shareLimits = (source: SettingsSource, groupId: string): ShareLimit
   recordLocksMax: groupSetting(source, groupId, 'share.partition.max.record.locks'),
   lockMs: lockMsOf(source, groupId),
   canRenew: textOf(source, groupId, 'share.renew.acknowledge.enable') === 'true',
+  hasDeadLetters: supportsDeadLetters(source.image().features) && deadLetterTopicOf(source, groupId) !== '',
 });
+
+/** '' if the group has none. */
+export const deadLetterTopicOf = (source: SettingsSource, groupId: string): string =>
+  textOf(source, groupId, 'errors.deadletterqueue.topic.name').trim();
+
+export const copiesRecords = (source: SettingsSource, groupId: string): boolean =>
+  booleanValue(textOf(source, groupId, 'errors.deadletterqueue.copy.record.enable'));
 
 export const lockMsOf = (source: SettingsSource, groupId: string): number =>
   groupSetting(source, groupId, 'share.record.lock.duration.ms');

@@ -40,7 +40,8 @@ export class SharePartitions {
 
   /** Undefined unless members of the group read the partition here. */
   find(place: SharePlace): ServedPartition | undefined {
-    return this.#served.get(keyOf(place));
+    const served = this.#served.get(keyOf(place));
+    return served?.isFenced === false ? served : undefined;
   }
 
   /** The partition as this group reads it; an error if this broker does not lead it. */
@@ -50,7 +51,7 @@ export class SharePartitions {
     const wrong = log.checkLeader(-1);
     const key = keyOf(place);
     const known = this.#served.get(key);
-    if (wrong === ErrorCode.NONE && known !== undefined && isCurrent(known, log)) return known;
+    if (wrong === ErrorCode.NONE && known?.isFenced === false && isCurrent(known, log)) return known;
     if (known !== undefined) this.#fence(known);
     if (wrong !== ErrorCode.NONE) return wrong;
     const served = new ServedPartition(place, log, {
@@ -58,6 +59,7 @@ export class SharePartitions {
       onFenced: (fenced) => this.#fence(fenced),
     });
     this.#served.set(key, served);
+    this.#options.deadLetters.warnIfDisabled(place.groupId);
     return served;
   }
 
@@ -108,12 +110,13 @@ export class SharePartitions {
   stopWaiting(): void {
     for (const fetch of [...this.#waiting]) fetch.finish();
     this.#options.deadlines.close();
+    this.#options.deadLetters.close();
   }
 
   #fence(served: ServedPartition): void {
     const key = keyOf(served.place);
     if (this.#served.get(key) === served) this.#served.delete(key);
-    if (!served.isFenced) served.fence();
+    served.fence();
   }
 
   /** A member has gone. After the last one the state is forgotten here: its offsets may be changed elsewhere. */
@@ -121,7 +124,7 @@ export class SharePartitions {
     let missing = 1;
     const released = (): void => {
       if (--missing > 0 || this.sessions.has(groupId)) return;
-      for (const served of this.#served.values()) if (served.place.groupId === groupId) this.#fence(served);
+      for (const served of this.#served.values()) if (served.place.groupId === groupId) served.retire();
     };
     // It may hold records of partitions that its session has forgotten.
     for (const served of this.#served.values()) {

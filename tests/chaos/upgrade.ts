@@ -11,7 +11,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { describeLayout, reassign, upgradeFeatures } from '../../src/client/membership';
 import { createTopics } from '../../src/client/topics';
-import { METADATA_VERSION, METADATA_VERSION_LEVEL, servesMoves } from '../../src/metadata/features';
+import { METADATA_VERSION, servesMoves } from '../../src/metadata/features';
 import { buildOf, MissingCommitError } from '../support/earlier-build';
 import { Fleet } from '../support/fleet';
 import { freePorts } from '../support/ports';
@@ -67,7 +67,8 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
       assert.equal(await health.whole(STEP_TIMEOUT_MS), null);
       await waitForProgress();
       console.log(`  this build runs on brokers [${[...upgraded].sort()}]`);
-      if (upgraded.size === BROKERS - 1 && release.metadataLevel < METADATA_VERSION_LEVEL) {
+      // Every earlier release lacks a level of `metadata.version` or `share.version`.
+      if (upgraded.size === BROKERS - 1) {
         const newer = clusterAt(fleet.address([...upgraded][0]!));
         await assert.rejects(
           persist(() => upgradeFeatures(newer)),

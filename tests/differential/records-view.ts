@@ -23,6 +23,8 @@ import {
 } from '../../protocol/batch';
 import { bytesText, type Lens } from './normalise';
 
+const DEAD_LETTER_HEADER = '__dlq.errors.offset';
+
 /** The batches in `bytes`; an incomplete one at the end becomes an element that says so. */
 export function viewRecords(bytes: Buffer, lens: Lens): readonly unknown[] {
   const batches: unknown[] = [];
@@ -39,7 +41,8 @@ export function viewRecords(bytes: Buffer, lens: Lens): readonly unknown[] {
 
 function viewBatch(batch: Buffer, lens: Lens): unknown {
   // These timestamps come from the broker's clock; those of clients are compared.
-  const isTimedHere = isLogAppendTime(batch, 0) || isControl(batch, 0);
+  const isWrittenHere = isControl(batch, 0) || batch.includes(DEAD_LETTER_HEADER);
+  const isTimedHere = isLogAppendTime(batch, 0) || isWrittenHere;
   const time = (value: number): unknown => (isTimedHere ? lens.moment(value) : value);
   return {
     baseOffset: baseOffsetOf(batch, 0),
@@ -50,7 +53,7 @@ function viewBatch(batch: Buffer, lens: Lens): unknown {
     crc: isCrcValid(batch, 0) ? 'right' : 'wrong',
     attributes: attributesOf(batch, 0),
     lastOffsetDelta: lastOffsetDeltaOf(batch, 0),
-    baseTimestamp: isControl(batch, 0) ? time(baseTimestampOf(batch, 0)) : baseTimestampOf(batch, 0),
+    baseTimestamp: isWrittenHere ? time(baseTimestampOf(batch, 0)) : baseTimestampOf(batch, 0),
     maxTimestamp: time(maxTimestampOf(batch, 0)),
     producerId: lens.producerId(producerIdOf(batch, 0)),
     producerEpoch: producerEpochOf(batch, 0),

@@ -11,7 +11,7 @@ export interface SharePlace {
 }
 
 /** As in its records. A record that a member holds is not stored: after a failure it is available again. */
-export const DeliveryState = { available: 0, acknowledged: 2, archived: 4 } as const;
+export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const;
 
 export interface StateBatch {
   readonly firstOffset: number;

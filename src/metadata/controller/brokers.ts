@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
-import { initialFeatureLevels } from '../features';
+import { initialFeatureLevels, SHARE_VERSION } from '../features';
 import type { MetadataRecord } from '../records';
 import { refused } from '../refused';
 import type { BrokerImage, EndpointImage, Verdict } from '../types';
@@ -15,6 +15,7 @@ export interface BrokerRegistration {
   readonly rack: string | null;
   /** See `BrokerImage`. */
   readonly olderLevel?: number | undefined;
+  readonly olderShareLevel?: number | undefined;
   readonly isControllerOnly?: boolean | undefined;
 }
 
@@ -39,7 +40,10 @@ export function registerBroker(
   }
   const records: MetadataRecord[] = [];
   if (state.image.features.size === 0) {
-    for (const [name, level] of initialFeatureLevels) records.push({ kind: 'feature-level', name, level });
+    for (const [name, highest] of initialFeatureLevels) {
+      const level = name === SHARE_VERSION ? (request.olderShareLevel ?? highest) : highest;
+      records.push({ kind: 'feature-level', name, level });
+    }
     records.push(...firstUsers());
   }
   const epoch = nextOffset + records.length;
@@ -100,6 +104,7 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
     known.incarnation === registration.incarnation &&
     known.rack === registration.rack &&
     known.olderLevel === registration.olderLevel &&
+    known.olderShareLevel === registration.olderShareLevel &&
     known.isControllerOnly === registration.isControllerOnly &&
     known.endpoints.length === registration.endpoints.length &&
     known.endpoints.every((endpoint, at) => {

@@ -4,6 +4,7 @@ import { DRAINED_BROKERS } from '../../config/own-keys';
 import {
   FIRST_RELEASE_LEVEL,
   METADATA_VERSION,
+  SHARE_VERSION,
   servesMoves,
   TRANSACTION_VERSION,
   UPGRADE_ADVICE,
@@ -33,6 +34,30 @@ function isOfFirstRelease(record: MetadataRecord): boolean {
   }
 }
 
+/** Keeps `share.version` and the brokers that do not support its level apart, whichever comes second. */
+function checkShareLevel(
+  { features, nodes }: Pick<MetadataImage, 'features' | 'nodes'>,
+  record: MetadataRecord,
+): Refused | null {
+  if (record.kind === 'feature-level' && record.name === SHARE_VERSION) {
+    const { level } = record;
+    const older = [...nodes.values()].find(({ olderShareLevel = level }) => olderShareLevel < level);
+    if (older === undefined) return null;
+    return refused(
+      ErrorCode.INVALID_UPDATE_VERSION,
+      `Broker ${older.id} runs an older release, which does not support ${SHARE_VERSION} ${level}.`,
+    );
+  }
+  if (record.kind !== 'register-broker' || record.broker.isFenced) return null;
+  const level = features.get(SHARE_VERSION) ?? 0;
+  const { id, olderShareLevel = level } = record.broker;
+  if (olderShareLevel >= level) return null;
+  return refused(
+    ErrorCode.UNSUPPORTED_VERSION,
+    `Broker ${id} runs an older release, which does not support ${SHARE_VERSION} ${level} of the cluster.`,
+  );
+}
+
 /** Why these records must not be written; null if all nodes can read them. */
 export function checkReleases(
   { features, nodes }: MetadataImage,
@@ -51,6 +76,10 @@ export function checkReleases(
         ErrorCode.UNSUPPORTED_VERSION,
         `Broker ${id} runs a release that is older than the metadata.version of the cluster.`,
       );
+  }
+  for (const record of records) {
+    const unsupported = checkShareLevel({ features, nodes }, record);
+    if (unsupported !== null) return unsupported;
   }
   const older = [...nodes.values()].find(({ olderLevel }) => olderLevel !== undefined);
   const unknown = older && records.find((record) => !isOfFirstRelease(record));

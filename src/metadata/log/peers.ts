@@ -2,7 +2,12 @@
 import type { PeerIdentity, Peers } from '../../cluster/types';
 import type { BrokerRegistration } from '../controller/brokers';
 import type { PartitionName } from '../controller/changes';
-import { FIRST_RELEASE_LEVEL, METADATA_VERSION_LEVEL } from '../features';
+import {
+  FIRST_RELEASE_LEVEL,
+  FIRST_SHARE_LEVEL,
+  METADATA_VERSION_LEVEL,
+  SHARE_VERSION_LEVEL,
+} from '../features';
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
 import type { QuorumImage } from '../types';
 import type { BrokerMetadata, MetadataPeers, Transfer } from './metadata';
@@ -21,6 +26,8 @@ interface Decision {
   readonly timeoutMs: number;
   /** The highest `metadata.version` of the sender. Release 0.1.0 does not say it. */
   readonly level?: number;
+  /** The highest `share.version` of the sender. Releases without dead letters omit it. */
+  readonly shareLevel?: number;
 }
 
 interface Decided {
@@ -79,9 +86,10 @@ export class MetadataLink implements MetadataPeers {
     this.#leaders = leaders;
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
     peers.onAsked(DECIDE, (from, body, answer) => {
-      const { change, level = FIRST_RELEASE_LEVEL, request, timeoutMs } = decode(body) as Decision;
+      const decision = decode(body) as Decision;
+      const { change, request, timeoutMs } = decision;
       if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
-      const addressed = change === 'register-broker' ? this.#addressed(from, request, level) : request;
+      const addressed = change === 'register-broker' ? this.#addressed(from, decision) : request;
       metadata().decideFor(change, addressed, timeoutMs, (response) =>
         answer(encode({ response, endOffset: metadata().image.endOffset } satisfies Decided)),
       );
@@ -118,7 +126,8 @@ export class MetadataLink implements MetadataPeers {
       done(null);
       return;
     }
-    const body = encode({ change, request, timeoutMs, level: METADATA_VERSION_LEVEL } satisfies Decision);
+    const levels = { level: METADATA_VERSION_LEVEL, shareLevel: SHARE_VERSION_LEVEL };
+    const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
     this.#peers.ask(nodeId, DECIDE, body, timeoutMs + ANSWER_GRACE_MS, (error, answer) => {
       if (error !== null) {
         done(error.code === 'NOT_SENT' ? null : 'lost');
@@ -222,12 +231,14 @@ export class MetadataLink implements MetadataPeers {
   }
 
   /** An endpoint without a host gets the address from which the broker connected. */
-  #addressed(from: PeerIdentity, request: unknown, level: number): BrokerRegistration {
+  #addressed(from: PeerIdentity, decision: Decision): BrokerRegistration {
+    const { level = FIRST_RELEASE_LEVEL, request, shareLevel = FIRST_SHARE_LEVEL } = decision;
     const registration = request as BrokerRegistration;
     const address = this.#peers.peer(from.nodeId)?.remoteAddress ?? '';
     return {
       ...registration,
       olderLevel: level < METADATA_VERSION_LEVEL ? level : registration.olderLevel,
+      olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : registration.olderShareLevel,
       endpoints: registration.endpoints.map((one) => (one.host === '' ? { ...one, host: address } : one)),
     };
   }

@@ -8,7 +8,7 @@ const nextStates: Readonly<Record<number, FlightState>> = {
   [AcknowledgeType.gap]: 'archived',
   [AcknowledgeType.accept]: 'acknowledged',
   [AcknowledgeType.release]: 'available',
-  [AcknowledgeType.reject]: 'archived',
+  [AcknowledgeType.reject]: 'archiving',
 };
 
 const invalidState = (message: string): ShareRefusal =>
@@ -73,7 +73,7 @@ function acknowledgeOne(
       if (wrong !== null) return wrong;
       const type = types.length > 1 ? types[range.firstOffset - firstOffset]! : types[0]!;
       if (type !== AcknowledgeType.renew) {
-        flight.change(nextStates[type]!, limits.deliveryCountMax);
+        flight.change(nextStates[type]!, limits);
         ranges.push(range);
       } else if (limits.canRenew) {
         flight.renew(nowMs + limits.lockMs);
@@ -99,11 +99,7 @@ function notHeld(flight: Range['flight'], memberId: string, what: 'batch' | 'off
 }
 
 /** A member has left: others may have what it held. */
-export function release(
-  partition: SharePartition,
-  memberId: string,
-  { deliveryCountMax }: ShareLimits,
-): Transition {
+export function release(partition: SharePartition, memberId: string, limits: ShareLimits): Transition {
   const ranges: Range[] = [];
   const isHeld = ({ flight }: Range): boolean =>
     flight.memberId === memberId && flight.state === 'acquired' && !flight.isChanging;
@@ -111,7 +107,7 @@ export function release(
     for (const range of batch.flights()) {
       if (!isHeld(range)) continue;
       const isGone = range.firstOffset < partition.startOffset;
-      range.flight.change(isGone ? 'archived' : 'available', deliveryCountMax);
+      range.flight.change(isGone ? 'archived' : 'available', limits);
       ranges.push(range);
     }
   };

@@ -1,7 +1,11 @@
 /** Records that a share group has begun to read: one record, or a range of records that have gone together. */
+import type { Cause, ShareLimits } from './types';
 
-/** `acquired`: a member holds it until its lock ends. The last two need no further delivery. */
-export type FlightState = 'available' | 'acquired' | 'acknowledged' | 'archived';
+/**
+ * `acquired`: a member holds it until its lock ends. `archiving`: it was given up, and waits for its dead letter. The
+ * last three need no further delivery.
+ */
+export type FlightState = 'available' | 'acquired' | 'archiving' | 'acknowledged' | 'archived';
 
 export const NOBODY = '';
 const UNLOCKED = Number.POSITIVE_INFINITY;
@@ -11,6 +15,7 @@ export class Flight {
   #deliveryCount: number;
   #memberId: string;
   #lockedUntilMs: number;
+  #cause: Cause | null = null;
   /** The state before a change that is not durable yet. */
   #before: { readonly state: FlightState; readonly memberId: string } | null = null;
 
@@ -35,6 +40,11 @@ export class Flight {
 
   get lockedUntilMs(): number {
     return this.#lockedUntilMs;
+  }
+
+  /** Why it is `archiving`. null if that state was restored: the cause is not stored. */
+  get cause(): Cause | null {
+    return this.#cause;
   }
 
   get isChanging(): boolean {
@@ -70,18 +80,18 @@ export class Flight {
   }
 
   /** Begins a change of an acquired record, which `settle` ends. One that was delivered too often is given up. */
-  change(state: FlightState, deliveryCountMax: number): void {
+  change(state: FlightState, limits: ShareLimits): void {
     this.#before = { state: this.#state, memberId: this.#memberId };
-    this.#leave(state, deliveryCountMax);
+    this.#leave(state, limits);
   }
 
   /** The change is durable, or is taken back. The lock may have ended meanwhile. */
-  settle(isStored: boolean, deliveryCountMax: number, nowMs: number): void {
+  settle(isStored: boolean, limits: ShareLimits, nowMs: number): void {
     const before = this.#before;
     this.#before = null;
     if (before === null) return;
     if (isStored) this.#lockedUntilMs = UNLOCKED;
-    else if (this.#lockedUntilMs <= nowMs) this.release(deliveryCountMax);
+    else if (this.#lockedUntilMs <= nowMs) this.release(limits);
     else {
       this.#state = before.state;
       this.#memberId = before.memberId;
@@ -89,8 +99,8 @@ export class Flight {
   }
 
   /** The lock has ended. */
-  release(deliveryCountMax: number): void {
-    this.#leave('available', deliveryCountMax);
+  release(limits: ShareLimits): void {
+    this.#leave('available', limits);
     this.#lockedUntilMs = UNLOCKED;
   }
 
@@ -101,9 +111,12 @@ export class Flight {
     this.#before = null;
   }
 
-  #leave(state: FlightState, deliveryCountMax: number): void {
+  #leave(state: FlightState, { deliveryCountMax, hasDeadLetters }: ShareLimits): void {
     const isSpent = state === 'available' && this.#deliveryCount >= deliveryCountMax;
-    this.#state = isSpent ? 'archived' : state;
+    if (isSpent || state === 'archiving') {
+      this.#state = hasDeadLetters ? 'archiving' : 'archived';
+      this.#cause = isSpent ? 'delivery-limit' : 'rejected';
+    } else this.#state = state;
     this.#memberId = NOBODY;
   }
 }

@@ -20,6 +20,7 @@ const stored: Readonly<Record<FlightState, number>> = {
   // After a failure, no member holds it.
   acquired: DeliveryState.available,
   acknowledged: DeliveryState.acknowledged,
+  archiving: DeliveryState.archiving,
   archived: DeliveryState.archived,
 };
 
@@ -41,6 +42,8 @@ export class SharePartition {
   #batches: FlightBatch[] = [];
   /** There may be records before `#nextOffset` that no member holds. */
   #mayHaveAvailable = false;
+  /** There may be records that wait for their dead letters. */
+  #mayHaveArchiving = false;
   /** No lock ends earlier. */
   #firstLockMs = Number.POSITIVE_INFINITY;
 
@@ -65,9 +68,11 @@ export class SharePartition {
       this.#batches.push(new FlightBatch(this.#nextOffset, firstOffset - 1, new Flight('available', 0)));
     const states = {
       [DeliveryState.acknowledged]: 'acknowledged',
+      [DeliveryState.archiving]: 'archiving',
       [DeliveryState.archived]: 'archived',
     } as const;
-    const state = states[deliveryState as 2 | 4] ?? 'available';
+    const state = states[deliveryState as 2 | 3 | 4] ?? 'available';
+    if (state === 'archiving') this.#mayHaveArchiving = true;
     const first = Math.max(firstOffset, this.#nextOffset);
     this.#batches.push(new FlightBatch(first, lastOffset, new Flight(state, deliveryCount)));
     this.#nextOffset = lastOffset + 1;
@@ -168,17 +173,18 @@ export class SharePartition {
   }
 
   /** A transition ends. */
-  settle({ ranges }: Transition, isStored: boolean, { deliveryCountMax }: ShareLimits, nowMs: number): void {
+  settle({ ranges }: Transition, isStored: boolean, limits: ShareLimits, nowMs: number): void {
     for (const { flight } of ranges) {
-      flight.settle(isStored, deliveryCountMax, nowMs);
+      flight.settle(isStored, limits, nowMs);
       if (flight.state === 'available') this.released();
       else if (flight.state === 'acquired') this.locked(flight.lockedUntilMs);
+      else if (flight.state === 'archiving') this.#mayHaveArchiving = true;
     }
     if (isStored) this.moveStart();
   }
 
   /** Ends the locks that are over. What it returns is to be stored, but nothing waits for that. */
-  expire(nowMs: number, { deliveryCountMax }: ShareLimits): readonly StateBatch[] {
+  expire(nowMs: number, limits: ShareLimits): readonly StateBatch[] {
     if (nowMs < this.#firstLockMs) return [];
     const expired: StateBatch[] = [];
     this.#firstLockMs = Number.POSITIVE_INFINITY;
@@ -192,8 +198,9 @@ export class SharePartition {
           continue;
         }
         if (firstOffset < this.#startOffset) flight.archive();
-        else flight.release(deliveryCountMax);
+        else flight.release(limits);
         if (flight.isAvailable) this.released();
+        else if (range.flight.state === 'archiving') this.#mayHaveArchiving = true;
         expired.push(stateOf(range));
       }
     }
@@ -201,11 +208,28 @@ export class SharePartition {
     return expired;
   }
 
-  /** The log has deleted what lies before `offset`. What members hold they may still acknowledge. */
+  /** The records that wait for their dead letters, ascending, without those whose change is not durable yet. */
+  archiving(): readonly Range[] {
+    if (!this.#mayHaveArchiving) return [];
+    const ranges = [...this.#archivingRanges()].filter(({ flight }) => !flight.isChanging);
+    this.#mayHaveArchiving = ranges.length > 0;
+    return ranges;
+  }
+
+  *#archivingRanges(): Generator<Range> {
+    for (const batch of this.#batches)
+      for (const range of batch.flights()) if (range.flight.state === 'archiving') yield range;
+  }
+
+  /**
+   * The log has deleted what lies before `offset`. What members hold they may still acknowledge. The start does not pass
+   * a record that waits for its dead letter, or the next leader would not know of it.
+   */
   moveTo(offset: number): void {
     // Also before the start: a release may have become durable since the last move.
     this.archiveAvailable(0, offset - 1);
-    this.#startOffset = Math.max(this.#startOffset, offset);
+    const [waiting] = this.#archivingRanges();
+    this.#startOffset = Math.max(this.#startOffset, Math.min(offset, waiting?.firstOffset ?? offset));
     this.#nextOffset = Math.max(this.#nextOffset, offset);
     this.moveStart();
   }

@@ -8,6 +8,19 @@ export interface ShareLimits {
   readonly recordLocksMax: number;
   readonly lockMs: number;
   readonly canRenew: boolean;
+  /** A record that is given up is archived only after its dead letter is written (KIP-1191). */
+  readonly hasDeadLetters: boolean;
+}
+
+/** Why a record was given up. */
+export type Cause = 'rejected' | 'delivery-limit';
+
+/** Consecutive records that need a dead letter each. */
+export interface GivenUp {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+  readonly deliveryCount: number;
+  readonly cause: Cause;
 }
 
 /** The offsets of a record batch that was read from the log, and what says whether its transaction was aborted. */

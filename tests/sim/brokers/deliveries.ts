@@ -25,6 +25,7 @@ export interface Delivery {
 interface Confirmation {
   readonly delivery: Delivery;
   readonly isFinal: boolean;
+  readonly isRejection: boolean;
   readonly atMs: number;
 }
 
@@ -33,6 +34,7 @@ interface Fate {
   readonly confirmations: Confirmation[];
   /** A member has asked to accept or reject it. */
   mayBeFinal: boolean;
+  mayBeAccepted: boolean;
 }
 
 export class Deliveries {
@@ -49,7 +51,12 @@ export class Deliveries {
     const { askedMs, count, isEpochSure, leaderEpoch, offset, to } = delivery;
     const what = `${this.name}: ${to} gets ${offset} as delivery ${count}`;
     check(count >= 1 && count <= this.countMax, () => `deliveries: ${what} of ${this.countMax}`);
-    const fate = this.#fates.get(offset) ?? { deliveries: [], confirmations: [], mayBeFinal: false };
+    const fate = this.#fates.get(offset) ?? {
+      deliveries: [],
+      confirmations: [],
+      mayBeFinal: false,
+      mayBeAccepted: false,
+    };
     this.#fates.set(offset, fate);
     for (const { atMs, delivery: before, isFinal } of fate.confirmations) {
       if (atMs > askedMs || before.leaderEpoch > leaderEpoch) continue;
@@ -67,12 +74,23 @@ export class Deliveries {
   /** An acknowledgement is about to be sent. */
   settling({ offset }: Delivery, type: number): void {
     if (type !== AcknowledgeType.release) this.#fates.get(offset)!.mayBeFinal = true;
+    if (type === AcknowledgeType.accept) this.#fates.get(offset)!.mayBeAccepted = true;
   }
 
   /** The leader that delivered the record has taken the acknowledgement before the lock ended. */
   settled(delivery: Delivery, type: number, atMs: number): void {
     const isFinal = type !== AcknowledgeType.release;
-    this.#fates.get(delivery.offset)!.confirmations.push({ delivery, isFinal, atMs });
+    const isRejection = type === AcknowledgeType.reject;
+    this.#fates.get(delivery.offset)!.confirmations.push({ delivery, isFinal, isRejection, atMs });
+  }
+
+  mayBeAccepted(offset: number): boolean {
+    return this.#fates.get(offset)?.mayBeAccepted === true;
+  }
+
+  /** The broker has confirmed that a member rejected the record. */
+  isRejected(offset: number): boolean {
+    return this.#fates.get(offset)?.confirmations.some(({ isRejection }) => isRejection) === true;
   }
 
   /** Whether the group must still get this record. */

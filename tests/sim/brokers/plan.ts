@@ -20,6 +20,8 @@ export interface ShareGroupPlan {
   readonly deliveryCountMax: number;
   readonly recordLocksMax: number;
   readonly isCommittedOnly: boolean;
+  /** What its dead letters contain; null if it has no dead-letter topic. */
+  readonly deadLetters: 'headers' | 'records' | null;
 }
 
 /** Kinds of faults. Each has a mean time between two of them, in milliseconds; 0: none in this run. */

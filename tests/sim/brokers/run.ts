@@ -134,6 +134,8 @@ class Run {
     const founder = new Administrator(scene, 'founder');
     // Before the topics, so that a broker that knows those knows the settings.
     for (const group of this.#shareGroups) await new ShareMember(group, 'founder').configure();
+    for (const { deadLetters } of this.#shareGroups)
+      if (deadLetters !== null) await founder.create(deadLetters.topic);
     for (const topic of plan.topics) await founder.create(topic);
     const busy = new Set<string>();
     const players = this.#players().map(async ([name, play]) => {

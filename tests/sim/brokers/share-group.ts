@@ -1,4 +1,5 @@
 /** What the members of one share group have in common: its settings, and what was delivered of the first topic. */
+import { DeadLetters } from './dead-letters';
 import { Deliveries } from './deliveries';
 import type { SimulatedNode } from './node';
 import type { ShareGroupPlan, TopicPlan } from './plan';
@@ -8,6 +9,7 @@ export class ShareGroup {
   readonly topic: TopicPlan;
   /** By partition. */
   readonly deliveries: readonly Deliveries[];
+  readonly deadLetters: DeadLetters | null;
 
   constructor(
     readonly scene: Scene,
@@ -16,6 +18,8 @@ export class ShareGroup {
     readonly plan: ShareGroupPlan,
   ) {
     this.topic = scene.plan.topics[0]!;
+    this.deadLetters =
+      plan.deadLetters && new DeadLetters(groupId, this.topic, plan.deadLetters === 'records');
     this.deliveries = Array.from(
       { length: this.topic.partitions },
       (_, index) => new Deliveries(`${groupId} in ${this.topic.name}-${index}`, plan.deliveryCountMax),
@@ -25,6 +29,7 @@ export class ShareGroup {
   get configs(): Readonly<Record<string, string>> {
     const { deliveryCountMax, isCommittedOnly, lockMs, recordLocksMax } = this.plan;
     return {
+      ...this.deadLetters?.groupConfigs,
       'share.auto.offset.reset': 'earliest',
       'share.delivery.count.limit': String(deliveryCountMax),
       'share.isolation.level': isCommittedOnly ? 'read_committed' : 'read_uncommitted',
@@ -39,15 +44,22 @@ export class ShareGroup {
     return broker?.services.partitions.get(topicId, index)?.leaderEpoch ?? -1;
   }
 
-  /** After all logs were read: a record that the group must still get, or null. */
+  /**
+   * After all logs were read: a record that the group must still get, or null. With a dead-letter topic, every record
+   * ends accepted or with a dead letter.
+   */
   firstOwed(): string | null {
     const { ledger, transactions } = this.scene;
     for (const { name, place, startOffsetAsked, values } of ledger.partitions()) {
       if (name !== `${this.topic.name}-${place.index}`) continue;
       for (const [offset, value] of values) {
         const isHidden = this.plan.isCommittedOnly && transactions.of(value)?.isShown === false;
-        if (offset >= startOffsetAsked && !isHidden && this.deliveries[place.index]!.isOwed(offset))
-          return `${offset} of ${name}`;
+        const isDue = offset >= startOffsetAsked && !isHidden;
+        const deliveries = this.deliveries[place.index]!;
+        if (isDue && deliveries.isOwed(offset)) return `${offset} of ${name}`;
+        const isGivenUp = deliveries.isRejected(offset) || (isDue && !deliveries.mayBeAccepted(offset));
+        if (isGivenUp && this.deadLetters?.has(place.index, offset) === false)
+          return `a dead letter for ${offset} of ${name}`;
       }
     }
     return null;

@@ -64,6 +64,7 @@ export class ShareMember extends SimulatedClient {
   async drain(): Promise<void> {
     while (this.group.firstOwed() !== null) {
       await this.insist(() => this.#work());
+      await this.insist(async () => this.group.deadLetters?.read(this));
       if (this.#assigned.length === 0) await this.scene.rest(100);
     }
   }

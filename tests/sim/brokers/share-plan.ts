@@ -27,12 +27,13 @@ export function drawSharePlan(seed: number): Plan {
     copiers: [],
     fleetingNames: [],
     hastyNames: [],
-    shareGroups: Array.from({ length: random.pick([1, 1, 2]) }, () => ({
+    shareGroups: Array.from({ length: random.pick([1, 1, 2]) }, (_, at) => ({
       members: random.between(1, 4),
       lockMs: LOCK_MS,
       deliveryCountMax: random.pick([2, 5, 10]),
       recordLocksMax: random.pick([100, 2_000]),
       isCommittedOnly: random.chance(0.5),
+      deadLetters: ([null, 'records', 'headers'] as const)[(seed + at) % 3] ?? null,
     })),
     brokerSettings: {
       ...plan.brokerSettings,

@@ -69,6 +69,13 @@ test('an assignor of streams groups must be there, and no tag stands twice', () 
   expect(tags).toEqual([true, false]);
 });
 
+test('the name of a dead-letter topic must not start with two underscores', () => {
+  const errors = ['dlq.a', '', '__consumer_offsets'].map((name) =>
+    check({ 'errors.deadletterqueue.topic.name': name }),
+  );
+  expect(errors).toEqual([null, null, expect.stringMatching(/must not start with __/)]);
+});
+
 test('refuses unknown keys, invalid values and a heartbeat interval above the session timeout', () => {
   expect(check({ 'session.timeout.ms': '1' })).toBe('Unknown group config name: session.timeout.ms');
   expect(check({ 'share.isolation.level': 'READ_COMMITTED' })).toMatch(/must be one of/);

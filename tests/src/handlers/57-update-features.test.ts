@@ -62,7 +62,7 @@ test('ApiVersions lists supported and finalized levels', async () => {
       ...(version === 3
         ? []
         : [
-            { name: 'share.version', minVersion: 0, maxVersion: 1 },
+            { name: 'share.version', minVersion: 0, maxVersion: 2 },
             { name: 'streams.version', minVersion: 0, maxVersion: 1 },
             { name: 'transaction.version', minVersion: 0, maxVersion: 2 },
           ]),
@@ -70,7 +70,7 @@ test('ApiVersions lists supported and finalized levels', async () => {
     expect(answer.finalizedFeatures).toEqual([
       { name: 'group.version', maxVersionLevel: 1, minVersionLevel: 1 },
       { name: 'metadata.version', maxVersionLevel: 33, minVersionLevel: 33 },
-      { name: 'share.version', maxVersionLevel: 1, minVersionLevel: 1 },
+      { name: 'share.version', maxVersionLevel: 2, minVersionLevel: 2 },
       { name: 'streams.version', maxVersionLevel: 1, minVersionLevel: 1 },
       { name: 'transaction.version', maxVersionLevel: 2, minVersionLevel: 2 },
     ]);

@@ -348,7 +348,7 @@ describe('brokers and producer ids', () => {
         { kind: 'feature-level', name: 'transaction.version', level: 2 },
         { kind: 'feature-level', name: 'group.version', level: 1 },
         { kind: 'feature-level', name: 'streams.version', level: 1 },
-        { kind: 'feature-level', name: 'share.version', level: 1 },
+        { kind: 'feature-level', name: 'share.version', level: 2 },
         { kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } },
       ],
       response: { epoch },

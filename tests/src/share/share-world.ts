@@ -1,17 +1,21 @@
 /** One partition that share groups read, on a simulated disk with the log that keeps their states. */
 import assert from 'node:assert/strict';
+import { ErrorCode } from '../../../protocol';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { ResourceType } from '../../../src/config/config-entry';
 import { DeadlineHeap } from '../../../src/coordinator/deadlines';
 import { LocalShareStates } from '../../../src/coordinator/share-state/states';
 import { NO_START, type SharePlace } from '../../../src/coordinator/share-state/types';
+import { SHARE_VERSION } from '../../../src/metadata/features';
 import { emptyImage, ImageEdit } from '../../../src/metadata/image';
+import type { MetadataRecord } from '../../../src/metadata/records';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
+import { type DeadLetterRoute, DeadLetterWriter } from '../../../src/share/dead-letter-writer';
 import type { AcknowledgedBatch, ShareRefusal } from '../../../src/share/partition/types';
 import type { Fetched, FetchRequest } from '../../../src/share/share-fetch';
 import { SharePartitions } from '../../../src/share/share-partitions';
 import { lineLogger, topicConfig } from '../../support/fixtures';
-import { Answer, PartitionWorld, TOPIC_ID } from '../../support/partition-world';
+import { Answer, defaultAppend, PartitionWorld, TOPIC_ID } from '../../support/partition-world';
 import { texts } from '../../support/topics';
 
 const STATES = 1;
@@ -20,18 +24,35 @@ const place: SharePlace = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
 export class ShareWorld {
   readonly partitions: PartitionWorld;
   readonly #overrides: Readonly<Record<string, string>>;
-  readonly #settings: Readonly<Record<string, string>>;
   states!: LocalShareStates;
   shares!: SharePartitions;
   log!: PartitionReplica;
   stateLog!: PartitionReplica;
+  readonly lines: string[] = [];
+  /** While set, the response to every batch of dead letters. */
+  appendError: ErrorCode | null = null;
+  /** Responds to the creation of a dead-letter topic, or to its validation. */
+  controller: DeadLetterRoute['createTopic'] = (_topic, _validateOnly, done) => done(ErrorCode.NONE);
+  #image = emptyImage('c');
 
   constructor(
     settings: Readonly<Record<string, string>> = {},
     overrides: Readonly<Record<string, string>> = {},
     seed = 7,
   ) {
-    this.#settings = settings;
+    this.apply(
+      { kind: 'feature-level', name: SHARE_VERSION, level: 2 },
+      { kind: 'topic', topicId: TOPIC_ID, name: 't' },
+      { kind: 'partition', topicId: TOPIC_ID, index: 0, replicas: [1] },
+    );
+    for (const [name, value] of Object.entries(settings))
+      this.apply({
+        kind: 'resource-config',
+        resourceType: ResourceType.group,
+        resourceName: 'g',
+        name,
+        value,
+      });
     this.#overrides = overrides;
     this.partitions = new PartitionWorld({}, seed);
     this.#start();
@@ -41,27 +62,35 @@ export class ShareWorld {
     this.partitions.until(() => begun.isThere);
   }
 
+  apply(...records: readonly MetadataRecord[]): void {
+    const edit = new ImageEdit(this.#image);
+    for (const record of records) edit.apply(record);
+    this.#image = edit.done(this.#image.endOffset + records.length);
+  }
+
   #start(): void {
     const { host } = this.partitions.machine;
-    const edit = new ImageEdit(emptyImage('c'));
-    edit.apply({ kind: 'topic', topicId: TOPIC_ID, name: 't' });
-    edit.apply({ kind: 'partition', topicId: TOPIC_ID, index: 0, replicas: [1] });
-    for (const [name, value] of Object.entries(this.#settings)) {
-      const group = { resourceType: ResourceType.group, resourceName: 'g' };
-      edit.apply({ kind: 'resource-config', ...group, name, value });
-    }
-    const known = edit.done(1);
-    const image = () => known;
+    const image = () => this.#image;
     const config = defaultBrokerConfig(this.#overrides);
     this.log = this.partitions.create(0);
     this.stateLog = this.partitions.create(STATES, topicConfig({ 'cleanup.policy': 'delete' }));
     this.states = new LocalShareStates({ host, config, logger: lineLogger(), image });
     this.states.attach(0, 1, this.stateLog, () => 1 << 20);
+    const route: DeadLetterRoute = {
+      createTopic: (...request) => this.controller(...request),
+      append: (topicId, index, records, done) => {
+        if (this.appendError !== null) return done(this.appendError);
+        this.partitions.partitions
+          .get(topicId, index)!
+          .append({ ...defaultAppend, records }, { ordered() {}, done: ({ errorCode }) => done(errorCode) });
+      },
+    };
     this.shares = new SharePartitions({
       host,
       config,
       image,
       states: this.states,
+      deadLetters: new DeadLetterWriter({ host, config, image, logger: lineLogger(this.lines), route }),
       deadlines: new DeadlineHeap(host.brokerTime),
       partitions: () => this.partitions.partitions,
     });

@@ -81,16 +81,18 @@ describe('changes to a cluster', () => {
   });
 
   test('an upgrade to a release skips the features that the cluster does not have', async () => {
-    const args = [
-      '--bootstrap-server',
-      cluster.bootstrap,
-      'upgrade',
-      '--release-version',
-      '4.4',
-      '--dry-run',
-    ];
-    const { stderr, stdout } = await runOwn('kafka-features', args, '');
+    const server = ['--bootstrap-server', cluster.bootstrap];
+    const lowered = await runOwn(
+      'kafka-features',
+      [...server, 'downgrade', '--feature', 'share.version=1'],
+      '',
+    );
+    expect(lowered.code).toBe(0);
+    const args = [...server, 'upgrade', '--release-version', '4.4'];
+    const { code, stderr, stdout } = await runOwn('kafka-features', args, '');
+    expect(code).toBe(0);
     expect(stderr).toContain('Skipping kraft.version');
+    expect(stdout).toContain('share.version was upgraded to 2.');
     expect(stdout).toContain('streams.version');
     expect(stdout).not.toContain('kraft.version');
   });

@@ -108,3 +108,21 @@ test('nothing moves before the upgrade, which waits for the last older broker an
   expect(refusalOf(older)).toMatch(/older than the metadata.version/);
   expect(controller.move([3])).toBeNull();
 });
+
+test('share.version 2 waits for the last broker without dead letters, and then keeps it out', () => {
+  const controller = new Controller();
+  const older = registration(3, { olderShareLevel: 1 });
+  const share = (level: number): MetadataRecord => ({ kind: 'feature-level', name: 'share.version', level });
+  const errorOf = (record: MetadataRecord) => checkReleases(controller.image, [record])?.errorMessage;
+  controller.apply([share(1)]);
+  expect(errorOf(older)).toBeUndefined();
+  controller.apply([older]);
+  expect([errorOf(share(1)), errorOf(share(2))]).toEqual([
+    undefined,
+    expect.stringMatching(/Broker 3 runs an older/),
+  ]);
+  controller.apply([registration(3)]);
+  expect(errorOf(share(2))).toBeUndefined();
+  controller.apply([share(2)]);
+  expect(errorOf(older)).toMatch(/does not support share.version 2/);
+});

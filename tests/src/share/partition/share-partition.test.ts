@@ -13,7 +13,13 @@ import {
 import { SeededRandom } from '../../../sim/random';
 
 const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4] as const;
-const limits: ShareLimits = { deliveryCountMax: 5, recordLocksMax: 200, lockMs: 1_000, canRenew: true };
+const limits: ShareLimits = {
+  deliveryCountMax: 5,
+  recordLocksMax: 200,
+  lockMs: 1_000,
+  canRenew: true,
+  hasDeadLetters: false,
+};
 
 /** A log of batches with these sizes. */
 const logOf = (...sizes: readonly number[]): readonly ReadBatch[] => {
