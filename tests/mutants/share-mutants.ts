@@ -2,6 +2,7 @@ import type { Mutant } from './mutant';
 
 const rules = 'tests/src/share/partition/share-partition.test.ts';
 const broker = 'tests/src/share/share-partitions.test.ts';
+const deadLetters = 'tests/src/share/dead-letter-writer.test.ts';
 const simulation = 'tests/sim/shares-sim.ts';
 
 /** One for each rule of groups whose members share partitions. */
@@ -68,7 +69,7 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
     file: 'src/share/dead-letter-writer.ts',
     find: 'errorCode !== ErrorCode.NONE && !rejections.has(errorCode)',
     replace: 'errorCode !== ErrorCode.NONE && rejections.size === 0',
-    simulation,
+    simulation: deadLetters,
   },
   {
     name: 'the next leader forgets the dead letters that are due',
@@ -76,6 +77,14 @@ export const SHARE_MUTANTS: readonly Mutant[] = [
     file: 'src/share/partition/share-partition.ts',
     find: 'archiving: DeliveryState.archiving,',
     replace: 'archiving: DeliveryState.archived,',
+    simulation: deadLetters,
+  },
+  {
+    name: 'a record that was delivered too often gets no dead letter',
+    rule: 'records have one holder, and an end',
+    file: 'src/share/partition/flight.ts',
+    find: "hasDeadLetters ? 'archiving' : 'archived'",
+    replace: "hasDeadLetters && !isSpent ? 'archiving' : 'archived'",
     simulation,
   },
   {
