@@ -14,7 +14,7 @@ export const clientMetricsKeys: readonly ClientMetricsKey[] = [
     defaultValue: '300000',
     validValues: '',
     updateMode: 'cluster-wide',
-    documentation: 'Pause between two reports of a client, from 100 ms to an hour.',
+    documentation: 'Interval between two reports of a client, from 100 ms to an hour.',
   },
   {
     name: 'match',
@@ -31,7 +31,7 @@ export const clientMetricsKeys: readonly ClientMetricsKey[] = [
     defaultValue: '',
     validValues: '',
     updateMode: 'cluster-wide',
-    documentation: 'Beginnings of the names of metrics that are reported; * for all of them.',
+    documentation: 'Name prefixes of the metrics to report; * for all of them.',
   },
 ];
 

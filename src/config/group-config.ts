@@ -29,21 +29,21 @@ const rows: readonly Row[] = [
     'INT',
     '1000',
     '[0,...]',
-    'Shortest time between two assignments of this consumer group.',
+    'Minimum time between two assignments of this consumer group.',
   ],
   [
     'consumer.heartbeat.interval.ms',
     'INT',
     '5000',
     '[1,...]',
-    'Pause between heartbeats that members of this consumer group are told.',
+    'Heartbeat interval for members of this consumer group.',
   ],
   [
     'consumer.session.timeout.ms',
     'INT',
     '45000',
     '[1,...]',
-    'Silence after which a member of this consumer group is out.',
+    'Session timeout for members of this consumer group.',
   ],
   [
     'errors.deadletterqueue.copy.record.enable',
@@ -64,7 +64,7 @@ const rows: readonly Row[] = [
     'INT',
     '1000',
     '[0,...]',
-    'Shortest time between two assignments of this share group.',
+    'Minimum time between two assignments of this share group.',
   ],
   [
     'share.auto.offset.reset',
@@ -78,14 +78,14 @@ const rows: readonly Row[] = [
     'INT',
     '5',
     '[2,...]',
-    'How often a record is delivered to this share group before it is given up.',
+    'Number of deliveries to this share group after which a record is archived.',
   ],
   [
     'share.heartbeat.interval.ms',
     'INT',
     '5000',
     '[1,...]',
-    'Pause between heartbeats that members of this share group are told.',
+    'Heartbeat interval for members of this share group.',
   ],
   [
     'share.isolation.level',
@@ -99,7 +99,7 @@ const rows: readonly Row[] = [
     'INT',
     '2000',
     '[100,...]',
-    'Most records of a partition that this share group may hold at a time.',
+    'Maximum number of records of a partition that this share group may hold at a time.',
   ],
   [
     'share.record.lock.duration.ms',
@@ -113,21 +113,21 @@ const rows: readonly Row[] = [
     'BOOLEAN',
     'true',
     '',
-    'Whether a member of this share group may hold a record for another while.',
+    'Whether a member of this share group may renew the lock on a record.',
   ],
   [
     'share.session.timeout.ms',
     'INT',
     '45000',
     '[1,...]',
-    'Silence after which a member of this share group is out.',
+    'Session timeout for members of this share group.',
   ],
   [
     'streams.assignment.interval.ms',
     'INT',
     '1000',
     '[0,...]',
-    'Shortest time between two assignments of this streams group.',
+    'Minimum time between two assignments of this streams group.',
   ],
   [
     'streams.assignor.name',
@@ -141,7 +141,7 @@ const rows: readonly Row[] = [
     'INT',
     '5000',
     '[1,...]',
-    'Pause between heartbeats that members of this streams group are told.',
+    'Heartbeat interval for members of this streams group.',
   ],
   [
     'streams.initial.rebalance.delay.ms',
@@ -169,7 +169,7 @@ const rows: readonly Row[] = [
     'INT',
     '45000',
     '[1,...]',
-    'Silence after which a member of this streams group is out.',
+    'Session timeout for members of this streams group.',
   ],
 ];
 

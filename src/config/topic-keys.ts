@@ -34,7 +34,7 @@ const ownRows: readonly Row[] = [
     'false',
     '',
     'write.caching',
-    'Acknowledges records before they are on stable storage. A crash may lose what write.caching.max.ms and write.caching.max.bytes allow. Of topics with one replica only.',
+    'Acknowledges records before they are on stable storage. A crash may lose what write.caching.max.ms and write.caching.max.bytes allow. Applies only to topics with one replica.',
   ],
   [
     'write.caching.max.bytes',
@@ -42,7 +42,7 @@ const ownRows: readonly Row[] = [
     '262144',
     '[1,...]',
     'write.caching.max.bytes',
-    'Bytes of a partition that write.caching acknowledges before they are synced; beyond them records wait for the sync.',
+    'Bytes of a partition that write.caching acknowledges before they are fsynced; beyond them records wait for the fsync.',
   ],
   [
     'write.caching.max.ms',
@@ -50,7 +50,7 @@ const ownRows: readonly Row[] = [
     '100',
     '[1,...,60000]',
     'write.caching.max.ms',
-    'How long records that write.caching acknowledged may wait for their sync; while it takes longer, new ones wait for it.',
+    'How long records that write.caching acknowledged may wait for their fsync; while it takes longer, new ones wait for it.',
   ],
 ];
 
@@ -119,7 +119,7 @@ const rows: readonly Row[] = [
     '60000',
     '[0,...]',
     'log.segment.delete.delay.ms',
-    'Pause between dropping a segment and removing its files.',
+    'Interval between dropping a segment and removing its files.',
   ],
   [
     'flush.messages',
@@ -127,7 +127,7 @@ const rows: readonly Row[] = [
     maxLong,
     '[1,...]',
     'log.flush.interval.messages',
-    'Stored and reported only: every acknowledged batch is synced.',
+    'No effect: every acknowledged batch is fsynced.',
   ],
   [
     'flush.ms',
@@ -135,7 +135,7 @@ const rows: readonly Row[] = [
     maxLong,
     '[0,...]',
     'log.flush.interval.ms',
-    'Stored and reported only: every acknowledged batch is synced.',
+    'No effect: every acknowledged batch is fsynced.',
   ],
   [
     'follower.replication.throttled.replicas',
@@ -151,7 +151,7 @@ const rows: readonly Row[] = [
     '4096',
     '[0,...]',
     'log.index.interval.bytes',
-    'Stored and reported only: the index has its own density.',
+    'No effect: the index has its own density.',
   ],
   [
     'leader.replication.throttled.replicas',
@@ -167,7 +167,7 @@ const rows: readonly Row[] = [
     '-2',
     '[-2,...]',
     'log.local.retention.bytes',
-    'Meaningful only with tiered storage, which is not served.',
+    'Meaningful only with tiered storage, which is not supported.',
   ],
   [
     'local.retention.ms',
@@ -175,7 +175,7 @@ const rows: readonly Row[] = [
     '-2',
     '[-2,...]',
     'log.local.retention.ms',
-    'Meaningful only with tiered storage, which is not served.',
+    'Meaningful only with tiered storage, which is not supported.',
   ],
   [
     'max.compaction.lag.ms',
@@ -183,7 +183,7 @@ const rows: readonly Row[] = [
     maxLong,
     '[1,...]',
     'log.cleaner.max.compaction.lag.ms',
-    'Longest time that a record stays out of reach of compaction.',
+    'Maximum time that a record stays out of reach of compaction.',
   ],
   [
     'max.decompressed.message.bytes',
@@ -191,7 +191,7 @@ const rows: readonly Row[] = [
     '2147483639',
     '[1,...,2147483639]',
     'max.decompressed.message.bytes',
-    'Largest record of a compressed batch, after decompression.',
+    'Maximum size of a record of a compressed batch, after decompression.',
   ],
   [
     'max.message.bytes',
@@ -199,7 +199,7 @@ const rows: readonly Row[] = [
     '1048588',
     '[0,...]',
     'message.max.bytes',
-    'Largest record batch that is accepted, in bytes after compression.',
+    'Maximum size of a record batch that is accepted, in bytes after compression.',
   ],
   [
     'message.timestamp.after.max.ms',
@@ -239,7 +239,7 @@ const rows: readonly Row[] = [
     '0',
     '[0,...]',
     'log.cleaner.min.compaction.lag.ms',
-    'Shortest time that a record stays out of reach of compaction.',
+    'Minimum time that a record stays out of reach of compaction.',
   ],
   [
     'min.insync.replicas',
@@ -247,7 +247,7 @@ const rows: readonly Row[] = [
     '1',
     '[1,...]',
     'min.insync.replicas',
-    'Durable copies that a produce with acks=all needs.',
+    'Number of replicas that must have fsynced a record for acks=all.',
   ],
   [
     'preallocate',
@@ -255,7 +255,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     'log.preallocate',
-    'Stored and reported only: segment files grow, and journal files are always preallocated.',
+    'No effect: segment files grow, and journal files are always preallocated.',
   ],
   [
     'remote.copy.lag.bytes',
@@ -263,7 +263,7 @@ const rows: readonly Row[] = [
     '-1',
     '[-1,...]',
     'log.remote.copy.lag.bytes',
-    'Stored and reported only: tiered storage is not served.',
+    'No effect: tiered storage is not supported.',
   ],
   [
     'remote.copy.lag.ms',
@@ -271,7 +271,7 @@ const rows: readonly Row[] = [
     '0',
     '[-1,...]',
     'log.remote.copy.lag.ms',
-    'Stored and reported only: tiered storage is not served.',
+    'No effect: tiered storage is not supported.',
   ],
   [
     'remote.log.copy.disable',
@@ -279,7 +279,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     null,
-    'Meaningful only with tiered storage, which is not served.',
+    'Meaningful only with tiered storage, which is not supported.',
   ],
   [
     'remote.log.delete.on.disable',
@@ -287,7 +287,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     null,
-    'Meaningful only with tiered storage, which is not served.',
+    'Meaningful only with tiered storage, which is not supported.',
   ],
   [
     'remote.storage.enable',
@@ -295,7 +295,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     null,
-    'Tiered storage is not served: only false is accepted.',
+    'Tiered storage is not supported: only false is accepted.',
   ],
   [
     'retention.bytes',
@@ -311,7 +311,7 @@ const rows: readonly Row[] = [
     '604800000',
     '[-1,...]',
     'log.retention.ms',
-    'Age beyond which segments are dropped; -1 for ever.',
+    'Age beyond which segments are dropped; -1 forever.',
   ],
   [
     'segment.bytes',
@@ -327,7 +327,7 @@ const rows: readonly Row[] = [
     '10485760',
     '[4,...]',
     'log.index.size.max.bytes',
-    'Stored and reported only: the index has its own size.',
+    'No effect: the index has its own size.',
   ],
   [
     'segment.jitter.ms',
@@ -351,7 +351,7 @@ const rows: readonly Row[] = [
     'false',
     '',
     'unclean.leader.election.enable',
-    'Stored and reported only: a replica that may lack acknowledged records never leads.',
+    'No effect: a replica that may lack acknowledged records never leads.',
   ],
   ...ownRows,
 ];
