@@ -7,7 +7,7 @@ import { contactRenewed } from './progress';
 import { jointVote } from './quorum';
 import { becomeFollower, type Raft, setRole } from './raft';
 import { sendHeartbeat } from './replication';
-import { answerVote, mayCampaign } from './step-candidate';
+import { mayCampaign, respondToVote } from './step-candidate';
 import { hearsQuorum } from './step-leader';
 import type { Entry, ReplicaId } from './types';
 
@@ -44,7 +44,7 @@ export function contactMade<E extends Entry>(raft: Raft<E>, nodeId: number): voi
 function answerDeferred<E extends Entry>(raft: Raft<E>): void {
   const { deferredPreVote } = raft;
   raft.deferredPreVote = null;
-  if (deferredPreVote !== null && deferredPreVote.term > raft.term) answerVote(raft, deferredPreVote);
+  if (deferredPreVote !== null && deferredPreVote.term > raft.term) respondToVote(raft, deferredPreVote);
 }
 
 /** Does an election, a read, a transfer or a lagging follower depend on ticks? */

@@ -32,12 +32,12 @@ import {
   sendMissing,
 } from './replication';
 import {
-  answerVote,
-  askForVotes,
   campaign,
   countOwnVote,
   disownLeader,
   hearsLeader,
+  requestVotes,
+  respondToVote,
   stepCandidate,
 } from './step-candidate';
 import { stepFollower } from './step-follower';
@@ -173,7 +173,7 @@ export class Node<E extends Entry> {
     }
     raft.electionElapsedTicks++;
     if (raft.electionElapsedTicks >= raft.electionTimeoutTicks) campaign(raft, null);
-    else if (raft.hasVotesToAsk && raft.electionElapsedTicks > 1) askForVotes(raft, true);
+    else if (raft.hasVotesToAsk && raft.electionElapsedTicks > 1) requestVotes(raft, true);
   }
 
   /** Takes a message from a replica of this group. Late, duplicated and reordered messages are safe. */
@@ -188,7 +188,7 @@ export class Node<E extends Entry> {
       return;
     }
     if (message.term < raft.term) {
-      answerOldTerm(raft, message);
+      respondToOldTerm(raft, message);
     } else {
       if (message.term > raft.term && !meetNewTerm(raft, message)) return;
       dispatch(raft, message);
@@ -542,18 +542,18 @@ function hasWork<E extends Entry>(raft: Raft<E>): boolean {
 }
 
 /** The sender has an older term. Only requests get a response, so that the sender learns the current term. */
-function answerOldTerm<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
-  const answer = { from: raft.self, to: message.from, term: raft.term };
+function respondToOldTerm<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
+  const response = { from: raft.self, to: message.from, term: raft.term };
   switch (message.kind) {
     case 'append':
     case 'heartbeat':
-      send(raft, { kind: 'term-notice', ...answer });
+      send(raft, { kind: 'term-notice', ...response });
       return;
     case 'pre-vote':
-      send(raft, { kind: 'pre-vote-response', ...answer, granted: false });
+      send(raft, { kind: 'pre-vote-response', ...response, granted: false });
       return;
     case 'vote':
-      send(raft, { kind: 'vote-response', ...answer, granted: false });
+      send(raft, { kind: 'vote-response', ...response, granted: false });
       return;
   }
 }
@@ -589,7 +589,7 @@ function dispatch<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
   switch (message.kind) {
     case 'pre-vote':
     case 'vote':
-      answerVote(raft, message);
+      respondToVote(raft, message);
       return;
     case 'pre-vote-response':
     case 'vote-response':

@@ -33,7 +33,7 @@ export function openReads<E extends Entry>(raft: Raft<E>): void {
     read.index = raft.log.commitIndex;
     read.sequence = raft.readSequence + 1;
   }
-  if (raft.isSoleVoter) answerReads(raft, Number.POSITIVE_INFINITY);
+  if (raft.isSoleVoter) respondToReads(raft, Number.POSITIVE_INFINITY);
 }
 
 /** Do reads wait for a heartbeat round that has not begun? All reads since the last Ready share one. */
@@ -52,14 +52,14 @@ export function confirmReads<E extends Entry>(raft: Raft<E>): void {
     if (progress.isVoter) incoming.push(sequence);
     if (progress.isOutgoing) outgoing.push(sequence);
   }
-  answerReads(raft, jointIndex(incoming, outgoing));
+  respondToReads(raft, jointIndex(incoming, outgoing));
 }
 
 function roundOf<E extends Entry>(raft: Raft<E>, progress: Progress): number {
   return sameReplica(progress.id, raft.self) ? raft.readSequence : progress.readSequence;
 }
 
-function answerReads<E extends Entry>(raft: Raft<E>, sequence: number): void {
+function respondToReads<E extends Entry>(raft: Raft<E>, sequence: number): void {
   const reads = raft.pendingReads;
   raft.pendingReads = NOTHING;
   for (const read of reads) {

@@ -72,10 +72,10 @@ function becomeCandidate<E extends Entry>(raft: Raft<E>, leader: ReplicaId | nul
   // A leader that transfers leadership also sends its vote. If that is lost, the second tick requests the
   // other votes.
   raft.hasVotesToAsk = leader !== null && isEnough(raft, [raft.self, leader]);
-  if (!raft.hasVotesToAsk) askForVotes(raft, leader !== null);
+  if (!raft.hasVotesToAsk) requestVotes(raft, leader !== null);
 }
 
-export function askForVotes<E extends Entry>(raft: Raft<E>, transfer: boolean): void {
+export function requestVotes<E extends Entry>(raft: Raft<E>, transfer: boolean): void {
   raft.hasVotesToAsk = false;
   if (raft.role !== 'candidate') return;
   const { lastIndex, lastTerm } = raft.log;
@@ -165,7 +165,7 @@ export function disownLeader<E extends Entry>(raft: Raft<E>, candidate: ReplicaI
  * Responds to any candidate, member or not: a learner may have been promoted without knowing it yet. A
  * pre-vote gets the response that the vote would get, and changes no state.
  */
-export function answerVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vote): void {
+export function respondToVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vote): void {
   const { from } = message;
   const isPreVote = message.kind === 'pre-vote';
   const isFree =
@@ -174,17 +174,17 @@ export function answerVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vo
     (isPreVote && message.term > raft.term);
   const isComplete = raft.log.isUpToDate(message.lastIndex, message.lastTerm) && !isBelowFloor(raft, message);
   const granted = isFree && isComplete;
-  const answer = { from: raft.self, to: from, granted };
+  const result = { from: raft.self, to: from, granted };
   if (isPreVote) {
     // A grant carries the requested term; a rejection carries ours, so that the candidate can catch up.
     const term = granted ? message.term : raft.term;
-    const response = { kind: 'pre-vote-response', ...answer, term } as const;
+    const response = { kind: 'pre-vote-response', ...result, term } as const;
     if (granted) sendUnbound(raft, response);
     else send(raft, response);
     if (!granted && isFree) hastenElection(raft);
     return;
   }
-  const response = { kind: 'vote-response', ...answer, term: raft.term } as const;
+  const response = { kind: 'vote-response', ...result, term: raft.term } as const;
   if (!granted) {
     send(raft, response);
     return;

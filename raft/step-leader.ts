@@ -58,10 +58,10 @@ export function becomeLeader<E extends Entry>(raft: Raft<E>): void {
   else maybeCommit(raft);
 }
 
-export type FollowerAnswer = AppendAccepted | AppendRejected | HeartbeatResponse;
+export type FollowerResponse = AppendAccepted | AppendRejected | HeartbeatResponse;
 
 /** Handles a response of a follower. `step` has compared terms: `message.term` is ours. */
-export function stepLeader<E extends Entry>(raft: Raft<E>, message: FollowerAnswer): void {
+export function stepLeader<E extends Entry>(raft: Raft<E>, message: FollowerResponse): void {
   const progress = progressOf(raft, message.from);
   if (progress === undefined) return;
   progress.isActive = true;

@@ -5,10 +5,10 @@
  */
 import { addressText } from '../protocol';
 import type { RunningBroker } from './broker/broker';
-import { EmbeddedNodes, OptionMistakes } from './embedded/nodes';
+import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
 import { type AdminServer, startAdmin } from './http/server';
 import { TestControls } from './test-controls/controls';
-import { say as sayTo } from './test-controls/door';
+import { say as sayTo } from './test-controls/dispatch';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -80,7 +80,7 @@ export interface BrokerOptions {
   readonly log?: LogLevel | 'silent' | ((entry: LogEntry) => void) | undefined;
   /** Data to load before the first client connects, or the path of a JSON Lines file as for `--seed`. */
   readonly seed?: string | readonly Seed[] | undefined;
-  /** Port for `/livez`, `/readyz`, `/metrics` and `/version`; 0 picks a free one. Off by default. */
+  /** Port for `/livez`, `/readyz`, `/syncz`, `/metrics` and `/version`; 0 picks a free one. Off by default. */
   readonly adminPort?: number | undefined;
   /** Exposes the methods of `test` as `POST /test/…` on the admin port, to localhost only. */
   readonly testControls?: boolean | undefined;
@@ -222,17 +222,17 @@ export class Broker {
   static async start(options: BrokerOptions = {}): Promise<Broker> {
     const controls = new TestControls();
     const nodes = await EmbeddedNodes.start(options, controls).catch((error: Error) => {
-      throw error instanceof OptionMistakes ? new BrokerOptionsError(error.message) : error;
+      throw error instanceof InvalidOptionsError ? new BrokerOptionsError(error.message) : error;
     });
     if (options.adminPort === undefined) return new Broker(nodes, null, controls);
     try {
       const at = { host: options.host ?? '127.0.0.1', port: options.adminPort };
       const say = (word: string, values: unknown): Promise<unknown> => sayTo(controls, word, values);
-      const door = options.testControls === true ? { isOpenToAll: false, run: say } : null;
+      const endpoint = options.testControls === true ? { isOpenToAll: false, run: say } : null;
       const { config, logger } = nodes.brokers[0]!.services;
       return new Broker(
         nodes,
-        await startAdmin(at, () => nodes.brokers, { config, logger, tests: door }),
+        await startAdmin(at, () => nodes.brokers, { config, logger, tests: endpoint }),
         controls,
       );
     } catch (error) {

@@ -6,10 +6,10 @@ import module from 'node:module';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { completionScript, shells } from './cli/parse/completion';
+import { withoutNamingOptions } from './cli/parse/kafka-options';
 import { calledTool } from './cli/parse/kafka-tool';
-import { withoutNamingOptions } from './cli/parse/kafka-words';
-import { explained, valueMistake } from './cli/parse/mistakes';
 import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline';
+import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
 import { printable } from './text/printable';
 import { version } from './version';
@@ -40,9 +40,9 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
 const clientSide = (): Promise<typeof import('./cli/commands/commands')> => import('./cli/commands/commands');
 const brokerSide = async (): Promise<typeof import('./cli/start/start')> => {
   if (enableCompileCache !== undefined) return import('./cli/start/start');
-  const { loadKept } = await import('./cli/start/code-cache');
+  const { loadCached } = await import('./cli/start/code-cache');
   return (
-    (loadKept(join(__dirname, 'start.js')) as typeof import('./cli/start/start') | null) ??
+    (loadCached(join(__dirname, 'start.js')) as typeof import('./cli/start/start') | null) ??
     import('./cli/start/start')
   );
 };
@@ -93,9 +93,9 @@ async function outline(name?: string): Promise<Outline> {
   });
 }
 
-async function runCommandLine(words: readonly string[]): Promise<void> {
+async function runCommandLine(args: readonly string[]): Promise<void> {
   const { default: yargs } = await import('yargs');
-  const commandLine = yargs([...words])
+  const commandLine = yargs([...args])
     .scriptName('pyralog')
     .version(version)
     .alias('h', 'help')
@@ -126,28 +126,28 @@ async function runCommandLine(words: readonly string[]): Promise<void> {
     .demandCommand(1, 'Missing command, for example: pyralog start')
     .strict()
     .middleware(async (argv) => {
-      const mistake = valueMistake(await outline(words[0]), words, argv);
-      if (mistake !== null) throw new Error(mistake);
+      const problem = valueError(await outline(args[0]), args, argv);
+      if (problem !== null) throw new Error(problem);
     }, false)
     .fail(false)
     .parseAsync();
 }
 
 /** Tells a mistake in the words in one line. Any other error is a bug and keeps its stack. */
-async function explain(error: Error, words: readonly string[]): Promise<void> {
+async function explain(error: Error, args: readonly string[]): Promise<void> {
   process.exitCode = 1;
   if (error.name !== 'Error' && error.name !== 'YError') throw error;
-  const known = await outline(words[0]);
-  const { path } = commandAt(known, words);
-  const mistake = printable(explained(error.message, known, words));
-  process.stderr.write(`pyralog: ${mistake}\nSee ${path.join(' ')} --help\n`);
+  const known = await outline(args[0]);
+  const { path } = commandAt(known, args);
+  const problem = printable(explained(error.message, known, args));
+  process.stderr.write(`pyralog: ${problem}\nSee ${path.join(' ')} --help\n`);
 }
 
-function run(words: readonly string[]): Promise<void> {
-  const [command, ...rest] = words;
+function run(args: readonly string[]): Promise<void> {
+  const [command, ...rest] = args;
   const plain = command === 'start' ? readPlainStart(rest) : null;
   if (plain !== null) return brokerSide().then(({ start }) => start(plain));
-  const own = withoutNamingOptions(words);
+  const own = withoutNamingOptions(args);
   return runCommandLine(own).catch((error: Error) => explain(error, own));
 }
 

@@ -171,7 +171,7 @@ export interface CompactionResult {
 }
 
 /** The segment properties that retention and compaction use. */
-export interface SegmentFacts {
+export interface SegmentInfo {
   readonly baseOffset: number;
   /** Exclusive. */
   readonly nextOffset: number;
@@ -286,7 +286,7 @@ export interface StoredLog {
   /** The next entry begins a new segment, unless the last one is empty. */
   roll(): void;
   /** Oldest first; the last one grows. */
-  readonly segments: readonly SegmentFacts[];
+  readonly segments: readonly SegmentInfo[];
   /** Compaction has looked at every key below this offset. */
   readonly cleanedOffset: number;
   /**

@@ -14,16 +14,16 @@ import { buildImage, container, IMAGE } from './engine';
 const HOST = '127.0.0.1';
 const AT_REST_AFTER_MS = 10_000;
 
-/** Runs `isAnswered` on the published port until it is so, then `use`, and removes the container. */
+/** Runs `hasResponse` on the published port until it is so, then `use`, and removes the container. */
 async function start(
   command: readonly string[],
-  isAnswered: (port: number) => Promise<boolean>,
+  hasResponse: (port: number) => Promise<boolean>,
   use: (id: string) => Promise<void> = async () => undefined,
 ): Promise<number> {
   const port = await freePort();
   const startMs = performance.now();
   const running = container('run', '-d', '-p', `${HOST}:${port}:9092`, IMAGE, ...command);
-  while (!(await isAnswered(port))) await delay(2);
+  while (!(await hasResponse(port))) await delay(2);
   const elapsedMs = performance.now() - startMs;
   const id = (await running).trim();
   await use(id);

@@ -69,7 +69,7 @@ class Machine {
     this.#child.stderr!.on('data', (chunk: Buffer) => {
       this.#errors += chunk.toString();
     });
-    this.ended = new Promise((fulfil) => this.#child.once('exit', fulfil));
+    this.ended = new Promise((resolve) => this.#child.once('exit', resolve));
     this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]();
   }
 

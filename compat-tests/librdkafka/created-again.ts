@@ -180,7 +180,7 @@ class Reader {
 
   async end(): Promise<void> {
     if (this.#child.exitCode !== null) return;
-    const ended = new Promise((fulfil) => this.#child.once('exit', fulfil));
+    const ended = new Promise((resolve) => this.#child.once('exit', resolve));
     this.#child.stdin!.end();
     await ended;
   }

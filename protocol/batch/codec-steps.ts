@@ -23,14 +23,14 @@ export function* copySteps(into: Buffer, at: number, from: Buffer): Generator<St
 
 /** Starts a task of the codecs and waits for its result. */
 function* resultOf(begin: (done: CodecDone) => void): Generator<Step, Buffer> {
-  const answer: { error: Error | null; bytes: Buffer | null } = { error: null, bytes: null };
+  const response: { error: Error | null; bytes: Buffer | null } = { error: null, bytes: null };
   yield (resume) =>
     begin((error, bytes) => {
-      Object.assign(answer, { error, bytes });
+      Object.assign(response, { error, bytes });
       resume();
     });
-  if (answer.error !== null) throw answer.error;
-  return answer.bytes!;
+  if (response.error !== null) throw response.error;
+  return response.bytes!;
 }
 
 /**

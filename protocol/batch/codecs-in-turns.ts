@@ -9,7 +9,7 @@ import { validateBatch } from './validate';
  * @param later  Runs a call after the current one has returned.
  */
 export function codecsInTurns(later: (run: () => void) => void, limits: CodecLimits): Codecs {
-  const answer = (work: () => Buffer, done: CodecDone): void =>
+  const respond = (work: () => Buffer, done: CodecDone): void =>
     later(() => {
       let error: Error | null = null;
       let bytes: Buffer | null = null;
@@ -22,9 +22,9 @@ export function codecsInTurns(later: (run: () => void) => void, limits: CodecLim
     });
   return {
     ...limits,
-    compress: (code, level, bytes, done) => answer(() => compress(code, level, bytes), done),
+    compress: (code, level, bytes, done) => respond(() => compress(code, level, bytes), done),
     decompress: (code, bytes, sizeBytesMax, done) =>
-      answer(() => decompress(code, bytes, sizeBytesMax), done),
+      respond(() => decompress(code, bytes, sizeBytesMax), done),
     validate: ({ records, config, nowMs, apiVersion }, done) =>
       later(() => done(validateBatch(records, config, nowMs, apiVersion))),
   };

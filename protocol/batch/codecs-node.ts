@@ -9,13 +9,13 @@ import { HEADER_SIZE_BYTES, sizeBytesOf } from './batch';
 import { copySteps } from './codec-steps';
 import type { CodecDone, Codecs, ProducedBatch } from './codecs';
 import { codecsInTurns } from './codecs-in-turns';
-import type { CodecAnswer, CodecTask } from './codecs-thread';
+import type { CodecResponse, CodecTask } from './codecs-thread';
 import type { CompressionCode } from './compression/compression';
 import { CompressionError } from './compression/error';
 import { keepZstdLibrary } from './compression/zstd';
 import { embeddedFile } from './embedded-files';
 import { validateBatch } from './validate';
-import type { BatchVerdict } from './verdict';
+import type { BatchResult } from './verdict';
 
 const LIMITS = {
   /** zstd takes 0.5 ms for this much, gzip 4 ms; a task on the other thread costs 0.1 ms more. */
@@ -67,15 +67,15 @@ class ThreadCodecs implements Codecs {
     this.#submit({ kind: 'decompress', code, bound: sizeBytesMax, bytes }, answerWith(done));
   }
 
-  validate(batch: ProducedBatch, done: (verdict: BatchVerdict) => void): void {
+  validate(batch: ProducedBatch, done: (result: BatchResult) => void): void {
     const { records, ...rest } = batch;
-    const answered: Answered = (error, answer) => {
+    const onResponse: Answered = (error, response) => {
       this.#produced.shift();
       this.#produced[0]?.();
-      done(error === null ? verdictOf(records, answer!) : validateHere(batch));
+      done(error === null ? checkResultOf(records, response!) : validateHere(batch));
     };
     this.#produced.push(() =>
-      copyInTurns(records, (bytes) => this.#submit({ kind: 'validate', bytes, batch: rest }, answered)),
+      copyInTurns(records, (bytes) => this.#submit({ kind: 'validate', bytes, batch: rest }, onResponse)),
     );
     if (this.#produced.length === 1) this.#produced[0]!();
   }
@@ -95,22 +95,22 @@ class ThreadCodecs implements Codecs {
     const ended = (error: Error): void => {
       if (this.#thread !== thread) return;
       this.#thread = null;
-      for (const answered of this.#waiting.splice(0)) answered(error, null);
+      for (const onResponse of this.#waiting.splice(0)) onResponse(error, null);
     };
-    thread.on('message', (answer: CodecAnswer) => this.#answered(answer));
+    thread.on('message', (response: CodecResponse) => this.#answered(response));
     thread.on('error', ended);
     thread.on('exit', () => ended(new Error('the worker thread for large batches has exited')));
     thread.unref();
     return thread;
   }
 
-  #answered(answer: CodecAnswer): void {
-    const answered = this.#waiting.shift()!;
+  #answered(response: CodecResponse): void {
+    const onResponse = this.#waiting.shift()!;
     if (this.#waiting.length === 0) this.#idle = setTimeout(() => this.#end(), IDLE_MS).unref();
-    const { failure } = answer;
-    if (failure === null) answered(null, answer);
-    else if (failure.code === null) answered(new Error(failure.message), null);
-    else answered(new CompressionError(failure.code, failure.message), null);
+    const { failure } = response;
+    if (failure === null) onResponse(null, response);
+    else if (failure.code === null) onResponse(new Error(failure.message), null);
+    else onResponse(new CompressionError(failure.code, failure.message), null);
   }
 
   #end(): void {
@@ -121,15 +121,15 @@ class ThreadCodecs implements Codecs {
 }
 
 /** Exactly one of the two is null. */
-type Answered = (error: Error | null, answer: CodecAnswer | null) => void;
+type Answered = (error: Error | null, response: CodecResponse | null) => void;
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
 
 const answerWith =
   (done: CodecDone): Answered =>
-  (error, answer) =>
-    done(error, error === null ? bufferOf(answer!.bytes!) : (undefined as unknown as Buffer));
+  (error, response) =>
+    done(error, error === null ? bufferOf(response!.bytes!) : (undefined as unknown as Buffer));
 
 function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {
   const copy = Buffer.allocUnsafeSlow(bytes.length);
@@ -142,7 +142,7 @@ function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {
 }
 
 /** The thread validated a copy: applies its changes of the header to `records`. */
-function verdictOf(records: Buffer, { verdict, bytes }: CodecAnswer): BatchVerdict {
+function checkResultOf(records: Buffer, { verdict, bytes }: CodecResponse): BatchResult {
   if (verdict!.errorCode !== 0) return verdict!;
   const isNew = bytes!.length > HEADER_SIZE_BYTES;
   if (isNew) return { ...verdict!, batch: bufferOf(bytes!) };
@@ -150,5 +150,5 @@ function verdictOf(records: Buffer, { verdict, bytes }: CodecAnswer): BatchVerdi
   return { ...verdict!, batch: records.subarray(0, sizeBytesOf(records, 0)) };
 }
 
-const validateHere = ({ records, config, nowMs, apiVersion }: ProducedBatch): BatchVerdict =>
+const validateHere = ({ records, config, nowMs, apiVersion }: ProducedBatch): BatchResult =>
   validateBatch(records, config, nowMs, apiVersion);

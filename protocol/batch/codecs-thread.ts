@@ -5,7 +5,7 @@ import type { ProducedBatch } from './codecs';
 import { type CompressionCode, compress, decompress } from './compression/compression';
 import { CompressionError, type CompressionErrorCode } from './compression/error';
 import { validateBatch } from './validate';
-import type { BatchVerdict } from './verdict';
+import type { BatchResult } from './verdict';
 
 /** The memory of `bytes` is transferred to the thread, and the result's memory back, without a copy. */
 export type CodecTask =
@@ -18,11 +18,11 @@ export type CodecTask =
     }
   | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly batch: Omit<ProducedBatch, 'records'> };
 
-export interface CodecAnswer {
+export interface CodecResponse {
   /** A valid batch that was rebuilt, or else only its header: validation changes nothing after it. */
   readonly bytes: Uint8Array | null;
   readonly failure: { readonly code: CompressionErrorCode | null; readonly message: string } | null;
-  readonly verdict: BatchVerdict | null;
+  readonly verdict: BatchResult | null;
 }
 
 /** Smaller buffers may share their memory with others. Such memory cannot be moved and is copied. */
@@ -35,7 +35,7 @@ const movable = (bytes: Buffer): Uint8Array =>
 function validate(
   records: Buffer,
   { config, nowMs, apiVersion }: Omit<ProducedBatch, 'records'>,
-): CodecAnswer {
+): CodecResponse {
   const verdict = validateBatch(records, config, nowMs, apiVersion);
   if (verdict.errorCode !== 0) return { bytes: null, failure: null, verdict };
   const { batch } = verdict;
@@ -44,7 +44,7 @@ function validate(
   return { bytes, failure: null, verdict: { ...verdict, batch: NOTHING } };
 }
 
-function work(task: CodecTask): CodecAnswer {
+function work(task: CodecTask): CodecResponse {
   const buffer = Buffer.from(task.bytes.buffer, task.bytes.byteOffset, task.bytes.length);
   try {
     if (task.kind === 'validate') return validate(buffer, task.batch);
@@ -58,6 +58,6 @@ function work(task: CodecTask): CodecAnswer {
 }
 
 parentPort?.on('message', (task: CodecTask) => {
-  const answer = work(task);
-  parentPort!.postMessage(answer, answer.bytes === null ? [] : [answer.bytes.buffer as ArrayBuffer]);
+  const response = work(task);
+  parentPort!.postMessage(response, response.bytes === null ? [] : [response.bytes.buffer as ArrayBuffer]);
 });

@@ -4,7 +4,7 @@
  * another thread.
  */
 import type { CompressionCode } from './compression/compression';
-import type { BatchVerdict, ValidateConfig } from './verdict';
+import type { BatchResult, ValidateConfig } from './verdict';
 
 /** `bytes` is undefined after an error. */
 export type CodecDone = (error: Error | null, bytes: Buffer) => void;
@@ -31,5 +31,5 @@ export interface Codecs extends CodecLimits {
   /** See `decompress` there. Errors: CompressionError, or the error that ended the other thread. */
   decompress(code: CompressionCode, bytes: Buffer, sizeBytesMax: number, done: CodecDone): void;
   /** See `validateBatch`. The records are borrowed until `done` is called. */
-  validate(batch: ProducedBatch, done: (verdict: BatchVerdict) => void): void;
+  validate(batch: ProducedBatch, done: (result: BatchResult) => void): void;
 }

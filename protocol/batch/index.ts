@@ -29,4 +29,4 @@ export {
 } from './records';
 export { markLogAppendTime, validateBatch, validateSmallBatch } from './validate';
 export { AppendErrorCode } from './validate-errors';
-export type { BatchVerdict, ValidateConfig } from './verdict';
+export type { BatchResult, ValidateConfig } from './verdict';

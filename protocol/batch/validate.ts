@@ -36,7 +36,7 @@ import { rebuildBatch } from './record-build';
 import { surveyRecords } from './record-survey';
 import { DECOMPRESSED_SIZE_BYTES_MAX, RecordCursor, RecordFormatError } from './records';
 import { AppendErrorCode } from './validate-errors';
-import type { BatchVerdict, RecordError, RefusedBatch, ValidateConfig } from './verdict';
+import type { BatchResult, RecordError, RefusedBatch, ValidateConfig } from './verdict';
 
 /** Without a limit, a batch of a million bad records would cause a response of a hundred megabytes. */
 export const RECORD_ERRORS_MAX = 1000;
@@ -328,7 +328,7 @@ function validateRecords(
   config: ValidateConfig,
   nowMs: number,
   plainSizeBytesMax: number,
-): BatchVerdict {
+): BatchResult {
   const sourceCode = compressionOf(source, 0) as CompressionCode;
   const target = config.compression === 'producer' ? sourceCode : compressionCodeOf(config.compression);
   const isPlain = sourceCode === CompressionCode.none;
@@ -415,7 +415,7 @@ export function validateSmallBatch(
   nowMs: number,
   apiVersion: number,
   sizeBytesMax: number,
-): BatchVerdict | null {
+): BatchResult | null {
   const end = checkRequest(records, apiVersion);
   if (typeof end !== 'number') return { ...end, isOfRequest: true };
   const batch = end === records.length ? records : records.subarray(0, sizeBytesOf(records, 0));
@@ -444,6 +444,6 @@ export function validateBatch(
   config: ValidateConfig,
   nowMs: number,
   apiVersion: number,
-): BatchVerdict {
+): BatchResult {
   return validateSmallBatch(records, config, nowMs, apiVersion, Number.POSITIVE_INFINITY)!;
 }

@@ -66,4 +66,4 @@ export interface RefusedBatch {
   readonly isOfRequest?: boolean;
 }
 
-export type BatchVerdict = ValidBatch | RefusedBatch;
+export type BatchResult = ValidBatch | RefusedBatch;

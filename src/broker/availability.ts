@@ -11,7 +11,7 @@ import type { ReplicaFault } from '../partition/types';
 export interface AvailabilityOptions {
   readonly config: BrokerConfig;
   /** null: a single broker. */
-  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peer' | 'peers'> | null;
+  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peer' | 'peers'> | null;
   readonly registry: Pick<PartitionRegistry, 'all' | 'get'>;
   readonly metadata: () => Pick<Metadata, 'image' | 'leadership'>;
 }
@@ -29,7 +29,7 @@ export class Availability {
 
   constructor(options: AvailabilityOptions) {
     this.#options = options;
-    options.peers?.onAsked(FAULTS, (_from, _body, respond) => {
+    options.peers?.onRequest(FAULTS, (_from, _body, respond) => {
       const rows = [...options.registry.all()].flatMap(({ fault, index, topicId }) =>
         fault === null ? [] : [[keyOf(topicId, index), fault]],
       );

@@ -13,9 +13,9 @@ import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
 import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
-import { DiskTrouble, failureNotice } from './disk-trouble';
+import { DiskHealth, failureNotice } from './disk-health';
 import { BrokerParts } from './parts';
-import type { RemoteEnds } from './remote-ends';
+import type { RemoteHighWatermarks } from './remote-high-watermarks';
 import type { Upkeep } from './upkeep';
 
 /** `connect` serves a client in this process. */
@@ -59,7 +59,7 @@ export interface RunningBroker {
   readonly listeners: readonly BoundListener[];
   readonly services: BrokerServices;
   /** null for a single broker, which has all partitions. */
-  readonly remoteEnds: RemoteEnds | null;
+  readonly remoteHighWatermarks: RemoteHighWatermarks | null;
   readonly upkeep: Upkeep;
   /**
    * Connects an in-process client to broker `nodeId`, this one or another, which serves it with the ACLs and quotas of
@@ -67,7 +67,7 @@ export interface RunningBroker {
    */
   connect(nodeId: number, stream: Stream, caller: Caller): Promise<StreamHandler>;
   /** null when clients are served in full, otherwise the reason, for readiness checks. */
-  impediment(): string | null;
+  notReadyReason(): string | null;
   /** Names of the replicas here that have not been in sync since the start. Once empty, it stays empty. */
   replicasBehind(): Promise<readonly string[]>;
   /**
@@ -96,7 +96,7 @@ const JOURNAL_LAZY_SHARE_MAX = 1 / 40;
 const JOURNAL_SHARE_SIZE_BYTES_MIN = 1 << 20;
 
 /** Part of the second that a stop may take. */
-const ANSWERS_GRACE_MS = 500;
+const RESPONSES_GRACE_MS = 500;
 
 /**
  * Starts a broker: opens the store, reads the metadata log, registers, opens its partitions, then listens.
@@ -128,7 +128,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     rules: () => parts.acls,
   });
   const driver = new PartitionDriver(host, replicasPerTurn);
-  const trouble = new DiskTrouble();
+  const trouble = new DiskHealth();
   const store = await Promise.race([
     openStore({ ...options, logger: levels.named('storage') }, driver, trouble),
     trouble.lost,
@@ -170,7 +170,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       await parts.leave();
       parts.inProcessClients.stopAccepting();
       parts.stopWaiting();
-      await server?.stop(ANSWERS_GRACE_MS);
+      await server?.stop(RESPONSES_GRACE_MS);
       await close();
     };
     const catchUp = parts.newCatchUp();
@@ -181,10 +181,10 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       directoryId: uuidToBase64(store.identity.incarnation),
       listeners: listeners.filter(({ isForPeers }) => !isForPeers),
       services,
-      remoteEnds: parts.remoteEnds,
+      remoteHighWatermarks: parts.remoteHighWatermarks,
       upkeep: parts.upkeep,
       connect: (nodeId, stream, caller) => parts.inProcessClients.connect(nodeId, stream, caller),
-      impediment: () => (stopping !== null ? 'stopping' : trouble.words),
+      notReadyReason: () => (stopping !== null ? 'stopping' : trouble.words),
       replicasBehind: () =>
         new Promise((resolve) => (catchUp === null ? resolve([]) : catchUp.check(resolve))),
       stop: () => {
@@ -217,10 +217,10 @@ function journalOn({ totalBytes }: DiskSpace, journal: JournalConfig): JournalCo
 async function openStore(
   { host, config, logger }: BrokerOptions,
   driver: PartitionDriver,
-  trouble: DiskTrouble,
+  trouble: DiskHealth,
 ): Promise<LogStore> {
-  const space = await new Promise<DiskSpace>((fulfil) => {
-    host.disk.space((error, found) => fulfil(error === null ? found : { totalBytes: -1, usableBytes: -1 }));
+  const space = await new Promise<DiskSpace>((resolve) => {
+    host.disk.space((error, found) => resolve(error === null ? found : { totalBytes: -1, usableBytes: -1 }));
   });
   const journal = journalOn(space, config.journal);
   const identityIfNew = {
@@ -229,7 +229,7 @@ async function openStore(
     nodeId: config.nodeId,
     incarnation: randomUuid(host.random),
   };
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     openLogStore(
       host.disk,
       {
@@ -255,7 +255,7 @@ async function openStore(
         reserve: { sizeBytes: config.journal.fileSizeBytes, delayMs: RESERVE_DELAY_MS },
         onNotice: (level, message) => logger[level](message),
       },
-      (error, store) => (error === null ? fulfil(store) : reject(error)),
+      (error, store) => (error === null ? resolve(store) : reject(error)),
     );
   });
 }

@@ -8,14 +8,14 @@ import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names'
 import { originOf } from '../metadata/transitions';
 import type { Metadata } from '../metadata/types';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
-import type { RemoteEnds } from './remote-ends';
+import type { RemoteHighWatermarks } from './remote-high-watermarks';
 
 export interface CatchUpOptions {
   readonly config: BrokerConfig;
   readonly clock: Pick<MonotonicClock, 'nowMs'>;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: Pick<Metadata, 'image' | 'leadership'>;
-  readonly remoteEnds: Pick<RemoteEnds, 'ask'>;
+  readonly remoteHighWatermarks: Pick<RemoteHighWatermarks, 'ask'>;
 }
 
 /**
@@ -52,7 +52,7 @@ export class CatchUp {
     if (this.#isDone) return done([]);
     this.#pending ??= this.#ownReplicas();
     const unknown = this.#pending.filter(({ targetOffset }) => targetOffset < 0);
-    this.#options.remoteEnds.ask(
+    this.#options.remoteHighWatermarks.ask(
       unknown.map(({ index, topicId }) => [topicId, index]),
       (ends) => {
         for (const [at, one] of unknown.entries()) one.targetOffset = Math.max(one.targetOffset, ends[at]!);

@@ -1,7 +1,7 @@
 /** The membership of this broker in its cluster: links, formation, and events about other brokers. */
 import { type LogStore, readJoinedCluster, writeJoinedCluster } from '../../storage';
-import { contactLimits } from '../cluster/contact';
 import { type Formed, Forming } from '../cluster/forming';
+import { peerConnectionLimits } from '../cluster/peer-connection';
 import { drop, PeerLinks } from '../cluster/peers';
 import type { PeerIdentity, PeerListener, RaftMessage } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
@@ -83,7 +83,7 @@ export class BrokerCluster {
         incarnation: store.identity.incarnation,
         bootId: randomUuid(host.random),
       },
-      limits: contactLimits(config),
+      limits: peerConnectionLimits(config),
       listener: {
         onMessage: (key, message) => this.#onMessage(key, message),
         onPeerUp: (peer) => this.#onPeer('onPeerUp', peer),
@@ -133,7 +133,7 @@ export class BrokerCluster {
     const { monotonic } = this.#options.host;
     this.#recordTargets?.startWarning();
     for (let waitedMs = 0; waitedMs < moveWaitMs.max && this.links.isMoving; waitedMs += moveWaitMs.poll)
-      await new Promise<void>((fulfil) => monotonic.after(moveWaitMs.poll, fulfil));
+      await new Promise<void>((resolve) => monotonic.after(moveWaitMs.poll, resolve));
   }
 
   /** The broker was removed. Unless the configuration names it as a voter, it is not dialled any more. */
@@ -182,7 +182,7 @@ export class BrokerCluster {
           )
         : 0;
     if (delayMs > 0) this.#delayFounding(delayMs);
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       this.#forming = new Forming({
         isDelayed: delayMs > 0,
         peers: this.links,
@@ -205,7 +205,7 @@ export class BrokerCluster {
             this.links.sayHello();
             logger.info(`${kind === 'found' ? 'Founded' : 'Joined'} cluster ${clusterId}`);
             if (kind === 'join') this.#warnIfFounderLost(voters);
-            fulfil({ clusterId, voters });
+            resolve({ clusterId, voters });
           });
         },
       });
@@ -222,7 +222,7 @@ export class BrokerCluster {
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
       if (cluster.mayBeNewcomer && joined === null) this.#askWhoIsAt(cluster.bootstrapServers[0]!);
       else for (const { host: name, port } of cluster.bootstrapServers) this.links.seek(name, port);
-      if (joined !== null) fulfil(joined);
+      if (joined !== null) resolve(joined);
       else this.#wait();
     });
   }
@@ -271,10 +271,10 @@ export class BrokerCluster {
     const { host, store } = this.#options;
     const { clusterId, nodeId, incarnation } = store.identity;
     if (clusterId !== '') return Promise.resolve({ clusterId, voters: [{ nodeId, incarnation }] });
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       readJoinedCluster(host.disk, (error, found) => {
         if (error !== null) reject(error);
-        else fulfil(found === null ? null : { clusterId: found.clusterId, voters: JSON.parse(found.note) });
+        else resolve(found === null ? null : { clusterId: found.clusterId, voters: JSON.parse(found.note) });
       });
     });
   }

@@ -41,7 +41,7 @@ const ADD_PARTITIONS_VERSION = 5;
 const WRITE_MARKERS = 'transaction.write-markers';
 const ADD_PARTITIONS = 'transaction.add-partitions';
 /** The asking coordinator retries after this time. */
-const ANSWER_MS_MAX = 30_000;
+const RESPONSE_MS_MAX = 30_000;
 
 export class Coordinators {
   readonly groups: LocalGroupCoordinator;
@@ -152,11 +152,11 @@ function ownBroker(services: () => BrokerServices): TransactionBrokers {
       return topic !== undefined && partitions.get(topic.id, partition)?.isOnlyCopy === true;
     },
     partitionCountOf: (name) => services().metadata.image.topicsByName.get(name)?.partitions.length ?? 0,
-    writeTxnMarkers(_nodeId, request, answersWhen, done) {
-      writeMarkers(request, services(), done, answersWhen);
+    writeTxnMarkers(_nodeId, request, respondWhen, done) {
+      writeMarkers(request, services(), done, respondWhen);
     },
-    addPartitionsToTxn(_nodeId, request, answersWhen, done) {
-      joinTransactions(request, ADD_PARTITIONS_VERSION, services(), done, answersWhen);
+    addPartitionsToTxn(_nodeId, request, respondWhen, done) {
+      joinTransactions(request, ADD_PARTITIONS_VERSION, services(), done, respondWhen);
     },
   };
 }
@@ -172,23 +172,23 @@ function allBrokers(own: TransactionBrokers, peers: Peers): TransactionBrokers {
     request: unknown,
     done: (response: Response | null) => void,
   ): void =>
-    peers.ask(nodeId, topic, encode(request), ANSWER_MS_MAX, (error, answer) =>
-      done(error === null ? decode<Response>(answer!) : null),
+    peers.ask(nodeId, topic, encode(request), RESPONSE_MS_MAX, (error, response) =>
+      done(error === null ? decode<Response>(response!) : null),
     );
-  peers.onAsked(WRITE_MARKERS, (_from, body, answer) =>
-    own.writeTxnMarkers(self, decode(body), 'committed', (response) => answer(encode(response))),
+  peers.onRequest(WRITE_MARKERS, (_from, body, respond) =>
+    own.writeTxnMarkers(self, decode(body), 'committed', (response) => respond(encode(response))),
   );
-  peers.onAsked(ADD_PARTITIONS, (_from, body, answer) =>
-    own.addPartitionsToTxn(self, decode(body), 'committed', (response) => answer(encode(response))),
+  peers.onRequest(ADD_PARTITIONS, (_from, body, respond) =>
+    own.addPartitionsToTxn(self, decode(body), 'committed', (response) => respond(encode(response))),
   );
   return {
     ...own,
-    writeTxnMarkers(nodeId, request, answersWhen, done) {
-      if (nodeId === self) own.writeTxnMarkers(nodeId, request, answersWhen, done);
+    writeTxnMarkers(nodeId, request, respondWhen, done) {
+      if (nodeId === self) own.writeTxnMarkers(nodeId, request, respondWhen, done);
       else ask(nodeId, WRITE_MARKERS, request, done);
     },
-    addPartitionsToTxn(nodeId, request, answersWhen, done) {
-      if (nodeId === self) own.addPartitionsToTxn(nodeId, request, answersWhen, done);
+    addPartitionsToTxn(nodeId, request, respondWhen, done) {
+      if (nodeId === self) own.addPartitionsToTxn(nodeId, request, respondWhen, done);
       else ask(nodeId, ADD_PARTITIONS, request, done);
     },
   };

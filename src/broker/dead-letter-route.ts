@@ -34,7 +34,7 @@ export function deadLetterRoute(services: () => BrokerServices, peers: Peers | n
       { ordered() {}, done: ({ errorCode }) => done(errorCode) },
     );
   };
-  peers?.onAsked(TOPIC, (_from, body, respond) => {
+  peers?.onRequest(TOPIC, (_from, body, respond) => {
     const topicId = body.toString('latin1', 0, INDEX_AT);
     appendHere(topicId, body.readInt32BE(INDEX_AT), Buffer.from(body.subarray(BATCH_AT)), (errorCode) => {
       const response = Buffer.alloc(2);

@@ -31,7 +31,7 @@ const ANNOUNCE_TIMEOUT_MS = 30_000;
 
 export interface GenerationsOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
-  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peers'>;
+  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peers'>;
   readonly logger: Logger;
   /** The last index of the metadata log in this directory. */
   metadataIndex(): number;
@@ -62,7 +62,7 @@ export class Generations {
   constructor(options: GenerationsOptions) {
     this.#options = options;
     this.#metadataIndexAtStart = options.metadataIndex();
-    options.peers.onAsked(ANNOUNCE, (from, body, respond) =>
+    options.peers.onRequest(ANNOUNCE, (from, body, respond) =>
       respond(Buffer.from(JSON.stringify(this.#witness(from, JSON.parse(body.toString()))))),
     );
   }

@@ -4,7 +4,7 @@
  * receiving broker authorizes each request itself. It trusts the identity because a peer can already change all
  * metadata, including ACLs; see docs/broker-security.md.
  */
-import { contactLimits } from '../cluster/contact';
+import { peerConnectionLimits } from '../cluster/peer-connection';
 import { CHUNK_SIZE_BYTES_MAX, type Tunnel } from '../cluster/tunnel';
 import { relay, serve } from '../cluster/tunnel-streams';
 import { TunnelError, Tunnels } from '../cluster/tunnels';
@@ -39,7 +39,7 @@ export class InProcessClients {
     this.#tunnels = new Tunnels({
       peers: cluster.links,
       host: services.host,
-      unsentSizeBytesMax: contactLimits(services.config).unsentSizeBytesMax,
+      unsentSizeBytesMax: peerConnectionLimits(services.config).unsentSizeBytesMax,
       accept: (tunnel, header) => this.#accept(tunnel, header),
     });
     cluster.listen(this.#tunnels);

@@ -8,7 +8,7 @@ import type { ConnectionInfo } from '../handlers/handler';
 import type { Host, Stream, StreamHandler } from '../host/host';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import type { Authorizer } from '../security/authorizer/authorizer';
-import { everyRight, type Rights } from '../security/authorizer/rights';
+import { everyRight, type Permissions } from '../security/authorizer/permissions';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
 import { ownPrincipal } from '../security/listeners/own-principal';
 import { type Principal, principalText } from '../security/principal';
@@ -26,7 +26,7 @@ export interface LinkAccessOptions {
 
 interface OpenLink {
   readonly client: string;
-  readonly rights: Rights;
+  readonly permissions: Permissions;
 }
 
 export class LinkAccess {
@@ -45,15 +45,15 @@ export class LinkAccess {
     this.#startsWithSuperUsersOnly =
       authorizer !== null &&
       !config.bool('cluster.tls.optional') &&
-      this.#rightsOf(ownPrincipal(config, security), '') === everyRight;
+      this.#permissionsOf(ownPrincipal(config, security), '') === everyRight;
   }
 
   /** Takes over a connection that began with a hello, and that has `ClusterAction` by the ACLs known so far. */
   accept(stream: Stream, hello: Buffer, connection: ConnectionInfo): StreamHandler {
     const { cluster } = this.#options;
     const { listenerName, remoteAddress, session } = connection;
-    const rights = this.#rightsOf(session.principal, remoteAddress);
-    if (rights === everyRight) return cluster.accept(stream, hello, listenerName);
+    const permissions = this.#permissionsOf(session.principal, remoteAddress);
+    if (permissions === everyRight) return cluster.accept(stream, hello, listenerName);
     const client = `${principalText(session.principal)} from ${remoteAddress}`;
     // A known process has been admitted before, and may have another principal at the inter-broker listener.
     if (!this.#areAclsLoaded && !cluster.links.isKnown(hello)) {
@@ -61,7 +61,7 @@ export class LinkAccess {
       if (this.#startsWithSuperUsersOnly) return drop(stream);
     }
     const handler = cluster.accept(stream, hello, listenerName);
-    this.#links.set(stream, { client, rights });
+    this.#links.set(stream, { client, permissions });
     return {
       readBuffer: () => handler.readBuffer(),
       onData: (sizeBytes) => handler.onData(sizeBytes),
@@ -84,8 +84,8 @@ export class LinkAccess {
     this.#isRecheckPlanned = true;
     this.#options.host.endOfTurn(() => {
       this.#isRecheckPlanned = false;
-      for (const [stream, { client, rights }] of this.#links) {
-        if (rights.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME)) continue;
+      for (const [stream, { client, permissions }] of this.#links) {
+        if (permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME)) continue;
         this.#options.logger.warn(
           `Closing the link of ${client}: it does not have the ClusterAction permission`,
         );
@@ -95,9 +95,9 @@ export class LinkAccess {
     });
   }
 
-  #rightsOf(principal: Principal, remoteAddress: string): Rights {
+  #permissionsOf(principal: Principal, remoteAddress: string): Permissions {
     const request = 'a link between brokers';
-    return this.#options.authorizer?.rightsOf({ principal, remoteAddress, request }) ?? everyRight;
+    return this.#options.authorizer?.permissionsOf({ principal, remoteAddress, request }) ?? everyRight;
   }
 
   #logEarlyLink(client: string): void {

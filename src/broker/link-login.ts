@@ -20,7 +20,7 @@ import { type ClientExchange, clientExchange, SaslError, type SaslLogin } from '
 /** Every broker knows these versions. */
 const HANDSHAKE_VERSION = 1;
 const AUTHENTICATE_VERSION = 2;
-const ANSWER_SIZE_BYTES_MAX = 64 * 1024;
+const RESPONSE_SIZE_BYTES_MAX = 64 * 1024;
 const NONCE_BYTES = 24;
 
 /** The other broker does not accept the login. */
@@ -53,7 +53,7 @@ interface LoggingInOptions {
 class LoggingIn implements StreamHandler {
   readonly #options: LoggingInOptions;
   readonly #exchange: ClientExchange;
-  readonly #answer = Buffer.alloc(ANSWER_SIZE_BYTES_MAX);
+  readonly #answer = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
   #sizeBytes = 0;
   #stream: Stream | null = null;
   #late: Timer | null = null;

@@ -54,15 +54,15 @@ import type { LogLevels } from '../telemetry/levels';
 import { Availability } from './availability';
 import { CatchUp } from './catch-up';
 import { BrokerCluster } from './cluster';
+import { ClusterServices } from './cluster-services';
 import { Coordinators } from './coordinators';
-import type { DiskTrouble } from './disk-trouble';
+import type { DiskHealth } from './disk-health';
 import { Generations } from './generations';
 import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
 import { LinkAccess } from './link-access';
-import { Neighbours } from './neighbours';
 import { clientQuotas } from './quotas';
-import { endHere, RemoteEnds } from './remote-ends';
+import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
 import { guardMetadataLog } from './restored-controller';
 import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
@@ -76,7 +76,7 @@ export interface BrokerPartsOptions {
   readonly driver: PartitionDriver;
   readonly live: LiveBrokerConfig;
   readonly levels: LogLevels;
-  readonly trouble: DiskTrouble;
+  readonly trouble: DiskHealth;
   /** See `BrokerOptions`. */
   readonly replicasPerTurn: number | undefined;
   readonly security: ListenerSecurity;
@@ -100,7 +100,7 @@ const NO_TOKENS: ReadonlyMap<string, DelegationToken> = new Map();
 export class BrokerParts {
   readonly services: BrokerServices;
   /** null: a single broker, which has all partitions. */
-  readonly remoteEnds: RemoteEnds | null;
+  readonly remoteHighWatermarks: RemoteHighWatermarks | null;
   readonly upkeep: Upkeep;
   readonly inProcessClients: InProcessClients;
   readonly #options: BrokerPartsOptions;
@@ -109,7 +109,7 @@ export class BrokerParts {
   readonly #cluster: BrokerCluster | null;
   readonly #linkAccess: LinkAccess | null;
   readonly #generations: Generations | null = null;
-  #neighbours: Neighbours | null = null;
+  #clusterServices: ClusterServices | null = null;
   readonly #leaders = new LeaderTable();
   readonly #topics: HostedTopics;
   readonly #housekeeping: Housekeeping;
@@ -157,11 +157,11 @@ export class BrokerParts {
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
-        this.#neighbours?.onLeadershipChanged(partition);
+        this.#clusterServices?.onLeadershipChanged(partition);
       },
       confirmTarget: (partition, done) =>
-        this.#neighbours === null ? done(false) : this.#neighbours.confirmTarget(partition, done),
-      pace: (key, nodeId, read) => this.#neighbours!.freeSpace.take(key, nodeId, read),
+        this.#clusterServices === null ? done(false) : this.#clusterServices.confirmTarget(partition, done),
+      pace: (key, nodeId, read) => this.#clusterServices!.freeSpace.take(key, nodeId, read),
       replicasPerTurn,
     });
     if (this.#cluster !== null) {
@@ -241,16 +241,16 @@ export class BrokerParts {
       leaders: this.#leaders,
       image: () => this.#machine!.committedImage,
       deletedTraffic: () => this.services.counters.deletedTraffic,
-      onAssigned: (replica) => this.#neighbours?.settlements.note(replica),
+      onAssigned: (replica) => this.#clusterServices?.reassignmentReporter.note(replica),
       replicasPerTurn,
     });
     this.services = this.#newServices();
     this.services.counters.strayLogs = strays.all;
     this.inProcessClients = new InProcessClients(this.services, this.#cluster);
-    this.remoteEnds =
+    this.remoteHighWatermarks =
       this.#cluster === null
         ? null
-        : new RemoteEnds({
+        : new RemoteHighWatermarks({
             peers: this.#cluster.links,
             partitions: this.#registry,
             metadata: () => this.#metadata!,
@@ -295,7 +295,7 @@ export class BrokerParts {
     const found = store.log({ topicId: METADATA_TOPIC_ID, partition: 0 });
     const namesNoVoters = this.#options.config.cluster?.voters.length === 0;
     if (this.#cluster !== null && found?.quarantine === null)
-      this.#cluster.meet(await new Promise((fulfil) => readUnappliedNodes(found, namesNoVoters, fulfil)));
+      this.#cluster.meet(await new Promise((resolve) => readUnappliedNodes(found, namesNoVoters, resolve)));
     if (this.#isClosed) return;
     this.#machine = new MetadataMachine(clusterId, (_image, delta) => this.#onImage(delta));
     await this.#loadMetadata(voters);
@@ -305,14 +305,14 @@ export class BrokerParts {
     await this.#register(listeners);
     this.#topics.checkRole();
     this.#linkAccess?.onAclsLoaded();
-    await this.#neighbours?.whenFounded();
+    await this.#clusterServices?.whenFounded();
     await this.#cluster?.whenLinksSettled();
     // In a cluster, the image is complete only now.
-    if (this.#neighbours !== null) this.#applyChangedBrokerSettings();
-    await new Promise<void>((fulfil) => {
+    if (this.#clusterServices !== null) this.#applyChangedBrokerSettings();
+    await new Promise<void>((resolve) => {
       this.#isFollowing = true;
       this.#registry.rollbackGuard?.limitTo(this.#machine!.committedImage.topicsById.keys());
-      this.#topics.openAll(fulfil);
+      this.#topics.openAll(resolve);
     });
     this.#keepHouse();
     if (this.#isClosed) return;
@@ -336,7 +336,7 @@ export class BrokerParts {
     const configuredVoterIds = (config.cluster?.voters.length ? config.cluster.voters : voters).map(
       ({ nodeId }) => nodeId,
     );
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const fail = (error: Error): void => {
         if (this.#isFollowing) levels.named('broker').error(error.message);
         reject(error instanceof CorruptEntryError ? new MetadataLogDamagedError(error.message, -1) : error);
@@ -363,8 +363,8 @@ export class BrokerParts {
         batchSizeBytesMax: () => METADATA_BATCH_SIZE_BYTES_MAX,
         refusals: { notLeader: notController, loading: metadataLoading },
         onReady: () => {
-          this.#neighbours?.onController();
-          fulfil();
+          this.#clusterServices?.onController();
+          resolve();
         },
         onFailed: fail,
       });
@@ -374,7 +374,7 @@ export class BrokerParts {
         sizeBytesMax: config.int('metadata.log.max.record.bytes.between.snapshots'),
       });
       if (this.#cluster !== null) {
-        this.#neighbours = new Neighbours({
+        this.#clusterServices = new ClusterServices({
           cluster: this.#cluster,
           host,
           config,
@@ -399,24 +399,24 @@ export class BrokerParts {
         runtime,
         partitions: this.#registry,
         leaders: this.#leaders,
-        peers: this.#neighbours?.link ?? null,
+        peers: this.#clusterServices?.link ?? null,
         controllerId: () => partition.leaderId,
         confirmLeadership: (done) => partition.membership.confirmLeadership(done),
         configuredVoterIds,
-        isGone: (nodeId) => this.#neighbours?.isGone(nodeId) === true,
+        isGone: (nodeId) => this.#clusterServices?.isGone(nodeId) === true,
         hasSpaceFor: (use) => partition.log.hasSpaceFor(use),
         charge: (origin, count) => this.services.quotas.mutations.take(origin, count, host.monotonic.nowMs()),
         commits: this.services.counters.metadataCommits,
         quorum: () => this.#quorum(),
         transfer: (request, done) =>
-          this.#neighbours === null ? done(false) : this.#neighbours.transfer(request, done),
+          this.#clusterServices === null ? done(false) : this.#clusterServices.transfer(request, done),
         epochIfLost: (partition) => this.#topics.epochIfLost(partition),
         whenLeaderStands: (topicId, index, done) => this.#topics.whenLeaderStands(topicId, index, done),
       });
       // A log that was still in memory has been replayed before there was a listener.
       const { committedImage } = this.#machine!;
-      if (committedImage.endOffset > 0) this.#neighbours?.onImage(committedImage);
-      if (this.#cluster !== null) fulfil();
+      if (committedImage.endOffset > 0) this.#clusterServices?.onImage(committedImage);
+      if (this.#cluster !== null) resolve();
     });
   }
 
@@ -424,7 +424,7 @@ export class BrokerParts {
     const partition = this.#registry.get(METADATA_TOPIC_ID, 0)!;
     if (!partition.isLeader) return null;
     const { highWatermark, leaderEpoch, leaderId, membership } = partition;
-    return { leaderId, leaderEpoch, highWatermark, replicas: membership.replicaFacts };
+    return { leaderId, leaderEpoch, highWatermark, replicas: membership.replicaInfo };
   }
 
   /** In a cluster it retries until a controller accepts the registration, however long that takes. */
@@ -438,13 +438,13 @@ export class BrokerParts {
       isControllerOnly: config.listeners.length === 0 || undefined,
     };
     const logger = levels.named('broker');
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const attempt = (): void =>
         this.#metadata!.register(registration, ({ refused }) => {
           if (refused === null) {
-            this.#neighbours?.registered(registration);
-            fulfil();
-          } else if (this.#neighbours === null || this.#isClosed) {
+            this.#clusterServices?.registered(registration);
+            resolve();
+          } else if (this.#clusterServices === null || this.#isClosed) {
             const why = refused.message;
             reject(new RegistrationError(`This broker cannot be registered in the metadata log: ${why}`));
           } else {
@@ -474,15 +474,15 @@ export class BrokerParts {
   /** Call it after the start. null: a single broker. */
   newCatchUp(): CatchUp | null {
     const { config, host } = this.#options;
-    const { remoteEnds } = this;
+    const { remoteHighWatermarks } = this;
     return (
-      remoteEnds &&
+      remoteHighWatermarks &&
       new CatchUp({
         config,
         clock: host.monotonic,
         registry: this.#registry,
         metadata: this.#metadata!,
-        remoteEnds,
+        remoteHighWatermarks,
       })
     );
   }
@@ -491,7 +491,7 @@ export class BrokerParts {
   async leave(): Promise<void> {
     const generations = this.#generations;
     await Promise.all([
-      this.#neighbours?.leave(),
+      this.#clusterServices?.leave(),
       generations && new Promise<void>((resolve) => generations.announceLast(resolve)),
     ]);
   }
@@ -512,14 +512,14 @@ export class BrokerParts {
     this.#scrubber?.close();
     this.#metadata?.close();
     this.#coordinators.close();
-    this.#neighbours?.close();
+    this.#clusterServices?.close();
     this.#registry.close();
     this.inProcessClients.close();
     this.#cluster?.close();
     this.#options.security.close();
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const close = (): void =>
-        this.#options.store.close((error) => (error === null ? fulfil() : reject(error)));
+        this.#options.store.close((error) => (error === null ? resolve() : reject(error)));
       if (this.#generations === null) close();
       else this.#generations.close(close);
     });
@@ -528,7 +528,7 @@ export class BrokerParts {
   #onImage(delta: ImageDelta): void {
     // At the end of the turn: a snapshot must not begin inside a commit.
     this.#options.host.endOfTurn(() => this.#snapshots?.onGrown());
-    this.#neighbours?.onImage(this.#machine!.committedImage);
+    this.#clusterServices?.onImage(this.#machine!.committedImage);
     this.#linkAccess?.recheck();
     this.services.quotas.follow(this.#machine!.committedImage.quotas);
     if (!this.#isFollowing) return;
@@ -541,7 +541,7 @@ export class BrokerParts {
     const before = defaults();
     this.#applyBrokerSettings();
     this.#options.security.tls.reload();
-    this.#neighbours?.balancer.hurry();
+    this.#clusterServices?.balancer.hurry();
     // Changed defaults affect all topics that do not set them.
     if (defaults() !== before) this.#topics.configureAll();
   }
@@ -608,7 +608,7 @@ export class BrokerParts {
         below: (bound) => host.random.below(bound),
       }),
       endOffsets: (partitions, done) => {
-        if (this.remoteEnds !== null) this.remoteEnds.ask(partitions, done);
+        if (this.remoteHighWatermarks !== null) this.remoteHighWatermarks.ask(partitions, done);
         else done(partitions.map((partition) => endHere(this.#registry, partition)));
       },
       acceptPeer:

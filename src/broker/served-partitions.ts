@@ -1,7 +1,7 @@
 /** The partitions as clients see them: replicas of this broker, and the leaders of all others. */
 import type { Metadata } from '../metadata/types';
-import { PartitionElsewhere } from '../partition/hosted/elsewhere';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
+import { RemotePartition } from '../partition/hosted/remote-partition';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
 
 export class ServedPartitions implements Partitions {
@@ -21,7 +21,7 @@ export class ServedPartitions implements Partitions {
     const partition = topic?.partitions[index];
     if (topic === undefined || partition === undefined) return undefined;
     const { replicas } = partition;
-    return new PartitionElsewhere({
+    return new RemotePartition({
       topicId,
       topicName: topic.name,
       index,

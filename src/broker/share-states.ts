@@ -3,11 +3,11 @@ import { coordinatorPartition, ErrorCode, errorOf } from '../../protocol';
 import type { Peers } from '../cluster/types';
 import { stateId } from '../coordinator/share-state/states';
 import type {
-  SharePlace,
+  SharePartitionId,
   ShareStates,
-  StateAnswer,
   StateCall,
   StateCalls,
+  StateResult,
 } from '../coordinator/share-state/types';
 import type { BrokerServices } from '../handlers/handler';
 import { whenInternalTopic } from '../handlers/internal-topics';
@@ -25,9 +25,9 @@ export interface RoutedShareStatesOptions {
 
 const TOPIC = 'share-state';
 /** A question to one broker. */
-const ANSWER_MS_MAX = 10_000;
+const RESPONSE_MS_MAX = 10_000;
 /** Longer than it takes until another broker leads. */
-const PATIENCE_MS = 30_000;
+const MAX_WAIT_MS = 30_000;
 const PAUSE_MS = 50;
 const PAUSE_MS_MAX = 1_000;
 
@@ -37,9 +37,9 @@ const transient: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
 ]);
 
-interface Question<Call extends StateCall> {
+interface PendingRequest<Call extends StateCall> {
   readonly call: Call;
-  readonly place: SharePlace;
+  readonly place: SharePartitionId;
   readonly asked: StateCalls[Call]['asked'];
 }
 
@@ -49,9 +49,9 @@ export class RoutedShareStates implements ShareStates {
 
   constructor(options: RoutedShareStatesOptions) {
     this.#options = options;
-    options.peers?.onAsked(TOPIC, (_from, body, answer) => {
-      const { asked, call, place } = JSON.parse(body.toString()) as Question<StateCall>;
-      options.local.ask(call, place, asked, (found) => answer(Buffer.from(JSON.stringify(found))));
+    options.peers?.onRequest(TOPIC, (_from, body, respond) => {
+      const { asked, call, place } = JSON.parse(body.toString()) as PendingRequest<StateCall>;
+      options.local.ask(call, place, asked, (found) => respond(Buffer.from(JSON.stringify(found))));
     });
   }
 
@@ -61,18 +61,18 @@ export class RoutedShareStates implements ShareStates {
 
   ask<Call extends StateCall>(
     call: Call,
-    place: SharePlace,
+    place: SharePartitionId,
     asked: StateCalls[Call]['asked'],
-    done: (answer: StateAnswer<Call>) => void,
+    done: (response: StateResult<Call>) => void,
   ): void {
     const { monotonic } = this.#options.host;
-    const untilMs = monotonic.nowMs() + PATIENCE_MS;
+    const untilMs = monotonic.nowMs() + MAX_WAIT_MS;
     let pauseMs = PAUSE_MS;
     const attempt = (): void =>
-      this.#attempt({ call, place, asked }, (answer) => {
+      this.#attempt({ call, place, asked }, (response) => {
         const isOver = this.#isStopping || monotonic.nowMs() + pauseMs > untilMs;
-        if (!transient.has(answer.errorCode) || isOver) {
-          done(answer);
+        if (!transient.has(response.errorCode) || isOver) {
+          done(response);
           return;
         }
         monotonic.after(pauseMs, attempt);
@@ -82,8 +82,8 @@ export class RoutedShareStates implements ShareStates {
   }
 
   #attempt<Call extends StateCall>(
-    question: Question<Call>,
-    done: (answer: StateAnswer<Call>) => void,
+    request: PendingRequest<Call>,
+    done: (response: StateResult<Call>) => void,
   ): void {
     const { local, peers, services } = this.#options;
     const { metadata, nodeId } = services();
@@ -91,11 +91,9 @@ export class RoutedShareStates implements ShareStates {
     const leaderId =
       topic === undefined
         ? -1
-        : metadata.leadership(
-            topic.id,
-            coordinatorPartition(stateId(question.place), topic.partitions.length),
-          ).leaderId;
-    const { asked, call, place } = question;
+        : metadata.leadership(topic.id, coordinatorPartition(stateId(request.place), topic.partitions.length))
+            .leaderId;
+    const { asked, call, place } = request;
     if (leaderId === nodeId) {
       local.ask(call, place, asked, done);
       return;
@@ -109,9 +107,9 @@ export class RoutedShareStates implements ShareStates {
       done(unavailable);
       return;
     }
-    const body = Buffer.from(JSON.stringify(question));
-    peers.ask(leaderId, TOPIC, body, ANSWER_MS_MAX, (_error, answer) =>
-      done(answer === null ? unavailable : (JSON.parse(answer.toString()) as StateAnswer<Call>)),
+    const body = Buffer.from(JSON.stringify(request));
+    peers.ask(leaderId, TOPIC, body, RESPONSE_MS_MAX, (_error, response) =>
+      done(response === null ? unavailable : (JSON.parse(response.toString()) as StateResult<Call>)),
     );
   }
 }

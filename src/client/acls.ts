@@ -143,7 +143,7 @@ const decodeAcl = (
   permission: permissions[entry.permissionType] ?? 'UNKNOWN',
 });
 
-/** The ACLs that match at least one filter. @throws RefusedError */
+/** The ACLs that match at least one filter. @throws ResponseError */
 export async function describeAcls(cluster: Cluster, filters: readonly AclFilter[]): Promise<readonly Acl[]> {
   const exchange = { request: DescribeAclsRequest, response: DescribeAclsResponse };
   const found: (readonly Acl[])[] = [];
@@ -156,7 +156,7 @@ export async function describeAcls(cluster: Cluster, filters: readonly AclFilter
   return distinctAcls(found.flat());
 }
 
-/** @throws RefusedError  for the first ACL that was rejected; the others may have been created */
+/** @throws ResponseError  for the first ACL that was rejected; the others may have been created */
 export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
   const creations = acls.map((acl) => ({
     resourceType: resourceTypes.indexOf(acl.resourceType),
@@ -174,7 +174,7 @@ export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Promis
   });
 }
 
-/** Returns the deleted ACLs. @throws RefusedError */
+/** Returns the deleted ACLs. @throws ResponseError */
 export async function deleteAcls(cluster: Cluster, filters: readonly AclFilter[]): Promise<readonly Acl[]> {
   const exchange = { request: DeleteAclsRequest, response: DeleteAclsResponse };
   return cluster.retrying(async () => {

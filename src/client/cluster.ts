@@ -9,7 +9,7 @@ import {
   MetadataResponse,
 } from '../../protocol';
 import { type Address, ClientConnection, type ConnectionOptions } from './connection';
-import { BrokerConnectionError, check, RefusedError } from './errors';
+import { BrokerConnectionError, check, ResponseError } from './errors';
 
 export interface TopicPartition {
   readonly index: number;
@@ -90,7 +90,7 @@ export class Cluster {
     return active === undefined ? this.#reachable() : this.#connect(active).catch(() => this.#reachable());
   }
 
-  /** The registered brokers, or the controllers. @throws RefusedError */
+  /** The registered brokers, or the controllers. @throws ResponseError */
   async endpoints(includeFencedBrokers = false) {
     const response = await (await this.#reachable()).send(clusterExchange, {
       includeClusterAuthorizedOperations: false,
@@ -137,15 +137,15 @@ export class Cluster {
   async describe(topics: readonly string[] | null, allowAutoTopicCreation = false): Promise<ClusterView> {
     if (this.usesControllers) return this.#describeControllers(topics);
     const connection = await this.any();
-    const answer = await connection.send(metadataExchange, {
+    const response = await connection.send(metadataExchange, {
       topics: topics === null ? null : topics.map((name) => ({ name })),
       allowAutoTopicCreation,
     });
     this.#view = {
-      clusterId: answer.clusterId,
-      controllerId: answer.controllerId,
-      brokers: answer.brokers.map(({ nodeId, host, port, rack }) => ({ id: nodeId, host, port, rack })),
-      topics: answer.topics.map((topic) => ({
+      clusterId: response.clusterId,
+      controllerId: response.controllerId,
+      brokers: response.brokers.map(({ nodeId, host, port, rack }) => ({ id: nodeId, host, port, rack })),
+      topics: response.topics.map((topic) => ({
         name: topic.name ?? '',
         id: uuidText(topic.topicId),
         isInternal: topic.isInternal,
@@ -190,7 +190,7 @@ export class Cluster {
     this.#view = null;
   }
 
-  /** Returns a topic once all its partitions have leaders, within the timeout. @throws RefusedError */
+  /** Returns a topic once all its partitions have leaders, within the timeout. @throws ResponseError */
   async topic(name: string, allowAutoTopicCreation = false): Promise<Topic> {
     return this.retrying(
       async () => {
@@ -274,7 +274,7 @@ export class Cluster {
         if (error instanceof BrokerConnectionError || this.usesControllers) this.forget();
         const mayHelp =
           this.isReplaceable(error) ||
-          (error instanceof RefusedError &&
+          (error instanceof ResponseError &&
             error.isRetriable &&
             (retriesUnknownTopics() || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION'));
         if (!mayHelp) throw error;

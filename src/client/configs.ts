@@ -54,14 +54,14 @@ export const DEFAULT_CONFIG = 5;
 const describing = { request: DescribeConfigsRequest, response: DescribeConfigsResponse };
 const altering = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse };
 
-/** In the order of `resources`. @throws RefusedError  for the first that is refused */
+/** In the order of `resources`. @throws ResponseError  for the first that is refused */
 export async function describeConfigs(
   cluster: Cluster,
   resources: readonly Resource[],
 ): Promise<readonly (readonly Config[])[]> {
   const described: (readonly Config[])[] = [];
   for (const [connection, some] of await byBroker(cluster, resources)) {
-    const answer = await connection.send(describing, {
+    const response = await connection.send(describing, {
       resources: some.map(({ type, name }) => ({
         resourceType: type,
         resourceName: name,
@@ -70,7 +70,7 @@ export async function describeConfigs(
       includeSynonyms: true,
       includeDocumentation: false,
     });
-    for (const { configs, errorCode, errorMessage, resourceName, resourceType } of answer.results) {
+    for (const { configs, errorCode, errorMessage, resourceName, resourceType } of response.results) {
       check(errorCode, aboutOf({ type: resourceType, name: resourceName }), errorMessage);
       const at = resources.findIndex(({ name, type }) => type === resourceType && name === resourceName);
       described[at] = configs.map((config) => ({
@@ -105,7 +105,7 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
 ): Promise<void> {
   const [[connection]] = (await byBroker(cluster, [resource])) as [[Connection, readonly Resource[]]];
-  const answer = await connection.send(
+  const response = await connection.send(
     altering,
     {
       resources: [
@@ -123,7 +123,7 @@ export async function alterConfigs(
     },
     cluster.timeoutMs,
   );
-  const { errorCode, errorMessage } = answer.responses[0]!;
+  const { errorCode, errorMessage } = response.responses[0]!;
   check(errorCode, aboutOf(resource), errorMessage);
 }
 
@@ -131,9 +131,9 @@ export async function alterConfigs(
 export async function listConfigured(cluster: Cluster, type: Resource['type']): Promise<readonly string[]> {
   const connection = await cluster.any();
   const exchange = { request: ListConfigResourcesRequest, response: ListConfigResourcesResponse };
-  const answer = await connection.send(exchange, { resourceTypes: [type] });
-  check(answer.errorCode, 'Settings');
-  return answer.configResources
+  const response = await connection.send(exchange, { resourceTypes: [type] });
+  check(response.errorCode, 'Settings');
+  return response.configResources
     .filter(({ resourceType }) => resourceType === type)
     .map(({ resourceName }) => resourceName);
 }

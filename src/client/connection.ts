@@ -137,9 +137,9 @@ export class ClientConnection {
     }
     if (this.#isAccepted) return this.#exchange(exchange, version, body, waitMs);
     try {
-      const answer = await this.#exchange(exchange, version, body, waitMs);
+      const response = await this.#exchange(exchange, version, body, waitMs);
       this.#isAccepted = true;
-      return answer;
+      return response;
     } catch (error) {
       throw await explained(error, this.address, this.#options);
     }
@@ -153,14 +153,14 @@ export class ClientConnection {
     exchange: Exchange<Q, S>,
     body: InputOf<Message<Q>>,
   ): Promise<void> {
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       if (this.#failure !== null) {
         reject(this.#failure);
         return;
       }
       const correlationId = ++this.#correlationId;
       this.#write(exchange.request, this.versionOf(exchange)!, correlationId, body, (error) => {
-        if (!error) fulfil();
+        if (!error) resolve();
         else reject(this.#failure ?? new BrokerConnectionError('CLOSED', `${this.#at}: ${error.message}`));
       });
     });
@@ -180,10 +180,10 @@ export class ClientConnection {
   async #agree(): Promise<void> {
     const exchange = { request: ApiVersionsRequest, response: ApiVersionsResponse };
     const software = { clientSoftwareName: 'pyralog', clientSoftwareVersion: version };
-    let answer = await this.#exchange(exchange, API_VERSIONS_VERSION, software);
-    if (answer.errorCode === ErrorCode.UNSUPPORTED_VERSION)
-      answer = await this.#exchange(exchange, 0, software);
-    for (const { apiKey, minVersion, maxVersion } of answer.apiKeys) {
+    let response = await this.#exchange(exchange, API_VERSIONS_VERSION, software);
+    if (response.errorCode === ErrorCode.UNSUPPORTED_VERSION)
+      response = await this.#exchange(exchange, 0, software);
+    for (const { apiKey, minVersion, maxVersion } of response.apiKeys) {
       this.#versions.set(apiKey, [minVersion, maxVersion]);
     }
   }
@@ -196,7 +196,7 @@ export class ClientConnection {
   ): Promise<ValueOf<Message<S>>> {
     const correlationId = ++this.#correlationId;
     const timeoutMs = this.#options.timeoutMs + waitMs;
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       if (this.#failure !== null) {
         reject(this.#failure);
         return;
@@ -214,7 +214,7 @@ export class ClientConnection {
             // header is the same in all versions.
             const answered = versionAnswered(request.apiKey, frame, version);
             const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, answered));
-            fulfil(decode(response, answered, frame, bodyOffset));
+            resolve(decode(response, answered, frame, bodyOffset));
           } catch (error) {
             reject(error);
           }
@@ -310,7 +310,7 @@ export function whenConnected<S extends Socket>(
   { host, port }: Address,
   timeoutMs: number,
 ): Promise<S> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     const at = addressText({ host, port });
     const timer = setTimeout(() => {
       socket.destroy();
@@ -330,7 +330,7 @@ export function whenConnected<S extends Socket>(
     socket.once(event, () => {
       clearTimeout(timer);
       socket.off('error', failed);
-      fulfil(socket);
+      resolve(socket);
     });
   });
 }

@@ -6,21 +6,21 @@ import { type Address, ClientConnection } from './connection';
 import { AuthenticationError } from './errors';
 
 /** What the client does already. */
-export interface Protections {
+export interface SecurityFeatures {
   readonly hasTls: boolean;
   readonly logsIn: boolean;
 }
 
-const ANSWER_MS_MAX = 2_000;
+const RESPONSE_MS_MAX = 2_000;
 
 /** Asks the broker in the ways that the client has not tried. Sends no secret. null: the reason is another one. */
 export async function diagnosis(
   address: Address,
-  { hasTls, logsIn }: Protections,
+  { hasTls, logsIn }: SecurityFeatures,
   dial?: ClientConnectionOptions['dial'],
 ): Promise<AuthenticationError | null> {
-  const refused = (code: 'SASL' | 'TLS', words: string): AuthenticationError =>
-    new AuthenticationError(code, addressText(address), words);
+  const refused = (code: 'SASL' | 'TLS', message: string): AuthenticationError =>
+    new AuthenticationError(code, addressText(address), message);
   const mechanisms = await mechanismsOf(address, dial);
   if (mechanisms !== null) {
     if (logsIn || mechanisms.length === 0) return null;
@@ -53,11 +53,11 @@ async function mechanismsOf(
   dial: ClientConnectionOptions['dial'],
 ): Promise<readonly string[] | null> {
   try {
-    const options = { clientId: 'pyralog', timeoutMs: ANSWER_MS_MAX, ...(dial ? { dial } : {}) };
+    const options = { clientId: 'pyralog', timeoutMs: RESPONSE_MS_MAX, ...(dial ? { dial } : {}) };
     const connection = await ClientConnection.open(address, options);
     // No mechanism has this name: the answer has the names of all.
-    const answer = await connection.send(handshake, { mechanism: 'ANY' }).finally(() => connection.close());
-    return answer.mechanisms;
+    const response = await connection.send(handshake, { mechanism: 'ANY' }).finally(() => connection.close());
+    return response.mechanisms;
   } catch {
     return null;
   }
@@ -74,13 +74,13 @@ const anyTls: TlsSettings = {
 };
 
 function speaksTls(address: Address): Promise<boolean> {
-  return new Promise((fulfil) => {
+  return new Promise((resolve) => {
     const socket = connectSecurely(anyTls, address, () => end(true));
     const end = (speaks: boolean): void => {
-      fulfil(speaks);
+      resolve(speaks);
       socket.destroy();
     };
-    socket.setTimeout(ANSWER_MS_MAX, () => end(false));
+    socket.setTimeout(RESPONSE_MS_MAX, () => end(false));
     // A certificate that is not accepted is one. Without TLS the socket fails, or its bytes make no sense.
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) =>
       end(!/^E[A-Z]+$|WRONG_VERSION|PACKET_LENGTH|RECORD/.test(code)),

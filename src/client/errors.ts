@@ -2,7 +2,7 @@
 import { ErrorCode, errorName, errorOf } from '../../protocol';
 
 /** A broker answered with an error. `errorCode` is Kafka's number, `code` its name. */
-export class RefusedError extends Error {
+export class ResponseError extends Error {
   override readonly name = 'RefusedError';
   readonly code: string;
 
@@ -48,7 +48,7 @@ export class AuthenticationError extends Error {
   }
 }
 
-/** @throws RefusedError  unless the code is NONE. */
-export function check(errorCode: number, about: string, words: string | null = null): void {
-  if (errorCode !== ErrorCode.NONE) throw new RefusedError(errorCode, about, words);
+/** @throws ResponseError  unless the code is NONE. */
+export function check(errorCode: number, about: string, message: string | null = null): void {
+  if (errorCode !== ErrorCode.NONE) throw new ResponseError(errorCode, about, message);
 }

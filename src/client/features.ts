@@ -37,7 +37,7 @@ export async function describeFeatures(
 
 export const UpgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const;
 
-/** @throws RefusedError */
+/** @throws ResponseError */
 export async function updateFeatures(
   cluster: Cluster,
   levels: ReadonlyMap<string, number>,

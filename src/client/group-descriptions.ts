@@ -12,7 +12,7 @@ import {
 } from '../../protocol';
 import type { Cluster } from './cluster';
 import type { Address, ClientConnection } from './connection';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { assignedOf, type GroupMember } from './groups';
 import { describeStreamsGroup, partitionsOf } from './streams-groups';
 
@@ -56,7 +56,7 @@ const describing =
       return describeClassic(connection, group);
     });
 
-/** @throws RefusedError  for a group that does not exist or has no consumers, among others */
+/** @throws ResponseError  for a group that does not exist or has no consumers, among others */
 export const describeConsumerGroup = describing(describeNewer);
 /** Also a streams group or a share group. */
 export const describeAnyGroup = describing(describeNewer, describeStreams, describeShares);
@@ -66,23 +66,23 @@ export async function findGroup(cluster: Cluster, group: string): Promise<GroupD
   try {
     return await describeAnyGroup(cluster, group);
   } catch (error) {
-    if (error instanceof RefusedError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
+    if (error instanceof ResponseError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
     throw error;
   }
 }
 
-/** @throws RefusedError  for a group that does not exist or is of another kind, among others */
+/** @throws ResponseError  for a group that does not exist or is of another kind, among others */
 export async function describeShareGroup(cluster: Cluster, group: string): Promise<GroupDescription> {
   const found = await cluster.retrying(async () => describeShares(await cluster.coordinator(group), group));
   if (found !== null) return found;
-  throw new RefusedError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, `Group ${group} not found.`);
+  throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, `Group ${group} not found.`);
 }
 
 /** null: it is no group of the newer protocol. */
 async function describeNewer(connection: ClientConnection, group: string): Promise<GroupDescription | null> {
   if (connection.versionOf(newer) === null) return null;
-  const answer = await connection.send(newer, { groupIds: [group], includeAuthorizedOperations: false });
-  const found = answer.groups[0]!;
+  const response = await connection.send(newer, { groupIds: [group], includeAuthorizedOperations: false });
+  const found = response.groups[0]!;
   if (found.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
   check(found.errorCode, `Group ${group}`, found.errorMessage);
   const assignment = ({ topicPartitions }: (typeof found.members)[number]['assignment']): Assignment =>
@@ -114,7 +114,7 @@ async function describeStreams(
   group: string,
 ): Promise<GroupDescription | null> {
   const found = await describeStreamsGroup(connection, group).catch((error: unknown) => {
-    if (error instanceof RefusedError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
+    if (error instanceof ResponseError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
     throw error;
   });
   if (found === null) return null;
@@ -142,8 +142,8 @@ async function describeStreams(
 /** null: it is no share group. */
 async function describeShares(connection: ClientConnection, group: string): Promise<GroupDescription | null> {
   if (connection.versionOf(shares) === null) return null;
-  const asked = { groupIds: [group], includeAuthorizedOperations: false };
-  const found = (await connection.send(shares, asked)).groups[0]!;
+  const requested = { groupIds: [group], includeAuthorizedOperations: false };
+  const found = (await connection.send(shares, requested)).groups[0]!;
   const { errorCode, errorMessage } = found;
   // Brokers that do not serve share groups have none.
   if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND || errorCode === ErrorCode.UNSUPPORTED_VERSION) return null;
@@ -173,8 +173,8 @@ async function describeShares(connection: ClientConnection, group: string): Prom
 }
 
 async function describeClassic(connection: ClientConnection, group: string): Promise<GroupDescription> {
-  const answer = await connection.send(classic, { groups: [group] });
-  const found = answer.groups[0]!;
+  const response = await connection.send(classic, { groups: [group] });
+  const found = response.groups[0]!;
   check(found.errorCode, `Group ${group}`, found.errorMessage);
   return {
     group,
@@ -200,10 +200,10 @@ async function describeClassic(connection: ClientConnection, group: string): Pro
 export interface DeletedOffset {
   readonly topic: string;
   readonly partition: number;
-  readonly error: RefusedError | null;
+  readonly error: ResponseError | null;
 }
 
-/** @throws RefusedError  for the group as a whole */
+/** @throws ResponseError  for the group as a whole */
 export function deleteOffsets(
   cluster: Cluster,
   group: string,
@@ -212,7 +212,7 @@ export function deleteOffsets(
   const topics = [...new Set(partitions.map(({ topic }) => topic))];
   return cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(
+    const response = await connection.send(
       { request: OffsetDeleteRequest, response: OffsetDeleteResponse },
       {
         groupId: group,
@@ -224,15 +224,15 @@ export function deleteOffsets(
         })),
       },
     );
-    check(answer.errorCode, `Group ${group}`);
-    return answer.topics.flatMap(({ name: topic, partitions: results }) =>
+    check(response.errorCode, `Group ${group}`);
+    return response.topics.flatMap(({ name: topic, partitions: results }) =>
       results.map(({ errorCode, partitionIndex: partition }) => ({
         topic,
         partition,
         error:
           errorCode === ErrorCode.NONE
             ? null
-            : new RefusedError(errorCode, `Group ${group}, topic ${topic}, partition ${partition}`),
+            : new ResponseError(errorCode, `Group ${group}, topic ${topic}, partition ${partition}`),
       })),
     );
   });

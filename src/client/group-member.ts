@@ -16,7 +16,7 @@ import {
   type ValueOf,
 } from '../../protocol';
 import type { Cluster } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { commitOffsets, type GroupMembership } from './groups';
 
 export interface Assigned {
@@ -57,7 +57,7 @@ export class GroupMember {
     return { generationId: this.#generationId, memberId: this.#memberId };
   }
 
-  /** Enters the next generation; resolves when it is assigned. @throws RefusedError, BrokerConnectionError */
+  /** Enters the next generation; resolves when it is assigned. @throws ResponseError, BrokerConnectionError */
   async join(): Promise<readonly Assigned[]> {
     for (;;) {
       const joined = await this.#cluster.retrying(() => this.#join());
@@ -92,7 +92,7 @@ export class GroupMember {
       await commitOffsets(this.#cluster, this.#group, offsets, this.membership);
       return true;
     } catch (error) {
-      if (error instanceof RefusedError && rejoinCodes.has(error.errorCode)) return false;
+      if (error instanceof ResponseError && rejoinCodes.has(error.errorCode)) return false;
       throw error;
     }
   }

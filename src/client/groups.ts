@@ -12,7 +12,7 @@ import {
   OffsetFetchResponse,
 } from '../../protocol';
 import type { Cluster } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { comparePartitions } from './offsets';
 import type { Result } from './topics';
 
@@ -31,12 +31,12 @@ export async function listGroups(cluster: Cluster): Promise<readonly ListedGroup
   const lists = await Promise.all(
     brokers.map(async ({ id }) => {
       const connection = await cluster.broker(id);
-      const answer = await connection.send(
+      const response = await connection.send(
         { request: ListGroupsRequest, response: ListGroupsResponse },
         { statesFilter: [], typesFilter: [] },
       );
-      check(answer.errorCode, `Groups of broker ${id}`);
-      return answer.groups.map(({ groupId, groupState, groupType, protocolType }) => ({
+      check(response.errorCode, `Groups of broker ${id}`);
+      return response.groups.map(({ groupId, groupState, groupType, protocolType }) => ({
         group: groupId,
         type: groupType.toLowerCase(),
         protocol: protocolType,
@@ -75,12 +75,12 @@ export interface CommittedOffset {
 export async function committedOffsets(cluster: Cluster, group: string): Promise<readonly CommittedOffset[]> {
   return cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(
+    const response = await connection.send(
       // From version 10 on topics are named by id.
       { request: OffsetFetchRequest, response: OffsetFetchResponse, versionMax: 9 },
       { groupId: group, topics: null, groups: [{ groupId: group, topics: null }] },
     );
-    const found = answer.groups[0] ?? answer;
+    const found = response.groups[0] ?? response;
     if (found.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
     check(found.errorCode, `Group ${group}`);
     const offsets: CommittedOffset[] = [];
@@ -115,7 +115,7 @@ export interface GroupMembership {
 /** Commits without membership are allowed while the group is empty. */
 export const noMembership: GroupMembership = { generationId: -1, memberId: '' };
 
-/** @throws RefusedError  for the first refused partition. */
+/** @throws ResponseError  for the first refused partition. */
 export async function commitOffsets(
   cluster: Cluster,
   group: string,
@@ -133,7 +133,7 @@ export async function commitOffsets(
   }
   await cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(
+    const response = await connection.send(
       // From version 10 on topics are named by id.
       { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
       {
@@ -143,7 +143,7 @@ export async function commitOffsets(
         topics: [...byTopic].map(([name, partitions]) => ({ name, partitions })),
       },
     );
-    for (const { name, partitions } of answer.topics) {
+    for (const { name, partitions } of response.topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         const isActive = errorCode === ErrorCode.UNKNOWN_MEMBER_ID && generationId < 0;
         const words = isActive ? 'the group has members; stop them first' : null;
@@ -155,12 +155,12 @@ export async function commitOffsets(
 
 export async function deleteGroup(cluster: Cluster, group: string): Promise<Result> {
   const connection = await cluster.coordinator(group);
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: DeleteGroupsRequest, response: DeleteGroupsResponse },
     { groupsNames: [group] },
   );
-  const { errorCode, errorMessage } = answer.results[0]!;
+  const { errorCode, errorMessage } = response.results[0]!;
   const error =
-    errorCode === ErrorCode.NONE ? null : new RefusedError(errorCode, `Group ${group}`, errorMessage);
+    errorCode === ErrorCode.NONE ? null : new ResponseError(errorCode, `Group ${group}`, errorMessage);
   return { name: group, error };
 }

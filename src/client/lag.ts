@@ -1,7 +1,7 @@
 /** Consumer lag: how far the offsets of a group are behind the ends of their partitions. */
 import { ErrorCode } from '../../protocol';
 import type { Cluster } from './cluster';
-import { RefusedError } from './errors';
+import { ResponseError } from './errors';
 import { findGroup, type GroupDescription, type MemberDescription } from './group-descriptions';
 import { type CommittedOffset, committedOffsets, listGroups } from './groups';
 import {
@@ -63,7 +63,7 @@ export async function partitionLags(
 /**
  * Like `partitionLags`, but a partition without an offset lags by its whole log, as in `kafka-streams-groups`.
  *
- * @throws RefusedError  if a partition does not exist or has no leader
+ * @throws ResponseError  if a partition does not exist or has no leader
  */
 export async function partitionLagsFromStart(
   cluster: Cluster,
@@ -98,7 +98,7 @@ function computeLags(
 /**
  * State and lag of a group of any type, for every partition that has an offset or a member. No lag is negative.
  *
- * @throws RefusedError  GROUP_ID_NOT_FOUND if the group does not exist
+ * @throws ResponseError  GROUP_ID_NOT_FOUND if the group does not exist
  */
 export async function describeGroupLag(cluster: Cluster, group: string): Promise<GroupLag> {
   const description = await findGroup(cluster, group);
@@ -108,7 +108,7 @@ export async function describeGroupLag(cluster: Cluster, group: string): Promise
     // The group may be of a type that this client cannot describe. ListGroups still reports its state.
     state = (await listGroups(cluster)).find((listed) => listed.group === group)?.state;
     if (state === undefined && offsets.length === 0)
-      throw new RefusedError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, 'there is no such group');
+      throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, 'there is no such group');
   }
   const members = description?.members ?? [];
   const owners = partitionOwners(members, offsets);

@@ -1,7 +1,7 @@
 /** Offsets of partitions: the earliest, the latest, or by timestamp. */
 import { ErrorCode, type Int64, ListOffsetsRequest, ListOffsetsResponse } from '../../protocol';
 import type { Cluster, Topic } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 
 const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 
@@ -56,7 +56,7 @@ export async function listOffsets(
   await Promise.all(
     [...byLeader].map(async ([leaderId, indexes]) => {
       const connection = await cluster.broker(leaderId);
-      const answer = await connection.send(exchange, {
+      const response = await connection.send(exchange, {
         replicaId: -1,
         topics: [
           {
@@ -66,7 +66,7 @@ export async function listOffsets(
         ],
         timeoutMs: cluster.timeoutMs,
       });
-      for (const { partitionIndex, errorCode, offset } of answer.topics[0]?.partitions ?? []) {
+      for (const { partitionIndex, errorCode, offset } of response.topics[0]?.partitions ?? []) {
         check(errorCode, `Topic ${topic.name}, partition ${partitionIndex}`);
         offsets.set(partitionIndex, offset);
       }
@@ -78,7 +78,7 @@ export async function listOffsets(
 /**
  * `listOffsets` for partitions of several topics.
  *
- * @throws RefusedError  if a partition does not exist or has no leader
+ * @throws ResponseError  if a partition does not exist or has no leader
  */
 export async function offsetsForTimestamp(
   cluster: Cluster,
@@ -91,7 +91,7 @@ export async function offsetsForTimestamp(
     const indexes = partitions.filter((one) => one.topic === name).map(({ partition }) => partition);
     const missing = indexes.filter((index) => !topic.partitions.some((one) => one.index === index));
     if (missing.length > 0)
-      throw new RefusedError(
+      throw new ResponseError(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
         `Topic ${name}`,
         `The partitions "${missing.map((index) => `${name}-${index}`).join(',')}" do not exist`,

@@ -34,7 +34,7 @@ export async function saltPassword(
   return { iterations: count, salt, saltedPassword: saltedPassword(mechanism, password, salt, count) };
 }
 
-/** @throws RefusedError */
+/** @throws ResponseError */
 export async function setPassword(
   cluster: Cluster,
   user: string,
@@ -49,7 +49,7 @@ export async function setPassword(
   }
 }
 
-/** @throws RefusedError */
+/** @throws ResponseError */
 export async function removePasswords(
   cluster: Cluster,
   user: string,

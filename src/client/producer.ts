@@ -8,7 +8,7 @@ import {
 } from '../../protocol';
 import { buildBatch, type CompressionCode, type NewRecord } from '../../protocol/batch';
 import type { Cluster, Topic } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { partitionOf } from './partitioner';
 import { describeTopicConfig } from './topics';
 import { TRANSACTIONAL_PRODUCE_VERSION_MAX, type TransactionSession } from './transaction-session';
@@ -54,15 +54,15 @@ export interface Written {
 }
 
 /** One record is larger than its topic allows. Records before it may be written. */
-export class RecordTooLargeError extends RefusedError {
+export class RecordTooLargeError extends ResponseError {
   constructor(
     topic: string,
     readonly record: ProducedRecord,
     sizeBytes: number,
     sizeBytesMax: number,
   ) {
-    const words = `the record makes a batch of ${sizeBytes} bytes, and max.message.bytes is ${sizeBytesMax}`;
-    super(ErrorCode.MESSAGE_TOO_LARGE, `Topic ${topic}`, words);
+    const message = `the record makes a batch of ${sizeBytes} bytes, and max.message.bytes is ${sizeBytesMax}`;
+    super(ErrorCode.MESSAGE_TOO_LARGE, `Topic ${topic}`, message);
   }
 }
 
@@ -95,13 +95,13 @@ export class Producer {
     return this.#topic!.partitions.length;
   }
 
-  /** Finds the topic. @throws RefusedError, BrokerConnectionError */
+  /** Finds the topic. @throws ResponseError, BrokerConnectionError */
   async start(): Promise<void> {
     const { topic, partition, acks, allowAutoTopicCreation } = this.#options;
     this.#topic = await this.#cluster.topic(topic, allowAutoTopicCreation);
     const count = this.#topic.partitions.length;
     if (partition !== null && partition >= count) {
-      throw new RefusedError(
+      throw new ResponseError(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
         `Topic ${topic}`,
         `there is no partition ${partition}, only 0 to ${count - 1}`,
@@ -122,7 +122,7 @@ export class Producer {
 
   /**
    * Resolves when all records are written as `acks` demands. Keeps their order within a
-   * partition. Concurrent calls must not share a partition. @throws RecordTooLargeError, RefusedError, BrokerConnectionError
+   * partition. Concurrent calls must not share a partition. @throws RecordTooLargeError, ResponseError, BrokerConnectionError
    */
   async write(records: readonly ProducedRecord[]): Promise<readonly Written[]> {
     const byPartition = new Map<number, ProducedRecord[]>();
@@ -148,7 +148,7 @@ export class Producer {
     try {
       return [await this.#writeTo(partition, records)];
     } catch (error) {
-      const isTooLarge = error instanceof RefusedError && tooLargeCodes.has(error.errorCode);
+      const isTooLarge = error instanceof ResponseError && tooLargeCodes.has(error.errorCode);
       if (!isTooLarge || records.length === 1) throw error;
       const middle = Math.ceil(records.length / 2);
       const first = await this.#writeOrDivide(partition, records.slice(0, middle));
@@ -176,9 +176,9 @@ export class Producer {
         try {
           return await this.#send(partition, batch);
         } catch (error) {
-          if (error instanceof RefusedError && tooLargeCodes.has(error.errorCode) && records.length === 1)
+          if (error instanceof ResponseError && tooLargeCodes.has(error.errorCode) && records.length === 1)
             await this.#checkSize(records[0]!, batch.length);
-          if (this.#cluster.isReplaceable(error) || (error instanceof RefusedError && error.isRetriable)) {
+          if (this.#cluster.isReplaceable(error) || (error instanceof ResponseError && error.isRetriable)) {
             isKnown = false;
             this.#topic = await this.#cluster.topic(topic);
             isKnown = true;
@@ -209,7 +209,7 @@ export class Producer {
     const { topic, acks, transaction } = this.#options;
     const about = `Topic ${topic}, partition ${partition}`;
     const leaderId = this.#topic!.partitions[partition]!.leaderId;
-    if (leaderId < 0) throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, about);
+    if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, about);
     const connection = await this.#cluster.broker(leaderId);
     const request = {
       transactionalId: transaction?.transactionalId ?? null,
@@ -221,12 +221,12 @@ export class Producer {
       await connection.sendOnly(exchange, request);
       return -1;
     }
-    const answer = await connection.send(
+    const response = await connection.send(
       transaction ? transactionalExchange : exchange,
       request,
       this.#cluster.timeoutMs,
     );
-    const result = answer.responses[0]!.partitionResponses[0]!;
+    const result = response.responses[0]!.partitionResponses[0]!;
     const words = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage;
     check(result.errorCode, about, words);
     return result.baseOffset;
@@ -234,7 +234,7 @@ export class Producer {
 
   async #becomeIdempotent(): Promise<void> {
     if ((await this.#cluster.any()).versionOf(producerIdExchange) === null) return;
-    const answer = await this.#cluster.retrying(async () => {
+    const response = await this.#cluster.retrying(async () => {
       const connection = await this.#cluster.any();
       const result = await connection.send(producerIdExchange, {
         transactionalId: null,
@@ -243,7 +243,7 @@ export class Producer {
       check(result.errorCode, 'Producer id request');
       return result;
     });
-    this.#producerId = answer.producerId;
-    this.#producerEpoch = answer.producerEpoch;
+    this.#producerId = response.producerId;
+    this.#producerEpoch = response.producerEpoch;
   }
 }

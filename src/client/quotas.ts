@@ -11,7 +11,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import type { Cluster } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 
 export type EntityType = 'user' | 'client-id' | 'ip';
 
@@ -50,7 +50,7 @@ export async function describeQuotas(
   strict = true,
 ): Promise<readonly Quotas[]> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: DescribeClientQuotasRequest, response: DescribeClientQuotasResponse },
     {
       components: filter.map(({ name, type }) => ({
@@ -61,8 +61,8 @@ export async function describeQuotas(
       strict,
     },
   );
-  check(answer.errorCode, 'Quotas', answer.errorMessage);
-  return (answer.entries ?? []).map(({ entity, values }) => ({
+  check(response.errorCode, 'Quotas', response.errorMessage);
+  return (response.entries ?? []).map(({ entity, values }) => ({
     entity: entity.map(({ entityName, entityType }) => ({
       type: entityType as EntityType,
       name: entityName,
@@ -78,7 +78,7 @@ export async function alterQuotas(
   changes: readonly (readonly [key: string, value: number | null])[],
 ): Promise<void> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: AlterClientQuotasRequest, response: AlterClientQuotasResponse },
     {
       entries: [
@@ -90,12 +90,12 @@ export async function alterQuotas(
       validateOnly: false,
     },
   );
-  for (const { errorCode, errorMessage } of answer.entries) check(errorCode, 'Quotas', errorMessage);
+  for (const { errorCode, errorMessage } of response.entries) check(errorCode, 'Quotas', errorMessage);
 }
 
 export interface UserCredentials {
   readonly user: string;
-  readonly error: RefusedError | null;
+  readonly error: ResponseError | null;
   readonly credentials: readonly { readonly mechanism: number; readonly iterations: number }[];
 }
 
@@ -105,14 +105,14 @@ export async function describeCredentials(
   users: readonly string[],
 ): Promise<readonly UserCredentials[]> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: DescribeUserScramCredentialsRequest, response: DescribeUserScramCredentialsResponse },
     { users: users.length === 0 ? null : users.map((name) => ({ name })) },
   );
-  check(answer.errorCode, 'Passwords', answer.errorMessage);
-  return answer.results.map(({ credentialInfos, errorCode, errorMessage, user }) => ({
+  check(response.errorCode, 'Passwords', response.errorMessage);
+  return response.results.map(({ credentialInfos, errorCode, errorMessage, user }) => ({
     user,
-    error: errorCode === 0 ? null : new RefusedError(errorCode, `User ${user}`, errorMessage),
+    error: errorCode === 0 ? null : new ResponseError(errorCode, `User ${user}`, errorMessage),
     credentials: credentialInfos,
   }));
 }
@@ -122,10 +122,10 @@ export async function alterCredentials(
   changes: InputOf<typeof AlterUserScramCredentialsRequest>,
 ): Promise<void> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: AlterUserScramCredentialsRequest, response: AlterUserScramCredentialsResponse },
     changes,
   );
-  for (const { errorCode, errorMessage, user } of answer.results)
+  for (const { errorCode, errorMessage, user } of response.results)
     check(errorCode, `User ${user}`, errorMessage);
 }

@@ -53,7 +53,7 @@ const RETRY_PAUSE_MS = 100;
 const POLL_RECORDS_MAX = 10_000;
 const POLL_SIZE_BYTES_MAX = 1024 * 1024;
 
-type PartitionAnswer = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
+type PartitionResult = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
 
 /** The answer for one partition, still compressed: decompressed, batches may be a thousand times larger. */
 interface Fetched {
@@ -87,7 +87,7 @@ export class Reader {
 
   /**
    * Returns some of the available records, after waiting up to `waitMs`; `[]` if there are none. Positions
-   * advance past the returned records. @throws RefusedError, BrokerConnectionError
+   * advance past the returned records. @throws ResponseError, BrokerConnectionError
    */
   async poll(): Promise<readonly ReadRecord[]> {
     if (this.#fetched.length === 0) {
@@ -148,7 +148,7 @@ export class Reader {
     const byTopic = new Map<string, Position[]>();
     for (const position of positions)
       byTopic.set(position.topic, [...(byTopic.get(position.topic) ?? []), position]);
-    const answer = await connection.send(
+    const response = await connection.send(
       exchange,
       {
         maxWaitMs: waitMs,
@@ -166,8 +166,8 @@ export class Reader {
       },
       waitMs,
     );
-    check(answer.errorCode, 'Fetch');
-    for (const { topic, partitions } of answer.responses) {
+    check(response.errorCode, 'Fetch');
+    for (const { topic, partitions } of response.responses) {
       for (const data of partitions) {
         const position = byTopic.get(topic)?.find(({ partition }) => partition === data.partitionIndex);
         if (position !== undefined) await this.#take(position, data);
@@ -175,7 +175,7 @@ export class Reader {
     }
   }
 
-  async #take(position: Position, data: PartitionAnswer): Promise<void> {
+  async #take(position: Position, data: PartitionResult): Promise<void> {
     const about = `Topic ${position.topic}, partition ${position.partition}`;
     switch (data.errorCode) {
       case ErrorCode.NONE:

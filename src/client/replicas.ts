@@ -15,7 +15,7 @@ import {
 } from '../../protocol';
 import type { Cluster } from './cluster';
 import type { ClientConnection } from './connection';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { byTopic, comparePartitions, partitionName, type TopicPartition } from './offsets';
 
 export interface Assignment extends TopicPartition {
@@ -28,7 +28,7 @@ export interface Reassignment extends Assignment {
 }
 
 export interface PartitionResult extends TopicPartition {
-  readonly error: RefusedError | null;
+  readonly error: ResponseError | null;
 }
 
 const resultOf = (partition: TopicPartition, errorCode: number, message: string | null): PartitionResult => ({
@@ -36,10 +36,10 @@ const resultOf = (partition: TopicPartition, errorCode: number, message: string 
   error:
     errorCode === ErrorCode.NONE
       ? null
-      : new RefusedError(errorCode, `Partition ${partitionName(partition)}`, message),
+      : new ResponseError(errorCode, `Partition ${partitionName(partition)}`, message),
 });
 
-/** The reassignments in progress, sorted. @throws RefusedError */
+/** The reassignments in progress, sorted. @throws ResponseError */
 export async function listReassignments(cluster: Cluster): Promise<readonly Reassignment[]> {
   const { errorCode, errorMessage, topics } = await (await cluster.any()).send(
     { request: ListPartitionReassignmentsRequest, response: ListPartitionReassignmentsResponse },
@@ -97,7 +97,7 @@ export async function alterReassignments(
   return results.sort(comparePartitions);
 }
 
-/** @param partitions  null: all that need an election. @throws RefusedError */
+/** @param partitions  null: all that need an election. @throws ResponseError */
 export async function electLeaders(
   cluster: Cluster,
   type: 'PREFERRED' | 'UNCLEAN',
@@ -127,12 +127,12 @@ export async function electLeaders(
 
 export type LogDir = ValueOf<typeof DescribeLogDirsResponse>['results'][number];
 
-/** @throws RefusedError */
+/** @throws ResponseError */
 export async function describeLogDirs(cluster: Cluster, brokerId: number): Promise<readonly LogDir[]> {
   return describeLogDirsAt(await cluster.broker(brokerId), brokerId);
 }
 
-/** @throws RefusedError */
+/** @throws ResponseError */
 export async function describeLogDirsAt(
   connection: ClientConnection,
   brokerId: number,
@@ -145,7 +145,7 @@ export async function describeLogDirsAt(
   return results;
 }
 
-/** Starts to move a replica to another log directory of its broker. @throws RefusedError */
+/** Starts to move a replica to another log directory of its broker. @throws ResponseError */
 export async function alterLogDir(
   cluster: Cluster,
   brokerId: number,

@@ -16,8 +16,8 @@ const authenticate = { request: SaslAuthenticateRequest, response: SaslAuthentic
 /** @param nonce  Unpredictable, printable and without a comma. @throws AuthenticationError, BrokerConnectionError */
 export async function logIn(connection: ClientConnection, login: SaslLogin, nonce: string): Promise<void> {
   const { host, port } = connection.address;
-  const refused = (words: string): AuthenticationError =>
-    new AuthenticationError('SASL', `${host}:${port}`, words);
+  const refused = (message: string): AuthenticationError =>
+    new AuthenticationError('SASL', `${host}:${port}`, message);
   const { mechanism } = login;
   const { errorCode, mechanisms } = await connection.send(handshake, { mechanism });
   if (errorCode === ErrorCode.ILLEGAL_SASL_STATE)

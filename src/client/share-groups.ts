@@ -9,7 +9,7 @@ import {
   ErrorCode,
 } from '../../protocol';
 import type { Cluster } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 
 const offsets = { request: DescribeShareGroupOffsetsRequest, response: DescribeShareGroupOffsetsResponse };
 const deletion = { request: DeleteShareGroupOffsetsRequest, response: DeleteShareGroupOffsetsResponse };
@@ -33,8 +33,8 @@ export const shareOffsets = async (cluster: Cluster, group: string): Promise<rea
 export async function sharePartitions(cluster: Cluster, group: string): Promise<readonly ShareOffset[]> {
   return cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(offsets, { groups: [{ groupId: group, topics: null }] });
-    const { errorCode, errorMessage, topics } = answer.groups[0]!;
+    const response = await connection.send(offsets, { groups: [{ groupId: group, topics: null }] });
+    const { errorCode, errorMessage, topics } = response.groups[0]!;
     check(errorCode, `Group ${group}`, errorMessage);
     return topics.flatMap(({ partitions, topicName: topic }) =>
       partitions
@@ -50,7 +50,7 @@ export async function sharePartitions(cluster: Cluster, group: string): Promise<
   });
 }
 
-/** @throws RefusedError  for the group as a whole, or for the first refused partition */
+/** @throws ResponseError  for the group as a whole, or for the first refused partition */
 export async function moveShareGroup(
   cluster: Cluster,
   group: string,
@@ -59,7 +59,7 @@ export async function moveShareGroup(
   const names = [...new Set(offsets.map(({ topic }) => topic))];
   await cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(moves, {
+    const response = await connection.send(moves, {
       groupId: group,
       topics: names.map((topicName) => ({
         topicName,
@@ -68,8 +68,8 @@ export async function moveShareGroup(
           .map(({ offset, partition }) => ({ partitionIndex: partition, startOffset: offset })),
       })),
     });
-    check(answer.errorCode, `Group ${group}`, answer.errorMessage);
-    for (const { partitions, topicName } of answer.responses) {
+    check(response.errorCode, `Group ${group}`, response.errorMessage);
+    for (const { partitions, topicName } of response.responses) {
       for (const { errorCode, errorMessage, partitionIndex } of partitions)
         check(errorCode, `Group ${group}, topic ${topicName}, partition ${partitionIndex}`, errorMessage);
     }
@@ -80,25 +80,25 @@ export async function moveShareGroup(
  * The group forgets all that it has done with these topics.
  *
  * @returns The topics that were refused.
- * @throws RefusedError  for the group as a whole
+ * @throws ResponseError  for the group as a whole
  */
 export function deleteShareOffsets(
   cluster: Cluster,
   group: string,
   topics: readonly string[],
-): Promise<ReadonlyMap<string, RefusedError>> {
+): Promise<ReadonlyMap<string, ResponseError>> {
   return cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
-    const answer = await connection.send(deletion, {
+    const response = await connection.send(deletion, {
       groupId: group,
       topics: topics.map((topicName) => ({ topicName })),
     });
-    check(answer.errorCode, `Group ${group}`, answer.errorMessage);
-    const refused = answer.responses.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+    check(response.errorCode, `Group ${group}`, response.errorMessage);
+    const refused = response.responses.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
     return new Map(
       refused.map(({ errorCode, errorMessage, topicName }) => [
         topicName,
-        new RefusedError(errorCode, `Group ${group}, topic ${topicName}`, errorMessage),
+        new ResponseError(errorCode, `Group ${group}, topic ${topicName}`, errorMessage),
       ]),
     );
   });

@@ -18,14 +18,14 @@ export type TaskIds = Described['members'][number]['assignment']['activeTasks'];
 
 const api = { request: StreamsGroupDescribeRequest, response: StreamsGroupDescribeResponse };
 
-/** null: the broker does not serve streams groups. @throws RefusedError  for a group that does not exist, too */
+/** null: the broker does not serve streams groups. @throws ResponseError  for a group that does not exist, too */
 export async function describeStreamsGroup(
   connection: ClientConnection,
   group: string,
 ): Promise<StreamsDescription | null> {
   if (connection.versionOf(api) === null) return null;
-  const answer = await connection.send(api, { groupIds: [group], includeAuthorizedOperations: false });
-  const found = answer.groups[0]!;
+  const response = await connection.send(api, { groupIds: [group], includeAuthorizedOperations: false });
+  const found = response.groups[0]!;
   if (found.errorCode === ErrorCode.UNSUPPORTED_VERSION) return null;
   check(found.errorCode, `Group ${group}`, found.errorMessage);
   return { ...found, coordinator: connection.address };

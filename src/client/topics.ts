@@ -12,16 +12,16 @@ import {
 } from '../../protocol';
 import type { Cluster, Topic } from './cluster';
 import { alterConfigs, type ConfigChange, describeConfigs, ResourceType } from './configs';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 
 /** The result for one of several items: an error does not stop the others. */
 export interface Result {
   readonly name: string;
-  readonly error: RefusedError | null;
+  readonly error: ResponseError | null;
 }
 
-function resultOf(name: string, about: string, errorCode: number, words: string | null = null): Result {
-  return { name, error: errorCode === ErrorCode.NONE ? null : new RefusedError(errorCode, about, words) };
+function resultOf(name: string, about: string, errorCode: number, message: string | null = null): Result {
+  return { name, error: errorCode === ErrorCode.NONE ? null : new ResponseError(errorCode, about, message) };
 }
 
 export interface NewTopic {
@@ -39,7 +39,7 @@ export async function createTopics(
   topics: readonly NewTopic[],
 ): Promise<readonly Result[]> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: CreateTopicsRequest, response: CreateTopicsResponse },
     {
       topics: topics.map(({ name, partitions, replicationFactor, configs, assignments = [] }) => ({
@@ -53,20 +53,20 @@ export async function createTopics(
     },
     cluster.timeoutMs,
   );
-  return answer.topics.map(({ name, errorCode, errorMessage }) =>
+  return response.topics.map(({ name, errorCode, errorMessage }) =>
     resultOf(name, `Topic ${name}`, errorCode, errorMessage),
   );
 }
 
 export async function deleteTopics(cluster: Cluster, names: readonly string[]): Promise<readonly Result[]> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     // Version 5 has names and an error message for each topic.
     { request: DeleteTopicsRequest, response: DeleteTopicsResponse, versionMax: 5 },
     { topicNames: names, timeoutMs: cluster.timeoutMs },
     cluster.timeoutMs,
   );
-  return answer.responses.map(({ name, errorCode, errorMessage }) =>
+  return response.responses.map(({ name, errorCode, errorMessage }) =>
     resultOf(name ?? '', `Topic ${name}`, errorCode, errorMessage),
   );
 }
@@ -82,7 +82,7 @@ export async function createPartitions(
   assignments: readonly (readonly number[])[] | null = null,
 ): Promise<void> {
   const connection = await cluster.any();
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: CreatePartitionsRequest, response: CreatePartitionsResponse },
     {
       topics: [{ name, count: total, assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null }],
@@ -91,7 +91,7 @@ export async function createPartitions(
     },
     cluster.timeoutMs,
   );
-  const { errorCode, errorMessage } = answer.results[0]!;
+  const { errorCode, errorMessage } = response.results[0]!;
   check(errorCode, `Topic ${name}`, errorMessage);
 }
 
@@ -125,7 +125,7 @@ export interface Trimmed {
   readonly partition: number;
   /** New start offset of the partition. */
   readonly startOffset: number;
-  readonly error: RefusedError | null;
+  readonly error: ResponseError | null;
 }
 
 /** Deletes the records before the given offset of each partition; -1: all committed ones. */
@@ -142,7 +142,7 @@ export async function deleteRecords(
   const trimmed: Trimmed[] = [];
   for (const [leaderId, indexes] of byLeader) {
     const connection = await cluster.broker(leaderId);
-    const answer = await connection.send(
+    const response = await connection.send(
       { request: DeleteRecordsRequest, response: DeleteRecordsResponse },
       {
         topics: [
@@ -155,7 +155,7 @@ export async function deleteRecords(
       },
       cluster.timeoutMs,
     );
-    for (const { partitionIndex, lowWatermark, errorCode } of answer.topics[0]?.partitions ?? []) {
+    for (const { partitionIndex, lowWatermark, errorCode } of response.topics[0]?.partitions ?? []) {
       const about = `Topic ${topic.name}, partition ${partitionIndex}, offset ${offsets.get(partitionIndex)}`;
       const { error } = resultOf('', about, errorCode);
       trimmed.push({ partition: partitionIndex, startOffset: lowWatermark, error });

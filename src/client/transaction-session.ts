@@ -28,7 +28,7 @@ export class TransactionSession {
     this.#cluster = cluster;
   }
 
-  /** Fences earlier producers with this id and aborts their open transaction. @throws RefusedError */
+  /** Fences earlier producers with this id and aborts their open transaction. @throws ResponseError */
   static async open(
     cluster: Cluster,
     transactionalId: string,
@@ -47,7 +47,7 @@ export class TransactionSession {
     return session;
   }
 
-  /** Must precede each write; the first call starts a transaction. @throws RefusedError */
+  /** Must precede each write; the first call starts a transaction. @throws ResponseError */
   async include({ partition, topic }: TopicPartition): Promise<void> {
     const key = partitionKey({ topic, partition });
     if (this.#partitions.has(key)) return;
@@ -66,7 +66,7 @@ export class TransactionSession {
     this.#partitions.add(key);
   }
 
-  /** No write may be in flight. Does nothing without an open transaction. @throws RefusedError */
+  /** No write may be in flight. Does nothing without an open transaction. @throws ResponseError */
   async commit(): Promise<void> {
     if (this.#partitions.size === 0) return;
     const { producerEpoch, producerId, transactionalId } = this;

@@ -13,7 +13,7 @@ import {
   WriteTxnMarkersResponse,
 } from '../../protocol';
 import type { Cluster } from './cluster';
-import { check, RefusedError } from './errors';
+import { check, ResponseError } from './errors';
 import { byTopic, comparePartitions, partitionName, type TopicPartition } from './offsets';
 
 export interface ListedTransaction {
@@ -99,8 +99,8 @@ async function byLeader(
     for (const one of wanted.get(topic.name) ?? []) {
       const subject = `Partition ${partitionName(one)}`;
       const leaderId = topic.partitions[one.partition]?.leaderId;
-      if (leaderId === undefined) throw new RefusedError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, subject);
-      if (leaderId < 0) throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, subject);
+      if (leaderId === undefined) throw new ResponseError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, subject);
+      if (leaderId < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, subject);
       if (!groups.has(leaderId)) groups.set(leaderId, []);
       groups.get(leaderId)!.push(one);
     }
@@ -167,7 +167,7 @@ export async function hangingAmong(
       for (const partition of (await describeTransaction(cluster, transactionalId)).partitions)
         known.add(`${producerId} ${partitionName(partition)}`);
     } catch (error) {
-      if (!(error instanceof RefusedError && error.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND))
+      if (!(error instanceof ResponseError && error.errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND))
         throw error;
     }
   }

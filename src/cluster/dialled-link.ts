@@ -5,13 +5,13 @@ import type { Host, Network, Stream, StreamHandler } from '../host/host';
 import type { LinkTraffic } from '../telemetry/counters';
 import { LinkFormatError } from './frame-reader';
 import { FrameWriter } from './frame-writer';
-import { decodeHelloAnswer, encodeHello, type Hello, type HelloAnswer } from './hello';
+import { decodeHelloResponse, encodeHello, type Hello, type HelloResponse } from './hello';
 import { FrameKind, LOGS_MAX } from './link-frames';
 import { writeMessage } from './message-codec';
 import type { Address } from './peer-address';
 import type { RaftMessage } from './types';
 
-const ANSWER_SIZE_BYTES_MAX = 4 * 1024;
+const RESPONSE_SIZE_BYTES_MAX = 4 * 1024;
 
 export interface DialledLinkOptions {
   readonly host: Host;
@@ -22,7 +22,7 @@ export interface DialledLinkOptions {
   /** With more unsent bytes the link breaks: the peer does not keep up. */
   readonly unsentSizeBytesMax: number;
   readonly traffic: LinkTraffic;
-  onAnswer(link: DialledLink, answer: HelloAnswer): void;
+  onResponse(link: DialledLink, response: HelloResponse): void;
   /** Called once, and not after `close`. */
   onClosed(link: DialledLink, error: Error | null): void;
 }
@@ -33,8 +33,8 @@ export class DialledLink implements StreamHandler {
   state: 'dialling' | 'greeting' | 'open' | 'closed' = 'dialling';
   readonly #options: DialledLinkOptions;
   readonly #writer = new FrameWriter();
-  readonly #answer = Buffer.alloc(ANSWER_SIZE_BYTES_MAX);
-  #answerSizeBytes = 0;
+  readonly #answer = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
+  #responseSizeBytes = 0;
   #stream: Stream | null = null;
   /**
    * Size of the write in progress. There is one at a time, so that later frames are joined into the next one.
@@ -74,22 +74,22 @@ export class DialledLink implements StreamHandler {
   }
 
   readBuffer(): Uint8Array {
-    return this.#answer.subarray(this.#answerSizeBytes);
+    return this.#answer.subarray(this.#responseSizeBytes);
   }
 
   onData(sizeBytes: number): void {
     if (this.state !== 'greeting' || this.#fault !== null) return;
-    this.#answerSizeBytes += sizeBytes;
-    const answer = this.#answer;
-    if (this.#answerSizeBytes < 4) return;
-    const end = 4 + answer.readInt32BE(0);
+    this.#responseSizeBytes += sizeBytes;
+    const response = this.#answer;
+    if (this.#responseSizeBytes < 4) return;
+    const end = 4 + response.readInt32BE(0);
     try {
-      if (end < 8 || end >= answer.length) throw new LinkFormatError(`an answer of ${end} bytes`);
-      if (this.#answerSizeBytes < end) return;
-      const decoded = decodeHelloAnswer(answer.subarray(4, end));
-      this.#answerSizeBytes = 0;
+      if (end < 8 || end >= response.length) throw new LinkFormatError(`an answer of ${end} bytes`);
+      if (this.#responseSizeBytes < end) return;
+      const decoded = decodeHelloResponse(response.subarray(4, end));
+      this.#responseSizeBytes = 0;
       if (decoded.refused === null) this.state = 'open';
-      this.#options.onAnswer(this, decoded);
+      this.#options.onResponse(this, decoded);
     } catch (error) {
       if (!(error instanceof LinkFormatError)) throw error;
       this.break(error);

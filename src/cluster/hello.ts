@@ -36,7 +36,7 @@ export interface Hello extends PeerIdentity {
   readonly isOffer?: boolean;
 }
 
-export type HelloAnswer =
+export type HelloResponse =
   | (PeerIdentity & { readonly refused: null; readonly format: number; readonly wantsOffer?: boolean })
   /** The reason, for the log of the refused node. */
   | { readonly refused: string };
@@ -83,8 +83,8 @@ export function decodeHelloBody(body: Buffer): Hello {
   };
 }
 
-export function encodeHelloAnswer(correlationId: number, answer: HelloAnswer): Buffer {
-  const body = JSON.stringify(answer);
+export function encodeHelloResponse(correlationId: number, response: HelloResponse): Buffer {
+  const body = JSON.stringify(response);
   const frame = Buffer.alloc(8 + Buffer.byteLength(body));
   frame.writeInt32BE(frame.length - 4, 0);
   frame.writeInt32BE(correlationId, 4);
@@ -93,7 +93,7 @@ export function encodeHelloAnswer(correlationId: number, answer: HelloAnswer): B
 }
 
 /** @param frame  Without its length prefix. @throws LinkFormatError */
-export function decodeHelloAnswer(frame: Buffer): HelloAnswer {
+export function decodeHelloResponse(frame: Buffer): HelloResponse {
   const fields = parse(frame.subarray(4));
   if (typeof fields.refused === 'string') return { refused: fields.refused };
   return {

@@ -4,20 +4,20 @@ import type { LogKey } from '../../storage';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';
-import { Contact, type ContactContext, type ContactLimits } from './contact';
 import { LinkFormatError } from './frame-reader';
 import {
   commonFormat,
   decodeHello,
-  encodeHelloAnswer,
+  encodeHelloResponse,
   type Hello,
-  type HelloAnswer,
+  type HelloResponse,
   linkFormats,
 } from './hello';
 import type { Address, AddressSource } from './peer-address';
-import type { AnswerTaker } from './questions';
+import { PeerConnection, type PeerConnectionContext, type PeerConnectionLimits } from './peer-connection';
+import { PeerDiscovery } from './peer-discovery';
+import type { ResponseCallback } from './peer-requests';
 import type { RecordTarget } from './record-route';
-import { Seeker } from './seeker';
 import { OwnStalls } from './silence-limit';
 import type { PeerIdentity, PeerListener, PeerState, Peers, RaftMessage, RecordTraffic } from './types';
 
@@ -25,7 +25,7 @@ export interface PeerLinksOptions {
   readonly host: Host;
   readonly logger: Logger;
   readonly self: PeerIdentity;
-  readonly limits: ContactLimits;
+  readonly limits: PeerConnectionLimits;
   readonly listener: PeerListener;
   /**
    * null while this node belongs to no cluster: it then accepts links from nodes of
@@ -47,23 +47,23 @@ export interface PeerLinksOptions {
 }
 
 type Told = (from: PeerIdentity, body: Buffer) => void;
-type Asked = (from: PeerIdentity, body: Buffer, answer: (body: Buffer) => void) => void;
+type Asked = (from: PeerIdentity, body: Buffer, respond: (body: Buffer) => void) => void;
 
 /** Limit for remembered refusals, which are kept to log each one once. */
 const REFUSALS_MAX = 1_000;
 /** Far above the size of any cluster: bounds the memory that invented node ids can take. */
-const CONTACTS_MAX = 1_000;
+const PEER_CONNECTIONS_MAX = 1_000;
 
 export class PeerLinks implements Peers {
   readonly self: PeerIdentity;
   readonly traffic = new LinkTraffic();
   readonly #options: PeerLinksOptions;
-  readonly #context: ContactContext;
-  readonly #contacts = new Map<number, Contact>();
+  readonly #context: PeerConnectionContext;
+  readonly #contacts = new Map<number, PeerConnection>();
   readonly #told = new Map<string, Told>();
   readonly #asked = new Map<string, Asked>();
   readonly #refusals = new Map<number, string>();
-  readonly #seekers = new Set<Seeker>();
+  readonly #seekers = new Set<PeerDiscovery>();
   #timer: Timer | null = null;
   #isClosed = false;
 
@@ -85,9 +85,9 @@ export class PeerLinks implements Peers {
       accept: (stream, hello) => this.accept(stream, hello),
       whyRefused: (hello) => this.#whyRefused(hello),
       onTold: (from, topic, body) => this.#told.get(topic)?.(from, body),
-      onAsked: (from, topic, body, answer) => {
+      onRequest: (from, topic, body, response) => {
         const take = this.#asked.get(topic);
-        take?.(from, body, answer);
+        take?.(from, body, response);
         return take !== undefined;
       },
     };
@@ -120,7 +120,7 @@ export class PeerLinks implements Peers {
     this.#contacts.get(nodeId)?.tell(topic, body);
   }
 
-  ask(nodeId: number, topic: string, body: Buffer, timeoutMs: number, done: AnswerTaker): void {
+  ask(nodeId: number, topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
     this.#contact(nodeId).ask(topic, body, timeoutMs, done);
   }
 
@@ -129,7 +129,7 @@ export class PeerLinks implements Peers {
     this.#told.set(topic, take);
   }
 
-  onAsked(topic: string, take: Asked): void {
+  onRequest(topic: string, take: Asked): void {
     assert(!this.#asked.has(topic));
     this.#asked.set(topic, take);
   }
@@ -160,18 +160,18 @@ export class PeerLinks implements Peers {
 
   /** Dials an address until the node there tells its id, and then treats it like any other. It may be this one. */
   seek(host: string, port: number, onFound: (nodeId: number) => void = () => {}): void {
-    const seeker = new Seeker({
+    const discovery = new PeerDiscovery({
       host: this.#options.host,
       at: { host, port },
       hello: () => this.#hello(0),
       onFound: (nodeId) => {
-        this.#seekers.delete(seeker);
+        this.#seekers.delete(discovery);
         this.setAddress(nodeId, host, port);
         onFound(nodeId);
       },
       onRefused: (reason) => this.#options.logger.warn(`Refused by the node at ${host}:${port}: ${reason}`),
     });
-    this.#seekers.add(seeker);
+    this.#seekers.add(discovery);
   }
 
   /** The node has left the cluster. */
@@ -202,10 +202,10 @@ export class PeerLinks implements Peers {
   /** Takes a connection whose first frame `isHello`. Returns the handler for the rest. */
   accept(stream: Stream, frame: Buffer): StreamHandler {
     const correlationId = frame.length < 8 ? 0 : frame.readInt32BE(4);
-    const answer = (response: HelloAnswer): void =>
-      stream.write([encodeHelloAnswer(correlationId, response)], () => {});
+    const respond = (response: HelloResponse): void =>
+      stream.write([encodeHelloResponse(correlationId, response)], () => {});
     const refuse = (refused: string): StreamHandler => {
-      answer({ refused });
+      respond({ refused });
       stream.end();
       return deaf;
     };
@@ -225,7 +225,7 @@ export class PeerLinks implements Peers {
     const handler = hello.link === 0 ? deaf : this.#contact(hello.nodeId).accept(stream, hello);
     if (handler === null) return refuse('there is a newer link');
     const wantsOffer = handler !== deaf && this.#contact(hello.nodeId).wantsOffer;
-    answer({ refused: null, ...this.self, format, ...(wantsOffer ? { wantsOffer } : {}) });
+    respond({ refused: null, ...this.self, format, ...(wantsOffer ? { wantsOffer } : {}) });
     if (handler === deaf) stream.end();
     return handler;
   }
@@ -235,15 +235,15 @@ export class PeerLinks implements Peers {
     this.#timer?.cancel();
     for (const contact of this.#contacts.values()) {
       contact.close();
-      contact.abandonQuestions();
+      contact.abandonRequests();
     }
-    for (const seeker of this.#seekers) seeker.close();
+    for (const discovery of this.#seekers) discovery.close();
   }
 
-  #contact(nodeId: number): Contact {
+  #contact(nodeId: number): PeerConnection {
     let contact = this.#contacts.get(nodeId);
     if (contact === undefined) {
-      contact = new Contact(nodeId, this.#context);
+      contact = new PeerConnection(nodeId, this.#context);
       this.#contacts.set(nodeId, contact);
       if (this.#timer === null) this.#beat();
     }
@@ -316,8 +316,8 @@ export class PeerLinks implements Peers {
     if (hello.nodeId === this.self.nodeId) return `node.id=${hello.nodeId} is that of the broker it dialled`;
     if (this.#contacts.get(hello.nodeId)?.isTakenFrom(hello) === true)
       return `another broker with node.id=${hello.nodeId} is in contact`;
-    if (this.#contacts.size >= CONTACTS_MAX && !this.#contacts.has(hello.nodeId))
-      return `node ${this.self.nodeId} knows ${CONTACTS_MAX} others already`;
+    if (this.#contacts.size >= PEER_CONNECTIONS_MAX && !this.#contacts.has(hello.nodeId))
+      return `node ${this.self.nodeId} knows ${PEER_CONNECTIONS_MAX} others already`;
     return null;
   }
 }

@@ -57,7 +57,7 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     this.#options = options;
     const { peers } = options;
     // An empty response accepts the tunnel; any other is the reason for the rejection.
-    peers.onAsked(OPEN, ({ nodeId }, body, respond) =>
+    peers.onRequest(OPEN, ({ nodeId }, body, respond) =>
       respond(Buffer.from(this.#accept(nodeId, body) ?? '')),
     );
     peers.onTold(TO_ACCEPTOR, ({ nodeId }, frame) => deliver(this.#byPeer.get(nodeId)?.accepted, frame));

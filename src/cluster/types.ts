@@ -107,7 +107,7 @@ export interface Peers {
     topic: string,
     body: Buffer,
     timeoutMs: number,
-    done: (error: PeerRequestError | null, answer: Buffer | null) => void,
+    done: (error: PeerRequestError | null, response: Buffer | null) => void,
   ): void;
   /** Sets the handler for notices of a topic. One for each topic. */
   onTold(topic: string, take: (from: PeerIdentity, body: Buffer) => void): void;
@@ -115,8 +115,8 @@ export interface Peers {
    * Sets the handler for questions; it calls `answer` once, now or later. Questions
    * do not wait for earlier answers.
    */
-  onAsked(
+  onRequest(
     topic: string,
-    take: (from: PeerIdentity, body: Buffer, answer: (body: Buffer) => void) => void,
+    take: (from: PeerIdentity, body: Buffer, respond: (body: Buffer) => void) => void,
   ): void;
 }

@@ -15,9 +15,9 @@ import { affectsTls, baseKeyOfListenerKey } from './listener-keys';
 import { checkSecuritySettings } from './listener-overrides';
 import { type ListenerConfig, parseListeners } from './listeners';
 import { ALLOWED_URLS, ownKeys } from './own-keys';
-import { unservedProtections } from './protections';
 import { type ClusterConfig, parseCluster } from './quorum';
 import { sampleValues } from './sample-values';
+import { unsupportedSecuritySettings } from './security-settings';
 import { isForeignKey, withoutEffectHere } from './served-keys';
 import { type ConfigSources, fillVariables } from './variables';
 
@@ -175,7 +175,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   const usesTls = [...settings].some(
     ([name, value]) => /ssl\.keystore\.(?:location|key)$/.test(name) && value.trim() !== '',
   );
-  errors.push(...unservedProtections(settings, defaultOf, usesTls), ...misplaced.errors);
+  errors.push(...unsupportedSecuritySettings(settings, defaultOf, usesTls), ...misplaced.errors);
   warnings.push(...misplaced.warnings);
   const notes = {
     warnings,

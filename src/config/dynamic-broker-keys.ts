@@ -6,7 +6,7 @@ import { checkBrokerTogether } from './broker-checks';
 import { type BrokerConfig, brokerKeys, type DynamicSettings } from './broker-config';
 import { type ConfigKey, checkValue, type UpdateMode } from './keys';
 import { baseKeyOfListenerKey } from './listener-keys';
-import { isFixedSecurityKey } from './protections';
+import { isFixedSecurityKey } from './security-settings';
 
 /** Set and cleared by Kafka's reassignment tool. They exist only as dynamic settings, not in the file. */
 const throttleKeys: ReadonlyMap<string, ConfigKey> = new Map(
@@ -62,9 +62,9 @@ export function checkDynamicSettings(
 ): string | null {
   const values = layers[changed];
   const names = [...values.keys()];
-  const listed = (which: (name: string) => boolean, words: string): string | null => {
+  const listed = (which: (name: string) => boolean, message: string): string | null => {
     const found = names.filter(which);
-    return found.length === 0 ? null : `${words}: ${found.join(', ')}`;
+    return found.length === 0 ? null : `${message}: ${found.join(', ')}`;
   };
   const wrong =
     listed(

@@ -115,13 +115,7 @@ const rows: readonly Row[] = [
     '',
     'Whether a member of this share group may renew the lock on a record.',
   ],
-  [
-    'share.session.timeout.ms',
-    'INT',
-    '45000',
-    '[1,...]',
-    'Session timeout for members of this share group.',
-  ],
+  ['share.session.timeout.ms', 'INT', '45000', '[1,...]', 'Session timeout for members of this share group.'],
   [
     'streams.assignment.interval.ms',
     'INT',

@@ -1,7 +1,7 @@
 /** Finds security settings that look as if they protected a listener, but that no listener reads. */
 import { listElements } from './keys';
 import { listenerKey, listenerValue } from './listener-keys';
-import { isRestrictingKey, isSecurityKey } from './protections';
+import { isRestrictingKey, isSecurityKey } from './security-settings';
 
 const PREFIX = 'listener.name.';
 const MECHANISMS: readonly string[] = ['plain', 'scram-sha-256', 'scram-sha-512', 'oauthbearer', 'gssapi'];

@@ -56,9 +56,9 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   const told = new Set<string>();
   // The same mistake in both lists is one problem.
   const invalidOnce: Invalid = (key, text, expected) => {
-    const mistake = `${text.split('://')[0]} ${expected}`;
-    if (!told.has(mistake)) invalid(key, text, expected);
-    told.add(mistake);
+    const problem = `${text.split('://')[0]} ${expected}`;
+    if (!told.has(problem)) invalid(key, text, expected);
+    told.add(problem);
   };
   const parse = (key: string): readonly ListenerConfig[] =>
     parseList(key, value(key) ?? '', protocolOf, invalidOnce);

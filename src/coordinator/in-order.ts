@@ -4,10 +4,10 @@ const PENDING_MAX = 2_000;
 /** Calls `ask` for each item, for a bounded number at a time, and then `done` with the results in the items' order. */
 export function inOrder<Item, Answer>(
   items: readonly Item[],
-  ask: (item: Item, answered: (answer: Answer) => void) => void,
-  done: (answers: readonly Answer[]) => void,
+  ask: (item: Item, answered: (response: Answer) => void) => void,
+  done: (responses: readonly Answer[]) => void,
 ): void {
-  const answers: Answer[] = [];
+  const responses: Answer[] = [];
   let startedCount = 0;
   let finishedCount = 0;
   let isStarting = false;
@@ -17,15 +17,15 @@ export function inOrder<Item, Answer>(
     isStarting = true;
     while (startedCount < items.length && startedCount - finishedCount < PENDING_MAX) {
       const at = startedCount++;
-      ask(items[at]!, (answer) => {
-        answers[at] = answer;
+      ask(items[at]!, (response) => {
+        responses[at] = response;
         finishedCount++;
-        if (finishedCount === items.length) done(answers);
+        if (finishedCount === items.length) done(responses);
         else startMore();
       });
     }
     isStarting = false;
   };
-  if (items.length === 0) done(answers);
+  if (items.length === 0) done(responses);
   startMore();
 }

@@ -36,16 +36,16 @@ export async function withDirectory<T>(
 ): Promise<T> {
   // Never used: the time only matters for writes.
   const disk = nodeDisk(directory, () => 0);
-  await new Promise<void>((fulfil, reject) => {
+  await new Promise<void>((resolve, reject) => {
     disk.list('', (error) => {
-      if (error === null) fulfil();
+      if (error === null) resolve();
       else reject(new NoDirectoryError(`${directory} is not a directory that can be read: ${error.code}`));
     });
   });
   const lock = await lockDirectory(directory);
   try {
-    const inspection = await new Promise<Inspection>((fulfil, reject) => {
-      inspectDirectory(disk, (error, found) => (error === null ? fulfil(found) : reject(error)));
+    const inspection = await new Promise<Inspection>((resolve, reject) => {
+      inspectDirectory(disk, (error, found) => (error === null ? resolve(found) : reject(error)));
     });
     return await work({ directory, inspection, names: await topicNames(inspection) });
   } finally {

@@ -7,7 +7,7 @@ import { hostsOf, originOf, targetOf, without } from '../metadata/transitions';
 import type { MetadataImage } from '../metadata/types';
 
 /** `kept`: this copy becomes the only voter. `dropped`: another one does. `gone`: no copy is left. */
-export type Fate = 'kept' | 'dropped' | 'gone';
+export type RecoveryOutcome = 'kept' | 'dropped' | 'gone';
 
 export interface RecoveryStep {
   /** `topic-index`, for messages. */
@@ -15,7 +15,7 @@ export interface RecoveryStep {
   readonly topicName: string;
   readonly topicId: string;
   readonly partition: number;
-  readonly fate: Fate;
+  readonly fate: RecoveryOutcome;
   /** The highest term of the group that the metadata knows. */
   readonly knownTerm: number;
 }

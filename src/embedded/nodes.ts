@@ -9,7 +9,7 @@ import { startInDirectory } from '../launch/directory-broker';
 import { localNodeOverrides } from '../launch/local-nodes';
 import type { Seeding } from '../launch/seed/seeding';
 import type { TestControls } from '../test-controls/controls';
-import { DirectoryPlace, MemoryPlace, type Place, type TestWorld } from '../test-controls/places';
+import { DirectoryStorage, MemoryStorage, type Place, type TestWorld } from '../test-controls/storage';
 import { type LogChoice, loggerOf } from './log';
 import { optionProblems } from './options';
 
@@ -39,7 +39,7 @@ const MEMORY_JOURNAL_FILE_BYTES = 2 * 1024 * 1024;
 const PORT_ATTEMPTS = 5;
 
 /** Options or keys of the configuration are wrong. One line for each. */
-export class OptionMistakes extends Error {}
+export class InvalidOptionsError extends Error {}
 
 export class EmbeddedNodes implements TestWorld {
   readonly places: readonly Place[];
@@ -59,14 +59,14 @@ export class EmbeddedNodes implements TestWorld {
     this.#shared = shared;
     this.places = Array.from({ length: nodes }, (_, index) =>
       isDirectory(storage)
-        ? new DirectoryPlace(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
-        : new MemoryPlace(() => newDisk(storage)),
+        ? new DirectoryStorage(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
+        : new MemoryStorage(() => newDisk(storage)),
     );
   }
 
   static async start(options: NodesOptions, controls: TestControls): Promise<EmbeddedNodes> {
     const problems = optionProblems(options);
-    if (problems.length > 0) throw new OptionMistakes(problems.join('\n'));
+    if (problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
     const logger = loggerOf(options.log ?? 'error');
     const { seed } = options;
     // Most programs have none, and do not pay for the client.
@@ -97,7 +97,7 @@ export class EmbeddedNodes implements TestWorld {
   #seedingAgain(): Pick<Seeding, 'beforeClients' | 'afterStart'> | null {
     const place = this.places[0];
     const seeding = this.#seeding;
-    if (seeding === null || this.places.length > 1 || !(place instanceof MemoryPlace)) return seeding;
+    if (seeding === null || this.places.length > 1 || !(place instanceof MemoryStorage)) return seeding;
     if (place.hasSeeds) return null;
     const beforeClients: BeforeClients = async (connect) => {
       await seeding.beforeClients(connect);
@@ -140,7 +140,7 @@ export class EmbeddedNodes implements TestWorld {
   async #startCluster(ports: readonly number[], seeding: Pick<Seeding, 'afterStart'> | null): Promise<void> {
     // The other nodes would wait forever for one that fails to start.
     let abandon: (reason: unknown) => void = () => {};
-    const abandoned = new Promise<never>((_fulfil, reject) => {
+    const abandoned = new Promise<never>((_resolve, reject) => {
       abandon = reject;
     });
     abandoned.catch(() => {});
@@ -180,8 +180,8 @@ function newDisk(storage: 'memory' | { readonly memoryBytesMax: number }): Memor
 }
 
 function startAt(place: Place, options: StartOptions): Promise<RunningBroker> {
-  if (place instanceof DirectoryPlace) return startInDirectory({ directory: place.directory, ...options });
-  return startInMemory((place as MemoryPlace).disk, options);
+  if (place instanceof DirectoryStorage) return startInDirectory({ directory: place.directory, ...options });
+  return startInMemory((place as MemoryStorage).disk, options);
 }
 
 async function startInMemory(disk: MemoryDisk, options: StartOptions): Promise<RunningBroker> {
@@ -202,16 +202,16 @@ async function freePorts(count: number): Promise<readonly number[]> {
   const open = Array.from(
     { length: count },
     () =>
-      new Promise<Listener>((fulfil, reject) => {
+      new Promise<Listener>((resolve, reject) => {
         network.listen(
           { host: '127.0.0.1', port: 0 },
           () => null,
-          (error, listener) => (listener === null ? reject(error) : fulfil(listener)),
+          (error, listener) => (listener === null ? reject(error) : resolve(listener)),
         );
       }),
   );
   const listeners = await Promise.all(open);
-  await Promise.all(listeners.map((listener) => new Promise<void>((fulfil) => listener.close(fulfil))));
+  await Promise.all(listeners.map((listener) => new Promise<void>((resolve) => listener.close(resolve))));
   return listeners.map(({ port }) => port);
 }
 
@@ -235,7 +235,7 @@ function configOf(options: NodesOptions): BrokerConfig {
   // Unlike a file, which may be shared with other brokers, these keys are for this
   // one: an unknown key is a mistake.
   problems.push(...warnings.map((words) => words.replace(' is ignored.', '')), ...(errors ?? []));
-  if (config === null || problems.length > 0) throw new OptionMistakes(problems.join('\n'));
+  if (config === null || problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
   return config;
 }
 

@@ -41,17 +41,17 @@ export const produce: Handler<ProduceRequest, Response> = {
   apiKey: 0,
   handle(request, context) {
     const acks = request.acks;
-    const refuse = (errorCode: ErrorCode): Handled<Response> => ({
-      response: acks === 0 ? 'close' : produce.refuse(request, errorCode, context),
+    const errorResponse = (errorCode: ErrorCode): Handled<Response> => ({
+      response: acks === 0 ? 'close' : produce.errorResponse(request, errorCode, context),
     });
     const batches = transactionalBatches(request);
     // No coordinator can verify such a batch without a transactional id.
     if (batches !== null && request.transactionalId === null) {
-      return refuse(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+      return errorResponse(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
     }
     if (batches !== null && batches.producers.length > 1)
-      return refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    if (acks !== -1 && acks !== 0 && acks !== 1) return refuse(ErrorCode.INVALID_REQUIRED_ACKS);
+      return errorResponse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    if (acks !== -1 && acks !== 0 && acks !== 1) return errorResponse(ErrorCode.INVALID_REQUIRED_ACKS);
     if (batches === null) return new Produce(request, acks, context, NO_JOINED_BATCHES).run();
     const appended = delayed<Handled<Response>>((respond) => {
       joinBatches(
@@ -66,7 +66,7 @@ export const produce: Handler<ProduceRequest, Response> = {
       ordered: appended.then(({ ordered }) => (ordered === 'now' ? undefined : ordered)),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     responses: request.topicData.map((topic) => ({
       name: topic.name,
       topicId: topic.topicId,
@@ -176,11 +176,11 @@ class Produce {
         topic === undefined
           ? topicMissing(reference, this.#isByTopicId())
           : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      this.#refuse(into, at, data.index, errorCode);
+      this.#errorResponse(into, at, data.index, errorCode);
       return;
     }
     if (topic.isInternal && this.#context.header.clientId !== internalClientId) {
-      this.#refuse(into, at, data.index, ErrorCode.INVALID_TOPIC_EXCEPTION);
+      this.#errorResponse(into, at, data.index, ErrorCode.INVALID_TOPIC_EXCEPTION);
       return;
     }
     const joined = this.#joined.get(data);
@@ -209,7 +209,7 @@ class Produce {
     return this.#context.header.apiVersion >= 13;
   }
 
-  #refuse(into: PartitionResponse[], at: number, index: number, errorCode: number): void {
+  #errorResponse(into: PartitionResponse[], at: number, index: number, errorCode: number): void {
     into[at] = refused(index, errorCode);
     this.#hasFailed = true;
   }

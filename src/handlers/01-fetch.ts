@@ -4,11 +4,11 @@ import type { FetchOutcome, Isolation, ParkedFetch, Partition } from '../partiti
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { unlessFatal } from './delayed';
 import type {
-  AnsweredPartition,
-  AskedPartition,
   FetchSession,
-  SessionAnswer,
+  PartitionResult,
+  RequestedPartition,
   SessionPartition,
+  SessionResponse,
 } from './fetch/fetch-session';
 import type { FetchPlan } from './fetch/fetch-sessions';
 import type { Handled, Handler, RequestContext } from './handler';
@@ -25,7 +25,7 @@ interface Part {
   readonly topic: string;
   readonly topicId: string;
   /** From this request, or from its fetch session. */
-  readonly asked: AskedPartition;
+  readonly asked: RequestedPartition;
   readonly offset: number;
   readonly partition: Partition | undefined;
   /** Error code if `partition` is undefined. */
@@ -51,7 +51,7 @@ export const fetch: Handler<FetchRequest, Response> = {
   handle(request, context) {
     // Kafka answers an unknown isolation level with this error too.
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1) {
-      return { response: fetch.refuse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
+      return { response: fetch.errorResponse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
     }
     const { fetchSessions, host } = context.broker;
     const usesTopicIds = context.header.apiVersion >= 13;
@@ -63,7 +63,7 @@ export const fetch: Handler<FetchRequest, Response> = {
     if (plan.kind === 'refused') return { response: { ...nothing, errorCode: plan.errorCode } };
     return new Fetch(request, context, plan).run();
   },
-  refuse: (request, errorCode, { header }) => ({
+  errorResponse: (request, errorCode, { header }) => ({
     ...nothing,
     errorCode,
     // As in Kafka, from v13 on only the top-level error code is set.
@@ -183,9 +183,9 @@ class Fetch {
 
   /** Asked again with each request of a session. An id that no topic has needs no right. */
   #mayRead(name: string): boolean {
-    const { rights } = this.#context;
-    if (this.#isFollower) return rights.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
-    return name === '' || rights.may(Operation.read, Resource.topic, name);
+    const { permissions } = this.#context;
+    if (this.#isFollower) return permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
+    return name === '' || permissions.may(Operation.read, Resource.topic, name);
   }
 
   #partition(topic: TopicImage | undefined, index: number): Partition | undefined {
@@ -209,8 +209,8 @@ class Fetch {
     else this.#fetch('data', () => (this.#isEnough() ? this.#finish() : this.#park()));
     const sent = (): void => this.#release();
     if (this.#response !== null) return { response: this.#response, sent };
-    const response = new Promise<Response>((fulfil) => {
-      this.#fulfil = fulfil;
+    const response = new Promise<Response>((resolve) => {
+      this.#fulfil = resolve;
     });
     const cancelled = (): void => {
       if (this.#parked === null) return;
@@ -395,8 +395,8 @@ class Fetch {
   }
 
   #finishFull(): Response {
-    const answered: AnsweredPartition[] | null = this.#plan.kind === 'full' ? [] : null;
-    const response = this.#answerAll((part) => {
+    const answered: PartitionResult[] | null = this.#plan.kind === 'full' ? [] : null;
+    const response = this.#respondToAll((part) => {
       answered?.push({
         topic: part.partition?.topicName ?? part.topic,
         topicId: part.topicId,
@@ -425,7 +425,7 @@ class Fetch {
     if (session.epoch !== nextEpoch) {
       return { ...nothing, sessionId, errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
     }
-    const response = this.#answerAll(
+    const response = this.#respondToAll(
       ({ sessionPartition, outcome, missing, preferredReplica }) =>
         session.tell(sessionPartition!, outcome ?? missingOutcome(missing)) || preferredReplica !== null,
     );
@@ -433,10 +433,10 @@ class Fetch {
   }
 
   /** Answers the partitions that `isIncluded` selects. As in Kafka, those that exist come first. */
-  #answerAll(isIncluded: (part: Part) => boolean): Response {
+  #respondToAll(isIncluded: (part: Part) => boolean): Response {
     const responses: { topic: string; topicId: string; partitions: PartitionResponse[] }[] = [];
     const leaderIds = new Set<number>();
-    const answer = (part: Part): void => {
+    const respond = (part: Part): void => {
       if (!isIncluded(part)) return;
       const answered = this.#answer(part);
       if (answered.currentLeader !== undefined) leaderIds.add(part.partition!.leaderId);
@@ -449,10 +449,10 @@ class Fetch {
     let unknownCount = 0;
     for (const part of this.#parts) {
       if (isUnknown(part)) unknownCount++;
-      else answer(part);
+      else respond(part);
     }
     for (const missing of unknownCount === 0 ? [] : unknownInOrder) {
-      for (const part of this.#parts) if (isUnknown(part) && part.missing === missing) answer(part);
+      for (const part of this.#parts) if (isUnknown(part) && part.missing === missing) respond(part);
     }
     return leaderIds.size > 0
       ? { ...nothing, responses, nodeEndpoints: leaderEndpoints(this.#context, leaderIds) }
@@ -496,7 +496,7 @@ class Fetch {
   }
 }
 
-function missingOutcome(errorCode: ErrorCode): SessionAnswer {
+function missingOutcome(errorCode: ErrorCode): SessionResponse {
   return { errorCode, highWatermark: -1, logStartOffset: -1, sizeBytes: 0, divergingEpoch: null };
 }
 

@@ -39,11 +39,11 @@ export const listOffsets: Handler<ListOffsetsRequest, Response> = {
   handle(request, context) {
     // Kafka answers an unknown isolation level with this error too.
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1) {
-      return { response: listOffsets.refuse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
+      return { response: listOffsets.errorResponse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
     }
     return new ListOffsets(request, context).run();
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
@@ -70,9 +70,9 @@ class ListOffsets {
 
   run(): Handled<Response> {
     const topics = this.#request.topics.map(({ name, partitions }) => {
-      const answers: PartitionResponse[] = new Array(partitions.length);
-      for (let at = 0; at < partitions.length; at++) this.#lookUp(name, partitions[at]!, answers, at);
-      return { name, partitions: answers };
+      const responses: PartitionResponse[] = new Array(partitions.length);
+      for (let at = 0; at < partitions.length; at++) this.#lookUp(name, partitions[at]!, responses, at);
+      return { name, partitions: responses };
     });
     const response: Response = { topics };
     if (--this.#pending === 0) return { response };
@@ -84,12 +84,12 @@ class ListOffsets {
     };
   }
 
-  #lookUp(name: string, asked: Asked, into: PartitionResponse[], at: number): void {
-    const { partitionIndex, currentLeaderEpoch } = asked;
+  #lookUp(name: string, requested: Asked, into: PartitionResponse[], at: number): void {
+    const { partitionIndex, currentLeaderEpoch } = requested;
     const topic = findTopic(this.#context, { name });
     const partition = topic && this.#context.broker.partitions.get(topic.id, partitionIndex);
-    const timestamp = asTimestamp(asked.timestamp);
-    const errorCode = this.#refusal(`${name}/${partitionIndex}`, timestamp, asked, partition);
+    const timestamp = asTimestamp(requested.timestamp);
+    const errorCode = this.#refusal(`${name}/${partitionIndex}`, timestamp, requested, partition);
     if (errorCode !== ErrorCode.NONE || partition === undefined) {
       into[at] = { partitionIndex, errorCode };
       return;

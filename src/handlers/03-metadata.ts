@@ -38,7 +38,7 @@ export const metadata: Handler<MetadataRequest, Response> = {
     if (request.topics === null || (apiVersion === 0 && request.topics.length === 0)) {
       const all = [...context.broker.metadata.image.topicsByName.values()];
       return {
-        response: answer(
+        response: reply(
           request,
           context,
           all.map((topic) => describe(topic, request, context)),
@@ -49,22 +49,22 @@ export const metadata: Handler<MetadataRequest, Response> = {
       apiVersion < 12 &&
       request.topics.some(({ name, topicId }) => name === null || topicId !== zeroUuid)
     ) {
-      return { response: metadata.refuse(request, ErrorCode.INVALID_REQUEST, context) };
+      return { response: metadata.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
-    const asked = withoutRepeats(namedOneWay(request.topics));
-    const missing = asked.filter((topic) => mayBeCreated(topic, request, context));
-    if (missing.length === 0) return { response: answerAsked(asked, request, context, new Map()) };
+    const requested = withoutRepeats(namedOneWay(request.topics));
+    const missing = requested.filter((topic) => mayBeCreated(topic, request, context));
+    if (missing.length === 0) return { response: answerAsked(requested, request, context, new Map()) };
     return {
       response: delayed((respond) => {
         create(
           missing,
           context,
-          respond((failures) => answerAsked(asked, request, context, failures)),
+          respond((failures) => answerAsked(requested, request, context, failures)),
         );
       }),
     };
   },
-  refuse(request, errorCode) {
+  errorResponse(request, errorCode) {
     const topics = (request.topics ?? []).map(({ name, topicId }) => failed(name ?? '', topicId, errorCode));
     return { brokers: [], clusterId: null, controllerId: -1, topics, errorCode };
   },
@@ -119,13 +119,13 @@ function create(
 }
 
 function answerAsked(
-  asked: readonly Asked[],
+  requested: readonly Asked[],
   request: MetadataRequest,
   context: RequestContext,
   failures: ReadonlyMap<string, CreatedTopic>,
 ): Response {
   const { topicsById, topicsByName } = context.broker.metadata.image;
-  const topics = asked.map(({ name, topicId }) => {
+  const topics = requested.map(({ name, topicId }) => {
     if (topicId !== zeroUuid) {
       const topic = topicsById.get(topicId);
       return topic === undefined
@@ -141,7 +141,7 @@ function answerAsked(
         : undefined,
     };
   });
-  return answer(request, context, topics);
+  return reply(request, context, topics);
 }
 
 function missingCode(name: string, failure: CreatedTopic | undefined): number {
@@ -203,7 +203,7 @@ function leaderErrorCode(leaderId: number, context: RequestContext): number {
   return context.header.apiVersion <= 5 ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.LISTENER_NOT_FOUND;
 }
 
-function answer(
+function reply(
   request: MetadataRequest,
   context: RequestContext,
   topics: readonly TopicResponse[],

@@ -26,9 +26,9 @@ type Asked = OffsetCommitRequest['topics'][number];
 export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
   apiKey: 8,
   handle(request, context) {
-    const sorted = sortOut(request.topics, (asked) => findTopic(context, asked));
+    const sorted = sortOut(request.topics, (requested) => findTopic(context, requested));
     const topics = offsetsToCommit(sorted);
-    if (topics.length === 0) return { response: answer(sorted, [], context) };
+    if (topics.length === 0) return { response: reply(sorted, [], context) };
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;
@@ -40,13 +40,13 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
             const codes: ErrorCode[] = [];
             for (const { partitions } of committed.topics)
               for (const one of partitions) codes.push(one.errorCode);
-            return answer(sorted, codes, context);
+            return reply(sorted, codes, context);
           }),
         );
       }),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, topicId, partitions }) => ({
       name,
       topicId,
@@ -55,12 +55,12 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
   }),
 };
 
-function answer(
+function reply(
   sorted: readonly SortedTopic<Asked>[],
   codes: readonly ErrorCode[],
   { header }: RequestContext,
 ): Response {
-  const merged = mergeCodes(sorted, codes, (asked) => topicMissing(asked, header.apiVersion >= 10));
+  const merged = mergeCodes(sorted, codes, (requested) => topicMissing(requested, header.apiVersion >= 10));
   return {
     topics: merged.map(({ asked, partitions }) => ({ name: asked.name, topicId: asked.topicId, partitions })),
   };

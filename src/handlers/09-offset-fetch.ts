@@ -14,7 +14,7 @@ type GroupResponse = NonNullable<Response['groups']>[number];
 type TopicResponse = GroupResponse['topics'][number];
 
 /** One group of the request, in the same form for all versions. */
-interface AskedGroup {
+interface RequestedGroup {
   readonly groupId: string;
   readonly memberId: string | null;
   readonly memberEpoch: number;
@@ -40,40 +40,40 @@ export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
   apiKey: 9,
   handle(request, context) {
     const groups = askedGroups(request, context);
-    const answers: GroupResponse[] = new Array(groups.length);
-    if (groups.length === 0) return { response: answer(answers, context) };
+    const responses: GroupResponse[] = new Array(groups.length);
+    if (groups.length === 0) return { response: reply(responses, context) };
     return {
       response: delayed((respond, protect) => {
         let missing = groups.length;
-        const finish = respond(() => answer(answers, context));
+        const finish = respond(() => reply(responses, context));
         groups.forEach((group, at) => {
           fetchGroup(group, request.requireStable, context, protect, (fetched) => {
-            answers[at] = fetched;
+            responses[at] = fetched;
             if (--missing === 0) finish();
           });
         });
       }),
     };
   },
-  refuse: (request, errorCode, context) =>
-    answer(
+  errorResponse: (request, errorCode, context) =>
+    reply(
       askedGroups(request, context).map((group) => failed(group, errorCode, context)),
       context,
     ),
 };
 
-function askedGroups(request: OffsetFetchRequest, { header }: RequestContext): readonly AskedGroup[] {
+function askedGroups(request: OffsetFetchRequest, { header }: RequestContext): readonly RequestedGroup[] {
   if (header.apiVersion >= 8) return request.groups;
   const topics = request.topics?.map((topic) => ({ ...topic, topicId: zeroUuid })) ?? null;
   return [{ groupId: request.groupId, memberId: null, memberEpoch: -1, topics }];
 }
 
 function fetchGroup(
-  group: AskedGroup,
+  group: RequestedGroup,
   requireStable: boolean,
   context: RequestContext,
   protect: Protect,
-  done: (answer: GroupResponse) => void,
+  done: (response: GroupResponse) => void,
 ): void {
   const { groupId, memberId, memberEpoch } = group;
   const named = group.topics === null ? null : group.topics.map((topic) => nameOf(topic, context));
@@ -96,7 +96,7 @@ interface NamedTopic {
 }
 
 function nameOf(
-  { name, topicId, partitionIndexes }: NonNullable<AskedGroup['topics']>[number],
+  { name, topicId, partitionIndexes }: NonNullable<RequestedGroup['topics']>[number],
   { broker, header }: RequestContext,
 ): NamedTopic {
   const { topicsById, topicsByName } = broker.metadata.image;
@@ -144,7 +144,7 @@ function nothing({ name, topicId, partitionIndexes }: NamedTopic, errorCode: num
 
 /** Version 1 has no group error: each partition carries it. */
 function failed(
-  { groupId, topics }: AskedGroup,
+  { groupId, topics }: RequestedGroup,
   errorCode: number,
   { header }: RequestContext,
 ): GroupResponse {
@@ -152,7 +152,7 @@ function failed(
   return { groupId, topics: (topics ?? []).map((topic) => nothing(topic, errorCode)), errorCode };
 }
 
-function answer(groups: readonly GroupResponse[], { header }: RequestContext): Response {
+function reply(groups: readonly GroupResponse[], { header }: RequestContext): Response {
   if (header.apiVersion >= 8) return { groups };
   const { topics, errorCode } = groups[0]!;
   return { topics: topics.map(({ name, partitions }) => ({ name: name ?? '', partitions })), errorCode };

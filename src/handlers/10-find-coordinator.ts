@@ -51,25 +51,25 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
     const topicName = topicNames[keyType];
     if (topicName === undefined || (keyType === SHARE_KEY && context.header.apiVersion < 6)) {
       const refusal = invalid(`There is no coordinator of type ${keyType}.`);
-      return { response: answer(keys, () => refusal, context) };
+      return { response: reply(keys, () => refusal, context) };
     }
     const find = (key: string): Found =>
       keyType === SHARE_KEY && !shareKeyForm.test(key)
         ? invalid(`${key} is not a share partition: group:topicId:partition.`)
         : coordinatorOf(key, topicName, context);
-    if (keys.length === 0) return { response: answer(keys, find, context) };
+    if (keys.length === 0) return { response: reply(keys, find, context) };
     return {
       response: delayed((respond) => {
         whenInternalTopic(
           topicName,
           context.broker,
-          respond(() => answer(keys, find, context)),
+          respond(() => reply(keys, find, context)),
         );
       }),
     };
   },
-  refuse: (request, errorCode, context) =>
-    answer(
+  errorResponse: (request, errorCode, context) =>
+    reply(
       askedKeys(request, context),
       () => failed(errorCode as ErrorCode, rejectionMessage(errorCode)),
       context,
@@ -100,7 +100,7 @@ function failed(errorCode: ErrorCode, errorMessage: string): Found {
   return { errorCode, errorMessage, nodeId: -1, host: '', port: -1 };
 }
 
-function answer(keys: readonly string[], find: (key: string) => Found, { header }: RequestContext): Response {
+function reply(keys: readonly string[], find: (key: string) => Found, { header }: RequestContext): Response {
   if (header.apiVersion >= 4) return { coordinators: keys.map((key) => ({ key, ...find(key) })) };
   const found = find(keys[0]!);
   // As in Kafka, success has the message "NONE" before v4.

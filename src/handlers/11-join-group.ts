@@ -34,7 +34,7 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
           canSkipAssignment: apiVersion >= 9,
           reason: request.reason,
         },
-        respond((answer) => responseOf(answer, context)),
+        respond((result) => responseOf(result, context)),
       );
       cancelled = respond(() => {
         parked.cancel();
@@ -43,7 +43,7 @@ export const joinGroup: Handler<JoinGroupRequest, Response> = {
     });
     return { response, cancelled };
   },
-  refuse: (_request, errorCode, context) => ({
+  errorResponse: (_request, errorCode, context) => ({
     errorCode,
     protocolName: protocolNameOf(null, context),
     leader: '',

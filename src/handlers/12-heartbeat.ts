@@ -21,5 +21,5 @@ export const heartbeat: Handler<HeartbeatRequest, Response> = {
       );
     }),
   }),
-  refuse: (_request, errorCode) => ({ errorCode }),
+  errorResponse: (_request, errorCode) => ({ errorCode }),
 };

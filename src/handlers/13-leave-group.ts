@@ -28,7 +28,7 @@ export const leaveGroup: Handler<LeaveGroupRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, members: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, members: [] }),
 };
 
 function onlyMember({ memberId }: LeaveGroupRequest): LeaveGroup['members'][number] {

@@ -19,7 +19,7 @@ export const syncGroup: Handler<SyncGroupRequest, Response> = {
     const { groupId, generationId, memberId, groupInstanceId } = request;
     const { protocolType, protocolName, assignments } = request;
     if (context.header.apiVersion >= 5 && (protocolType === null || protocolName === null)) {
-      return { response: syncGroup.refuse(request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, context) };
+      return { response: syncGroup.errorResponse(request, ErrorCode.INCONSISTENT_GROUP_PROTOCOL, context) };
     }
     let cancelled: (() => void) | undefined;
     const response = delayed<Response | 'close'>((respond) => {
@@ -34,5 +34,5 @@ export const syncGroup: Handler<SyncGroupRequest, Response> = {
     });
     return { response, cancelled };
   },
-  refuse: (_request, errorCode) => ({ errorCode, assignment: nothing }),
+  errorResponse: (_request, errorCode) => ({ errorCode, assignment: nothing }),
 };

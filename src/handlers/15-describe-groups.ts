@@ -35,7 +35,7 @@ export const describeGroups: Handler<DescribeGroupsRequest, Response> = {
       }),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     groups: request.groups.map((groupId) => ({
       errorCode,
       groupId,

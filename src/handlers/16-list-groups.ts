@@ -19,5 +19,5 @@ export const listGroups: Handler<ListGroupsRequest, Response> = {
       broker.groups.list({ states, types: typesFilter }, respond(asIs));
     }),
   }),
-  refuse: (_request, errorCode) => ({ errorCode, groups: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, groups: [] }),
 };

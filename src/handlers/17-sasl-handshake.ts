@@ -28,5 +28,5 @@ export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
     }
     return { response: { errorCode, mechanisms }, closes };
   },
-  refuse: (_request, errorCode) => ({ errorCode, mechanisms: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, mechanisms: [] }),
 };

@@ -67,7 +67,7 @@ export const apiVersions: Handler<ApiVersionsRequest, Response> = {
       },
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, apiKeys: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, apiKeys: [] }),
 };
 
 /** The order in which features got their levels says nothing. */

@@ -31,15 +31,15 @@ export const createTopics: Handler<CreateTopicsRequest, Response> = {
         context.broker.metadata.createTopics(
           { topics, validateOnly, timeoutMs, isAutomatic: false, origin: mutationOrigin(context, 6) },
           respond((results) => {
-            const answer = answering(once, context);
-            const answers = results.map(answer);
-            return { throttleTimeMs: longestWaitMs(results), topics: [...answers, ...refused] };
+            const response = answering(once, context);
+            const responses = results.map(response);
+            return { throttleTimeMs: longestWaitMs(results), topics: [...responses, ...refused] };
           }),
         );
       }),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ name }) => failed(name, errorCode, null)),
   }),
@@ -70,10 +70,10 @@ function failed(name: string, errorCode: number, errorMessage: string | null): T
 
 /** Builds the results of one request. Topics with the same settings share the list of configs. */
 function answering(
-  asked: readonly Asked[],
+  requested: readonly Asked[],
   { broker }: RequestContext,
 ): (result: CreatedTopic) => TopicResponse {
-  const askedByName = new Map(asked.map((topic) => [topic.name, topic]));
+  const askedByName = new Map(requested.map((topic) => [topic.name, topic]));
   const describe = topicDescriber(broker.config, 'written');
   const shown = new Map<readonly ConfigEntry[], TopicResponse['configs']>();
   return ({ name, errorCode, errorMessage, topicId, numPartitions, replicationFactor }) => {

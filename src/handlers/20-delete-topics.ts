@@ -27,15 +27,15 @@ interface Asked {
 export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
   apiKey: 20,
   handle(request, context) {
-    const asked = askedTopics(request);
+    const requested = askedTopics(request);
     const { apiVersion } = context.header;
     if (!context.broker.config.deleteTopicEnabled) {
       const errorCode = apiVersion < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
-      return { response: deleteTopics.refuse(request, errorCode, context) };
+      return { response: deleteTopics.errorResponse(request, errorCode, context) };
     }
     const refused: Response['responses'][number][] = [];
     const topics: Asked[] = [];
-    for (const topic of asked) {
+    for (const topic of requested) {
       const problem = problemOf(topic);
       if (problem === null) topics.push(topic);
       else refused.push({ ...topic, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: problem });
@@ -55,7 +55,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
       }),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     responses: askedTopics(request).map(({ name, topicId }) => ({ name, topicId, errorCode })),
   }),

@@ -23,7 +23,7 @@ type Asked = DeleteRecordsRequest['topics'][number]['partitions'][number];
 export const deleteRecords: Handler<DeleteRecordsRequest, Response> = {
   apiKey: 21,
   handle: (request, context) => new DeleteRecords(request, context).run(),
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
@@ -48,9 +48,9 @@ class DeleteRecords {
     const topics = this.#request.topics
       .filter(({ partitions }) => partitions.length > 0)
       .map(({ name, partitions }) => {
-        const answers: PartitionResponse[] = new Array(partitions.length);
-        for (let at = 0; at < partitions.length; at++) this.#delete(name, partitions[at]!, answers, at);
-        return { name, partitions: answers };
+        const responses: PartitionResponse[] = new Array(partitions.length);
+        for (let at = 0; at < partitions.length; at++) this.#delete(name, partitions[at]!, responses, at);
+        return { name, partitions: responses };
       });
     const response: Response = { topics };
     if (--this.#pending === 0) return { response };

@@ -26,7 +26,7 @@ export const initProducerId: Handler<InitProducerIdRequest, Response> = {
     const { producerEpoch, transactionalId, transactionTimeoutMs: timeoutMs } = request;
     const producerId = asProducerId(request.producerId);
     if ((producerId === -1) !== (producerEpoch === -1)) {
-      return { response: initProducerId.refuse(request, ErrorCode.INVALID_REQUEST, context) };
+      return { response: initProducerId.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
     const { metadata, transactions } = context.broker;
     if (transactionalId === null) {
@@ -56,5 +56,10 @@ export const initProducerId: Handler<InitProducerIdRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, producerId: -1, producerEpoch: -1 }),
+  errorResponse: (_request, errorCode) => ({
+    throttleTimeMs: 0,
+    errorCode,
+    producerId: -1,
+    producerEpoch: -1,
+  }),
 };

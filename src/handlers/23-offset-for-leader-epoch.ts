@@ -25,11 +25,11 @@ export const offsetForLeaderEpoch: Handler<OffsetForLeaderEpochRequest, Response
       throttleTimeMs: 0,
       topics: request.topics.map(({ topic, partitions }) => ({
         topic,
-        partitions: partitions.map((asked) => lookUp(topic, asked, context)),
+        partitions: partitions.map((requested) => lookUp(topic, requested, context)),
       })),
     },
   }),
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ topic, partitions }) => ({
       topic,
@@ -38,17 +38,17 @@ export const offsetForLeaderEpoch: Handler<OffsetForLeaderEpochRequest, Response
   }),
 };
 
-function lookUp(topicName: string, asked: Asked, context: RequestContext): PartitionResponse {
+function lookUp(topicName: string, requested: Asked, context: RequestContext): PartitionResponse {
   const topic = findTopic(context, { name: topicName });
-  const partition = topic && context.broker.partitions.get(topic.id, asked.partition);
+  const partition = topic && context.broker.partitions.get(topic.id, requested.partition);
   if (partition === undefined)
-    return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partition: asked.partition };
+    return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partition: requested.partition };
   // -1 means "do not check"; a lower value is older than every epoch.
   const errorCode =
-    asked.currentLeaderEpoch < -1
+    requested.currentLeaderEpoch < -1
       ? ErrorCode.FENCED_LEADER_EPOCH
-      : partition.checkLeader(asked.currentLeaderEpoch);
-  if (errorCode !== ErrorCode.NONE) return { errorCode, partition: asked.partition };
-  const { epoch, endOffset } = partition.endOffsetForEpoch(asked.leaderEpoch);
-  return { errorCode, partition: asked.partition, leaderEpoch: epoch, endOffset };
+      : partition.checkLeader(requested.currentLeaderEpoch);
+  if (errorCode !== ErrorCode.NONE) return { errorCode, partition: requested.partition };
+  const { epoch, endOffset } = partition.endOffsetForEpoch(requested.leaderEpoch);
+  return { errorCode, partition: requested.partition, leaderEpoch: epoch, endOffset };
 }

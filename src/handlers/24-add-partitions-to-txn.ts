@@ -6,7 +6,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import type { AddPartitions, TopicPartition } from '../coordinator/transaction/types';
-import type { AnswersWhen } from '../replicated/machine';
+import type { RespondWhen } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 import { fencedAs } from './transactions';
@@ -31,10 +31,10 @@ export const addPartitionsToTxn: Handler<AddPartitionsToTxnRequest, Response> = 
       joinTransactions(request, header.apiVersion, broker, respond(asIs), 'committed', protect),
     ),
   }),
-  refuse(request, errorCode, { header }) {
+  errorResponse(request, errorCode, { header }) {
     const transactions = transactionsOf(request, header.apiVersion);
     const results = transactions.map((one) => resultsOf(one, () => errorCode));
-    return answer(transactions, results, header.apiVersion);
+    return reply(transactions, results, header.apiVersion);
   },
 };
 
@@ -44,23 +44,23 @@ export function joinTransactions(
   apiVersion: number,
   broker: Broker,
   done: (response: Response) => void,
-  answersWhen: AnswersWhen = 'committed',
+  respondWhen: RespondWhen = 'committed',
   protect: Protect = (step) => step,
 ): void {
   const transactions = transactionsOf(request, apiVersion);
   const results: TopicResults[] = new Array(transactions.length);
   let missing = transactions.length;
-  if (missing === 0) done(answer(transactions, results, apiVersion));
+  if (missing === 0) done(reply(transactions, results, apiVersion));
   for (const [at, transaction] of transactions.entries()) {
     join(
       transaction,
       apiVersion,
-      answersWhen,
+      respondWhen,
       broker,
       protect((codes) => {
         results[at] = resultsOf(transaction, codes);
         missing--;
-        if (missing === 0) done(answer(transactions, results, apiVersion));
+        if (missing === 0) done(reply(transactions, results, apiVersion));
       }),
     );
   }
@@ -85,7 +85,7 @@ type Codes = (at: number, partition: TopicPartition) => number;
 function join(
   transaction: Transaction,
   apiVersion: number,
-  answersWhen: AnswersWhen,
+  respondWhen: RespondWhen,
   { metadata, transactions }: Broker,
   done: (codes: Codes) => void,
 ): void {
@@ -105,7 +105,7 @@ function join(
     producerId: asProducerId(transaction.producerId),
     producerEpoch: transaction.producerEpoch,
     partitions,
-    answersWhen,
+    respondWhen,
     transactionVersion: apiVersion >= 4 ? 2 : 0,
   };
   if (transaction.verifyOnly) {
@@ -126,7 +126,7 @@ function resultsOf({ topics }: Transaction, codes: Codes): TopicResults {
   }));
 }
 
-function answer(
+function reply(
   transactions: readonly Transaction[],
   results: readonly TopicResults[],
   apiVersion: number,

@@ -47,5 +47,5 @@ export const addOffsetsToTxn: Handler<AddOffsetsToTxnRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
+  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
 };

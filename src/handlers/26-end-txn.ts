@@ -32,5 +32,5 @@ export const endTxn: Handler<EndTxnRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
+  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
 };

@@ -9,7 +9,7 @@ import { buildEndMarker } from '../../protocol/batch';
 import { inOrder } from '../coordinator/in-order';
 import { CONSUMER_OFFSETS_TOPIC_NAME } from '../metadata/internal-topics';
 import { ownedMemory } from '../partition/types';
-import type { AnswersWhen, TransactionEnd } from '../replicated/machine';
+import type { RespondWhen, TransactionEnd } from '../replicated/machine';
 import { asIs, delayed, type Protect } from './delayed';
 import type { BrokerServices, Handler } from './handler';
 
@@ -33,9 +33,9 @@ export const writeTxnMarkers: Handler<WriteTxnMarkersRequest, Response> = {
       ? delayed((respond, protect) =>
           writeMarkers(request, context.broker, respond(asIs), 'committed', protect),
         )
-      : writeTxnMarkers.refuse(request, ErrorCode.POLICY_VIOLATION, context),
+      : writeTxnMarkers.errorResponse(request, ErrorCode.POLICY_VIOLATION, context),
   }),
-  refuse: ({ markers }, errorCode) => ({ markers: merged(markers, () => errorCode) }),
+  errorResponse: ({ markers }, errorCode) => ({ markers: merged(markers, () => errorCode) }),
 };
 
 /** A marker adds its producer to a partition that does not know it. Those of coordinators are never rejected. */
@@ -52,7 +52,7 @@ export function writeMarkers(
   { markers }: WriteTxnMarkersRequest,
   broker: Broker,
   done: (response: Response) => void,
-  answersWhen: AnswersWhen = 'committed',
+  respondWhen: RespondWhen = 'committed',
   protect: Protect = (step) => step,
 ): void {
   const codes = markers.map(({ topics }) => topics.map(() => new Map<number, ErrorCode>()));
@@ -68,7 +68,7 @@ export function writeMarkers(
         marker,
         name,
         index,
-        answersWhen,
+        respondWhen,
         broker,
         protect((errorCode) => {
           results.set(index, errorCode);
@@ -83,7 +83,7 @@ function write(
   { coordinatorEpoch, producerEpoch, producerId, transactionResult, transactionVersion }: Marker,
   name: string,
   index: number,
-  answersWhen: AnswersWhen,
+  respondWhen: RespondWhen,
   { config, groups, host, metadata, partitions }: Broker,
   done: (errorCode: ErrorCode) => void,
 ): void {
@@ -98,13 +98,13 @@ function write(
     transactionVersion,
   };
   if (name === CONSUMER_OFFSETS_TOPIC_NAME) {
-    groups.endTransaction(index, end, answersWhen, done);
+    groups.endTransaction(index, end, respondWhen, done);
     return;
   }
-  let isAnswered = false;
-  const answer = (errorCode: ErrorCode): void => {
-    if (!isAnswered) done(errorCode);
-    isAnswered = true;
+  let hasResponse = false;
+  const respond = (errorCode: ErrorCode): void => {
+    if (!hasResponse) done(errorCode);
+    hasResponse = true;
   };
   partition.append(
     {
@@ -116,9 +116,9 @@ function write(
       origin: 'coordinator',
       transactionVersion,
     },
-    { done: ({ errorCode }) => answer(errorCode), ordered() {} },
+    { done: ({ errorCode }) => respond(errorCode), ordered() {} },
   );
-  if (answersWhen === 'placed' && partition.isOnlyCopy) partition.whenPlaced(() => answer(ErrorCode.NONE));
+  if (respondWhen === 'placed' && partition.isOnlyCopy) partition.whenPlaced(() => respond(ErrorCode.NONE));
 }
 
 /** As in Kafka, markers of the same producer share one result. */

@@ -30,19 +30,19 @@ type Asked = TxnOffsetCommitRequest['topics'][number];
 export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
   apiKey: 28,
   handle(request, context) {
-    const sorted = sortOut(request.topics, (asked) => findTopic(context, asked));
+    const sorted = sortOut(request.topics, (requested) => findTopic(context, requested));
     const hasTopicIds = context.header.apiVersion >= 6;
     const topics = offsetsToCommit(sorted);
-    if (topics.length === 0) return { response: answer(sorted, () => ErrorCode.NONE, context) };
+    if (topics.length === 0) return { response: reply(sorted, () => ErrorCode.NONE, context) };
     return {
       response: delayed((respond, protect) => {
-        const refuse = respond((errorCode: ErrorCode) => answer(sorted, () => errorCode, context));
-        if (request.groupId === '') return refuse(ErrorCode.INVALID_GROUP_ID);
+        const errorResponse = respond((errorCode: ErrorCode) => reply(sorted, () => errorCode, context));
+        if (request.groupId === '') return errorResponse(ErrorCode.INVALID_GROUP_ID);
         join(
           request,
           context,
           protect(({ errorCode, verification }) => {
-            if (errorCode !== ErrorCode.NONE) return refuse(coordinatorErrorOf(errorCode));
+            if (errorCode !== ErrorCode.NONE) return errorResponse(coordinatorErrorOf(errorCode));
             const { groupId, groupInstanceId, memberId, producerEpoch } = request;
             const producerId = asProducerId(request.producerId);
             const commit: CommitOffsets = {
@@ -59,7 +59,7 @@ export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
               commit,
               respond((committed) => {
                 const codes = codesOf(committed);
-                return answer(sorted, (at) => codes[at]!, context);
+                return reply(sorted, (at) => codes[at]!, context);
               }),
             );
           }),
@@ -67,7 +67,7 @@ export const txnOffsetCommit: Handler<TxnOffsetCommitRequest, Response> = {
       }),
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, topicId, partitions }) => ({
       name,
       topicId,
@@ -108,14 +108,14 @@ const codesOf = ({ topics }: CommittedOffsets): readonly ErrorCode[] =>
   topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
 
 /** @param codeOf  Error code of the nth existing partition, in the order of the request. */
-function answer(
+function reply(
   sorted: readonly SortedTopic<Asked>[],
   codeOf: (at: number) => ErrorCode,
   { header }: RequestContext,
 ): Response {
   const count = sorted.reduce((sum, { isThere }) => sum + isThere.filter(Boolean).length, 0);
   const codes = Array.from({ length: count }, (_, at) => clientErrorCode(codeOf(at), header.apiVersion));
-  const merged = mergeCodes(sorted, codes, (asked) => topicMissing(asked, header.apiVersion >= 6));
+  const merged = mergeCodes(sorted, codes, (requested) => topicMissing(requested, header.apiVersion >= 6));
   return {
     topics: merged.map(({ asked, partitions }) => ({ name: asked.name, topicId: asked.topicId, partitions })),
   };

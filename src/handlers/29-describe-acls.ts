@@ -36,15 +36,15 @@ export const describeAcls: Handler<DescribeAclsRequest, Response> = {
       response: { errorCode: ErrorCode.NONE, errorMessage: '', resources: [...resources.values()] },
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null, resources: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, resources: [] }),
 };
 
 /** The fields of a filter, which DeleteAcls has too. */
-export function filterOf(asked: DescribeAclsRequest) {
-  const { hostFilter, operation, patternTypeFilter, permissionType, principalFilter } = asked;
+export function filterOf(requested: DescribeAclsRequest) {
+  const { hostFilter, operation, patternTypeFilter, permissionType, principalFilter } = requested;
   return {
-    resourceType: asked.resourceTypeFilter,
-    resourceName: asked.resourceNameFilter,
+    resourceType: requested.resourceTypeFilter,
+    resourceName: requested.resourceNameFilter,
     patternType: patternTypeFilter,
     principal: principalFilter,
     host: hostFilter,

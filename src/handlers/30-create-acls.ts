@@ -1,6 +1,6 @@
 import { type CreateAclsRequest, type CreateAclsResponse, ErrorCode, type InputOf } from '../../protocol';
-import { refused } from '../metadata/refused';
-import type { Verdict } from '../metadata/types';
+import { refused } from '../metadata/api-error';
+import type { Result } from '../metadata/types';
 import { CLUSTER_NAME, Resource } from '../security/authorizer/actions';
 import { NO_AUTHORIZER } from './authorized-operations';
 import { delayed } from './delayed';
@@ -19,8 +19,8 @@ type Asked = CreateAclsRequest['creations'][number];
 export const createAcls: Handler<CreateAclsRequest, Response> = {
   apiKey: 30,
   handle({ creations }, { broker }) {
-    const problems = creations.map((asked) =>
-      broker.authorizer === null ? refused(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER) : problemOf(asked),
+    const problems = creations.map((requested) =>
+      broker.authorizer === null ? refused(ErrorCode.SECURITY_DISABLED, NO_AUTHORIZER) : problemOf(requested),
     );
     const acls = creations
       .filter((_asked, at) => problems[at] === null)
@@ -30,25 +30,25 @@ export const createAcls: Handler<CreateAclsRequest, Response> = {
       response: delayed((respond) => {
         broker.metadata.createAcls(
           { acls },
-          respond((verdicts) => {
-            const next = verdicts.values();
+          respond((results) => {
+            const next = results.values();
             return {
               // As in Kafka, success has an empty message.
               results: problems
                 .map((problem) => problem ?? next.next().value!)
-                .map((verdict) => ({ ...verdict, errorMessage: verdict.errorMessage ?? '' })),
+                .map((result) => ({ ...result, errorMessage: result.errorMessage ?? '' })),
             };
           }),
         );
       }),
     };
   },
-  refuse: ({ creations }, errorCode) => ({
+  errorResponse: ({ creations }, errorCode) => ({
     results: creations.map(() => ({ errorCode, errorMessage: null })),
   }),
 };
 
-function problemOf({ resourceName, resourceType }: Asked): Verdict | null {
+function problemOf({ resourceName, resourceType }: Asked): Result | null {
   if (resourceType !== Resource.cluster || resourceName === CLUSTER_NAME) return null;
   return refused(
     ErrorCode.INVALID_REQUEST,

@@ -35,7 +35,7 @@ export const deleteAcls: Handler<DeleteAclsRequest, Response> = {
       }),
     };
   },
-  refuse: ({ filters }, errorCode) => ({
+  errorResponse: ({ filters }, errorCode) => ({
     filterResults: filters.map(() => ({ errorCode, errorMessage: null, matchingAcls: [] })),
   }),
 };

@@ -10,8 +10,8 @@ import { type ConfigEntry, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
 import { MemoryLimit } from '../config/memory-limits';
 import { topicDescriber } from '../config/topic-config';
+import { clipped } from '../metadata/api-error';
 import { configsOf } from '../metadata/image';
-import { clipped } from '../metadata/refused';
 import { describeLoggers } from './broker-loggers';
 import type { BrokerServices, Handler, RequestContext } from './handler';
 import { rejectionMessage } from './rejection-message';
@@ -37,17 +37,17 @@ export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {
   handle: (request, context) => {
     // As in Kafka, one unknown type fails all resources.
     if (request.resources.some(({ resourceType }) => !resourceTypes.includes(resourceType))) {
-      return { response: describeConfigs.refuse(request, ErrorCode.INVALID_REQUEST, context) };
+      return { response: describeConfigs.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
-    return { response: answerAll(request, context) };
+    return { response: respondToAll(request, context) };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     results: request.resources.map((resource) => failed(resource, errorCode, rejectionMessage(errorCode))),
   }),
 };
 
-function answerAll(request: DescribeConfigsRequest, { broker }: RequestContext): Response {
+function respondToAll(request: DescribeConfigsRequest, { broker }: RequestContext): Response {
   const { resources, includeDocumentation } = request;
   const isAsked = (type: number): boolean => resources.some(({ resourceType }) => resourceType === type);
   const source: Source = {
@@ -94,7 +94,7 @@ function describe(resource: Resource, request: DescribeConfigsRequest, source: S
     errorMessage: '',
     resourceType,
     resourceName,
-    configs: entries.filter(({ name }) => wanted?.has(name) ?? true).map((entry) => answer(entry, request)),
+    configs: entries.filter(({ name }) => wanted?.has(name) ?? true).map((entry) => respond(entry, request)),
   };
 }
 
@@ -139,7 +139,7 @@ function notThisBroker(resource: Resource, nodeId: number): Result | null {
   );
 }
 
-function answer(
+function respond(
   entry: ConfigEntry,
   { includeSynonyms, includeDocumentation }: DescribeConfigsRequest,
 ): Result['configs'][number] {

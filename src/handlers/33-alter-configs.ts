@@ -1,5 +1,5 @@
 import type { AlterConfigsRequest, AlterConfigsResponse, ErrorCode, InputOf } from '../../protocol';
-import type { Verdict } from '../metadata/types';
+import type { Result } from '../metadata/types';
 import { alterSettings } from './alter-settings';
 import type { Handler } from './handler';
 import { isAtController } from './voters';
@@ -25,23 +25,23 @@ export const alterConfigs: Handler<AlterConfigsRequest, Response> = {
       replacesAll: true,
     }));
     return {
-      response: alterSettings(broker, resources, validateOnly, isAtController(context)).then((verdicts) =>
-        answer(request, verdicts),
+      response: alterSettings(broker, resources, validateOnly, isAtController(context)).then((results) =>
+        respond(request, results),
       ),
     };
   },
-  refuse: (request, errorCode) =>
-    answer(
+  errorResponse: (request, errorCode) =>
+    respond(
       request,
       request.resources.map(() => ({ errorCode: errorCode as ErrorCode, errorMessage: null })),
     ),
 };
 
-function answer({ resources }: AlterConfigsRequest, verdicts: readonly Verdict[]): Response {
+function respond({ resources }: AlterConfigsRequest, results: readonly Result[]): Response {
   return {
     throttleTimeMs: 0,
     responses: resources.map(({ resourceType, resourceName }, at) => ({
-      ...verdicts[at]!,
+      ...results[at]!,
       resourceType,
       resourceName,
     })),

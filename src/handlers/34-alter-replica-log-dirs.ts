@@ -18,12 +18,12 @@ type Response = InputOf<typeof AlterReplicaLogDirsResponse>;
 export const alterReplicaLogDirs: Handler<AlterReplicaLogDirsRequest, Response> = {
   apiKey: 34,
   handle: (request, context) => ({
-    response: answer(request, (path, name, index) => move(path, name, index, context)),
+    response: respond(request, (path, name, index) => move(path, name, index, context)),
   }),
-  refuse: (request, errorCode) => answer(request, () => errorCode),
+  errorResponse: (request, errorCode) => respond(request, () => errorCode),
 };
 
-function answer(
+function respond(
   { dirs }: AlterReplicaLogDirsRequest,
   move: (path: string, name: string, index: number) => number,
 ): Response {

@@ -52,7 +52,7 @@ export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
     };
   },
   // Before v3 there is no top-level error: clients see an empty list.
-  refuse: (_request, errorCode) => ({ errorCode, results: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, results: [] }),
 };
 
 function describeTopics({ topics }: DescribeLogDirsRequest, context: RequestContext): TopicResponse[] {

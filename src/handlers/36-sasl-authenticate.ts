@@ -4,7 +4,7 @@ import {
   type SaslAuthenticateRequest,
   type SaslAuthenticateResponse,
 } from '../../protocol';
-import type { TokenAnswer } from '../security/listeners/session';
+import type { TokenResponse } from '../security/listeners/session';
 import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
@@ -24,8 +24,8 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     const { sasl } = connection.session;
     if (sasl?.isExchanging !== true)
       return { response: refused(ErrorCode.ILLEGAL_SASL_STATE, 'No authentication has begun.') };
-    const responseOf = (answer: TokenAnswer): Response | Promise<Response> => {
-      const { errorCode, errorMessage, failure, lifetimeMs, token } = answer;
+    const responseOf = (reply: TokenResponse): Response | Promise<Response> => {
+      const { errorCode, errorMessage, failure, lifetimeMs, token } = reply;
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
       if (failure === null) return response;
       broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);
@@ -40,11 +40,11 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     return {
       response:
         typeof result === 'function'
-          ? delayed<TokenAnswer>((respond) => result(respond(asIs))).then(responseOf)
+          ? delayed<TokenResponse>((respond) => result(respond(asIs))).then(responseOf)
           : responseOf(result),
     };
   },
-  refuse: (_request, errorCode) => refused(errorCode, null),
+  errorResponse: (_request, errorCode) => refused(errorCode, null),
 };
 
 function refused(errorCode: number, errorMessage: string | null): Response {

@@ -1,5 +1,5 @@
 import type { CreatePartitionsRequest, CreatePartitionsResponse, ErrorCode, InputOf } from '../../protocol';
-import type { Verdict } from '../metadata/types';
+import type { Result } from '../metadata/types';
 import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
@@ -29,22 +29,22 @@ export const createPartitions: Handler<CreatePartitionsRequest, Response> = {
         const origin = mutationOrigin(context, 3);
         context.broker.metadata.createPartitions(
           { topics, validateOnly, timeoutMs, origin },
-          respond((verdicts) => answer(request.topics, verdicts)),
+          respond((results) => reply(request.topics, results)),
         );
       }),
     };
   },
-  refuse: ({ topics }, errorCode) =>
-    answer(
+  errorResponse: ({ topics }, errorCode) =>
+    reply(
       topics,
       topics.map(() => ({ errorCode: errorCode as ErrorCode, errorMessage: null })),
     ),
 };
 
-function answer(topics: readonly Asked[], verdicts: readonly Verdict[]): Response {
-  const byName = new Map(topics.map(({ name }, at) => [name, verdicts[at]!]));
+function reply(topics: readonly Asked[], results: readonly Result[]): Response {
+  const byName = new Map(topics.map(({ name }, at) => [name, results[at]!]));
   return {
-    throttleTimeMs: longestWaitMs(verdicts),
-    results: [...byName].map(([name, verdict]) => ({ name, ...verdict })),
+    throttleTimeMs: longestWaitMs(results),
+    results: [...byName].map(([name, result]) => ({ name, ...result })),
   };
 }

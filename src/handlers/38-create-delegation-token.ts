@@ -48,7 +48,7 @@ export const createDelegationToken: Handler<CreateDelegationTokenRequest, Respon
       }),
     };
   },
-  refuse: (request, errorCode, context) => refusal(request, errorCode, context, -1),
+  errorResponse: (request, errorCode, context) => refusal(request, errorCode, context, -1),
 };
 
 function ownerOf(request: CreateDelegationTokenRequest, context: RequestContext): string {
@@ -61,7 +61,10 @@ function problemOf(request: CreateDelegationTokenRequest, context: RequestContex
   const problem = tokenProblem(context);
   if (problem !== ErrorCode.NONE) return problem;
   const owner = ownerOf(request, context);
-  if (owner !== requesterOf(context) && !context.rights.may(Operation.createTokens, Resource.user, owner))
+  if (
+    owner !== requesterOf(context) &&
+    !context.permissions.may(Operation.createTokens, Resource.user, owner)
+  )
     return ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
   const isOdd = request.renewers.some(({ principalType }) => principalType !== 'User');
   return isOdd ? ErrorCode.INVALID_PRINCIPAL_TYPE : ErrorCode.NONE;
@@ -71,9 +74,9 @@ function newToken(request: CreateDelegationTokenRequest, context: RequestContext
   const { config, host } = context.broker;
   const longestMs = config.int('delegation.token.max.lifetime.ms');
   const renewedMs = config.int('delegation.token.expiry.time.ms');
-  const askedMs = Number(request.maxLifetimeMs);
+  const requestedMs = Number(request.maxLifetimeMs);
   const issuedMs = host.brokerTime.nowMs();
-  const latestMs = issuedMs + (askedMs > 0 ? Math.min(longestMs, askedMs) : longestMs);
+  const latestMs = issuedMs + (requestedMs > 0 ? Math.min(longestMs, requestedMs) : longestMs);
   return {
     id: uuidToBase64(randomUuid(host.random)),
     owner: ownerOf(request, context),

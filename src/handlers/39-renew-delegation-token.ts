@@ -33,11 +33,11 @@ export const renewDelegationToken: Handler<RenewDelegationTokenRequest, Response
     if (isOver(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
     if (!mayRenew(token, requesterOf(context))) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     const longestMs = config.int('delegation.token.expiry.time.ms');
-    const askedMs = Number(renewPeriodMs);
-    const periodMs = askedMs > 0 ? Math.min(longestMs, askedMs) : longestMs;
+    const requestedMs = Number(renewPeriodMs);
+    const periodMs = requestedMs > 0 ? Math.min(longestMs, requestedMs) : longestMs;
     return {
       response: changedToken(context, { ...token, endsMs: Math.min(token.latestMs, nowMs + periodMs) }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, expiryTimestampMs: -1 }),
+  errorResponse: (_request, errorCode) => ({ errorCode, expiryTimestampMs: -1 }),
 };

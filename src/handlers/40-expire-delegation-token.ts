@@ -51,5 +51,5 @@ export const expireDelegationToken: Handler<ExpireDelegationTokenRequest, Respon
       response: changedToken(context, { ...token, endsMs: Math.min(token.latestMs, nowMs + periodMs) }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, expiryTimestampMs: -1 }),
+  errorResponse: (_request, errorCode) => ({ errorCode, expiryTimestampMs: -1 }),
 };

@@ -25,15 +25,15 @@ export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Re
     const problem = tokens.isEnabled ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
     const errorCode = tokenProblem(context) || problem;
     if (errorCode !== ErrorCode.NONE) return { response: { errorCode, tokens: [] } };
-    const asked = owners === null ? null : new Set(owners.map(asText));
+    const requested = owners === null ? null : new Set(owners.map(asText));
     const isAsked = (token: DelegationToken): boolean =>
-      asked === null || principalsOf(token).some((principal) => asked.has(principal));
+      requested === null || principalsOf(token).some((principal) => requested.has(principal));
     const found = [...tokens.all].filter((token) => isAsked(token) && maySee(token, context));
     return {
       response: { errorCode, tokens: found.map((token) => described(token, tokens.hmacOf(token.id))) },
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, tokens: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, tokens: [] }),
 };
 
 const principalsOf = ({ owner, renewers, requester }: DelegationToken): readonly string[] => [
@@ -43,11 +43,11 @@ const principalsOf = ({ owner, renewers, requester }: DelegationToken): readonly
 ];
 
 function maySee(token: DelegationToken, context: RequestContext): boolean {
-  const { rights } = context;
+  const { permissions } = context;
   return (
     principalsOf(token).includes(requesterOf(context)) ||
-    rights.sees(Operation.describe, Resource.delegationToken, token.id) ||
-    rights.sees(Operation.describeTokens, Resource.user, token.owner)
+    permissions.sees(Operation.describe, Resource.delegationToken, token.id) ||
+    permissions.sees(Operation.describeTokens, Resource.user, token.owner)
   );
 }
 

@@ -21,7 +21,7 @@ export const deleteGroups: Handler<DeleteGroupsRequest, Response> = {
       );
     }),
   }),
-  refuse: ({ groupsNames }, errorCode) => ({
+  errorResponse: ({ groupsNames }, errorCode) => ({
     results: groupsNames.map((groupId) => ({ groupId, errorCode })),
   }),
 };

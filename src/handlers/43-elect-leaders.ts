@@ -1,5 +1,5 @@
 import { type ElectLeadersRequest, type ElectLeadersResponse, ErrorCode, type InputOf } from '../../protocol';
-import type { TopicImage, Verdict } from '../metadata/types';
+import type { Result, TopicImage } from '../metadata/types';
 import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
@@ -43,7 +43,7 @@ export const electLeaders: Handler<ElectLeadersRequest, Response> = {
     });
     return { response: response() };
   },
-  refuse: (request, errorCode) => refused(request, errorCode, null),
+  errorResponse: (request, errorCode) => refused(request, errorCode, null),
 };
 
 function refused(
@@ -96,7 +96,7 @@ async function electOne(
   if (electionType === preferred ? leaderId === nodeId : leaderId >= 0)
     return result(index, ErrorCode.ELECTION_NOT_NEEDED, `${name} has the leader that it should have.`);
   if (electionType === unclean) {
-    const { errorCode, errorMessage } = await delayed<Verdict>((respond) => {
+    const { errorCode, errorMessage } = await delayed<Result>((respond) => {
       broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, respond(asIs));
     });
     if (errorCode === ErrorCode.NONE) broker.counters.uncleanElections++;

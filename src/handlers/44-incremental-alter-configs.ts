@@ -5,7 +5,7 @@ import type {
   InputOf,
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
-import type { AlteredResource, ConfigOperation, Verdict } from '../metadata/types';
+import type { AlteredResource, ConfigOperation, Result } from '../metadata/types';
 import { alterSettings } from './alter-settings';
 import { alterLoggers } from './broker-loggers';
 import type { Handler } from './handler';
@@ -34,18 +34,18 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     const loggers = alterLoggers(resources.filter(isLoggers), broker, validateOnly);
     const settings = resources.filter((resource) => !isLoggers(resource)).map(asked);
     return {
-      response: alterSettings(broker, settings, validateOnly, isAtController(context)).then((verdicts) => {
+      response: alterSettings(broker, settings, validateOnly, isAtController(context)).then((results) => {
         const ofLoggers = loggers.values();
-        const ofSettings = verdicts.values();
+        const ofSettings = results.values();
         const inOrder = resources.map(
           (resource) => (isLoggers(resource) ? ofLoggers : ofSettings).next().value!,
         );
-        return answer(request, inOrder);
+        return respond(request, inOrder);
       }),
     };
   },
-  refuse: (request, errorCode) =>
-    answer(
+  errorResponse: (request, errorCode) =>
+    respond(
       request,
       request.resources.map(() => ({ errorCode: errorCode as ErrorCode, errorMessage: null })),
     ),
@@ -64,11 +64,11 @@ function asked({ resourceType, resourceName, configs }: Altered): AlteredResourc
   };
 }
 
-function answer({ resources }: IncrementalAlterConfigsRequest, verdicts: readonly Verdict[]): Response {
+function respond({ resources }: IncrementalAlterConfigsRequest, results: readonly Result[]): Response {
   return {
     throttleTimeMs: 0,
     responses: resources.map(({ resourceType, resourceName }, at) => ({
-      ...verdicts[at]!,
+      ...results[at]!,
       resourceType,
       resourceName,
     })),

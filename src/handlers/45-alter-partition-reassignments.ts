@@ -4,7 +4,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import type { Verdict } from '../metadata/types';
+import type { Result } from '../metadata/types';
 import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
@@ -19,8 +19,8 @@ type Response = InputOf<typeof AlterPartitionReassignmentsResponse>;
  */
 export const alterPartitionReassignments: Handler<AlterPartitionReassignmentsRequest, Response> = {
   apiKey: 45,
-  handle: (request, context) => ({ response: answer(request, context) }),
-  refuse: ({ allowReplicationFactorChange, topics }, errorCode) => ({
+  handle: (request, context) => ({ response: reply(request, context) }),
+  errorResponse: ({ allowReplicationFactorChange, topics }, errorCode) => ({
     allowReplicationFactorChange,
     errorCode,
     errorMessage: null,
@@ -31,16 +31,16 @@ export const alterPartitionReassignments: Handler<AlterPartitionReassignmentsReq
   }),
 };
 
-async function answer(
+async function reply(
   { allowReplicationFactorChange, timeoutMs, topics }: AlterPartitionReassignmentsRequest,
   { broker }: RequestContext,
 ): Promise<Response> {
-  const asked = topics.flatMap(({ name, partitions }) =>
+  const requested = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: index, replicas }) => ({ name, index, replicas })),
   );
-  const verdicts = await delayed<readonly Verdict[]>((respond) =>
+  const results = await delayed<readonly Result[]>((respond) =>
     broker.metadata.reassign(
-      { partitions: asked, mayChangeFactor: allowReplicationFactorChange, timeoutMs },
+      { partitions: requested, mayChangeFactor: allowReplicationFactorChange, timeoutMs },
       respond(asIs),
     ),
   );
@@ -51,7 +51,7 @@ async function answer(
     errorMessage: topics.length === 0 ? '' : null,
     responses: topics.map(({ name, partitions }) => ({
       name,
-      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...verdicts[at++]! })),
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, ...results[at++]! })),
     })),
   };
 }

@@ -18,11 +18,11 @@ export const listPartitionReassignments: Handler<ListPartitionReassignmentsReque
   apiKey: 46,
   handle(request, { broker }) {
     const { topicsByName } = broker.metadata.image;
-    const asked = request.topics?.map(({ name, partitionIndexes }) => ({
+    const requested = request.topics?.map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.flatMap((index) => topicsByName.get(name)?.partitions[index] ?? []),
     })) ?? [...topicsByName.values()];
-    const topics = asked
+    const topics = requested
       .map(({ name, partitions }) => ({
         name,
         partitions: partitions.filter(isMoving).map(({ index, replicas, transition }) => ({
@@ -35,5 +35,5 @@ export const listPartitionReassignments: Handler<ListPartitionReassignmentsReque
       .filter(({ partitions }) => partitions.length > 0);
     return { response: { errorCode: ErrorCode.NONE, errorMessage: null, topics } };
   },
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null, topics: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, topics: [] }),
 };

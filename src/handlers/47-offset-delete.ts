@@ -15,8 +15,8 @@ type Response = InputOf<typeof OffsetDeleteResponse>;
  */
 export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
   apiKey: 47,
-  handle({ groupId, topics: asked }, context) {
-    const sorted = sortOut(asked, (topic) => findTopic(context, topic));
+  handle({ groupId, topics: requested }, context) {
+    const sorted = sortOut(requested, (topic) => findTopic(context, topic));
     const topics = sorted.map(({ asked: { name, partitions }, isThere }) => ({
       name,
       partitions: partitions.filter((_, at) => isThere[at]),
@@ -38,5 +38,5 @@ export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, topics: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, topics: [] }),
 };

@@ -4,7 +4,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import { type Refused, refused } from '../metadata/refused';
+import { type ApiError, refused } from '../metadata/api-error';
 import { type EntityType, entityTypes, namesOf, type QuotaEntity } from '../quotas/entity';
 import type { Handler } from './handler';
 
@@ -38,7 +38,7 @@ export const describeClientQuotas: Handler<DescribeClientQuotasRequest, Response
     }
     return { response: { errorCode: ErrorCode.NONE, errorMessage: '', entries } };
   },
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null, entries: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, entries: null }),
 };
 
 /** The order of a Java HashMap with these keys, which grows at the fourth. Tests of applications compare it. */
@@ -62,8 +62,8 @@ function inKafkasOrder(values: ReadonlyMap<string, number>): { key: string; valu
   );
 }
 
-function problemOf(components: readonly Component[]): Refused | null {
-  const invalid = (reason: string): Refused => refused(ErrorCode.INVALID_REQUEST, reason);
+function problemOf(components: readonly Component[]): ApiError | null {
+  const invalid = (reason: string): ApiError => refused(ErrorCode.INVALID_REQUEST, reason);
   const types = new Set<string>();
   for (const { entityType, match, matchType } of components) {
     if (entityType === '') return invalid('Invalid empty entity type.');

@@ -4,8 +4,8 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
-import { refused } from '../metadata/refused';
-import type { AlteredQuotas, Verdict } from '../metadata/types';
+import { refused } from '../metadata/api-error';
+import type { AlteredQuotas, Result } from '../metadata/types';
 import { entityKey, entityOf, namesOf } from '../quotas/entity';
 import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
@@ -23,7 +23,7 @@ type Asked = AlterClientQuotasRequest['entries'][number];
 export const alterClientQuotas: Handler<AlterClientQuotasRequest, Response> = {
   apiKey: 49,
   handle: (request, context) => ({ response: alter(request, context) }),
-  refuse: ({ entries }, errorCode) => ({
+  errorResponse: ({ entries }, errorCode) => ({
     entries: entries.map(({ entity }) => ({ errorCode, errorMessage: null, entity })),
   }),
 };
@@ -32,28 +32,28 @@ async function alter(
   { entries, validateOnly }: AlterClientQuotasRequest,
   context: RequestContext,
 ): Promise<Response> {
-  const asked = await Promise.all(entries.map((entry) => read(entry, context)));
-  const quotas = asked.flatMap((one) => ('errorCode' in one ? [] : [one]));
-  const verdicts =
+  const requested = await Promise.all(entries.map((entry) => read(entry, context)));
+  const quotas = requested.flatMap((one) => ('errorCode' in one ? [] : [one]));
+  const results =
     quotas.length === 0
       ? []
-      : await delayed<readonly Verdict[]>((respond) =>
+      : await delayed<readonly Result[]>((respond) =>
           context.broker.metadata.alterQuotas({ quotas, validateOnly }, respond(asIs)),
         );
-  const answers = new Map<string, Response['entries'][number]>();
+  const responses = new Map<string, Response['entries'][number]>();
   for (const [at, { entity }] of quotas.entries())
-    answers.set(entityKey(entity), { ...verdicts[at]!, entity: namesOf(entity) });
-  const problems = asked.flatMap((one, at) =>
+    responses.set(entityKey(entity), { ...results[at]!, entity: namesOf(entity) });
+  const problems = requested.flatMap((one, at) =>
     'errorCode' in one ? [{ ...one, entity: entries[at]!.entity }] : [],
   );
-  return { entries: [...answers.values(), ...problems] };
+  return { entries: [...responses.values(), ...problems] };
 }
 
 async function read(
   { entity: names, ops }: Asked,
   { broker }: RequestContext,
-): Promise<AlteredQuotas | Verdict> {
-  const invalid = (reason: string): Verdict => refused(ErrorCode.INVALID_REQUEST, reason);
+): Promise<AlteredQuotas | Result> {
+  const invalid = (reason: string): Result => refused(ErrorCode.INVALID_REQUEST, reason);
   const entity = entityOf(names);
   if (typeof entity === 'string') return invalid(`Unhandled client quota entity type: ${entity}`);
   const host = entity.ip ?? '';

@@ -28,7 +28,7 @@ export const describeUserScramCredentials: Handler<DescribeUserScramCredentialsR
     const results = [...counts].map(([name, count]) => describe(name, count, context));
     return { response: { errorCode: ErrorCode.NONE, errorMessage: '', results } };
   },
-  refuse: (_request, errorCode) => ({
+  errorResponse: (_request, errorCode) => ({
     errorCode,
     errorMessage: null,
     // Kafka names a user without a name.
@@ -44,13 +44,13 @@ function describe(user: string, count: number, { broker }: RequestContext): Resu
     credentialInfos: [],
   });
   if (count > 1) {
-    const words = 'Cannot describe SCRAM credentials for the same user twice in a single request';
-    return failed(ErrorCode.DUPLICATE_RESOURCE, `${words}: ${user}`);
+    const message = 'Cannot describe SCRAM credentials for the same user twice in a single request';
+    return failed(ErrorCode.DUPLICATE_RESOURCE, `${message}: ${user}`);
   }
   const known = broker.metadata.image.users.get(user);
   if (known === undefined) {
-    const words = 'Attempt to describe a user credential that does not exist';
-    return failed(ErrorCode.RESOURCE_NOT_FOUND, `${words}: ${user}`);
+    const message = 'Attempt to describe a user credential that does not exist';
+    return failed(ErrorCode.RESOURCE_NOT_FOUND, `${message}: ${user}`);
   }
   const credentialInfos = [...known.credentials].map(([mechanism, { iterations }]) => ({
     mechanism: scramMechanisms.indexOf(mechanism) + 1,

@@ -36,7 +36,7 @@ export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest
       }),
     };
   },
-  refuse: ({ deletions, upsertions }, errorCode) => ({
+  errorResponse: ({ deletions, upsertions }, errorCode) => ({
     results: [...new Set([...deletions, ...upsertions].map(({ name }) => name))].map((user) => ({
       user,
       errorCode,

@@ -40,7 +40,7 @@ export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: '', topics: [], nodes: [] }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: '', topics: [], nodes: [] }),
 };
 
 const NO_LEADER = 'The leader of the metadata log is not known, or does not answer.';

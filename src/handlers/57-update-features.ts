@@ -48,7 +48,7 @@ export const updateFeatures: Handler<UpdateFeaturesRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null, results: [] }),
+  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null, results: [] }),
 };
 
 /** As in Kafka, success has the message "NONE". */

@@ -28,10 +28,14 @@ export const describeCluster: Handler<DescribeClusterRequest, Response> = {
   handle(request, context) {
     const { endpointType } = request;
     if (endpointType === controllerEndpoints && !isAtController(context)) {
-      return { response: describeCluster.refuse(request, ErrorCode.MISMATCHED_ENDPOINT_TYPE, context) };
+      return {
+        response: describeCluster.errorResponse(request, ErrorCode.MISMATCHED_ENDPOINT_TYPE, context),
+      };
     }
     if (endpointType !== brokerEndpoints && endpointType !== controllerEndpoints) {
-      return { response: describeCluster.refuse(request, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, context) };
+      return {
+        response: describeCluster.errorResponse(request, ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, context),
+      };
     }
     return {
       response: {
@@ -46,7 +50,7 @@ export const describeCluster: Handler<DescribeClusterRequest, Response> = {
       },
     };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     errorCode,
     errorMessage: endpointMessage(errorCode, request.endpointType),

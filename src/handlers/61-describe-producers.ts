@@ -26,7 +26,7 @@ export const describeProducers: Handler<DescribeProducersRequest, Response> = {
       })),
     },
   }),
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.map((index) => failed(index, errorCode, null)),

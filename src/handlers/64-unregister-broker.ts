@@ -20,5 +20,5 @@ export const unregisterBroker: Handler<UnregisterBrokerRequest, Response> = {
       ),
     ),
   }),
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 };

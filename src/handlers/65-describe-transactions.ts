@@ -22,7 +22,7 @@ export const describeTransactions: Handler<DescribeTransactionsRequest, Response
       );
     }),
   }),
-  refuse: ({ transactionalIds }, errorCode) => ({
+  errorResponse: ({ transactionalIds }, errorCode) => ({
     throttleTimeMs: 0,
     transactionStates: transactionalIds.map((transactionalId) => ({
       errorCode,

@@ -46,7 +46,7 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
       producerIds: producerIdFilters.map(asProducerId),
       durationMs: saturate(durationFilter),
     };
-    const { broker, rights } = context;
+    const { broker, permissions } = context;
     let isCancelled = false;
     const listMatching = async (): Promise<Response> => {
       const { errorCode, transactions } = await delayed<Listed>((respond) =>
@@ -57,10 +57,10 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
         // Whether the pattern is too expensive must not depend on ids that are hidden from the client.
         const ids = transactions
           .map(({ transactionalId }) => transactionalId)
-          .filter((id) => rights.sees(Operation.describe, Resource.transactionalId, id));
+          .filter((id) => permissions.sees(Operation.describe, Resource.transactionalId, id));
         const matched = await matching(transactionalIdPattern, ids, broker.host, () => isCancelled);
         if (matched === null)
-          return listTransactions.refuse(request, ErrorCode.INVALID_REGULAR_EXPRESSION, context);
+          return listTransactions.errorResponse(request, ErrorCode.INVALID_REGULAR_EXPRESSION, context);
         listed = transactions.filter(({ transactionalId }) => matched.has(transactionalId));
       }
       return {
@@ -82,7 +82,7 @@ export const listTransactions: Handler<ListTransactionsRequest, Response> = {
       },
     };
   },
-  refuse: (_request, errorCode) => ({
+  errorResponse: (_request, errorCode) => ({
     throttleTimeMs: 0,
     errorCode,
     unknownStateFilters: [],

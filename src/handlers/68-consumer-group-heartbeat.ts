@@ -5,7 +5,7 @@ import {
   type InputOf,
 } from '../../protocol';
 import type { Assignment } from '../coordinator/group/assignors/assignment';
-import type { ConsumerHeartbeatAnswer } from '../coordinator/group/consumer/types';
+import type { ConsumerHeartbeatResponse } from '../coordinator/group/consumer/types';
 import { GROUP_VERSION } from '../metadata/features';
 import { Operation, Resource } from '../security/authorizer/actions';
 import { delayed } from './delayed';
@@ -26,13 +26,13 @@ type Response = InputOf<typeof ConsumerGroupHeartbeatResponse>;
 export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Response> = {
   apiKey: 68,
   handle(request, context) {
-    const { broker, header, rights } = context;
+    const { broker, header, permissions } = context;
     if (!isKindServed(broker, 'consumer', GROUP_VERSION)) {
       return { response: refused(ErrorCode.UNSUPPORTED_VERSION, NOT_SERVED) };
     }
     const { clientHost, clientId } = groupClient(context);
     // Spread syntax is slow where it adds fields, and this runs for each heartbeat.
-    const asked = {
+    const requested = {
       groupId: request.groupId,
       memberId: request.memberId,
       memberEpoch: request.memberEpoch,
@@ -46,14 +46,14 @@ export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Resp
       clientId,
       clientHost,
       canLackMemberId: header.apiVersion === 0,
-      seesTopic: (name: string) => rights.sees(Operation.describe, Resource.topic, name),
+      seesTopic: (name: string) => permissions.sees(Operation.describe, Resource.topic, name),
     };
     // Most heartbeats write nothing, and are answered within the call.
     let response: Response | undefined;
-    let take = (answer: ConsumerHeartbeatAnswer): void => {
-      response = responseOf(answer);
+    let take = (result: ConsumerHeartbeatResponse): void => {
+      response = responseOf(result);
     };
-    broker.groups.consumer.heartbeat(asked, (answer) => take(answer));
+    broker.groups.consumer.heartbeat(requested, (result) => take(result));
     if (response !== undefined) return { response };
     return {
       response: delayed((respond) => {
@@ -61,12 +61,12 @@ export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Resp
       }),
     };
   },
-  refuse: (_request, errorCode) => refused(errorCode),
+  errorResponse: (_request, errorCode) => refused(errorCode),
 };
 
-function responseOf(answer: ConsumerHeartbeatAnswer): Response {
-  const { errorCode, errorMessage, heartbeatIntervalMs, memberEpoch, memberId } = answer;
-  const assignment = answer.assignment === null ? null : { topicPartitions: topicsOf(answer.assignment) };
+function responseOf(response: ConsumerHeartbeatResponse): Response {
+  const { errorCode, errorMessage, heartbeatIntervalMs, memberEpoch, memberId } = response;
+  const assignment = response.assignment === null ? null : { topicPartitions: topicsOf(response.assignment) };
   return { errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, assignment };
 }
 

@@ -36,7 +36,7 @@ export const consumerGroupDescribe: Handler<ConsumerGroupDescribeRequest, Respon
       );
     }),
   }),
-  refuse: ({ groupIds }, errorCode) => ({
+  errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map((groupId) => ({
       errorCode,
       groupId,

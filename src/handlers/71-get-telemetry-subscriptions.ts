@@ -49,7 +49,7 @@ export const getTelemetrySubscriptions: Handler<GetTelemetrySubscriptionsRequest
       },
     };
   },
-  refuse: (_request, errorCode) => failed(errorCode),
+  errorResponse: (_request, errorCode) => failed(errorCode),
 };
 
 function failed(errorCode: number): Response {

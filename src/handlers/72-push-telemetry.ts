@@ -73,5 +73,5 @@ export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => ({ errorCode }),
+  errorResponse: (_request, errorCode) => ({ errorCode }),
 };

@@ -32,7 +32,7 @@ export const listConfigResources: Handler<ListConfigResourcesRequest, Response> 
     );
     return { response: { throttleTimeMs: 0, errorCode: ErrorCode.NONE, configResources } };
   },
-  refuse: (_request, errorCode) => failed(errorCode),
+  errorResponse: (_request, errorCode) => failed(errorCode),
 };
 
 function failed(errorCode: number): Response {

@@ -26,17 +26,17 @@ export const describeTopicPartitions: Handler<DescribeTopicPartitionsRequest, Re
     const { cursor } = request;
     const all = request.topics.length === 0;
     if (cursor !== null && cursor.partitionIndex < 0) {
-      return { response: describeTopicPartitions.refuse(request, ErrorCode.INVALID_REQUEST, context) };
+      return { response: describeTopicPartitions.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
-    const asked = new Set(all ? image.topicsByName.keys() : request.topics.map(({ name }) => name));
-    if (cursor !== null && !all && !asked.has(cursor.topicName)) {
-      return { response: describeTopicPartitions.refuse(request, ErrorCode.INVALID_REQUEST, context) };
+    const requested = new Set(all ? image.topicsByName.keys() : request.topics.map(({ name }) => name));
+    if (cursor !== null && !all && !requested.has(cursor.topicName)) {
+      return { response: describeTopicPartitions.errorResponse(request, ErrorCode.INVALID_REQUEST, context) };
     }
-    const names = [...asked].filter((name) => cursor === null || name >= cursor.topicName);
+    const names = [...requested].filter((name) => cursor === null || name >= cursor.topicName);
     names.sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
-    const { rights } = context;
+    const { permissions } = context;
     const isSeen = (name: string): boolean =>
-      rights[all ? 'sees' : 'may'](Operation.describe, Resource.topic, name);
+      permissions[all ? 'sees' : 'may'](Operation.describe, Resource.topic, name);
     const seen = names.filter(isSeen);
     const response = page(seen, request, context);
     if (all || seen.length === names.length) return { response };
@@ -46,7 +46,7 @@ export const describeTopicPartitions: Handler<DescribeTopicPartitionsRequest, Re
       .map((name) => failed(name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     return { response: { ...response, topics: [...response.topics, ...refused] } };
   },
-  refuse: (request, errorCode) => ({
+  errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
     topics: request.topics.map(({ name }) => failed(name, errorCode)),
   }),

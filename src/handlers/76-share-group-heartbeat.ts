@@ -27,18 +27,18 @@ export const shareGroupHeartbeat: Handler<ShareGroupHeartbeatRequest, Response> 
       response: delayed((respond) => {
         context.broker.groups.share.heartbeat(
           { ...request, ...groupClient(context) },
-          respond((answer) => {
-            const topicPartitions = [...(answer.assignment ?? [])].map(([topicId, partitions]) => ({
+          respond((response) => {
+            const topicPartitions = [...(response.assignment ?? [])].map(([topicId, partitions]) => ({
               topicId,
               partitions: [...partitions],
             }));
-            return { ...answer, assignment: answer.assignment === null ? null : { topicPartitions } };
+            return { ...response, assignment: response.assignment === null ? null : { topicPartitions } };
           }),
         );
       }),
     };
   },
-  refuse: (_request, errorCode) => refused(errorCode),
+  errorResponse: (_request, errorCode) => refused(errorCode),
 };
 
 const refused = (errorCode: number, errorMessage: string | null = null): Response => ({

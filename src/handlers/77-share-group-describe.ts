@@ -23,7 +23,7 @@ export const shareGroupDescribe: Handler<ShareGroupDescribeRequest, Response> = 
   handle(request, context) {
     const { groupIds, includeAuthorizedOperations } = request;
     if (!areSharesServed(context))
-      return { response: shareGroupDescribe.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
+      return { response: shareGroupDescribe.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
     return {
       response: delayed((respond) => {
         context.broker.groups.share.describe(
@@ -35,7 +35,7 @@ export const shareGroupDescribe: Handler<ShareGroupDescribeRequest, Response> = 
       }),
     };
   },
-  refuse: ({ groupIds }, errorCode) => ({
+  errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map((groupId) => ({
       errorCode,
       groupId,

@@ -48,7 +48,7 @@ export const shareFetch: Handler<ShareFetchRequest, Response> = {
     if (missing !== null) return { response: refused(ErrorCode.INVALID_REQUEST, missing) };
     return new ShareFetching(request, { groupId: groupId!, memberId: memberId! }, context).run();
   },
-  refuse: (_request, errorCode) => refused(errorCode),
+  errorResponse: (_request, errorCode) => refused(errorCode),
 };
 
 const refused = (
@@ -97,16 +97,16 @@ class ShareFetching {
       let missing = 2;
       let acknowledged: readonly Acknowledged[] = [];
       const finish = respond(() => this.#answer(acknowledged));
-      const answered = (): void => {
+      const onResponse = (): void => {
         if (--missing === 0) finish();
       };
       if (this.#hasAcknowledgements) {
         acknowledgeAll({ ...this.#request, ...this.#member }, this.#context, (results) => {
           acknowledged = results;
-          answered();
+          onResponse();
         });
-      } else answered();
-      this.#fetch(answered);
+      } else onResponse();
+      this.#fetch(onResponse);
     });
     return {
       response,
@@ -130,18 +130,18 @@ class ShareFetching {
   #enterSession(): ErrorCode {
     const { forgottenTopicsData, shareSessionEpoch: epoch, topics } = this.#request;
     const { sessions } = this.#context.broker.shares;
-    const asked = topics.flatMap(({ partitions, topicId }) =>
+    const requested = topics.flatMap(({ partitions, topicId }) =>
       partitions.map(({ partitionIndex: partition }) => ({ topicId, partition })),
     );
     if (epoch !== OPENS) {
       const forgotten = forgottenTopicsData.flatMap(({ partitions, topicId }) =>
         partitions.map((partition) => ({ topicId, partition })),
       );
-      return sessions.advance(this.#member, epoch, asked, forgotten);
+      return sessions.advance(this.#member, epoch, requested, forgotten);
     }
     // A new session holds no records.
     if (this.#hasAcknowledgements) return ErrorCode.INVALID_REQUEST;
-    return sessions.open(this.#member, asked, this.#context.connection.id);
+    return sessions.open(this.#member, requested, this.#context.connection.id);
   }
 
   /** So that the members for whom there is no place do not ask again at once. */
@@ -149,11 +149,11 @@ class ShareFetching {
     const { maxWaitMs } = this.#request;
     let cancelled: (() => void) | undefined;
     const response = delayed<Response>((respond) => {
-      const refuse = respond(() => refused(errorCode));
-      const timer = this.#context.broker.host.monotonic.after(maxWaitMs, refuse);
+      const errorResponse = respond(() => refused(errorCode));
+      const timer = this.#context.broker.host.monotonic.after(maxWaitMs, errorResponse);
       cancelled = () => {
         timer.cancel();
-        refuse();
+        errorResponse();
       };
     });
     return { response, cancelled };
@@ -242,12 +242,12 @@ class ShareFetching {
     }
     for (const { partition, refusal, topicId } of acknowledged) {
       const key = `${topicId}/${partition}`;
-      const answer = results.get(key)?.answer ?? this.#answerOf(unfetched({ topicId, partition }, null));
+      const response = results.get(key)?.answer ?? this.#answerOf(unfetched({ topicId, partition }, null));
       results.set(key, {
         topicId,
         partition,
         answer: {
-          ...answer,
+          ...response,
           acknowledgeErrorCode: refusal?.errorCode ?? ErrorCode.NONE,
           acknowledgeErrorMessage: refusal?.errorMessage ?? null,
         },

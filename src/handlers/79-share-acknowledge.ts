@@ -71,7 +71,7 @@ export const shareAcknowledge: Handler<ShareAcknowledgeRequest, Response> = {
       }),
     };
   },
-  refuse: (_request, errorCode) => refused(errorCode),
+  errorResponse: (_request, errorCode) => refused(errorCode),
 };
 
 const refused = (

@@ -17,5 +17,5 @@ export const addRaftVoter: Handler<AddRaftVoterRequest, Response> = {
   handle: (request, context) => ({
     response: changeVoter(request, { isVoter: true, timeoutMs: request.timeoutMs }, context),
   }),
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 };

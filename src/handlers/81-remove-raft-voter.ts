@@ -18,5 +18,5 @@ export const removeRaftVoter: Handler<RemoveRaftVoterRequest, Response> = {
   handle: (request, context) => ({
     response: changeVoter(request, { isVoter: false, timeoutMs: TIMEOUT_MS }, context),
   }),
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 };

@@ -6,7 +6,7 @@ import {
   type StreamsGroupHeartbeatResponse,
 } from '../../protocol';
 import type { Assignment } from '../coordinator/group/assignors/assignment';
-import type { StreamsHeartbeatAnswer } from '../coordinator/group/streams/types';
+import type { StreamsHeartbeatResponse } from '../coordinator/group/streams/types';
 import { STREAMS_VERSION } from '../metadata/features';
 import { isInternalTopicName } from '../metadata/topic-names';
 import { delayed } from './delayed';
@@ -38,7 +38,7 @@ export const streamsGroupHeartbeat: Handler<StreamsGroupHeartbeatRequest, Respon
     }
     const wrong = request.topology === null ? null : wrongNames(request.topology);
     if (wrong !== null) return { response: refused(ErrorCode.STREAMS_INVALID_TOPOLOGY, wrong) };
-    const asked = {
+    const requested = {
       ...request,
       ...groupClient(context),
       taskOffsets: offsetsOf(request.taskOffsets),
@@ -48,13 +48,13 @@ export const streamsGroupHeartbeat: Handler<StreamsGroupHeartbeatRequest, Respon
     return {
       response: delayed((respond) => {
         broker.groups.streams.heartbeat(
-          asked,
-          respond((answer) => withTopics(answer, context)),
+          requested,
+          respond((response) => withTopics(response, context)),
         );
       }),
     };
   },
-  refuse: (_request, errorCode) => refused(errorCode),
+  errorResponse: (_request, errorCode) => refused(errorCode),
 };
 
 const NOT_SERVED = `Streams groups are off: ${STREAMS_VERSION} must be 1, and group.coordinator.rebalance.protocols name them.`;
@@ -91,11 +91,11 @@ function wrongNames({ subtopologies }: Topology): string | null {
 const offsetsOf = (offsets: TaskOffsets) =>
   offsets?.map((task) => ({ ...task, offset: asOffset(task.offset) })) ?? null;
 
-async function withTopics(answer: StreamsHeartbeatAnswer, context: RequestContext): Promise<Response> {
-  const status = await createMissingTopics(answer, context);
-  const { endpoints, tasks } = answer;
+async function withTopics(response: StreamsHeartbeatResponse, context: RequestContext): Promise<Response> {
+  const status = await createMissingTopics(response, context);
+  const { endpoints, tasks } = response;
   return {
-    ...answer,
+    ...response,
     status: [...status],
     activeTasks: tasks && taskIds(tasks.active),
     standbyTasks: tasks && taskIds(tasks.standby),

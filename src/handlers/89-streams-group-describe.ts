@@ -30,7 +30,9 @@ export const streamsGroupDescribe: Handler<StreamsGroupDescribeRequest, Response
   handle(request, context) {
     const { groupIds } = request;
     if (!isKindServed(context.broker, 'streams', STREAMS_VERSION)) {
-      return { response: streamsGroupDescribe.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
+      return {
+        response: streamsGroupDescribe.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context),
+      };
     }
     return {
       response: delayed((respond) => {
@@ -41,7 +43,7 @@ export const streamsGroupDescribe: Handler<StreamsGroupDescribeRequest, Response
       }),
     };
   },
-  refuse: ({ groupIds }, errorCode) => ({
+  errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map((groupId) => ({
       errorCode,
       groupId,

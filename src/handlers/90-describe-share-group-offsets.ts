@@ -24,15 +24,17 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
   apiKey: 90,
   handle(request, context) {
     if (!areSharesServed(context))
-      return { response: describeShareGroupOffsets.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
+      return {
+        response: describeShareGroupOffsets.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context),
+      };
     const { broker } = context;
     return {
       response: delayed((respond) => {
         inOrder(
           request.groups,
-          (asked, described: (group: GroupResponse) => void) => {
-            const { groupId } = asked;
-            broker.groups.share.describeOffsets(asked, (group) =>
+          (requested, described: (group: GroupResponse) => void) => {
+            const { groupId } = requested;
+            broker.groups.share.describeOffsets(requested, (group) =>
               withLag(group, broker, (topics) =>
                 described({
                   groupId,
@@ -48,7 +50,7 @@ export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest
       }),
     };
   },
-  refuse: ({ groups }, errorCode) => ({
+  errorResponse: ({ groups }, errorCode) => ({
     groups: groups.map(({ groupId }) => ({
       groupId,
       topics: [],

@@ -22,7 +22,9 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
   apiKey: 91,
   handle(request, context) {
     if (!areSharesServed(context))
-      return { response: alterShareGroupOffsets.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
+      return {
+        response: alterShareGroupOffsets.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context),
+      };
     const topics = request.topics.map(({ partitions, topicName }) => ({
       topicName,
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({
@@ -43,7 +45,7 @@ export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Resp
       }),
     };
   },
-  refuse: (_request, errorCode) => ({
+  errorResponse: (_request, errorCode) => ({
     errorCode,
     errorMessage: errorOf(errorCode)?.description ?? null,
     responses: [],

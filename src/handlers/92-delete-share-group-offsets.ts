@@ -20,7 +20,9 @@ export const deleteShareGroupOffsets: Handler<DeleteShareGroupOffsetsRequest, Re
   apiKey: 92,
   handle(request, context) {
     if (!areSharesServed(context))
-      return { response: deleteShareGroupOffsets.refuse(request, ErrorCode.UNSUPPORTED_VERSION, context) };
+      return {
+        response: deleteShareGroupOffsets.errorResponse(request, ErrorCode.UNSUPPORTED_VERSION, context),
+      };
     const topicNames = request.topics.map(({ topicName }) => topicName);
     return {
       response: delayed((respond) => {
@@ -35,7 +37,7 @@ export const deleteShareGroupOffsets: Handler<DeleteShareGroupOffsetsRequest, Re
       }),
     };
   },
-  refuse: (_request, errorCode) => ({
+  errorResponse: (_request, errorCode) => ({
     errorCode,
     errorMessage: errorOf(errorCode)?.description ?? null,
     responses: [],

@@ -22,5 +22,5 @@ export const streamsGroupTopologyDescriptionUpdate: Handler<
 > = {
   apiKey: 93,
   handle: () => ({ response: { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: NO_PLUGIN } }),
-  refuse: (_request, errorCode) => ({ errorCode }),
+  errorResponse: (_request, errorCode) => ({ errorCode }),
 };

@@ -16,5 +16,5 @@ export const unregisterController: Handler<UnregisterControllerRequest, Response
       broker.metadata.unregisterController({ nodeId: controllerId }, respond(asIs)),
     ),
   }),
-  refuse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null }),
 };

@@ -4,10 +4,10 @@ import { ErrorCode } from '../../protocol';
 import { withDynamicSettings } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { affectsTls } from '../config/listener-keys';
+import { refused } from '../metadata/api-error';
 import { previewBrokerSettings } from '../metadata/controller/configs';
 import { configsOf } from '../metadata/image';
-import { refused } from '../metadata/refused';
-import type { AlteredResource, Verdict } from '../metadata/types';
+import type { AlteredResource, Result } from '../metadata/types';
 import { delayed } from './delayed';
 import type { BrokerServices } from './handler';
 
@@ -20,7 +20,7 @@ export function alterSettings(
   resources: readonly AlteredResource[],
   validateOnly: boolean,
   isForAllNodes = false,
-): Promise<readonly Verdict[]> {
+): Promise<readonly Result[]> {
   const { config, metadata, nodeId, security } = broker;
   const { accepted, settings } = previewBrokerSettings(metadata.image, resources, nodeId, config);
   const affecting = new Set(accepted.filter((resource) => mayAffectTls(resource, broker)));
@@ -30,10 +30,10 @@ export function alterSettings(
   return delayed((respond) => {
     metadata.alterConfigs(
       { resources: forwarded, validateOnly, isForAllNodes },
-      respond((verdicts) => {
+      respond((results) => {
         // As in Kafka, setting a location to the value that it has reloads the file.
         if (affecting.size > 0 && problem === null && !validateOnly) security.tls.reload();
-        const remaining = verdicts.values();
+        const remaining = results.values();
         return resources.map((resource) =>
           isRejected(resource) ? refused(ErrorCode.INVALID_REQUEST, problem!) : remaining.next().value!,
         );

@@ -1,18 +1,18 @@
 /** The operations that answers show, as a set of AclOperation bits (KIP-430). */
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
-import { operationBits } from '../security/authorizer/rights';
+import { operationBits } from '../security/authorizer/permissions';
 import type { RequestContext } from './handler';
 
-export const topicOperations = ({ rights }: RequestContext, name: string): number =>
-  operationBits(rights, Resource.topic, name);
+export const topicOperations = ({ permissions }: RequestContext, name: string): number =>
+  operationBits(permissions, Resource.topic, name);
 
-export const groupOperations = ({ rights }: RequestContext, groupId: string): number =>
-  operationBits(rights, Resource.group, groupId);
+export const groupOperations = ({ permissions }: RequestContext, groupId: string): number =>
+  operationBits(permissions, Resource.group, groupId);
 
 /** A client that may not see the cluster gets none, also if it may do something with it. */
-export const clusterOperations = ({ rights }: RequestContext): number =>
-  rights.sees(Operation.describe, Resource.cluster, CLUSTER_NAME)
-    ? operationBits(rights, Resource.cluster, CLUSTER_NAME)
+export const clusterOperations = ({ permissions }: RequestContext): number =>
+  permissions.sees(Operation.describe, Resource.cluster, CLUSTER_NAME)
+    ? operationBits(permissions, Resource.cluster, CLUSTER_NAME)
     : 0;
 
 /** The message of SECURITY_DISABLED: Kafka gives it where no `authorizer.class.name` is set. */

@@ -1,8 +1,8 @@
 /** A broker's loggers as a config resource (KIP-412): each key is a logger, its value the level. */
 import { ErrorCode, type IncrementalAlterConfigsRequest } from '../../protocol';
 import { type ConfigEntry, ConfigSource } from '../config/config-entry';
-import { clipped } from '../metadata/refused';
-import type { Verdict } from '../metadata/types';
+import { clipped } from '../metadata/api-error';
+import type { Result } from '../metadata/types';
 import { type LogLevel, type LogLevels, logLevels, ROOT_LOGGER } from '../telemetry/levels';
 import type { BrokerServices } from './handler';
 
@@ -26,10 +26,10 @@ export function alterLoggers(
   resources: readonly AlteredLoggers[],
   { nodeId, logLevels: levels }: Pick<BrokerServices, 'nodeId' | 'logLevels'>,
   validateOnly: boolean,
-): readonly Verdict[] {
+): readonly Result[] {
   const counts = new Map<string, number>();
   for (const { resourceName } of resources) counts.set(resourceName, (counts.get(resourceName) ?? 0) + 1);
-  return resources.map((resource): Verdict => {
+  return resources.map((resource): Result => {
     const { configs } = resource;
     const problem = checkResource(resource, counts, nodeId) ?? checkChanges(configs, levels);
     if (problem !== null) return problem;
@@ -48,7 +48,7 @@ const LIST_OPERATION_LAST = 3;
 
 type Change = AlteredLoggers['configs'][number];
 
-const wrong = (errorCode: ErrorCode, message: string | null): Verdict => ({
+const wrong = (errorCode: ErrorCode, message: string | null): Result => ({
   errorCode,
   errorMessage: message === null ? null : clipped(message),
 });
@@ -57,8 +57,8 @@ function checkResource(
   { resourceName, configs }: AlteredLoggers,
   counts: ReadonlyMap<string, number>,
   nodeId: number,
-): Verdict | null {
-  const invalid = (message: string): Verdict => wrong(ErrorCode.INVALID_REQUEST, message);
+): Result | null {
+  const invalid = (message: string): Result => wrong(ErrorCode.INVALID_REQUEST, message);
   if (counts.get(resourceName) !== 1) {
     return invalid('The request names this resource more than once.');
   }
@@ -71,7 +71,7 @@ function checkResource(
   );
 }
 
-function checkChanges(changes: readonly Change[], levels: LogLevels): Verdict | null {
+function checkChanges(changes: readonly Change[], levels: LogLevels): Result | null {
   for (const change of changes) {
     const problem = checkChange(change, levels);
     if (problem !== null) return problem;
@@ -79,7 +79,7 @@ function checkChanges(changes: readonly Change[], levels: LogLevels): Verdict | 
   return null;
 }
 
-function checkChange({ name, configOperation, value }: Change, levels: LogLevels): Verdict | null {
+function checkChange({ name, configOperation, value }: Change, levels: LogLevels): Result | null {
   if (configOperation < SET || configOperation > LIST_OPERATION_LAST) {
     return wrong(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   }

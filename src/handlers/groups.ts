@@ -23,7 +23,7 @@ export function isKindServed(
   return protocols.includes(kind) && (metadata.image.features.get(feature) ?? 0) > 0;
 }
 
-interface AskedTopic {
+interface RequestedTopic {
   readonly partitions: readonly { readonly partitionIndex: number }[];
 }
 
@@ -31,15 +31,15 @@ interface AskedTopic {
  * A topic of a request, and which of its partitions exist. Looked up once, because topics may change before
  * the answer.
  */
-export interface SortedTopic<Asked extends AskedTopic> {
+export interface SortedTopic<Asked extends RequestedTopic> {
   readonly asked: Asked;
   readonly topic: TopicImage | undefined;
   readonly isThere: readonly boolean[];
 }
 
-export function sortOut<Asked extends AskedTopic>(
+export function sortOut<Asked extends RequestedTopic>(
   topics: readonly Asked[],
-  find: (asked: Asked) => TopicImage | undefined,
+  find: (requested: Asked) => TopicImage | undefined,
 ): SortedTopic<Asked>[] {
   return topics.map((asked) => {
     const topic = find(asked);
@@ -50,7 +50,7 @@ export function sortOut<Asked extends AskedTopic>(
   });
 }
 
-interface AskedOffsets extends AskedTopic {
+interface RequestedOffsets extends RequestedTopic {
   readonly partitions: readonly {
     readonly partitionIndex: number;
     readonly committedOffset: Int64;
@@ -60,7 +60,7 @@ interface AskedOffsets extends AskedTopic {
 }
 
 /** The offsets of all partitions that exist. Spreads and `flatMap` would take a tenth of the time of a commit. */
-export function offsetsToCommit(sorted: readonly SortedTopic<AskedOffsets>[]): CommitOffsets['topics'] {
+export function offsetsToCommit(sorted: readonly SortedTopic<RequestedOffsets>[]): CommitOffsets['topics'] {
   const topics: CommitOffsets['topics'][number][] = [];
   for (const { asked, topic, isThere } of sorted) {
     if (topic === undefined || !isThere.includes(true)) continue;
@@ -94,10 +94,10 @@ function isOfDeletedTopic(
  * Merges the results into the order of the request. `codes` has one code for each existing partition, in that
  * order. An existing topic without partitions is left out.
  */
-export function mergeCodes<Asked extends AskedTopic>(
+export function mergeCodes<Asked extends RequestedTopic>(
   topics: readonly SortedTopic<Asked>[],
   codes: readonly ErrorCode[],
-  topicMissing: (asked: Asked) => ErrorCode,
+  topicMissing: (requested: Asked) => ErrorCode,
 ): { readonly asked: Asked; readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[] }[] {
   let next = 0;
   const merged = topics.map(({ asked, topic, isThere }) => {

@@ -11,7 +11,7 @@ import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
 import type { ClientQuotas } from '../quotas/client-quotas';
 import type { Authorizer } from '../security/authorizer/authorizer';
-import type { Rights } from '../security/authorizer/rights';
+import type { Permissions } from '../security/authorizer/permissions';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { ClientSession } from '../security/listeners/session';
 import type { DelegationTokens } from '../security/sasl/delegation-tokens';
@@ -94,7 +94,7 @@ export interface RequestContext {
   readonly header: RequestHeader;
   readonly connection: ConnectionInfo;
   /** What the client may do. */
-  readonly rights: Rights;
+  readonly permissions: Permissions;
   /** The request's frame. Retain it to use views of the frame after the response. */
   readonly lease: Lease;
   readonly broker: BrokerServices;
@@ -125,5 +125,5 @@ export interface Handler<Request = unknown, Response = unknown> {
   readonly apiKey: number;
   handle(request: Request, context: RequestContext): Handled<Response>;
   /** The API's error response, for a failed handler: `errorCode` in every field for an error code. */
-  refuse(request: Request, errorCode: number, context: RequestContext): Response;
+  errorResponse(request: Request, errorCode: number, context: RequestContext): Response;
 }

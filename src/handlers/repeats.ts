@@ -43,7 +43,7 @@ export function boundingRepeats<Request, Response>(
         const sample = await handler.handle(distinct, context).response;
         return limit.check(0, REPEAT_FACTOR * (repeats - 1) * estimateBytes(sample)) === null
           ? handler.handle(request, context).response
-          : handler.refuse(request, ErrorCode.INVALID_REQUEST, context);
+          : handler.errorResponse(request, ErrorCode.INVALID_REQUEST, context);
       };
       return { response: respond() };
     },

@@ -1,6 +1,6 @@
 /** Shared by the handlers of share groups. */
 import { asOffset, ErrorCode, type Int64 } from '../../protocol';
-import type { SharePlace } from '../coordinator/share-state/types';
+import type { SharePartitionId } from '../coordinator/share-state/types';
 import { SHARE_VERSION } from '../metadata/features';
 import { Operation, Resource } from '../security/authorizer/actions';
 import { type AcknowledgedBatch, AcknowledgeType, ShareRefusal } from '../share/partition/types';
@@ -25,7 +25,7 @@ export function whatIsMissing(groupId: string | null, memberId: string | null): 
 export const isMemberId = (memberId: string | null): memberId is string =>
   memberId !== null && memberId !== '' && memberId.length <= MEMBER_ID_LENGTH_MAX;
 
-interface AskedTopic {
+interface RequestedTopic {
   readonly topicId: string;
   readonly partitions: readonly {
     readonly partitionIndex: number;
@@ -40,18 +40,19 @@ interface AskedTopic {
 /** The error for a partition that the client cannot read; NONE if it can. */
 export function readError(
   { partition, topicId }: TopicPartitionId,
-  { broker, rights }: RequestContext,
+  { broker, permissions }: RequestContext,
 ): ErrorCode {
   const topic = broker.metadata.image.topicsById.get(topicId);
   if (topic === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
-  if (!rights.may(Operation.read, Resource.topic, topic.name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  if (!permissions.may(Operation.read, Resource.topic, topic.name))
+    return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   return topic.partitions[partition] === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE;
 }
 
 export interface AcknowledgeRequest {
   readonly groupId: string;
   readonly memberId: string;
-  readonly topics: readonly AskedTopic[];
+  readonly topics: readonly RequestedTopic[];
   readonly isRenewAck: boolean;
 }
 
@@ -69,7 +70,7 @@ export function acknowledgeAll(
   const canRenew = context.header.apiVersion >= 2;
   const results: Acknowledged[] = [];
   let missing = 1;
-  const answered = (): void => {
+  const onResponse = (): void => {
     if (--missing === 0) done(results);
   };
   for (const { partitions, topicId } of topics) {
@@ -86,15 +87,15 @@ export function acknowledgeAll(
       const refusal = errorCode === ErrorCode.NONE ? null : new ShareRefusal(errorCode, null);
       results.push({ topicId, partition, refusal });
       if (refusal !== null || batches.length === 0) continue;
-      const place: SharePlace = { groupId, topicId, partition };
+      const place: SharePartitionId = { groupId, topicId, partition };
       missing++;
       context.broker.shares.acknowledge(place, memberId, batches, (refused) => {
         results[at] = { topicId, partition, refusal: refused };
-        answered();
+        onResponse();
       });
     }
   }
-  answered();
+  onResponse();
 }
 
 /** Batches must ascend, and have one type, or one for each record. */

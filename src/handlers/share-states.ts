@@ -6,7 +6,7 @@ import type { StateCall, StateCalls } from '../coordinator/share-state/types';
 import { delayed } from './delayed';
 import type { Handler } from './handler';
 
-export interface AskedStates<Partition extends { readonly partition: number }> {
+export interface RequestedStates<Partition extends { readonly partition: number }> {
   readonly groupId: string;
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly Partition[] }[];
 }
@@ -30,7 +30,7 @@ export function stateHandler<
   call: Call,
   askedOf: (partition: Partition) => StateCalls[Call]['asked'],
   resultOf: (result: PartitionResult, found: StateCalls[Call]['answer'] | null) => Result,
-): Handler<AskedStates<Partition>, Results<Result>> {
+): Handler<RequestedStates<Partition>, Results<Result>> {
   return {
     apiKey,
     handle: ({ groupId, topics }, { broker }) => ({
@@ -61,7 +61,7 @@ export function stateHandler<
         );
       }),
     }),
-    refuse: ({ topics }, errorCode) => ({
+    errorResponse: ({ topics }, errorCode) => ({
       results: topics.map(({ partitions, topicId }) => ({
         topicId,
         partitions: partitions.map(({ partition }) =>

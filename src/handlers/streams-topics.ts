@@ -3,7 +3,7 @@
 import { ErrorCode, errorOf } from '../../protocol';
 import {
   type StatusDetail,
-  type StreamsHeartbeatAnswer,
+  type StreamsHeartbeatResponse,
   StreamsStatus,
 } from '../coordinator/group/streams/types';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
@@ -20,15 +20,15 @@ const SHOWN_MAX = 3;
  * and why they cannot be created.
  */
 export function createMissingTopics(
-  { missingTopics, status }: StreamsHeartbeatAnswer,
+  { missingTopics, status }: StreamsHeartbeatResponse,
   context: RequestContext,
 ): Promise<readonly StatusDetail[]> {
-  const { broker, rights } = context;
+  const { broker, permissions } = context;
   if (missingTopics.length === 0) return Promise.resolve(status);
   const { create } = Operation;
-  const forbidden = rights.sees(create, Resource.cluster, CLUSTER_NAME)
+  const forbidden = permissions.sees(create, Resource.cluster, CLUSTER_NAME)
     ? []
-    : missingTopics.filter(({ name }) => !rights.may(create, Resource.topic, name));
+    : missingTopics.filter(({ name }) => !permissions.may(create, Resource.topic, name));
   if (forbidden.length > 0) {
     const names = forbidden.map(({ name }) => name).join(', ');
     return Promise.resolve(explained(status, `; Unauthorized to CREATE on topics ${names}.`));

@@ -34,23 +34,23 @@ export function joinPartitions(
     return;
   }
   const joined: JoinedPartition[] = joining.map(({ partition, writer }) => partition.verify(writer));
-  const asked = joined.flatMap(({ verification }, at) => (verification === null ? [] : [at]));
-  const [first] = asked;
+  const requested = joined.flatMap(({ verification }, at) => (verification === null ? [] : [at]));
+  const [first] = requested;
   if (first === undefined) {
     done(joined);
     return;
   }
   const { producerEpoch, producerId } = joining[first]!.writer;
-  const partitions = asked.map((at) => {
+  const partitions = requested.map((at) => {
     const { index, topicName } = joining[at]!.partition;
     return { topic: topicName, partition: index };
   });
   // If this disk has the only copy, a later write always follows the coordinator's write on it: no sync is
   // needed first.
-  const answersWhen = joining.every(({ partition }) => partition.isOnlyCopy) ? 'placed' : 'committed';
+  const respondWhen = joining.every(({ partition }) => partition.isOnlyCopy) ? 'placed' : 'committed';
   const producer = { transactionalId, producerId, producerEpoch };
-  broker.joinTransaction({ ...producer, answersWhen, client, partitions }, (errorCodes) => {
-    for (const [nth, at] of asked.entries()) {
+  broker.joinTransaction({ ...producer, respondWhen, client, partitions }, (errorCodes) => {
+    for (const [nth, at] of requested.entries()) {
       joined[at] = { ...joined[at]!, errorCode: errorCodes[nth]! };
     }
     done(joined);

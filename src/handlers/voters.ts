@@ -2,8 +2,8 @@
 
 import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
 import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
-import { refused } from '../metadata/refused';
-import type { Verdict, VoterChange } from '../metadata/types';
+import { refused } from '../metadata/api-error';
+import type { Result, VoterChange } from '../metadata/types';
 import { asIs, delayed } from './delayed';
 import type { RequestContext } from './handler';
 
@@ -27,7 +27,7 @@ export async function changeVoter(
   { clusterId, voterDirectoryId, voterId }: RemoveRaftVoterRequest,
   change: Pick<VoterChange, 'isVoter' | 'timeoutMs'>,
   { broker: { metadata } }: RequestContext,
-): Promise<Verdict> {
+): Promise<Result> {
   const own = metadata.image.clusterId;
   if (clusterId !== null && clusterId !== own)
     return refused(

@@ -38,7 +38,7 @@ export const liveness = (): HttpResponse => textResponse(200, 'live\n');
 /** 200 if the broker is fully available, otherwise 503 with the reason. */
 export function readiness(source: AdminSource): HttpResponse {
   const [broker] = source.brokers();
-  const reason = broker === undefined ? 'starting' : broker.impediment();
+  const reason = broker === undefined ? 'starting' : broker.notReadyReason();
   return reason === null ? textResponse(200, 'ready\n') : textResponse(503, `${reason}\n`);
 }
 
@@ -74,7 +74,10 @@ export const metrics = (source: AdminSource): HttpResponse =>
 /** Await this before `metrics`: it fetches end offsets and the faults of replicas from the other brokers. */
 export async function prepareMetrics(source: AdminSource): Promise<void> {
   const brokers = source.brokers();
-  const sources = [brokers[0]?.services.availability, ...brokers.map(({ remoteEnds }) => remoteEnds)];
+  const sources = [
+    brokers[0]?.services.availability,
+    ...brokers.map(({ remoteHighWatermarks }) => remoteHighWatermarks),
+  ];
   await Promise.all(sources.map((one) => one && new Promise<void>((done) => one.refresh(done))));
 }
 

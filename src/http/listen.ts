@@ -63,11 +63,11 @@ async function addressesOf(host: string): Promise<readonly string[]> {
 }
 
 function listen(server: Server, at: { readonly host?: string; readonly port: number }): Promise<Server> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(at, () => {
       server.off('error', reject);
-      fulfil(server);
+      resolve(server);
     });
   });
 }

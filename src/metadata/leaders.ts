@@ -3,24 +3,24 @@
  * state is not stored in any log.
  */
 
-export interface LeaderFacts {
+export interface LeaderInfo {
   /** -1 if unknown. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly inSyncReplicas: readonly number[];
 }
 
-export interface LeaderNotice extends LeaderFacts {
+export interface LeaderNotice extends LeaderInfo {
   readonly topicId: string;
   readonly index: number;
 }
 
 export class LeaderTable {
-  readonly #topics = new Map<string, (LeaderFacts | undefined)[]>();
+  readonly #topics = new Map<string, (LeaderInfo | undefined)[]>();
   /** By topic id and partition index. */
   readonly #waiting = new Map<string, Map<number, (() => void)[]>>();
 
-  get(topicId: string, index: number): LeaderFacts | undefined {
+  get(topicId: string, index: number): LeaderInfo | undefined {
     return this.#topics.get(topicId)?.[index];
   }
 
@@ -57,8 +57,8 @@ export class LeaderTable {
   /** All partitions that `nodeId` leads. */
   *ledBy(nodeId: number): Generator<LeaderNotice> {
     for (const [topicId, topic] of this.#topics) {
-      for (const [index, facts] of topic.entries()) {
-        if (facts?.leaderId === nodeId) yield { topicId, index, ...facts };
+      for (const [index, info] of topic.entries()) {
+        if (info?.leaderId === nodeId) yield { topicId, index, ...info };
       }
     }
   }
@@ -66,8 +66,8 @@ export class LeaderTable {
   /** A new contact with `nodeId` begins: it reports again what it leads, and the rest is over. */
   forgetLeader(nodeId: number): void {
     for (const topic of this.#topics.values()) {
-      for (const [index, facts] of topic.entries()) {
-        if (facts?.leaderId === nodeId) topic[index] = { ...facts, leaderId: -1 };
+      for (const [index, info] of topic.entries()) {
+        if (info?.leaderId === nodeId) topic[index] = { ...info, leaderId: -1 };
       }
     }
   }

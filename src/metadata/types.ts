@@ -173,7 +173,7 @@ export interface CreatedTopic {
   readonly topicId: string;
   readonly numPartitions: number;
   readonly replicationFactor: number;
-  /** See `Verdict`. */
+  /** See `Result`. */
   readonly throttleTimeMs?: number;
 }
 
@@ -183,7 +183,7 @@ export interface DeletedTopic {
   readonly topicId: string;
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
-  /** See `Verdict`. */
+  /** See `Result`. */
   readonly throttleTimeMs?: number;
 }
 
@@ -204,7 +204,7 @@ export interface AlteredResource {
 }
 
 /** The result for one item of a request. */
-export interface Verdict {
+export interface Result {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   /** So long the client has to wait for its quota; absent: not at all. */
@@ -231,7 +231,7 @@ export interface AlteredCredentials {
 }
 
 /** The rules that one filter has removed. */
-export interface RemovedAcls extends Verdict {
+export interface RemovedAcls extends Result {
   readonly acls: readonly AclImage[];
 }
 
@@ -249,7 +249,7 @@ export interface AlteredTokens {
   readonly removed: readonly string[];
 }
 
-export interface UserVerdict extends Verdict {
+export interface UserResult extends Result {
   readonly user: string;
 }
 
@@ -331,7 +331,7 @@ export interface Metadata {
       readonly validateOnly: boolean;
       readonly isForAllNodes?: boolean;
     },
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void;
   /** One result per topic, in their order. */
   createPartitions(
@@ -341,7 +341,7 @@ export interface Metadata {
       readonly timeoutMs: number;
       readonly origin?: MutationOrigin | undefined;
     },
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void;
   /** Applies all updates or none. */
   updateFeatures(
@@ -350,14 +350,14 @@ export interface Metadata {
       readonly validateOnly: boolean;
       readonly timeoutMs: number;
     },
-    done: (verdict: Verdict) => void,
+    done: (result: Result) => void,
   ): void;
   /** One result per user. */
-  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserVerdict[]) => void): void;
+  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserResult[]) => void): void;
   /** One result per rule, in their order. */
   createAcls(
     request: { readonly acls: readonly NewAcl[] },
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void;
   /** One result per filter, in their order. */
   deleteAcls(
@@ -367,9 +367,9 @@ export interface Metadata {
   /** One result per entity, in their order. */
   alterQuotas(
     request: { readonly quotas: readonly AlteredQuotas[]; readonly validateOnly: boolean },
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void;
-  alterTokens(request: AlteredTokens, done: (verdict: Verdict) => void): void;
+  alterTokens(request: AlteredTokens, done: (result: Result) => void): void;
   /** Begins or calls off moves of replicas. One result per partition, in their order. */
   reassign(
     request: {
@@ -377,16 +377,16 @@ export interface Metadata {
       readonly mayChangeFactor: boolean;
       readonly timeoutMs: number;
     },
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void;
   /** Gives a node a vote on the metadata log, or takes it. */
-  changeVoter(request: VoterChange, done: (verdict: Verdict) => void): void;
+  changeVoter(request: VoterChange, done: (result: Result) => void): void;
   /** Removes a node that was a controller only, and votes no more. */
-  unregisterController(request: { readonly nodeId: number }, done: (verdict: Verdict) => void): void;
+  unregisterController(request: { readonly nodeId: number }, done: (result: Result) => void): void;
   /** The broker is fenced or unknown, or has stopped answering. */
   isOffline(nodeId: number): boolean;
   /** Removes a broker that is gone for good. */
-  unregisterBroker(request: { readonly brokerId: number }, done: (verdict: Verdict) => void): void;
+  unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void;
   /**
    * Makes the replica on `nodeId` the leader of a partition. NONE when it leads; REQUEST_TIMED_OUT if that is
    * unknown after `timeoutMs`; PREFERRED_LEADER_NOT_AVAILABLE when it is unavailable or not in sync.
@@ -403,7 +403,7 @@ export interface Metadata {
   /** Starts a partition again, empty, if all its replicas are alive and have lost their logs. */
   electUnclean(
     request: { readonly topicId: string; readonly index: number; readonly timeoutMs: number },
-    done: (verdict: Verdict) => void,
+    done: (result: Result) => void,
   ): void;
   /** null: the controller is unknown or does not respond. */
   describeQuorum(done: (quorum: QuorumImage | null) => void): void;

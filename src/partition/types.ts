@@ -112,7 +112,7 @@ export interface ProducerDescription {
 }
 
 /** The leader's view of one replica, for DescribeQuorum. */
-export interface ReplicaFacts {
+export interface ReplicaInfo {
   readonly nodeId: number;
   readonly incarnation: string;
   readonly isVoter: boolean;

@@ -77,14 +77,14 @@ export interface MutationOrigin extends QuotaClient {
   readonly isStrict: boolean;
 }
 
-export interface MutationVerdict {
+export interface MutationResult {
   /** The change must not be made. */
   readonly isRefused: boolean;
   /** 0: the client need not wait. */
   readonly waitMs: number;
 }
 
-export const granted: MutationVerdict = { isRefused: false, waitMs: 0 };
+export const granted: MutationResult = { isRefused: false, waitMs: 0 };
 
 /** Limits new and deleted partitions (KIP-599). The controller asks. */
 export class MutationQuota {
@@ -98,7 +98,7 @@ export class MutationQuota {
     });
   }
 
-  take(origin: MutationOrigin | undefined, partitionCount: number, nowMs: number): MutationVerdict {
+  take(origin: MutationOrigin | undefined, partitionCount: number, nowMs: number): MutationResult {
     const meter = origin === undefined ? null : this.meters.of(origin, nowMs);
     if (origin === undefined || meter === null) return granted;
     const { isStrict } = origin;

@@ -86,7 +86,7 @@ export type OperationResult<Response> =
  * `placed` is for callers that go on to write only to this broker's disk. If the log has no other copy, a
  * journal position then suffices (`Partition.whenPlaced`); otherwise the commit is awaited.
  */
-export type AnswersWhen = 'committed' | 'placed';
+export type RespondWhen = 'committed' | 'placed';
 
 export interface Runtime<M extends Machine> {
   /** Includes uncommitted records; read it only inside operations, or where stale results are allowed. */
@@ -97,6 +97,6 @@ export interface Runtime<M extends Machine> {
   operate<Response>(
     operation: (machine: M, nowMs: number) => Outcome<Response>,
     done: (result: OperationResult<Response>) => void,
-    answersWhen?: AnswersWhen,
+    respondWhen?: RespondWhen,
   ): void;
 }

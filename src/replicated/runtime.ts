@@ -11,7 +11,7 @@ import assert from 'node:assert/strict';
 import { ErrorCode } from '../../protocol';
 import type { MonotonicClock, Timer } from '../host/host';
 import type { MachinePartition, PartitionListener } from '../partition/types';
-import type { AnswersWhen, Machine, OperationResult, Outcome, Refusal, Runtime } from './machine';
+import type { Machine, OperationResult, Outcome, Refusal, RespondWhen, Runtime } from './machine';
 import { encodeMachineBatch, replayBatch } from './records';
 
 /** The part of a partition that a runtime uses. */
@@ -55,11 +55,11 @@ export interface RuntimeOptions<M extends Machine> {
 interface Ticket {
   readonly endOffset: number;
   /** Time of the request, on `patience.clock`. */
-  readonly askedMs: number;
+  readonly requestedMs: number;
   isCommitted: boolean;
   isDropped: boolean;
   /** The response was sent early or timed out. The ticket stays, so that the machine learns of the commit. */
-  isAnswered: boolean;
+  hasResponse: boolean;
   settle(refusal: Refusal | null): void;
 }
 
@@ -140,7 +140,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   operate<Response>(
     operation: (machine: M, nowMs: number) => Outcome<Response>,
     done: (result: OperationResult<Response>) => void,
-    answersWhen: AnswersWhen = 'committed',
+    respondWhen: RespondWhen = 'committed',
   ): void {
     const { refusals, nowMs: clock } = this.#options;
     if (!this.isReady) {
@@ -153,7 +153,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     const settle = (refused: Refusal | null): void =>
       done(refused === null ? { refused, response } : { refused, response: null });
     if (records.length === 0 && end === undefined) {
-      this.#awaitCommitted(settle, answersWhen);
+      this.#awaitCommitted(settle, respondWhen);
       return;
     }
     const batch = encodeMachineBatch(outcome, nowMs);
@@ -163,7 +163,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
       settle({ errorCode: ErrorCode.RECORD_LIST_TOO_LARGE, message });
       return;
     }
-    this.#write(batch, outcome, settle, answersWhen);
+    this.#write(batch, outcome, settle, respondWhen);
   }
 
   /** Detaches from the partition permanently; waiting operations fail. */
@@ -176,7 +176,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     this.#drop(this.#options.refusals.notLeader);
   }
 
-  #write(batch: Buffer, outcome: Outcome<unknown>, settle: Ticket['settle'], answersWhen: AnswersWhen): void {
+  #write(batch: Buffer, outcome: Outcome<unknown>, settle: Ticket['settle'], respondWhen: RespondWhen): void {
     const { apply, end, records, transaction } = outcome;
     const expectedOffset = this.#replayedOffset;
     let ticket: Ticket | null = null;
@@ -202,36 +202,36 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     this.machine.endBatch?.(offset);
     this.#replayedOffset = offset;
     ticket = this.#wait(false, settle);
-    if (answersWhen === 'placed') this.#answerWhenPlaced(ticket);
+    if (respondWhen === 'placed') this.#answerWhenPlaced(ticket);
   }
 
   /** The ticket stays in the list, like one that timed out. */
   #answerWhenPlaced(ticket: Ticket): void {
     if (!this.#log.isOnlyCopy) return;
     this.#log.whenPlaced(() => {
-      if (ticket.isAnswered || ticket.isDropped) return;
-      ticket.isAnswered = true;
+      if (ticket.hasResponse || ticket.isDropped) return;
+      ticket.hasResponse = true;
       ticket.settle(null);
     });
   }
 
-  #awaitCommitted(settle: Ticket['settle'], answersWhen: AnswersWhen): void {
+  #awaitCommitted(settle: Ticket['settle'], respondWhen: RespondWhen): void {
     if (this.#tickets.length === 0) {
       settle(null);
       return;
     }
     const ticket = this.#wait(true, settle);
-    if (answersWhen === 'placed') this.#answerWhenPlaced(ticket);
+    if (respondWhen === 'placed') this.#answerWhenPlaced(ticket);
   }
 
   #wait(isCommitted: boolean, settle: Ticket['settle']): Ticket {
     const { patience } = this.#options;
     const ticket = {
       endOffset: this.#replayedOffset,
-      askedMs: patience?.clock.nowMs() ?? 0,
+      requestedMs: patience?.clock.nowMs() ?? 0,
       isCommitted,
       isDropped: false,
-      isAnswered: false,
+      hasResponse: false,
       settle,
     };
     this.#tickets.push(ticket);
@@ -241,17 +241,17 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
 
   #setTimer(): void {
     const { patience } = this.#options;
-    const first = this.#tickets.find(({ isAnswered }) => !isAnswered);
+    const first = this.#tickets.find(({ hasResponse }) => !hasResponse);
     if (patience === undefined || first === undefined) return;
     const { clock, timeoutMs } = patience;
     const run = (): void => this.#expireTickets(timeoutMs, clock.nowMs());
-    this.#timer = clock.after(Math.max(first.askedMs + timeoutMs - clock.nowMs(), 0), run);
+    this.#timer = clock.after(Math.max(first.requestedMs + timeoutMs - clock.nowMs(), 0), run);
   }
 
   #expireTickets(timeoutMs: number, nowMs: number): void {
     this.#timer = null;
-    const late = this.#tickets.filter((one) => !one.isAnswered && one.askedMs + timeoutMs <= nowMs);
-    for (const ticket of late) ticket.isAnswered = true;
+    const late = this.#tickets.filter((one) => !one.hasResponse && one.requestedMs + timeoutMs <= nowMs);
+    for (const ticket of late) ticket.hasResponse = true;
     this.#setTimer();
     const message = `The operation was not committed within ${timeoutMs} ms.`;
     for (const ticket of late) ticket.settle({ errorCode: ErrorCode.REQUEST_TIMED_OUT, message });
@@ -269,7 +269,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     while (this.#tickets[0]?.isCommitted) {
       const first = this.#tickets.shift()!;
       this.machine.committed?.(first.endOffset);
-      if (!first.isAnswered) first.settle(null);
+      if (!first.hasResponse) first.settle(null);
     }
   }
 
@@ -283,7 +283,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     for (const ticket of dropped) ticket.isDropped = true;
     this.machine.reset();
     this.#replayedOffset = this.#log.startOffset;
-    for (const ticket of dropped) if (!ticket.isAnswered) ticket.settle(refusal);
+    for (const ticket of dropped) if (!ticket.hasResponse) ticket.settle(refusal);
   }
 
   #catchUp(): void {

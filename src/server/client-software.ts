@@ -1,5 +1,5 @@
 import type { ApiVersionsRequest } from '../../protocol';
-import type { ConnectionFacts } from '../telemetry/counters';
+import type { ConnectionDetails } from '../telemetry/counters';
 import type { StartedRequest } from './dispatch';
 
 const LENGTH_MAX = 128;
@@ -9,7 +9,7 @@ const shortened = (text: string): string =>
   text.length <= LENGTH_MAX ? text : Buffer.from(text.slice(0, LENGTH_MAX)).toString();
 
 /** How a client names itself in ApiVersions (KIP-511). null: not at all, or in a way that was refused. */
-export function softwareOf({ body, response }: StartedRequest): ConnectionFacts['software'] {
+export function softwareOf({ body, response }: StartedRequest): ConnectionDetails['software'] {
   const request = body as ApiVersionsRequest | null;
   const { errorCode } = response as { readonly errorCode: number };
   if (request === null || errorCode !== 0 || request.clientSoftwareName === '') return null;

@@ -10,8 +10,8 @@ import { type Frame, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import type { Stream, StreamHandler } from '../host/host';
-import { isAuthenticated, type SaslDialogue, type TokenAnswer } from '../security/listeners/session';
-import type { ConnectionFacts } from '../telemetry/counters';
+import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
+import type { ConnectionDetails } from '../telemetry/counters';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
 import type { ServerContext } from './context';
@@ -46,7 +46,7 @@ const SASL_AUTHENTICATE_KEY = 36;
 export class Connection
   implements
     StreamHandler,
-    ConnectionFacts,
+    ConnectionDetails,
     OutboxOwner,
     PendingConnection,
     Receiver,
@@ -54,7 +54,7 @@ export class Connection
     ResponseHolder
 {
   readonly info: ConnectionInfo;
-  software: ConnectionFacts['software'] = null;
+  software: ConnectionDetails['software'] = null;
   lastActiveMs: number;
   readonly #stream: Stream;
   readonly #context: ConnectionContext;
@@ -341,7 +341,7 @@ export class Connection
     );
   }
 
-  #finishToken(slot: Slot, { failure, token }: TokenAnswer, failureDelayMs: number): void {
+  #finishToken(slot: Slot, { failure, token }: TokenResponse, failureDelayMs: number): void {
     if (this.#isClosed) return;
     if (failure === null) {
       const size = Buffer.alloc(4);

@@ -18,10 +18,10 @@ import { unsupportedApiVersions } from '../handlers/18-api-versions';
 import { guarded } from '../handlers/access/table';
 import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext } from '../handlers/handler';
 import { releaseOf } from '../handlers/releases';
-import { errorCounter } from './answer-errors';
 import { errorText, logText } from './log-text';
+import { permissionsAt } from './permissions';
 import { type AbortConnection, RequestMemory, RequestMemoryError } from './request-memory';
-import { rightsAt } from './rights';
+import { errorCounter } from './response-errors';
 
 /** A request that gets no response: the connection is closed. The message has the reason. */
 export class RefusedRequestError extends Error {
@@ -63,7 +63,7 @@ export function dispatcher(
   const { authorizer } = services;
   const byKey: (Handler | undefined)[] = [];
   for (const handler of authorizer === null ? handlers : guarded(handlers)) byKey[handler.apiKey] = handler;
-  const rightsOf = rightsAt(services);
+  const permissionsOf = permissionsAt(services);
   const memory = new RequestMemory(services, abort);
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
@@ -85,7 +85,7 @@ export function dispatcher(
       `${request.api.name} version ${apiVersion} failed`,
     );
     try {
-      return handler.refuse(body, ErrorCode.UNKNOWN_SERVER_ERROR, context);
+      return handler.errorResponse(body, ErrorCode.UNKNOWN_SERVER_ERROR, context);
     } catch {
       return 'close';
     }
@@ -94,8 +94,8 @@ export function dispatcher(
   /** @throws DecodeError, RefusedRequestError */
   const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest => {
     const { apiKey, apiVersion } = peekApi(frame.buffer);
-    const verdict = connection.session.judge(apiKey);
-    if (verdict !== null && verdict.errorCode === undefined) throw new RefusedRequestError(verdict.reason);
+    const result = connection.session.judge(apiKey);
+    if (result !== null && result.errorCode === undefined) throw new RefusedRequestError(result.reason);
     const handler = byKey[apiKey];
     const api = apiByKey(apiKey);
     if (handler === undefined || api === undefined) {
@@ -111,8 +111,8 @@ export function dispatcher(
     // The header of a later version is unknown, but the correlation id has the same place in all versions.
     const headerVersion = isServed ? requestHeaderVersion(api.request, apiVersion) : 1;
     const header = decodeRequestHeader(frame.buffer, headerVersion);
-    const rights = rightsOf(connection, api.name);
-    const context: RequestContext = { header, connection, rights, lease: frame, broker: services };
+    const permissions = permissionsOf(connection, api.name);
+    const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
     services.counters.requests[apiKey]! += 1;
     if (!isServed) {
       return {
@@ -126,11 +126,11 @@ export function dispatcher(
     }
     const body = memory.decode(api.request, apiVersion, frame.buffer, header.bodyOffset);
     const responseVersion = apiVersion;
-    if (verdict !== null) {
+    if (result !== null) {
       services.logger.warn(
-        `Closing a connection from ${connection.remoteAddress}: ${logText(verdict.reason)}`,
+        `Closing a connection from ${connection.remoteAddress}: ${logText(result.reason)}`,
       );
-      const response = handler.refuse(body, verdict.errorCode!, context);
+      const response = handler.errorResponse(body, result.errorCode!, context);
       return { api, handler, body, context, responseVersion, response, closes: true };
     }
     const { costBytes } = memory;

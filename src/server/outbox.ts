@@ -57,7 +57,7 @@ export class Outbox {
     const sizeBytes = memoryOf(buffers);
     this.unsentSizeBytes += sizeBytes;
     this.total.add(sizeBytes);
-    if (slot.request !== null) this.counters.answersWaiting++;
+    if (slot.request !== null) this.counters.responsesWaiting++;
   }
 
   /** Sends the responses that are ready, in order, up to the first one that is not. */
@@ -91,7 +91,7 @@ export class Outbox {
     const slots = this.#slots.splice(0);
     for (const { buffers, request } of slots) {
       if (buffers === null || request === null) continue;
-      this.counters.answersWaiting--;
+      this.counters.responsesWaiting--;
       this.owner.notify(request.sent);
     }
     for (const { buffers, request } of slots) if (buffers === null) this.owner.notify(request?.cancelled);
@@ -105,7 +105,7 @@ export class Outbox {
   #count(slot: Slot, nowMs: number): void {
     if (slot.apiKey < 0) return;
     slot.sentUs = elapsedUs(slot, nowMs);
-    this.counters.answersWaiting--;
+    this.counters.responsesWaiting--;
     this.counters.answered(slot.apiKey, slot);
     // The slot stays until the socket has taken the response. The memory of the request need not.
     slot.request = null;

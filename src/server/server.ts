@@ -13,8 +13,8 @@ import { Connection, type ConnectionContext } from './connection';
 import { dispatcher } from './dispatch';
 import { FramesInFlight } from './frames-in-flight';
 import { errorText } from './log-text';
+import { brokerCheck } from './permissions';
 import { ReceiveBudget } from './receive-budget';
-import { brokerCheck } from './rights';
 import { UnauthenticatedConnections } from './unauthenticated';
 import { UnsentResponses } from './unsent-responses';
 

@@ -3,10 +3,10 @@ import { ErrorCode, errorOf } from '../../protocol';
 import { Deadline, type DeadlineHeap } from '../coordinator/deadlines';
 import {
   NO_START,
-  type SharePlace,
+  type SharePartitionId,
   type ShareStates,
-  type StateAnswer,
   type StateBatch,
+  type StateResult,
 } from '../coordinator/share-state/types';
 import type { Host } from '../host/host';
 import type { MetadataImage } from '../metadata/types';
@@ -40,7 +40,7 @@ const refusalOf = (errorCode: ErrorCode, message?: string | null): ShareRefusal 
   new ShareRefusal(errorCode, message ?? errorOf(errorCode)?.description ?? null);
 
 /** The error for a client whose change the coordinator did not store. */
-function storedError({ errorCode, errorMessage }: StateAnswer<'read' | 'write'>): ShareRefusal {
+function storedError({ errorCode, errorMessage }: StateResult<'read' | 'write'>): ShareRefusal {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
@@ -58,7 +58,7 @@ function storedError({ errorCode, errorMessage }: StateAnswer<'read' | 'write'>)
 }
 
 export class ServedPartition {
-  readonly place: SharePlace;
+  readonly place: SharePartitionId;
   readonly log: Partition;
   /** Of the leadership for which this was made. */
   readonly leaderEpoch: number;
@@ -81,7 +81,7 @@ export class ServedPartition {
   /** Of the last read; null if it found nothing. */
   #density: { readonly bytesPerOffset: number; readonly bytesPerBatch: number } | null = null;
 
-  constructor(place: SharePlace, log: Partition, options: ServedPartitionOptions) {
+  constructor(place: SharePartitionId, log: Partition, options: ServedPartitionOptions) {
     this.place = place;
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
@@ -199,10 +199,10 @@ export class ServedPartition {
       failed(refusal);
     };
     const { leaderEpoch } = this;
-    this.#options.states.ask('read', this.place, { leaderEpoch }, (answer) => {
-      const { found } = answer;
+    this.#options.states.ask('read', this.place, { leaderEpoch }, (response) => {
+      const { found } = response;
       if (found === null) {
-        const { errorCode, errorMessage } = storedError(answer);
+        const { errorCode, errorMessage } = storedError(response);
         // Members do not expect an error of a coordinator here.
         const isOther = errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
         fail(refusalOf(isOther ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode, errorMessage));
@@ -274,8 +274,8 @@ export class ServedPartition {
     const { leaderEpoch } = this;
     const written = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: completeCount, batches };
     this.#writeCount++;
-    this.#options.states.ask('write', this.place, written, (answer) => {
-      const refusal = answer.errorCode === ErrorCode.NONE ? null : storedError(answer);
+    this.#options.states.ask('write', this.place, written, (response) => {
+      const refusal = response.errorCode === ErrorCode.NONE ? null : storedError(response);
       done(refusal);
       if (refusal !== null && refusal.errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE)
         this.#options.onFenced(this);

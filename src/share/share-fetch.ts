@@ -1,6 +1,6 @@
 /** One member asks for records: it waits for some that no other holds, reads them, and holds them then. */
 import { ErrorCode, errorOf } from '../../protocol';
-import type { SharePlace } from '../coordinator/share-state/types';
+import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
 import type { FetchOutcome, Isolation, ParkedFetch, Partitions } from '../partition/types';
 import { acquire } from './partition/acquire';
@@ -70,7 +70,7 @@ export class ShareFetch {
     this.#done = done;
   }
 
-  run(serve: (place: SharePlace) => ServedPartition | ErrorCode): void {
+  run(serve: (place: SharePartitionId) => ServedPartition | ErrorCode): void {
     const { groupId, partitions, recordCountMax, sizeBytesMax } = this.#request;
     if (partitions.length === 0 || recordCountMax === 0 || sizeBytesMax === 0) {
       this.#answer([]);
@@ -239,9 +239,9 @@ export class ShareFetch {
     const batches = readBatches(outcome.buffers);
     served.noteRead(batches, outcome.sizeBytes);
     const { batchSize, isStrict, memberId } = this.#request;
-    const asked = { memberId, fetchOffset, recordCountMax, batchSize, isStrict };
+    const requested = { memberId, fetchOffset, recordCountMax, batchSize, isStrict };
     const nowMs = this.#context.host.brokerTime.elapsedMs();
-    const held = acquire(share, asked, batches, served.limits, nowMs);
+    const held = acquire(share, requested, batches, served.limits, nowMs);
     const aborted = abortedBatches(batches, outcome.abortedTransactions ?? []);
     for (const { firstOffset, lastOffset } of aborted) share.archiveHeld(memberId, firstOffset, lastOffset);
     const acquired = withoutBatches(held, aborted);

@@ -2,7 +2,7 @@
 
 import { ErrorCode, errorOf } from '../../protocol';
 import type { MemoryLimit } from '../config/memory-limits';
-import type { SharePlace } from '../coordinator/share-state/types';
+import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
 import { type AcknowledgedBatch, ShareRefusal } from './partition/types';
 import { ServedPartition, type ServedPartitionOptions, type Settled } from './served-partition';
@@ -16,7 +16,8 @@ export interface SharePartitionsOptions extends Omit<ServedPartitionOptions, 'on
   readonly sessionMemory?: MemoryLimit;
 }
 
-const keyOf = ({ groupId, partition, topicId }: SharePlace): string => `${topicId}/${partition}/${groupId}`;
+const keyOf = ({ groupId, partition, topicId }: SharePartitionId): string =>
+  `${topicId}/${partition}/${groupId}`;
 
 export class SharePartitions {
   readonly sessions: ShareSessions;
@@ -39,13 +40,13 @@ export class SharePartitions {
   }
 
   /** Undefined unless members of the group read the partition here. */
-  find(place: SharePlace): ServedPartition | undefined {
+  find(place: SharePartitionId): ServedPartition | undefined {
     const served = this.#served.get(keyOf(place));
     return served?.isFenced === false ? served : undefined;
   }
 
   /** The partition as this group reads it; an error if this broker does not lead it. */
-  serve(place: SharePlace): ServedPartition | ErrorCode {
+  serve(place: SharePartitionId): ServedPartition | ErrorCode {
     const log = this.#options.partitions().get(place.topicId, place.partition);
     if (log === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const wrong = log.checkLeader(-1);
@@ -84,7 +85,7 @@ export class SharePartitions {
   }
 
   acknowledge(
-    place: SharePlace,
+    place: SharePartitionId,
     memberId: string,
     batches: readonly AcknowledgedBatch[],
     done: Settled,

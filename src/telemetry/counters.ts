@@ -137,7 +137,7 @@ export class RequestDurations {
 }
 
 /** An open connection of a client. */
-export interface ConnectionFacts {
+export interface ConnectionDetails {
   readonly info: { readonly listenerName: string };
   /** As the client names itself; null while it has not. */
   readonly software: { readonly name: string; readonly version: string } | null;
@@ -175,10 +175,10 @@ export class BrokerCounters {
   /** Requests that were read and have not started. */
   requestsWaiting = 0;
   /** Answers that wait for those to earlier requests. */
-  answersWaiting = 0;
+  responsesWaiting = 0;
   links = new LinkTraffic();
   /** Those that are open. */
-  connections: Iterable<ConnectionFacts> = [];
+  connections: Iterable<ConnectionDetails> = [];
   readonly listeners = new Map<string, { opened: number; closed: number }>();
   readonly rates = new Rates();
   /** From a decision of this controller until it is committed. */

@@ -14,10 +14,10 @@ import { faultyHandlers } from './faulty-handlers';
 import { History } from './history';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
-import type { TestWorld } from './places';
 import type { Line } from './recording/lines';
 import { Recorder } from './recording/recorder';
 import { type Replayed, replay } from './recording/replay';
+import type { TestWorld } from './storage';
 
 /** A word of a test that cannot be obeyed. */
 export class TestControlError extends Error {

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../protocol';
 import type { RunningBroker } from '../broker/broker';
 import { Cluster } from '../client/cluster';
-import { RefusedError } from '../client/errors';
+import { ResponseError } from '../client/errors';
 import { describeAnyGroup } from '../client/group-descriptions';
 import { type CommittedOffset, committedOffsets } from '../client/groups';
 import { latestTimestamp, listOffsets } from '../client/offsets';
@@ -95,7 +95,7 @@ export async function explainGroup(context: ExplainContext, group: string): Prom
 
 async function groupLines(cluster: Cluster, group: string, context: ExplainContext): Promise<string[]> {
   const described = await describeAnyGroup(cluster, group).catch((error: unknown) => {
-    if (error instanceof RefusedError) return null;
+    if (error instanceof ResponseError) return null;
     throw error;
   });
   const isShared = described?.type === 'share';
@@ -167,7 +167,7 @@ async function shareLines(cluster: Cluster, groupId: string, { brokers }: Explai
 }
 
 export async function explainTransaction(context: ExplainContext, id: string): Promise<readonly string[]> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     context.brokers.map(
       ({ services }) =>
         new Promise<DescribedTransaction>((done) =>
@@ -175,7 +175,7 @@ export async function explainTransaction(context: ExplainContext, id: string): P
         ),
     ),
   );
-  const found = answers.find(({ errorCode }) => errorCode === ErrorCode.NONE);
+  const found = responses.find(({ errorCode }) => errorCode === ErrorCode.NONE);
   if (found === undefined) return withHistory([`there is no transactional id ${id}`], context, id);
   const { producerEpoch, producerId, startTimeMs, state, timeoutMs, topics } = found;
   const lines = [`${id}: ${state}, producer ${producerId} in epoch ${producerEpoch}`];
@@ -192,14 +192,14 @@ const TOPICS_SHOWN = 10;
 
 export async function explainDisk({ brokers }: ExplainContext): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const { impediment, services, upkeep } of brokers) {
+  for (const { notReadyReason, services, upkeep } of brokers) {
     const { nodeId } = services;
     const { totalBytes, usableBytes } = await new Promise<{ totalBytes: number; usableBytes: number }>(
       (done) =>
         services.host.disk.space((_error, space) => done(space ?? { totalBytes: -1, usableBytes: -1 })),
     );
     lines.push(`broker ${nodeId}: ${usableBytes} of ${totalBytes} bytes are free`);
-    const problem = impediment();
+    const problem = notReadyReason();
     if (problem !== null) lines.push(`broker ${nodeId}: ${problem}`);
     const sizes = new Map<string, number>();
     for (const { log, topicName } of upkeep.replicas())

@@ -1,14 +1,14 @@
 /** Faults that a broker begins with: a YAML or JSON file with a list of rules. */
 import { TestControlError, type TestControls } from './controls';
 
-export function orderFaults(controls: TestControls, path: string, text: string): void {
+export function injectFaults(controls: TestControls, path: string, text: string): void {
   // Loaded only if there is such a file.
   const { LineCounter, parseDocument } = require('yaml') as typeof import('yaml');
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, prettyErrors: false });
-  const [mistake] = document.errors;
-  if (mistake !== undefined)
-    throw new TestControlError(`${path}:${lineCounter.linePos(mistake.pos[0]).line}: ${mistake.message}`);
+  const [problem] = document.errors;
+  if (problem !== undefined)
+    throw new TestControlError(`${path}:${lineCounter.linePos(problem.pos[0]).line}: ${problem.message}`);
   const rules: unknown = document.toJS();
   if (!Array.isArray(rules))
     throw new TestControlError(`${path}: expected a list of faults, such as - { api: Produce, delay: 2s }`);

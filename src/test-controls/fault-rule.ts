@@ -44,7 +44,7 @@ export interface FaultRule {
   readonly seed?: number;
 }
 
-export type Deed = 'error' | 'close' | 'silence' | 'loseAnswer' | 'none';
+export type FaultAction = 'error' | 'close' | 'silence' | 'loseAnswer' | 'none';
 
 /** A rule that was understood. */
 export interface Fault {
@@ -52,7 +52,7 @@ export interface Fault {
   /** null: every API. */
   readonly apiKeys: ReadonlySet<number> | null;
   readonly rule: FaultRule;
-  readonly deed: Deed;
+  readonly deed: FaultAction;
   readonly errorCode: ErrorCode;
   readonly delayMs: number;
   readonly throttleMs: number;

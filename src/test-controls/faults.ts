@@ -1,6 +1,6 @@
 /** The rules of a test, which requests they hit, and how often they did. */
 import { type Fault, type FaultRule, readFault } from './fault-rule';
-import type { RequestFacts } from './request-facts';
+import type { RequestInfo } from './request-facts';
 
 /** A request as rules see it. `facts` are made for the first rule that needs them. */
 export interface SeenRequest {
@@ -8,7 +8,7 @@ export interface SeenRequest {
   readonly clientId: string | null;
   readonly connection: number;
   readonly node: number;
-  facts(): RequestFacts;
+  facts(): RequestInfo;
 }
 
 export interface OrderedFault {
@@ -107,12 +107,12 @@ function isFor({ apiKeys, rule }: Fault, request: SeenRequest): boolean {
   if (connection !== undefined && connection !== request.connection) return false;
   if (node !== undefined && node !== request.node) return false;
   if ((group ?? topic ?? transaction ?? partition) === undefined) return true;
-  const facts = request.facts();
-  if (group !== undefined && !facts.groups.has(group)) return false;
-  if (transaction !== undefined && !facts.transactions.has(transaction)) return false;
-  if (topic !== undefined && !facts.topics.has(topic)) return false;
+  const info = request.facts();
+  if (group !== undefined && !info.groups.has(group)) return false;
+  if (transaction !== undefined && !info.transactions.has(transaction)) return false;
+  if (topic !== undefined && !info.topics.has(topic)) return false;
   if (partition === undefined) return true;
-  const named = topic === undefined ? [...facts.topics.values()] : [facts.topics.get(topic)!];
+  const named = topic === undefined ? [...info.topics.values()] : [info.topics.get(topic)!];
   return named.some((partitions) => partitions.has(partition));
 }
 

@@ -6,7 +6,7 @@ import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 import type { History } from './history';
 import { FETCH_KEY, fetchedPartitions, PRODUCE_KEY, refusePartitions } from './partition-errors';
-import { factsOf, type RequestFacts } from './request-facts';
+import { factsOf, type RequestInfo } from './request-facts';
 
 export interface FaultyOptions {
   readonly faults: Faults;
@@ -25,10 +25,10 @@ export function faultyHandlers(handlers: readonly Handler[], options: FaultyOpti
 
 /** Keeps why records are refused. The answer does not wait for it. */
 function noted(handler: Handler, { history }: FaultyOptions): Handler {
-  const note = (clientId: string | null, { metadata }: BrokerServices, answer: Answer): void => {
+  const note = (clientId: string | null, { metadata }: BrokerServices, respond: Answer): void => {
     const nameOfTopic = (topicId: string): string => metadata.image.topicsById.get(topicId)?.name ?? topicId;
-    if (typeof answer === 'object' && answer !== null)
-      history.refusedRecords(clientId, answer as Parameters<History['refusedRecords']>[1], nameOfTopic);
+    if (typeof respond === 'object' && respond !== null)
+      history.refusedRecords(clientId, respond as Parameters<History['refusedRecords']>[1], nameOfTopic);
   };
   return {
     ...handler,
@@ -37,7 +37,7 @@ function noted(handler: Handler, { history }: FaultyOptions): Handler {
       const { clientId } = context.header;
       if (handled.response instanceof Promise)
         handled.response.then(
-          (answer) => note(clientId, context.broker, answer),
+          (response) => note(clientId, context.broker, response),
           () => {},
         );
       else note(clientId, context.broker, handled.response);
@@ -56,24 +56,24 @@ function faulty(handler: Handler, options: FaultyOptions): Handler {
         ? handler.handle(body, context)
         : obey(fault, handler, body, context, options.clock);
     },
-    refuse: (body, errorCode, context) => handler.refuse(body, errorCode, context),
+    errorResponse: (body, errorCode, context) => handler.errorResponse(body, errorCode, context),
   };
 }
 
 function seen(apiKey: number, body: unknown, { broker, connection, header }: RequestContext) {
-  let facts: RequestFacts | null = null;
+  let info: RequestInfo | null = null;
   return {
     apiKey,
     clientId: header.clientId,
     connection: connection.id,
     node: broker.nodeId,
     facts: () => {
-      facts ??= factsOf(
+      info ??= factsOf(
         apiKey,
         wholeOf(apiKey, body, broker),
         (topicId) => broker.metadata.image.topicsById.get(topicId)?.name,
       );
-      return facts;
+      return info;
     },
   };
 }
@@ -100,10 +100,10 @@ function obey(
     if (fault.deed === 'error') return refusePartitions(fault, handler, body, context);
     return handler.handle(body, context);
   };
-  const end = (answer: Answer): Answer => {
+  const end = (respond: Answer): Answer => {
     if (fault.deed === 'loseAnswer') return 'close';
-    if (fault.throttleMs === 0 || typeof answer !== 'object' || answer === null) return answer;
-    return { ...answer, throttleTimeMs: fault.throttleMs };
+    if (fault.throttleMs === 0 || typeof respond !== 'object' || respond === null) return respond;
+    return { ...respond, throttleTimeMs: fault.throttleMs };
   };
   if (fault.delayMs === 0) {
     const handled = begin();
@@ -117,7 +117,7 @@ function obey(
 /** The request, and those behind it on the same connection, begin after the delay. */
 function later(
   begin: () => Handled<Answer>,
-  end: (answer: Answer) => Answer,
+  end: (response: Answer) => Answer,
   { lease }: RequestContext,
   delayMs: number,
   clock: MonotonicClock,
@@ -125,7 +125,7 @@ function later(
   let isCancelled = false;
   let handled: Handled<Answer> | null = null;
   let release = (): void => {};
-  const response = new Promise<Answer>((fulfil, reject) => {
+  const response = new Promise<Answer>((resolve, reject) => {
     lease.retain();
     const timer = clock.after(delayMs, () => {
       release = () => {};
@@ -133,7 +133,7 @@ function later(
       if (isCancelled) return;
       try {
         handled = begin();
-        Promise.resolve(handled.response).then((answer) => fulfil(end(answer)), reject);
+        Promise.resolve(handled.response).then((result) => resolve(end(result)), reject);
       } catch (error) {
         reject(error as Error);
       }

@@ -19,8 +19,8 @@ export class History {
     this.#nowMs = nowMs;
   }
 
-  add(words: string): void {
-    this.#events.push({ atMs: this.#nowMs(), words: words.slice(0, WORDS_LENGTH_MAX) });
+  add(message: string): void {
+    this.#events.push({ atMs: this.#nowMs(), words: message.slice(0, WORDS_LENGTH_MAX) });
     if (this.#events.length >= 2 * EVENTS_MAX) this.#events.splice(0, EVENTS_MAX);
   }
 

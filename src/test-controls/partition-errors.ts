@@ -61,7 +61,7 @@ export function refusePartitions(
     return refuseBatches(isHit, handler, body as ProduceRequest, errorCode, context);
   if (handler.apiKey === FETCH_KEY && !ofWholeFetch.has(errorCode))
     return refuseReads(isHit, handler, body as FetchRequest, errorCode, context);
-  return { response: handler.refuse(body, errorCode, context) };
+  return { response: handler.errorResponse(body, errorCode, context) };
 }
 
 /** Older versions have names alone, newer ones ids. */
@@ -96,11 +96,11 @@ function refuseBatches(
       .filter(({ partitionData }) => partitionData.length > 0),
   });
   const served = part(false);
-  const { responses: refused } = handler.refuse(part(true), errorCode, context) as ProduceResponse;
+  const { responses: refused } = handler.errorResponse(part(true), errorCode, context) as ProduceResponse;
   // A client that wants no answers learns of an error in no other way.
-  const end = (answer: unknown): unknown => {
-    if (request.acks === 0 || typeof answer !== 'object' || answer === null) return 'close';
-    const { responses } = answer as ProduceResponse;
+  const end = (response: unknown): unknown => {
+    if (request.acks === 0 || typeof response !== 'object' || response === null) return 'close';
+    const { responses } = response as ProduceResponse;
     const own = responses.map((topic) => {
       const same = refused.find((one) => isSameTopic(one, topic));
       return {
@@ -109,7 +109,7 @@ function refuseBatches(
       };
     });
     const others = refused.filter((one) => !responses.some((topic) => isSameTopic(one, topic)));
-    return { ...answer, responses: [...own, ...others] };
+    return { ...response, responses: [...own, ...others] };
   };
   if (served.topicData.length === 0) return { response: end({ responses: [] }) as object | 'close' };
   return answeredBy(handler.handle(served, context), end);
@@ -124,10 +124,10 @@ function refuseReads(
 ): Handled<unknown> {
   const refused = fetchedPartitions(request, context.broker).filter((one) => isHit(one, one.partition));
   // The error is news, for which the client need not wait.
-  return answeredBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (answer) => {
-    if (typeof answer !== 'object' || answer === null || (answer as FetchResponse).errorCode !== 0)
-      return answer;
-    const served = (answer as FetchResponse).responses
+  return answeredBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
+    if (typeof response !== 'object' || response === null || (response as FetchResponse).errorCode !== 0)
+      return response;
+    const served = (response as FetchResponse).responses
       .map((topic) => ({
         ...topic,
         partitions: topic.partitions.filter(({ partitionIndex }) => !isHit(topic, partitionIndex)),
@@ -156,11 +156,11 @@ function refuseReads(
         partitions: errorsOf({ topic, topicId }),
       })),
     ];
-    return { ...answer, responses };
+    return { ...response, responses };
   });
 }
 
-function answeredBy(handled: Handled<unknown>, end: (answer: unknown) => unknown): Handled<unknown> {
+function answeredBy(handled: Handled<unknown>, end: (response: unknown) => unknown): Handled<unknown> {
   const { response } = handled;
   return {
     ...handled,

@@ -3,7 +3,7 @@
  * few names for them everywhere, so no API needs code of its own.
  */
 
-export interface RequestFacts {
+export interface RequestInfo {
   /** Partitions by topic; empty when the request names the topic alone. */
   readonly topics: ReadonlyMap<string, ReadonlySet<number>>;
   readonly groups: ReadonlySet<string>;
@@ -19,7 +19,7 @@ export function factsOf(
   apiKey: number,
   body: unknown,
   nameOfTopic: (topicId: string) => string | undefined,
-): RequestFacts {
+): RequestInfo {
   const topics = new Map<string, Set<number>>();
   const groups = new Set<string>();
   const transactions = new Set<string>();

@@ -21,7 +21,7 @@ import {
 } from '../../protocol/batch';
 import type { CompactionRequest } from '../types';
 import type { OffsetMap } from './offset-map';
-import type { BatchFate, CompactTransactions } from './transactions';
+import type { BatchOutcome, CompactTransactions } from './transactions';
 
 /** Records that are read in one step. */
 const RECORDS_PER_STEP = 256;
@@ -69,16 +69,16 @@ export class CompactFilter {
    */
   *filter(batch: Buffer): Generator<Step, Buffer | null> {
     const { nowMs, deleteRetentionMs } = this.#request;
-    const fate = this.#transactions.visit(batch, 0);
+    const outcome = this.#transactions.visit(batch, 0);
     const isMarker = isControl(batch, 0);
     const horizonMs = hasDeleteHorizon(batch, 0) ? baseTimestampOf(batch, 0) : -1;
-    const isDiscarded = this.#isDiscarded(batch, fate, horizonMs);
+    const isDiscarded = this.#isDiscarded(batch, outcome, horizonMs);
     const isKeptEmpty = this.#isLastOfProducer(batch) || nextOffsetOf(batch, 0) === this.#endOffset;
     if (isDiscarded) return isKeptEmpty ? emptyBatch(batch) : null;
     const plain = yield* decompressSteps(batch, this.#codecs);
     yield* this.#choose(batch, plain, horizonMs);
     if (this.#keptCount === 0) return isKeptEmpty ? emptyBatch(batch) : null;
-    const needsHorizon = horizonMs < 0 && (this.#hasTombstones || (isMarker && fate.isDiscardable));
+    const needsHorizon = horizonMs < 0 && (this.#hasTombstones || (isMarker && outcome.isDiscardable));
     if (this.#keptCount === recordCountOf(batch, 0) && !needsHorizon) return batch;
     yield;
     this.#cursor.openPlain(batch, 0, plain, Number.POSITIVE_INFINITY);
@@ -87,9 +87,9 @@ export class CompactFilter {
   }
 
   /** Whether all records can be removed without reading them. */
-  #isDiscarded(batch: Buffer, fate: BatchFate, horizonMs: number): boolean {
-    if (!isControl(batch, 0)) return fate.isDiscardable;
-    return fate.isDiscardable && !fate.isListed && horizonMs >= 0 && horizonMs <= this.#request.nowMs;
+  #isDiscarded(batch: Buffer, outcome: BatchOutcome, horizonMs: number): boolean {
+    if (!isControl(batch, 0)) return outcome.isDiscardable;
+    return outcome.isDiscardable && !outcome.isListed && horizonMs >= 0 && horizonMs <= this.#request.nowMs;
   }
 
   /**

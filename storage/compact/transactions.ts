@@ -14,16 +14,16 @@ interface OpenAborted {
   hasBatches: boolean;
 }
 
-export interface BatchFate {
+export interface BatchOutcome {
   /** The records were aborted, or it is a marker without any other batch of its transaction. */
   readonly isDiscardable: boolean;
   /** A marker that must stay, because its aborted transaction is still reported to consumers. */
   readonly isListed: boolean;
 }
 
-const KEPT: BatchFate = { isDiscardable: false, isListed: false };
-const DISCARDABLE: BatchFate = { isDiscardable: true, isListed: false };
-const LISTED: BatchFate = { isDiscardable: true, isListed: true };
+const KEPT: BatchOutcome = { isDiscardable: false, isListed: false };
+const DISCARDABLE: BatchOutcome = { isDiscardable: true, isListed: false };
+const LISTED: BatchOutcome = { isDiscardable: true, isListed: true };
 
 export class CompactTransactions {
   /** Sorted by first offset. Those before `#next` have begun. */
@@ -39,7 +39,7 @@ export class CompactTransactions {
   }
 
   /** Must be called for all batches in order. */
-  visit(batch: Buffer, at: number): BatchFate {
+  visit(batch: Buffer, at: number): BatchOutcome {
     this.#beginUpTo(nextOffsetOf(batch, at) - 1);
     if (isControl(batch, at)) return this.#visitMarker(batch, at);
     if (!isTransactional(batch, at)) return KEPT;
@@ -53,7 +53,7 @@ export class CompactTransactions {
     return DISCARDABLE;
   }
 
-  #visitMarker(batch: Buffer, at: number): BatchFate {
+  #visitMarker(batch: Buffer, at: number): BatchOutcome {
     const producerId = producerIdOf(batch, at);
     // A marker without its record belongs to a transaction that has no other batch.
     if (recordCountOf(batch, at) === 0) {

@@ -14,7 +14,7 @@ export interface Damage {
 }
 
 /** Finds the file and position of bytes that recovery has read. */
-export type FindPlace = (slab: Slab, at: number) => { readonly file: string; readonly position: number };
+export type FindPosition = (slab: Slab, at: number) => { readonly file: string; readonly position: number };
 
 export const MISSING = 'the file is missing';
 

@@ -17,7 +17,7 @@ import { type Recovered, recover } from '../open/recovery';
 import { type FoundWrite, Replay } from '../open/replay';
 import { decodeManifest, MANIFEST_PATH, type Manifest } from '../store/manifest';
 import type { StoreIdentity } from '../types';
-import { type Damage, type FindPlace, MISSING } from './damage';
+import { type Damage, type FindPosition, MISSING } from './damage';
 
 export class NoStoreError extends Error {
   override readonly name = 'NoStoreError';
@@ -54,7 +54,7 @@ export interface Inspection {
   readonly journal: InspectedJournal | null;
   /** The logs according to the manifest and the readable journal, sorted by topic id and partition. */
   readonly logs: readonly Log[];
-  readonly placeOf: FindPlace;
+  readonly placeOf: FindPosition;
   readonly nextSegmentGeneration: number;
   /** Damage in the files of the directory itself. A LogWalk finds the damage in logs. */
   readonly damages: readonly Damage[];

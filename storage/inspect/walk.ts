@@ -11,7 +11,7 @@ import type { TailEntry } from '../log/tail-entry';
 import { batchDamage } from '../read/batch-walk';
 import { payloadDamage } from '../read/row-entries';
 import { EntryKind, type LogEntry } from '../types';
-import { type FindPlace, reasonOf } from './damage';
+import { type FindPosition, reasonOf } from './damage';
 import { type FoundEntry, slotsAt, slotsIn } from './slots';
 
 const WINDOW_SLOTS = 512;
@@ -40,7 +40,7 @@ export interface WalkedDamage {
 export type Walked = WalkedEntry | WalkedDamage;
 
 export interface WalkOptions {
-  readonly placeOf: FindPlace;
+  readonly placeOf: FindPosition;
   /** Entries that end here or before are skipped without reading their batches. */
   readonly fromOffset?: number;
 }
@@ -71,7 +71,7 @@ type Planned = FoundEntry | WalkedDamage;
 export class LogWalk {
   readonly #disk: Disk;
   readonly #log: Log;
-  readonly #placeOf: FindPlace;
+  readonly #placeOf: FindPosition;
   readonly #fromOffset: number;
   readonly #opened = new Map<string, Opened>();
   #segmentAt = 0;

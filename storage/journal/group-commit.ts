@@ -28,7 +28,7 @@ import type { SegmentWriter } from '../segments/segment-writer';
 import { EntryKind, type LogEntry, type LogStoreOptions } from '../types';
 import { Bypass, readyIndex, unclaimedSizeBytes } from './bypass';
 import { Gathering } from './gathering';
-import type { Journal, JournalPlace } from './journal';
+import type { Journal, JournalPosition } from './journal';
 import {
   inlineSizeBytesMax,
   type JournalWrite,
@@ -63,7 +63,7 @@ export interface Checkpoints {
   /** Entries of this total size became durable. */
   stored(sizeBytes: number): void;
   /** Nothing is in flight; the journal ends at `place`. */
-  idle(place: JournalPlace): void;
+  idle(place: JournalPosition): void;
   /** Data that the snapshot refers to left memory before it reached its segment. */
   abort(): void;
 }

@@ -39,7 +39,7 @@ interface JournalFile {
 }
 
 /** A journal position: after write `sequence`, at `position` of file `number` with `generation`. */
-export interface JournalPlace {
+export interface JournalPosition {
   readonly number: number;
   readonly generation: number;
   readonly position: number;
@@ -60,7 +60,7 @@ export interface JournalOptions {
   readonly salt: number;
   readonly boot: number;
   /** The last write that was found, and where it ends. */
-  readonly place: JournalPlace;
+  readonly place: JournalPosition;
   readonly nextGeneration: number;
   /** Known files, with the last sequence in each of them that is still needed. */
   readonly files: readonly {
@@ -138,7 +138,7 @@ export class Journal {
   }
 
   /** The position after the last write that was started. */
-  get place(): JournalPlace {
+  get place(): JournalPosition {
     const { number, generation } = this.#current;
     return { number, generation, position: this.#position, sequence: this.#sequence };
   }

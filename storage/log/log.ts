@@ -75,7 +75,7 @@ export interface LogCommit {
 
 export interface LogCheckpoints {
   /** Asks the partition for its state, and saves it in the log. */
-  askForState(log: Log): void;
+  requestState(log: Log): void;
   /** Segments below the start can be removed once a manifest has a state that covers them. */
   freeLater(log: Log): void;
 }
@@ -436,7 +436,7 @@ class WritableLog implements StoredLog {
     commit.admit(this, entries, isPromised);
     if (this.checkpoint.snapshot !== null) {
       // Without this a log that is always written to would not have its state in any snapshot.
-      checkpoints.askForState(this);
+      checkpoints.requestState(this);
       this.changing();
     }
     let sizeBytes = 0;
@@ -545,7 +545,7 @@ class WritableLog implements StoredLog {
     if (last === undefined || last.isSealed || last.sizeBytes === 0) return;
     this.changing();
     last.seal();
-    this.#owner!.checkpoints.askForState(this);
+    this.#owner!.checkpoints.requestState(this);
   }
 
   compact(request: CompactionRequest, done: LogDone<CompactionResult>): void {
@@ -679,7 +679,7 @@ class WritableLog implements StoredLog {
     // Records without timestamps, or with one in the future, would keep their segment for ever.
     const ageMs = Math.max(recordsAgeMs, owner.elapsedMs() - last.sinceMs);
     if (!isFull && ageMs <= segmentAgeMsMax) return last;
-    owner.checkpoints.askForState(this);
+    owner.checkpoints.requestState(this);
     return this.#newSegment();
   }
 

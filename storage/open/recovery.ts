@@ -18,7 +18,7 @@ import {
   type JournalHeader,
   readJournalHeader,
 } from '../format/journal-format';
-import { JOURNAL_WRITE_SIZE_BYTES_MAX, type JournalPlace, journalPath } from '../journal/journal';
+import { JOURNAL_WRITE_SIZE_BYTES_MAX, type JournalPosition, journalPath } from '../journal/journal';
 import { batchDamage } from '../read/batch-walk';
 import type { Manifest } from '../store/manifest';
 import { abandonedIn, type BypassedBytes, checkWrite, type FoundWrite, Replay } from './replay';
@@ -39,7 +39,7 @@ interface ScannedFile {
 
 export interface Recovered {
   readonly replay: Replay;
-  readonly place: JournalPlace;
+  readonly place: JournalPosition;
   readonly boot: number;
   readonly nextGeneration: number;
   readonly files: readonly ScannedFile[];
@@ -81,9 +81,9 @@ class Recovery {
   readonly #files: ScannedFile[] = [];
   readonly #handles: DiskFile[] = [];
   /** Where the last write ends. */
-  #place: JournalPlace;
+  #place: JournalPosition;
   /** Where the last write begins. */
-  #beforeLast: JournalPlace;
+  #beforeLast: JournalPosition;
   #boot: number;
   #nextGeneration: number;
   #writeCount = 0;

@@ -7,7 +7,7 @@ import type { Disk, DiskError } from '../disk/disk';
 import type { SpaceWatch } from '../disk/space-watch';
 import { replaceSmallFile } from '../format/small-file';
 import type { Checkpoints } from '../journal/group-commit';
-import type { Journal, JournalPlace } from '../journal/journal';
+import type { Journal, JournalPosition } from '../journal/journal';
 import type { Log, LogCheckpoints } from '../log/log';
 import type { Numbers } from '../log/numbers';
 import type { LazyWriter } from '../segments/lazy-writer';
@@ -57,7 +57,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #capture: Capture | null = null;
   #phase: 'idle' | 'captured' | 'syncing' | 'writing' = 'idle';
   /** Up to this position, all data that the snapshot refers to is in the segments. */
-  #syncedPlace: JournalPlace | null = null;
+  #syncedPosition: JournalPosition | null = null;
   /** Callbacks that wait for the next manifest, and those that wait for the one being made. */
   #waiting: (() => void)[] = [];
   #covered: (() => void)[] = [];
@@ -121,7 +121,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#freeing.delete(log);
   }
 
-  askForState(log: Log): void {
+  requestState(log: Log): void {
     const state = this.#options.snapshotState(log);
     if (state !== null) log.saveState(state.index, state.bytes);
   }
@@ -144,7 +144,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#covered.push(...this.#waiting.splice(0));
     // Their segments wait for a state in the manifest: it is saved now, because they may change before their
     // turn.
-    for (const log of logs) if (log.compaction !== null || this.#freeing.has(log)) this.askForState(log);
+    for (const log of logs) if (log.compaction !== null || this.#freeing.has(log)) this.requestState(log);
     const { nextLogNumber, nextSegmentGeneration } = this.#parts.numbers;
     const snapshot = new CheckpointSnapshot(logs);
     this.#capture = { snapshot, nextLogNumber, nextSegmentGeneration };
@@ -155,33 +155,33 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
 
   #takeSome(snapshot: CheckpointSnapshot, sizeBytes: number): void {
     if (this.#capture?.snapshot !== snapshot) return;
-    snapshot.takeSome(sizeBytes, (log) => this.askForState(log));
+    snapshot.takeSome(sizeBytes, (log) => this.requestState(log));
     if (snapshot.isWhole) this.#writeIfReady();
     else this.#options.timers.after(PAUSE_MS, () => this.#takeSome(snapshot, sizeBytes));
   }
 
   /** The journal is durable up to the snapshot, at `place`: now the segments get all bytes. */
-  idle(place: JournalPlace): void {
+  idle(place: JournalPosition): void {
     if (this.#phase !== 'captured') return;
     this.#phase = 'syncing';
     const logs = this.#owner
       .liveLogs()
       .filter((log) => log.tailCount > 0 || log.segments.some((segment) => segment.isUnsaved));
     this.#parts.lazyWriter.sync(logs, () => {
-      this.#syncedPlace = place;
+      this.#syncedPosition = place;
       this.#writeIfReady();
     });
   }
 
   #writeIfReady(): void {
-    const place = this.#syncedPlace;
+    const place = this.#syncedPosition;
     if (place === null || !this.#capture!.snapshot.isWhole) return;
-    this.#syncedPlace = null;
+    this.#syncedPosition = null;
     this.#phase = 'writing';
     this.#writeManifest(place);
   }
 
-  #writeManifest(place: JournalPlace): void {
+  #writeManifest(place: JournalPosition): void {
     const { journal, space } = this.#parts;
     const { snapshot, nextLogNumber, nextSegmentGeneration } = this.#capture!;
     const sequence = this.#manifestSequence + 1;
@@ -204,7 +204,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     });
   }
 
-  #finish(sequence: number, place: JournalPlace): void {
+  #finish(sequence: number, place: JournalPosition): void {
     this.#manifestSequence = sequence;
     this.#capture = null;
     this.#phase = 'idle';
@@ -240,7 +240,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #drop(): void {
     this.#parts.lazyWriter.abandonSync();
     this.#phase = 'idle';
-    this.#syncedPlace = null;
+    this.#syncedPosition = null;
     this.#capture?.snapshot.drop();
     this.#capture = null;
   }

@@ -10,7 +10,7 @@
 import { crc32c } from '../../protocol/batch';
 import { DamagedStoreError, NewerFormatError } from '../errors';
 import { FieldReader, FieldWriter } from '../format/fields';
-import type { JournalPlace } from '../journal/journal';
+import type { JournalPosition } from '../journal/journal';
 import type { Log } from '../log/log';
 import type { LogImage } from '../log/log-image';
 import { decodeSegment, encodeSegment } from '../log/segment';
@@ -22,7 +22,7 @@ const MAGIC = 0x464d_5950;
 
 export interface Manifest {
   readonly sequence: number;
-  readonly place: JournalPlace;
+  readonly place: JournalPosition;
   readonly boot: number;
   readonly nextJournalGeneration: number;
   readonly nextLogNumber: number;

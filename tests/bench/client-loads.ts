@@ -107,7 +107,7 @@ export async function kafkajsLoad(address: string, records: number): Promise<Rec
 async function readInOrder(consumer: ReturnType<Kafka['consumer']>, total: number): Promise<void> {
   const next = new Array<number>(PARTITIONS).fill(0);
   let seen = 0;
-  await new Promise<void>((fulfil, reject) => {
+  await new Promise<void>((resolve, reject) => {
     consumer.on(consumer.events.CRASH, ({ payload }) => reject(payload.error));
     consumer
       .run({
@@ -119,7 +119,7 @@ async function readInOrder(consumer: ReturnType<Kafka['consumer']>, total: numbe
             next[partition]!++;
           }
           seen += messages.length;
-          if (seen >= total) fulfil();
+          if (seen >= total) resolve();
         },
       })
       .catch(reject);

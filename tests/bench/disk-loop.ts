@@ -24,8 +24,8 @@ interface Target {
 }
 
 const settled = <T>(run: (done: (error: Error | null, value: T) => void) => void): Promise<T> =>
-  new Promise((fulfil, reject) =>
-    run((error, value) => (error === null ? fulfil(value) : reject(error as Error))),
+  new Promise((resolve, reject) =>
+    run((error, value) => (error === null ? resolve(value) : reject(error as Error))),
   );
 
 async function prepare(disk: Disk, name: string, sizeBytes: number, memory: Buffer): Promise<Target> {

@@ -177,13 +177,13 @@ async function scrape(Broker: typeof BrokerClass): Promise<string[][]> {
 }
 
 function body(port: number): Promise<number> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     get({ host: '127.0.0.1', port, path: '/metrics', agent: false }, (response) => {
       let sizeBytes = 0;
       response.on('data', (chunk: Buffer) => {
         sizeBytes += chunk.length;
       });
-      response.on('end', () => fulfil(sizeBytes));
+      response.on('end', () => resolve(sizeBytes));
     }).on('error', reject);
   });
 }

@@ -116,13 +116,13 @@ export async function groupLoad(
     await Promise.all(members.map(({ cluster }) => cluster.coordinator(group)));
     const failed: { reject: (error: unknown) => void } = { reject: () => {} };
     const covered = (): Promise<void> =>
-      new Promise((fulfil, reject) => {
+      new Promise((resolve, reject) => {
         const timer = setTimeout(() => reject(new Error('the group did not settle')), GIVE_UP_MS);
         const over = (done: () => void): void => {
           clearTimeout(timer);
           done();
         };
-        onCovered = () => over(fulfil);
+        onCovered = () => over(resolve);
         failed.reject = (error) => over(() => reject(error));
       });
 

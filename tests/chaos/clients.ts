@@ -1,6 +1,6 @@
 /** Clients of a cluster with faults: producers that retry forever, and a group that reads their records. */
 import { Cluster, parseBootstrap, pause } from '../../src/client/cluster';
-import { BrokerConnectionError, RefusedError } from '../../src/client/errors';
+import { BrokerConnectionError, ResponseError } from '../../src/client/errors';
 import { GroupMember } from '../../src/client/group-member';
 import { committedOffsets } from '../../src/client/groups';
 import { latestTimestamp, listOffsets } from '../../src/client/offsets';
@@ -26,7 +26,7 @@ export const clusterAt = (bootstrap: string): Cluster =>
 
 /** Broken connections and retriable errors, which faults cause; any other error is a finding. */
 function isTrouble(error: unknown): boolean {
-  return error instanceof BrokerConnectionError || (error instanceof RefusedError && error.isRetriable);
+  return error instanceof BrokerConnectionError || (error instanceof ResponseError && error.isRetriable);
 }
 
 /** Repeats `work` while it fails with such errors. */

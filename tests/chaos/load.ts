@@ -5,7 +5,7 @@
 import { CompressionCode } from '../../protocol/batch';
 import { Cluster, pause } from '../../src/client/cluster';
 import type { Address } from '../../src/client/connection';
-import { BrokerConnectionError, RefusedError } from '../../src/client/errors';
+import { BrokerConnectionError, ResponseError } from '../../src/client/errors';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/offsets';
 import { Producer } from '../../src/client/producer';
 import { Reader } from '../../src/client/reader';
@@ -140,7 +140,7 @@ export class LedgerLoad {
         records = null;
       } catch (error) {
         const mayHelp =
-          error instanceof BrokerConnectionError || (error instanceof RefusedError && error.isRetriable);
+          error instanceof BrokerConnectionError || (error instanceof ResponseError && error.isRetriable);
         if (!mayHelp) {
           ledger.violate(`partition ${partition}: ${String(error)}`);
           break;

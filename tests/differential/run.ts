@@ -199,16 +199,16 @@ async function runWith(
 }
 
 /** `name` is the prefix of all names; a broker that was running before keeps those of earlier runs. */
-function sideOf(broker: Broker, name: string, isNew: boolean, report: Report, patienceMs?: number): Side {
+function sideOf(broker: Broker, name: string, isNew: boolean, report: Report, maxWaitMs?: number): Side {
   const prefix = `${name}-${isNew ? '' : `${report.runName}-`}`;
-  return new Side(broker, prefix, report.startMs, patienceMs);
+  return new Side(broker, prefix, report.startMs, maxWaitMs);
 }
 
 async function walk(kafka: Broker, ours: Broker | null, options: Options, report: Report): Promise<void> {
   for (const broker of ours === null ? [kafka] : [kafka, ours]) await untilReady(broker);
-  const pairOf = (name: string, patienceMs?: number): Pair => ({
-    kafka: sideOf(kafka, name, !kafka.isForeign, report, patienceMs),
-    ours: ours === null ? null : sideOf(ours, name, !kafka.isForeign, report, patienceMs),
+  const pairOf = (name: string, maxWaitMs?: number): Pair => ({
+    kafka: sideOf(kafka, name, !kafka.isForeign, report, maxWaitMs),
+    ours: ours === null ? null : sideOf(ours, name, !kafka.isForeign, report, maxWaitMs),
     restart: () => Promise.reject(new Error('walks restart nothing')),
   });
   await new Walks(options, pairOf, report).run();

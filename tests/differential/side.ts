@@ -99,7 +99,7 @@ export class Side implements Names {
     prefix: string,
     startMs: number,
     /** Limit for an answer, and for the wait until one is as expected. */
-    readonly patienceMs = ANSWER_WITHIN_MS,
+    readonly maxWaitMs = ANSWER_WITHIN_MS,
   ) {
     this.prefix = prefix;
     this.#lens = new Lens(peer.dialect, prefix, startMs);
@@ -150,7 +150,7 @@ export class Side implements Names {
 
   /** Sends a request and waits for the answer; with `until`, repeatedly. */
   async ask(step: RequestStep, version: number, moment: Moment): Promise<Result> {
-    const untilMs = performance.now() + this.patienceMs;
+    const untilMs = performance.now() + this.maxWaitMs;
     for (;;) {
       const sent = await this.#send(step, version, moment);
       if (step.isSilent) return this.#silence(step.client);
@@ -296,7 +296,7 @@ export class Side implements Names {
     const known = payload.length === 0 ? this.#connections.get(client) : undefined;
     const connection = known ?? (await this.#connection(client));
     connection.send(payload);
-    const outcome = await connection.receive(expectsSilence ? RAW_SILENCE_MS : this.patienceMs);
+    const outcome = await connection.receive(expectsSilence ? RAW_SILENCE_MS : this.maxWaitMs);
     const value = outcome.kind === 'answer' ? shortHex(outcome.payload) : null;
     return { outcome: outcome.kind, value, codes: new Set() };
   }
@@ -337,7 +337,7 @@ export class Side implements Names {
 
   async #receive(sent: Sent): Promise<{ readonly result: Result; readonly answer?: unknown }> {
     const connection = await this.#connection(sent.step.client);
-    const outcome = await connection.receive(this.patienceMs);
+    const outcome = await connection.receive(this.maxWaitMs);
     // A late answer would be taken for that of the next request.
     if (outcome.kind === 'timeout') this.closeClient(sent.step.client);
     if (outcome.kind !== 'answer') {

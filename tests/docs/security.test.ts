@@ -36,15 +36,15 @@ function shell(lines: string): ChildProcess {
 
 /** What it prints, until that has `words` or it ends. */
 function printed(child: ChildProcess, words: string | null = null): Promise<string> {
-  return new Promise((fulfil) => {
+  return new Promise((resolve) => {
     let text = '';
     const take = (chunk: Buffer): void => {
       text += chunk.toString();
-      if (words !== null && text.includes(words)) fulfil(text);
+      if (words !== null && text.includes(words)) resolve(text);
     };
     child.stdout!.on('data', take);
     child.stderr!.on('data', take);
-    child.once('close', () => fulfil(text));
+    child.once('close', () => resolve(text));
   });
 }
 

@@ -1,6 +1,6 @@
 /** `npm run fuzz -- unauthenticated --frames 1000000 --seed 7 [--oracle]`; exits with 1 when something is wrong. See strangers.ts. */
 import { vectorSetOf } from '../oracle/generate';
-import { runStrangers, STRANGER_SIZE_BYTES_MAX } from './strangers';
+import { runStrangers, UNAUTHENTICATED_SIZE_BYTES_MAX } from './strangers';
 
 const after = (flag: string, otherwise: number): number => {
   const at = process.argv.indexOf(flag);
@@ -13,7 +13,7 @@ async function main(): Promise<void> {
   const report = await runStrangers(after('--seed', 1), after('--frames', 1_000_000), set);
   const seconds = Math.round((performance.now() - startedMs) / 1000);
   console.log(JSON.stringify({ ...report, seconds }));
-  if (report.problems.length > 0 || report.sizeBytesPerConnectionMax > STRANGER_SIZE_BYTES_MAX)
+  if (report.problems.length > 0 || report.sizeBytesPerConnectionMax > UNAUTHENTICATED_SIZE_BYTES_MAX)
     process.exitCode = 1;
 }
 

@@ -1,9 +1,9 @@
 import { activeVectorSet } from '../oracle/vectors';
-import { runStrangers, STRANGER_SIZE_BYTES_MAX } from './strangers';
+import { runStrangers, UNAUTHENTICATED_SIZE_BYTES_MAX } from './strangers';
 
 test('who has not logged in is served nothing else, takes little memory, and is closed when silent', async () => {
   const report = await runStrangers(1, 5_000, activeVectorSet());
   expect(report.problems).toEqual([]);
   expect(report.answers).toBeGreaterThan(500);
-  expect(report.sizeBytesPerConnectionMax).toBeLessThan(STRANGER_SIZE_BYTES_MAX);
+  expect(report.sizeBytesPerConnectionMax).toBeLessThan(UNAUTHENTICATED_SIZE_BYTES_MAX);
 }, 60_000);

@@ -31,7 +31,7 @@ export interface StrangersReport {
 }
 
 /** What one connection may take. */
-export const STRANGER_SIZE_BYTES_MAX = 64 * 1024;
+export const UNAUTHENTICATED_SIZE_BYTES_MAX = 64 * 1024;
 
 const IDLE_MS = 10_000;
 const AT_ONCE = 200;

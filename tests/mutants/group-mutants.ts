@@ -12,8 +12,8 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'a partition is given to a member while another one has it',
     rule: 'a partition has one owner',
     file: 'src/coordinator/group/consumer/reconcile.ts',
-    find: 'const isFree = aim.isFree(topicId, partition) ||',
-    replace: 'const isFree = true ||',
+    find: 'reconcileTarget.isFree(topicId, partition) || member.revoking',
+    replace: 'true || member.revoking',
     simulation,
   },
   {

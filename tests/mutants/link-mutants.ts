@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant';
 
 const simulation = 'tests/src/cluster/links-sim.ts';
-const contact = 'src/cluster/contact.ts';
+const contact = 'src/cluster/peer-connection.ts';
 
 /** Rules for contacts between brokers (docs/decisions/0013-brokers-of-one-cluster.md). */
 export const LINK_MUTANTS: readonly Mutant[] = [

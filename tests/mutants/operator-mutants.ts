@@ -55,7 +55,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   {
     name: 'the first node founds beside the one that has given up waiting for it',
     rule: 'a cluster has one identity',
-    file: 'src/cluster/seeker.ts',
+    file: 'src/cluster/peer-discovery.ts',
     find: 'onClosed: () => this.#again(RETRY_MS)',
     replace: 'onClosed: () => this.#again(4_000)',
     simulation,
@@ -63,7 +63,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   {
     name: 'a clone displaces the process that is in contact',
     rule: 'a cluster has one identity',
-    file: 'src/cluster/contact.ts',
+    file: 'src/cluster/peer-connection.ts',
     find: 'this.identity.bootId !== other.bootId',
     replace: 'this.identity.incarnation !== other.incarnation',
     simulation,

@@ -2,7 +2,7 @@ import type { Mutant } from './mutant';
 
 const login = 'tests/src/handlers/36-sasl-authenticate.test.ts';
 const sessions = 'tests/src/security/listeners/sasl-session.test.ts';
-const rights = 'tests/src/handlers/access/table.test.ts';
+const permissions = 'tests/src/handlers/access/table.test.ts';
 const rules = 'tests/src/security/authorizer/rules.test.ts';
 const certificates = 'tests/src/host/node/secure-server.test.ts';
 const links = 'tests/src/broker/link-login.test.ts';
@@ -80,7 +80,7 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     file: 'src/handlers/access/guard.ts',
     find: 'if (errorCode === ErrorCode.NONE) return handler.handle(request, context);',
     replace: 'const done = handler.handle(request, context); if (errorCode === ErrorCode.NONE) return done;',
-    simulation: rights,
+    simulation: permissions,
   },
   {
     name: 'a handler forgets to ask',
@@ -88,15 +88,15 @@ export const SECURITY_MUTANTS: readonly Mutant[] = [
     file: 'src/handlers/access/table.ts',
     find: "15: eachGroup('groups', 'groups', describe),",
     replace: '15: open,',
-    simulation: rights,
+    simulation: permissions,
   },
   {
     name: 'groups are listed to clients that may not see them',
     rule: 'rights are asked first',
     file: 'src/handlers/access/table.ts',
-    find: 'const groups = response.groups.filter(({ groupId }) => rights.sees(describe, Resource.group, groupId));',
+    find: 'const groups = response.groups.filter(({ groupId }) => permissions.sees(describe, Resource.group, groupId));',
     replace: 'const { groups } = response;',
-    simulation: rights,
+    simulation: permissions,
   },
   {
     name: 'a rule that allows wins over one that denies',

@@ -87,7 +87,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     name: 'the next transaction begins before the last one has its markers',
     rule: 'transactions end as decided',
     file: 'src/coordinator/transaction/decisions.ts',
-    find: 'if (transaction !== undefined && isPrepared(transaction)) return answer(ErrorCode.CONCURRENT_TRANSACTIONS);',
+    find: 'if (transaction !== undefined && isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);',
     replace: '',
     simulation: brokers,
   },
@@ -144,10 +144,9 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     name: 'a marker of a newer epoch does not fence',
     rule: 'new producers fence old ones',
     file: 'src/partition/producers/producer-entry.ts',
-    find: '  if (facts.producerEpoch !== entry.producerEpoch) {\n    entry.producerEpoch = facts.producerEpoch;',
+    find: '  if (info.producerEpoch !== entry.producerEpoch) {\n    entry.producerEpoch = info.producerEpoch;',
     replace:
-      '  if (facts.producerEpoch !== entry.producerEpoch) {\n' +
-      '    if (facts.marker === null) entry.producerEpoch = facts.producerEpoch;',
+      '  if (info.producerEpoch !== entry.producerEpoch) {\n    if (info.marker === null) entry.producerEpoch = info.producerEpoch;',
     simulation,
   },
 ];

@@ -516,6 +516,20 @@ describe('false counts and lengths', () => {
 });
 
 describe('garbage', () => {
+  /** The decoder accepts tagged fields in any order, as Kafka's does; the encoder may write them in ascending order. */
+  function withSortedTags(value: unknown): unknown {
+    if (Array.isArray(value)) return value.map(withSortedTags);
+    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, field]) => [
+        name,
+        name === 'unknownTaggedFields' && Array.isArray(field)
+          ? field.toSorted((one, other) => one.tag - other.tag)
+          : withSortedTags(field),
+      ]),
+    );
+  }
+
   function randomOf(seed: number): () => number {
     let state = seed | 1;
     return () => {
@@ -541,7 +555,7 @@ describe('garbage', () => {
       const value = decode(of, version, buffer);
       expect(end).toBeGreaterThanOrEqual(0);
       expect(decode(of, version, padded)).toEqual(value);
-      expect(decode(of, version, bodyOf(of, version, value))).toEqual(value);
+      expect(withSortedTags(decode(of, version, bodyOf(of, version, value)))).toEqual(withSortedTags(value));
       return true;
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;

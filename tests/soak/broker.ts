@@ -72,14 +72,14 @@ export class SoakBroker {
   }
 
   #ask(request: ProbeRequest): Promise<ProbeReading> {
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error('the probe is silent')), ANSWER_WITHIN_MS);
       const died = (): void => reject(new Error(`the broker has exited\n${this.broker.describe()}`));
       this.child.once('exit', died);
       this.child.once('message', (reading) => {
         clearTimeout(timer);
         this.child.off('exit', died);
-        fulfil(reading as ProbeReading);
+        resolve(reading as ProbeReading);
       });
       this.#send(request);
     });

@@ -3,7 +3,7 @@
  */
 import type { CompressionCode } from '../../protocol/batch';
 import type { Cluster } from '../../src/client/cluster';
-import { RefusedError } from '../../src/client/errors';
+import { ResponseError } from '../../src/client/errors';
 import { GroupMember } from '../../src/client/group-member';
 import { commitOffsets, committedOffsets, deleteGroup } from '../../src/client/groups';
 import { Producer } from '../../src/client/producer';
@@ -197,7 +197,7 @@ export async function trim(options: LoadOptions): Promise<void> {
       if (committed > KEEP_RECORDS) offsets.set(partition, committed - KEEP_RECORDS);
     if (offsets.size === 0) return;
     for (const { partition, startOffset, error } of await deleteRecords(cluster, topic, offsets)) {
-      if (error instanceof RefusedError) throw error;
+      if (error instanceof ResponseError) throw error;
       if (startOffset < offsets.get(partition)!)
         ledger.violate(`partition ${partition} begins at ${startOffset} after a trim`);
     }

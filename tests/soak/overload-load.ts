@@ -119,12 +119,12 @@ export async function readThrough(
 
 /** The status of a path of the admin port, and the time to the answer. */
 export function health(port: number, path: string): Promise<{ status: number; tookMs: number }> {
-  const askedAtMs = performance.now();
-  return new Promise((fulfil, reject) => {
+  const requestedAtMs = performance.now();
+  return new Promise((resolve, reject) => {
     const request = get({ host: '127.0.0.1', port, path, agent: false, timeout: TIMEOUT_MS }, (response) => {
       response.resume();
       response.on('end', () =>
-        fulfil({ status: response.statusCode!, tookMs: performance.now() - askedAtMs }),
+        resolve({ status: response.statusCode!, tookMs: performance.now() - requestedAtMs }),
       );
     });
     request.on('error', reject);

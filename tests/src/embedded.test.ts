@@ -5,7 +5,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CompressionCode } from '../../protocol/batch';
 import { Cluster } from '../../src/client/cluster';
-import { RefusedError } from '../../src/client/errors';
+import { ResponseError } from '../../src/client/errors';
 import { Producer } from '../../src/client/producer';
 import { Reader } from '../../src/client/reader';
 import { createTopics } from '../../src/client/topics';
@@ -202,7 +202,7 @@ test('at the memory limit appends are refused, reads go on, and other brokers ar
         for (let count = 0; count < 100; count++) await produce(impatient, 't', large);
       })(),
     );
-    if (error instanceof RefusedError) return error;
+    if (error instanceof ResponseError) return error;
     throw error;
   });
   expect(failure.code).toBe('KAFKA_STORAGE_ERROR');

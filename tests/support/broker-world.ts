@@ -99,7 +99,7 @@ export class BrokerWorld {
       ...topic,
     }));
     return this.until(
-      new Promise((fulfil) => this.metadata.createTopics({ topics: full, ...request }, fulfil)),
+      new Promise((resolve) => this.metadata.createTopics({ topics: full, ...request }, resolve)),
     );
   }
 
@@ -107,12 +107,12 @@ export class BrokerWorld {
     topics: readonly { readonly name: string | null; readonly topicId: string }[],
   ): Promise<readonly DeletedTopic[]> {
     return this.until(
-      new Promise((fulfil) => this.metadata.deleteTopics({ topics, timeoutMs: 30_000 }, fulfil)),
+      new Promise((resolve) => this.metadata.deleteTopics({ topics, timeoutMs: 30_000 }, resolve)),
     );
   }
 
   producerId(): Promise<{ readonly errorCode: number; readonly producerId: number }> {
-    return this.until(new Promise((fulfil) => this.metadata.allocateProducerId(fulfil)));
+    return this.until(new Promise((resolve) => this.metadata.allocateProducerId(resolve)));
   }
 
   partition(name: string, index = 0): Partition {
@@ -127,7 +127,7 @@ export class BrokerWorld {
   }
 
   append(name: string, records: Buffer, index = 0): Promise<AppendOutcome> {
-    return this.until(new Promise((fulfil) => this.ask(name, records, index, fulfil)));
+    return this.until(new Promise((resolve) => this.ask(name, records, index, resolve)));
   }
 
   fetch(name: string, offset: number, index = 0): Promise<FetchOutcome> {
@@ -139,7 +139,7 @@ export class BrokerWorld {
       currentLeaderEpoch: -1,
       lastFetchedEpoch: -1,
     } as const;
-    return this.until(new Promise((fulfil) => this.partition(name, index).fetch(request, fulfil)));
+    return this.until(new Promise((resolve) => this.partition(name, index).fetch(request, resolve)));
   }
 
   /** The metadata image as text; equal images give equal texts. */

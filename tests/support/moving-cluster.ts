@@ -78,8 +78,8 @@ export class MovingCluster extends ClusterWorld {
   /** The voters of the metadata log, as its leader has them. */
   async voters(): Promise<number[]> {
     const quorum = await this.until(
-      new Promise<Parameters<Parameters<Metadata['describeQuorum']>[0]>[0]>((fulfil) =>
-        this.metadata.describeQuorum(fulfil),
+      new Promise<Parameters<Parameters<Metadata['describeQuorum']>[0]>[0]>((resolve) =>
+        this.metadata.describeQuorum(resolve),
       ),
     );
     return quorum!.replicas.filter(({ isVoter }) => isVoter).map(({ nodeId }) => nodeId);

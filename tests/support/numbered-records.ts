@@ -43,10 +43,10 @@ export async function readNumbers(bootstrap: string, topic: string): Promise<num
   const consumer = client.consumer({ groupId: 'numbers', maxWaitTimeInMs: 50 });
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
-  await new Promise<void>((fulfil, reject) => {
+  await new Promise<void>((resolve, reject) => {
     const eachMessage = async ({ message, partition }: EachMessagePayload): Promise<void> => {
       numbers.set(`${partition}/${message.offset}`, Number(message.value));
-      if (numbers.size === total) fulfil();
+      if (numbers.size === total) resolve();
     };
     consumer.run({ autoCommit: false, eachMessage }).catch(reject);
   });

@@ -18,7 +18,7 @@ import type { SeededRandom } from '../sim/random';
 import { Lifetime, type Scheduler } from '../sim/scheduler';
 
 /** Two processes that hear each other, until a break is noticed. */
-class Contact {
+class PeerConnection {
   isOver = false;
   /** Messages held back by a cut: they arrive if it ends before a node has noticed it. */
   held: (() => void)[] = [];
@@ -28,7 +28,7 @@ class Contact {
 interface Known {
   readonly identity: PeerIdentity;
   /** null: the process is gone. */
-  contact: Contact | null;
+  contact: PeerConnection | null;
   /** Called for each unanswered question when the contact ends. */
   readonly unanswered: Set<() => void>;
 }
@@ -45,7 +45,7 @@ export class PeerNetwork {
   readonly random: SeededRandom;
   readonly #forever = new Lifetime();
   readonly #processes = new Map<number, SimulatedPeers>();
-  readonly #contacts = new Map<string, Contact>();
+  readonly #contacts = new Map<string, PeerConnection>();
   /** Pairs of nodes with a cut in at least one direction: contact is mutual. */
   readonly #cuts = new Set<string>();
 
@@ -135,7 +135,7 @@ export class PeerNetwork {
     const one = this.#processes.get(a);
     const other = this.#processes.get(b);
     if (one === undefined || other === undefined || this.#contacts.has(pair) || this.#cuts.has(pair)) return;
-    const contact = new Contact();
+    const contact = new PeerConnection();
     this.#contacts.set(pair, contact);
     one.begin(other.self, contact);
     other.begin(one.self, contact);
@@ -239,13 +239,13 @@ export class SimulatedPeers implements Peers {
     this.#topics.set(topic, take);
   }
 
-  onAsked(topic: string, take: Take): void {
+  onRequest(topic: string, take: Take): void {
     this.#topics.set(topic, take);
   }
 
   // Called by the network.
 
-  contactWith(nodeId: number): Contact | null {
+  contactWith(nodeId: number): PeerConnection | null {
     return this.#known.get(nodeId)?.contact ?? null;
   }
 
@@ -253,7 +253,7 @@ export class SimulatedPeers implements Peers {
     this.#topics.get(topic)?.(from, body, answer);
   }
 
-  begin(peer: PeerIdentity, contact: Contact): void {
+  begin(peer: PeerIdentity, contact: PeerConnection): void {
     this.inOrder(peer.nodeId, this.#network.random.exponential(2), () => {
       if (contact.isOver) return;
       this.#known.set(peer.nodeId, { identity: peer, contact, unanswered: new Set() });
@@ -261,7 +261,7 @@ export class SimulatedPeers implements Peers {
     });
   }
 
-  end(nodeId: number, contact: Contact): void {
+  end(nodeId: number, contact: PeerConnection): void {
     this.inOrder(nodeId, this.#network.random.exponential(1), () => {
       const known = this.#known.get(nodeId);
       if (known?.contact !== contact) return;

@@ -125,10 +125,10 @@ export class Wires {
     await Promise.all(
       this.#to(nodeId).map(
         ({ server, port }) =>
-          new Promise<void>((fulfil, reject) => {
-            if (server.listening) return fulfil();
+          new Promise<void>((resolve, reject) => {
+            if (server.listening) return resolve();
             server.once('error', reject);
-            server.listen(port, '127.0.0.1', fulfil);
+            server.listen(port, '127.0.0.1', resolve);
           }),
       ),
     );
@@ -139,8 +139,8 @@ export class Wires {
     await Promise.all(
       this.#to(nodeId).map(
         ({ server, sockets }) =>
-          new Promise<void>((fulfil) => {
-            server.close(() => fulfil());
+          new Promise<void>((resolve) => {
+            server.close(() => resolve());
             for (const socket of sockets) socket.destroy();
           }),
       ),

@@ -248,10 +248,10 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/telemetry/output.ts',
     'protocol/batch/compression/zstd-library.ts',
     'src/host/node/',
-    'src/test-controls/places.ts',
+    'src/test-controls/storage.ts',
     'src/http/metrics/linux-metrics.ts',
   ],
-  'node:fs/promises': [...worldFiles.main, 'src/test-controls/places.ts'],
+  'node:fs/promises': [...worldFiles.main, 'src/test-controls/storage.ts'],
   // Variables of wurstmeister and bitnami hold commands that print a value. Older Node does not know every volume.
   'node:child_process': [
     'src/cli/start/container-env.ts',
@@ -260,7 +260,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/start/processes.ts',
   ],
   'node:readline': ['src/cli/start/processes.ts'],
-  'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/places.ts'],
+  'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/storage.ts'],
   'node:os': ['src/http/host-check.ts', ...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
   'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
   // Flags are of the process: only a broker that has one of its own sets them. The host only reads the heap limit.

@@ -58,14 +58,14 @@ export async function runTests(testRun: TestRun, report: Report): Promise<void> 
     const output = await outputOf(selected[0]!, { ...env, BROKERS: bootstrap, RDKAFKA_TEST_CONF: conf });
     const log = join(logs, `${selector}${mayRepeat ? '' : '-alone'}.log`);
     writeFileSync(log, output);
-    const failed = selected.find((test) => verdictOf(test, output) === 'FAILED');
+    const failed = selected.find((test) => checkResultOf(test, output) === 'FAILED');
     if (mayRepeat && failed !== undefined) {
       console.log(`  to be repeated alone: ${failed.title}; see ${log}`);
       repeat.push(selector);
       return;
     }
     for (const test of selected) {
-      const verdict = verdictOf(test, output);
+      const verdict = checkResultOf(test, output);
       const skips = skipReasons(output);
       if (verdict === 'FAILED') report.fail(test.title, `see ${log}\n${failureOf(output)}`);
       else if (verdict === 'SKIPPED') report.skip(test.title, skips[0] ?? '');
@@ -110,7 +110,7 @@ function outputOf({ name, subtest }: Test, env: TestRun['env']): Promise<string>
   }).then(({ stdout, stderr }) => stripVTControlCharacters(`${stdout}\n${stderr}`), String);
 }
 
-function verdictOf({ name, subtest }: Test, output: string): 'PASSED' | 'SKIPPED' | 'FAILED' {
+function checkResultOf({ name, subtest }: Test, output: string): 'PASSED' | 'SKIPPED' | 'FAILED' {
   const verdict = output.match(new RegExp(`^\\| ${name} *\\| +(\\w+) \\|`, 'm'))?.[1];
   if (verdict === 'SKIPPED') return 'SKIPPED';
   // The runner also reports a pass if no subtest has the name, or if all subtests skipped themselves.

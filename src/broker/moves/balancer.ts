@@ -33,7 +33,7 @@ export interface BalancerOptions {
 
 /** Between two rounds while there is work. */
 const BUSY_MS = 200;
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 /** A few small partitions that an operator has placed by hand stay where they are. */
 const SLACK_COUNT = 8;
 
@@ -180,16 +180,16 @@ export class Balancer {
     const mayChangeFactor = moves.some(
       ({ partition, replicas }) => replicas.length > partition.replicas.length,
     );
-    const asked = moves.map(({ partition: { name, index }, replicas }) => ({ name, index, replicas }));
-    metadata().reassign({ partitions: asked, mayChangeFactor, timeoutMs: ANSWER_MS }, (verdicts) => {
-      for (const [at, { errorCode, errorMessage }] of verdicts.entries()) {
+    const requested = moves.map(({ partition: { name, index }, replicas }) => ({ name, index, replicas }));
+    metadata().reassign({ partitions: requested, mayChangeFactor, timeoutMs: RESPONSE_MS }, (results) => {
+      for (const [at, { errorCode, errorMessage }] of results.entries()) {
         const { partition, replicas } = moves[at]!;
         const way = `${partition.name}-${partition.index} from brokers ${partition.replicas.join()} to ${replicas.join()}`;
         if (errorCode === ErrorCode.NONE) logger.info(`Moving ${way}`);
         else logger.warn(`Could not move ${way}: ${errorMessage}`);
       }
-      this.#begun.push(...asked);
-      this.#wait(verdicts.some(({ errorCode }) => errorCode === ErrorCode.NONE));
+      this.#begun.push(...requested);
+      this.#wait(results.some(({ errorCode }) => errorCode === ErrorCode.NONE));
     });
   }
 
@@ -224,7 +224,7 @@ export class Balancer {
       if (isMoving(partition)) return true;
       const nodeId = partition.replicas[0]!;
       if (metadata.leadership(topic.id, index).leaderId !== nodeId)
-        metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs: ANSWER_MS }, () => {});
+        metadata.electLeader({ topicId: topic.id, index, nodeId, timeoutMs: RESPONSE_MS }, () => {});
       return false;
     });
   }

@@ -19,7 +19,7 @@ const UNKNOWN: DiskSpace = { totalBytes: -1, usableBytes: -1 };
 
 export interface FreeSpaceOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
-  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'self'>;
+  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'self'>;
   readonly logger: Logger;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: () => Metadata;
@@ -46,7 +46,7 @@ export class FreeSpace {
   constructor(options: FreeSpaceOptions) {
     this.#options = options;
     const { peers } = options;
-    peers.onAsked(SPACE, (_from, _body, respond) =>
+    peers.onRequest(SPACE, (_from, _body, respond) =>
       this.measure(peers.self.nodeId, (space) => respond(Buffer.from(JSON.stringify(space)))),
     );
   }

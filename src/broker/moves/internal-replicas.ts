@@ -7,7 +7,7 @@ import type { Metadata } from '../../metadata/types';
 
 export interface InternalReplicasOptions {
   readonly config: BrokerConfig;
-  readonly peers: Pick<Peers, 'ask' | 'onAsked'>;
+  readonly peers: Pick<Peers, 'ask' | 'onRequest'>;
   readonly metadata: () => Pick<Metadata, 'image'>;
 }
 
@@ -21,7 +21,7 @@ export class InternalReplicas {
 
   constructor(options: InternalReplicasOptions) {
     this.#options = options;
-    options.peers.onAsked(FACTORS, (_from, _body, respond) =>
+    options.peers.onRequest(FACTORS, (_from, _body, respond) =>
       respond(Buffer.from(JSON.stringify([...internalFactors(options.config)]))),
     );
   }

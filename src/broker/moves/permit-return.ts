@@ -7,7 +7,7 @@ import type { MonotonicClock } from '../../host/host';
 import { targetOf } from '../../metadata/transitions';
 import type { Metadata } from '../../metadata/types';
 import type { Logger } from '../../telemetry/logger';
-import type { Settlements } from './settlements';
+import type { ReassignmentReporter } from './reassignment-reporter';
 
 /** For a replica that is catching up. Container runtimes kill a process 10 s after SIGTERM. */
 const TIMEOUT_MS = 5_000;
@@ -22,12 +22,12 @@ export interface PermitReturnOptions {
   readonly peers: Pick<Peers, 'peer' | 'self'>;
   readonly logger: Logger;
   readonly metadata: Metadata;
-  readonly settlements: Pick<Settlements, 'isReporting' | 'permitted'>;
+  readonly reassignmentReporter: Pick<ReassignmentReporter, 'isReporting' | 'permitted'>;
 }
 
 /** `done` when no permit is left that can be returned in time. */
 export function returnPermits(options: PermitReturnOptions, done: () => void): void {
-  const { clock, logger, metadata, peers, settlements } = options;
+  const { clock, logger, metadata, peers, reassignmentReporter } = options;
   const startMs = clock.nowMs();
   const check = (): void => {
     const elapsedMs = clock.nowMs() - startMs;
@@ -36,7 +36,7 @@ export function returnPermits(options: PermitReturnOptions, done: () => void): v
       nodeId !== peers.self.nodeId &&
       (peers.peer(nodeId)?.isHeard === true ||
         (elapsedMs < SILENT_TIMEOUT_MS && metadata.image.brokers.get(nodeId)?.isFenced === false));
-    const { isReporting, permitted } = settlements;
+    const { isReporting, permitted } = reassignmentReporter;
     const isOpen = (isReporting && isEarly) || permitted.some((one) => targetOf(one).some(mayCatchUp));
     if (isOpen && elapsedMs < TIMEOUT_MS && (isEarly || metadata.controllerId >= 0)) {
       clock.after(INTERVAL_MS, check);

@@ -73,10 +73,10 @@ export class Throttle {
   }
 
   /** See `Pace`. */
-  take(...asked: Parameters<Pace>): void {
-    const [key, nodeId, read] = asked;
+  take(...requested: Parameters<Pace>): void {
+    const [key, nodeId, read] = requested;
     if (this.#allowancesOf(key, nodeId).length === 0) return read(() => {});
-    this.#waiting.add(asked);
+    this.#waiting.add(requested);
     if (this.#timer === null) this.#serve();
   }
 
@@ -84,11 +84,11 @@ export class Throttle {
     if (this.#isClosed) return;
     const { clock } = this.#options;
     const nowMs = clock.nowMs();
-    for (const asked of this.#waiting) {
-      const [key, nodeId, read] = asked;
+    for (const requested of this.#waiting) {
+      const [key, nodeId, read] = requested;
       const allowances = this.#allowancesOf(key, nodeId);
       if (!allowances.every((one) => one.hasCredit(nowMs))) continue;
-      this.#waiting.delete(asked);
+      this.#waiting.delete(requested);
       for (const one of allowances) one.creditBytes -= PIECE_SIZE_BYTES;
       read((entries) => {
         const sizeBytes = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);

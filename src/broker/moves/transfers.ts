@@ -20,7 +20,7 @@ export type Movable = Pick<
 interface Transfer {
   readonly replica: Movable;
   readonly nodeId: number;
-  readonly askedMs: number;
+  readonly requestedMs: number;
   readonly timeoutMs: number;
   readonly done: (isMoved: boolean) => void;
 }
@@ -64,13 +64,13 @@ export class Transfers {
   move(replica: Movable, nodeId: number, timeoutMs: number, done: (isMoved: boolean) => void): void {
     if (this.#isClosed || !replica.isLeader || !replica.inSyncReplicas.includes(nodeId))
       return done(replica.leaderId === nodeId);
-    const askedMs = this.#clock.nowMs();
+    const requestedMs = this.#clock.nowMs();
     const queue = replica.isInUse ? this.#awaited : this.#others;
-    queue.push({ replica, nodeId, askedMs, timeoutMs, done });
+    queue.push({ replica, nodeId, requestedMs, timeoutMs, done });
     if (this.#timer !== null) return;
     // Requests often come by the hundred: the delay lets all of them arrive before the order is chosen.
     this.#timer = this.#clock.after(LOOK_MS, this.#look);
-    this.#calmMs = askedMs;
+    this.#calmMs = requestedMs;
   }
 
   /** The leader or the role of `replica` has changed. */
@@ -95,10 +95,10 @@ export class Transfers {
     this.#timer ??= this.#clock.after(LOOK_MS, this.#look);
   };
 
-  #isOver({ replica, nodeId, askedMs, timeoutMs, done }: Transfer): boolean {
+  #isOver({ replica, nodeId, requestedMs, timeoutMs, done }: Transfer): boolean {
     const isOpen = replica.isHandingOver || (!replica.isLeader && replica.leaderId < 0);
     // A replica that was removed meanwhile never hears of the next leader.
-    if (isOpen && this.#clock.nowMs() - askedMs < timeoutMs) return false;
+    if (isOpen && this.#clock.nowMs() - requestedMs < timeoutMs) return false;
     this.#running.delete(replica);
     done(replica.leaderId === nodeId);
     return true;
@@ -110,14 +110,14 @@ export class Transfers {
     for (const { begunMs } of this.#running.values()) if (nowMs - begunMs < SLOW_MS) running++;
     for (let at = 0; at < queue.length && running < countMax; ) {
       const transfer = queue[at]!;
-      const { replica, nodeId, askedMs, timeoutMs, done } = transfer;
-      const isDue = replica.isCommitted || nowMs - askedMs >= LULL_MS_MAX;
+      const { replica, nodeId, requestedMs, timeoutMs, done } = transfer;
+      const isDue = replica.isCommitted || nowMs - requestedMs >= LULL_MS_MAX;
       if (isDue && !this.#running.has(replica) && replica.transferLeadership(nodeId)) {
         queue.splice(at, 1);
         this.#running.set(replica, { transfer, begunMs: nowMs });
         if (queue === this.#awaited) this.#calmMs = nowMs;
         running++;
-      } else if (!replica.isLeader || nowMs - askedMs >= timeoutMs) {
+      } else if (!replica.isLeader || nowMs - requestedMs >= timeoutMs) {
         queue.splice(at, 1);
         done(replica.leaderId === nodeId);
       } else at++;

@@ -24,7 +24,7 @@ interface Sample extends Usage {
 }
 
 const USAGE = 'balance.usage';
-const ANSWER_MS = 1_000;
+const RESPONSE_MS = 1_000;
 /** Traffic is averaged over about this time, so that a burst moves nothing. */
 const MEMORY_MS = 300_000;
 
@@ -36,29 +36,30 @@ export class UsageSurvey {
 
   constructor(options: UsageSurveyOptions) {
     this.#options = options;
-    options.peers.onAsked(USAGE, (_from, _body, answer) =>
-      answer(Buffer.from(JSON.stringify(this.#ownRows()))),
+    options.peers.onRequest(USAGE, (_from, _body, respond) =>
+      respond(Buffer.from(JSON.stringify(this.#ownRows()))),
     );
   }
 
   /** `usageOf` has nothing for a partition whose leader has not answered. */
   ask(done: (usageOf: (topicId: string, index: number) => Usage | undefined) => void): void {
     const { clock, peers } = this.#options;
-    const askedMs = clock.nowMs();
-    for (const [name, { atMs }] of this.#samples) if (askedMs - atMs > MEMORY_MS) this.#samples.delete(name);
+    const requestedMs = clock.nowMs();
+    for (const [name, { atMs }] of this.#samples)
+      if (requestedMs - atMs > MEMORY_MS) this.#samples.delete(name);
     const others = [...peers.peers()].filter(({ isHeard }) => isHeard);
     let missing = others.length + 1;
     const take = (rows: readonly Row[]): void => {
-      for (const row of rows) this.#note(row, askedMs);
+      for (const row of rows) this.#note(row, requestedMs);
       if (--missing > 0) return;
       done((topicId, index) => {
         const sample = this.#samples.get(nameOf(topicId, index));
-        return sample?.atMs === askedMs ? sample : undefined;
+        return sample?.atMs === requestedMs ? sample : undefined;
       });
     };
     for (const { identity } of others) {
-      peers.ask(identity.nodeId, USAGE, Buffer.alloc(0), ANSWER_MS, (error, answer) =>
-        take(error === null ? JSON.parse(answer!.toString()) : []),
+      peers.ask(identity.nodeId, USAGE, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
+        take(error === null ? JSON.parse(response!.toString()) : []),
       );
     }
     take(this.#ownRows());

@@ -1,7 +1,7 @@
 /** Takes nodes into a cluster and out of it, and evens it out. Each command may be interrupted and given again. */
 
 import { alterConfigs, describeConfigs, ResourceType } from '../../client/configs';
-import { RefusedError } from '../../client/errors';
+import { ResponseError } from '../../client/errors';
 import {
   type ClusterNode,
   describeLayout,
@@ -221,7 +221,7 @@ async function startMove({ cluster }: Session, { partition, replicas }: PlannedM
       reassign(cluster, partition.name, partition.index, replicas, mayChangeFactor),
     );
   } catch (error) {
-    if (!(error instanceof RefusedError && error.code === 'INVALID_REPLICATION_FACTOR')) throw error;
+    if (!(error instanceof ResponseError && error.code === 'INVALID_REPLICATION_FACTOR')) throw error;
   }
 }
 

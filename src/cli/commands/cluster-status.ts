@@ -1,7 +1,7 @@
 /** What the `cluster` commands know of a cluster, and how they show it. */
 import { pause } from '../../client/cluster';
 import { describeConfigs, ResourceType } from '../../client/configs';
-import { RefusedError } from '../../client/errors';
+import { ResponseError } from '../../client/errors';
 import { describeLayout, type Layout, type PlacedPartition } from '../../client/membership';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
 import type { PartitionProblem } from '../../metadata/availability';
@@ -58,7 +58,7 @@ export async function status(session: Session): Promise<void> {
   try {
     layout = await describeLayout(cluster, Math.ceil(cluster.timeoutMs * BROKER_TIMEOUT_SHARE));
   } catch (error) {
-    if (!(error instanceof RefusedError && error.isRetriable)) throw error;
+    if (!(error instanceof ResponseError && error.isRetriable)) throw error;
     // Without a controller the voters are unknown, but a broker still knows the state of the partitions.
     session.failed(error);
     const problems = await problemsOf(cluster, await cluster.describe(null));

@@ -4,7 +4,7 @@ import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/group-member';
 import { committedOffsets } from '../../client/groups';
 import { latestTimestamp, listOffsets } from '../../client/offsets';
 import { type Position, Reader, type ReadRecord } from '../../client/reader';
-import { Patience } from './patience';
+import { OutageRetry } from './outage-retry';
 import { readersOfOutput } from './pipe-readers';
 import { offsetsAt, type Point } from './points';
 import { chosenPartitions } from './topic';
@@ -123,16 +123,16 @@ async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, endin
   await cluster.describe(topics);
   ending.begin();
   const reader = new Reader(cluster, positions, { isolation, waitMs: ending.pollMs });
-  const patience = patienceOf(cluster, what);
+  const retry = maxWaitOf(cluster, what);
   while (!ending.isReached && !reader.isAtEnd) {
-    const records = await patience.attempt(() => reader.poll());
+    const records = await retry.attempt(() => reader.poll());
     if (!(await show(ending.take(records ?? [])))) ending.stop();
   }
 }
 
 /** A consumer that follows waits for its brokers as long as it takes. */
-const patienceOf = (cluster: Cluster, { endsAtEnd }: Consuming): Patience =>
-  new Patience(endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
+const maxWaitOf = (cluster: Cluster, { endsAtEnd }: Consuming): OutageRetry =>
+  new OutageRetry(endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
 
 async function consumeInGroup(
   cluster: Cluster,
@@ -144,11 +144,11 @@ async function consumeInGroup(
   const { createsTopics, endsAtEnd, isolation, point, topics } = what;
   for (const name of topics) await cluster.topic(name, createsTopics);
   const member = new GroupMember(cluster, group, topics);
-  const patience = patienceOf(cluster, what);
+  const retry = maxWaitOf(cluster, what);
   const printed: Printed = new Map();
   const readOnce = async (): Promise<boolean> => {
     const assigned = await member.join();
-    patience.found();
+    retry.found();
     const positions = await positionsOf(cluster, group, assigned, point, endsAtEnd);
     continueBehind(printed, positions);
     // Also where nothing is read: the next member begins there, and not at the end that is then.
@@ -161,10 +161,10 @@ async function consumeInGroup(
   };
   try {
     let isAtEnd = false;
-    while (!ending.isReached && !isAtEnd) isAtEnd = (await patience.attempt(readOnce)) ?? false;
+    while (!ending.isReached && !isAtEnd) isAtEnd = (await retry.attempt(readOnce)) ?? false;
   } finally {
     // A broker that is away forgets the member after the session timeout.
-    if (!patience.isWaiting) await member.leave();
+    if (!retry.isWaiting) await member.leave();
   }
 }
 

@@ -204,12 +204,12 @@ async function seek(
 
 async function chosenTopics(
   cluster: Cluster,
-  words: readonly string[],
+  args: readonly string[],
   known: readonly Omit<Move, 'offset'>[],
 ): Promise<readonly { readonly topic: Topic; readonly indexes: readonly number[] }[]> {
-  if (words.length > 0) {
+  if (args.length > 0) {
     return Promise.all(
-      words.map(async (word) => {
+      args.map(async (word) => {
         const colon = word.indexOf(':');
         const topic = await cluster.topic(colon < 0 ? word : word.slice(0, colon));
         const text = colon < 0 ? undefined : word.slice(colon + 1);

@@ -9,10 +9,10 @@ import type { PartitionProblem } from '../../metadata/availability';
 import { printable } from '../../text/printable';
 import { jsonText, tell, write } from './output';
 import { problemRows, problemsOf } from './partition-problems';
-import { type ProtectionArguments, protectionOf, withProtectionOptions } from './protections';
+import { protectionOf, type SecurityArguments, withSecurityOptions } from './security-options';
 import { BOOTSTRAP_VARIABLE } from './session';
 
-interface HealthArguments extends ProtectionArguments {
+interface HealthArguments extends SecurityArguments {
   readonly bootstrap: string | undefined;
   readonly host: string | undefined;
   readonly port: number | undefined;
@@ -21,7 +21,7 @@ interface HealthArguments extends ProtectionArguments {
 }
 
 export function healthCommand(command: Argv): Argv {
-  return withProtectionOptions(command)
+  return withSecurityOptions(command)
     .option('bootstrap', {
       alias: ['b', 'bootstrap-server'],
       type: 'string',

@@ -17,10 +17,10 @@ export function tell(text: string): void {
 function writeTo(stream: NodeJS.WriteStream, text: string | Uint8Array): Promise<boolean> {
   // The write callback reports errors; without a listener the event would end the process.
   if (stream.listenerCount('error') === 0) stream.on('error', () => {});
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     stream.write(text, (error?: NodeJS.ErrnoException | null) => {
-      if (error === undefined || error === null) fulfil(true);
-      else if (error.code === 'EPIPE') fulfil(false);
+      if (error === undefined || error === null) resolve(true);
+      else if (error.code === 'EPIPE') resolve(false);
       else reject(error);
     });
   });

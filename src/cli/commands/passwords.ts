@@ -17,13 +17,13 @@ export function passwordIn(option: string, path: string): string {
 
 /** Asks for a password and does not show it. @throws ArgumentError  if nothing is typed */
 export async function typedPassword(
-  question: string,
+  request: string,
   input: Pick<typeof process.stdin, 'setRawMode' | 'on' | 'off' | 'resume' | 'pause'>,
 ): Promise<string> {
-  tell(question);
+  tell(request);
   // The terminal shows no letters in this mode, and does not edit the line or send signals.
   input.setRawMode(true);
-  const typed = await new Promise<string | null>((fulfil) => {
+  const typed = await new Promise<string | null>((resolve) => {
     let text = '';
     const take = (chunk: Buffer | string): void => {
       for (const letter of String(chunk)) {
@@ -34,7 +34,7 @@ export async function typedPassword(
     };
     const end = (result: string | null): void => {
       input.off('data', take);
-      fulfil(result);
+      resolve(result);
     };
     input.on('data', take);
     input.resume();

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { backUp } from '../../data-dir/backup';
 import { carryOut, surveyDirectory } from '../../data-dir/recover';
-import type { Fate } from '../../data-dir/recovery-plan';
+import type { RecoveryOutcome } from '../../data-dir/recovery-plan';
 import type { SurveyedStep } from '../../data-dir/recovery-survey';
 import { ArgumentError, errorText, tableText, tell, write } from './output';
 
@@ -52,7 +52,7 @@ export const recoverCommand = (command: Argv) =>
       describe: 'Do it; without this, only say what may be lost',
     });
 
-const fateWords: Readonly<Record<Fate, string>> = {
+const outcomeMessages: Readonly<Record<RecoveryOutcome, string>> = {
   kept: 'goes on from this copy; what only the lost nodes had is lost',
   dropped: 'this copy is set aside, and replaced by that of another survivor',
   gone: 'no survivor has it: delete the topic',
@@ -86,7 +86,7 @@ export const runRecover = (argv: {
         return write(
           'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
         );
-      const rows = steps.map(({ endOffset, fate, name }) => [name, endOffset, fateWords[fate]]);
+      const rows = steps.map(({ endOffset, fate, name }) => [name, endOffset, outcomeMessages[fate]]);
       await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], rows));
       if (!argv.yes)
         return write(

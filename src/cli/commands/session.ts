@@ -4,9 +4,9 @@ import { Cluster, parseBootstrap } from '../../client/cluster';
 import { printable } from '../../text/printable';
 import type { Cell } from './output';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
-import { type ProtectionArguments, protectionOf, withProtectionOptions } from './protections';
+import { protectionOf, type SecurityArguments, withSecurityOptions } from './security-options';
 
-export interface SessionArguments extends ProtectionArguments {
+export interface SessionArguments extends SecurityArguments {
   readonly bootstrap: string;
   readonly timeout: number;
   readonly json: boolean;
@@ -17,7 +17,7 @@ export const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
 const DEFAULT_BOOTSTRAP = 'localhost:9092';
 
 export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArguments> {
-  return withProtectionOptions(command)
+  return withSecurityOptions(command)
     .option('bootstrap', {
       alias: ['b', 'bootstrap-server'],
       type: 'string',
@@ -77,8 +77,8 @@ export async function inSession(
 }
 
 /** Parses `key=value` arguments. A malformed one is not quoted: it may be a password. @throws ArgumentError */
-export function parsePairs(option: string, words: readonly string[]): readonly (readonly [string, string])[] {
-  return words.map((word, index) => {
+export function parsePairs(option: string, args: readonly string[]): readonly (readonly [string, string])[] {
+  return args.map((word, index) => {
     const equals = word.indexOf('=');
     if (equals <= 0) throw new ArgumentError(`${option} number ${index + 1}: expected key=value`);
     return [word.slice(0, equals), word.slice(equals + 1)];

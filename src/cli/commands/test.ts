@@ -1,7 +1,7 @@
 /** `pyralog test …`: orders of a test to a broker that was started with `--test-controls`. */
 import { readFileSync } from 'node:fs';
 import type { Argv, Options } from 'yargs';
-import { type Kind, type Word, words } from '../../test-controls/words';
+import { type Kind, type TestCommand, words } from '../../test-controls/commands';
 import { printable } from '../../text/printable';
 import { ArgumentError, type Cell, errorText, jsonText, tableText, tell, write } from './output';
 
@@ -49,7 +49,7 @@ export function testCommand(command: Argv): Argv {
   return own.demandCommand(1, 'Missing subcommand, for example: pyralog test advance 7d');
 }
 
-function declare(command: Argv, { first, values }: Word): Argv {
+function declare(command: Argv, { first, values }: TestCommand): Argv {
   const alone = first?.replace(/[[\]]/g, '');
   for (const [name, { describe, kind }] of Object.entries(values)) {
     if (name === alone) command.positional(name, { type: kind === 'number' ? 'number' : 'string', describe });
@@ -65,21 +65,21 @@ async function run(word: string, argv: TestArguments & Readonly<Record<string, u
         .map(([name, { kind }]) => [name, inFile(kind, argv[name] ?? argv[dashed(name)])])
         .filter(([, value]) => value !== undefined),
     );
-    const answer = await say(argv.admin, word, values);
-    await write(argv.json ? jsonText(answer) : readable(answer));
+    const response = await say(argv.admin, word, values);
+    await write(argv.json ? jsonText(response) : readable(response));
   } catch (error) {
     tell(errorText(error));
     process.exitCode = 1;
   }
 }
 
-function inFile(kind: Kind, given: unknown): unknown {
-  if (kind !== 'lines') return given;
+function inFile(kind: Kind, options: unknown): unknown {
+  if (kind !== 'lines') return options;
   try {
-    const lines = readFileSync(String(given), 'utf8').split('\n');
+    const lines = readFileSync(String(options), 'utf8').split('\n');
     return lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line) as unknown);
   } catch (error) {
-    throw new ArgumentError(`${given}: ${(error as Error).message}`);
+    throw new ArgumentError(`${options}: ${(error as Error).message}`);
   }
 }
 
@@ -103,19 +103,19 @@ async function say(admin: string, word: string, values: object): Promise<Readonl
     throw new ArgumentError(`${admin} requires its admin.token; ${TOKEN_VARIABLE} is missing or wrong`);
   if (response.status === 403 && response.headers.get('content-type')?.startsWith('text/'))
     throw new ArgumentError(`${admin}: ${(await response.text()).trim()}`);
-  const answer = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
-  if (answer === null) throw new ArgumentError(`${admin} is not the admin port of a broker`);
-  if (!response.ok) throw new ArgumentError(String(answer.error));
-  return answer;
+  const result = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
+  if (result === null) throw new ArgumentError(`${admin} is not the admin port of a broker`);
+  if (!response.ok) throw new ArgumentError(String(result.error));
+  return result;
 }
 
 /** Lists become tables, other values lines. A recording is for a file. */
-function readable(answer: Readonly<Record<string, unknown>>): string {
-  if (Array.isArray(answer.recording))
-    return answer.recording.map((line) => `${JSON.stringify(line)}\n`).join('');
-  if (Array.isArray(answer.explanation))
-    return answer.explanation.map((line) => `${printable(String(line))}\n`).join('');
-  return Object.entries(answer)
+function readable(response: Readonly<Record<string, unknown>>): string {
+  if (Array.isArray(response.recording))
+    return response.recording.map((line) => `${JSON.stringify(line)}\n`).join('');
+  if (Array.isArray(response.explanation))
+    return response.explanation.map((line) => `${printable(String(line))}\n`).join('');
+  return Object.entries(response)
     .map(([name, value]) => (Array.isArray(value) ? tableOf(name, value) : `${name} ${cellOf(value)}\n`))
     .join('');
 }

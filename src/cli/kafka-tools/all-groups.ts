@@ -3,7 +3,7 @@ import type { Cluster } from '../../client/cluster';
 import { type ListedGroup, listGroups } from '../../client/groups';
 import { exceptionText, illegal, sentenceOf, traceText } from './java/errors';
 import { adminOf, awaitAdmin, readSettings } from './shell/connect';
-import { exclude, flag, type Given, text, UsageError } from './shell/options';
+import { exclude, flag, type ParsedOptions, text, UsageError } from './shell/options';
 import { padded, type Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
@@ -18,7 +18,7 @@ const options = {
   streams: flag('Only streams groups'),
 } as const;
 
-type AllGiven = Given<keyof typeof options>;
+type AllArgs = ParsedOptions<keyof typeof options>;
 
 const types: Readonly<Record<string, string>> = {
   classic: 'Classic',
@@ -26,31 +26,32 @@ const types: Readonly<Record<string, string>> = {
   share: 'Share',
   streams: 'Streams',
 };
-const PATIENCE_MS = 30_000;
+const MAX_WAIT_MS = 30_000;
 
 export const allGroupsTool: Tool = {
   about: 'This tool helps to list groups of all types.',
   options,
-  run: async (given: AllGiven, terminal) => {
-    if (!given.has('bootstrap-server')) throw new UsageError('Missing required option(s) [bootstrap-server]');
-    if (!given.has('list')) throw new UsageError('Command must include exactly one action: --list.');
-    const type = given.text('group-type')?.toLowerCase();
+  run: async (options: AllArgs, terminal) => {
+    if (!options.has('bootstrap-server'))
+      throw new UsageError('Missing required option(s) [bootstrap-server]');
+    if (!options.has('list')) throw new UsageError('Command must include exactly one action: --list.');
+    const type = options.text('group-type')?.toLowerCase();
     if (type !== undefined && !Object.hasOwn(types, type)) {
       const error = illegal('--group-type must be a valid group type.');
       terminal.tell(`${sentenceOf(error)}\n${exceptionText(error)}\n`);
       return 1;
     }
-    exclude(given, 'consumer', 'group-type', 'protocol', 'share', 'streams');
-    exclude(given, 'share', 'consumer', 'group-type', 'protocol', 'streams');
-    exclude(given, 'streams', 'consumer', 'group-type', 'protocol', 'share');
+    exclude(options, 'consumer', 'group-type', 'protocol', 'share', 'streams');
+    exclude(options, 'share', 'consumer', 'group-type', 'protocol', 'streams');
+    exclude(options, 'streams', 'consumer', 'group-type', 'protocol', 'share');
     let cluster: Cluster | null = null;
     try {
       cluster = await adminOf(
-        given.text('bootstrap-server')!,
-        await readSettings(given.text('command-config')),
+        options.text('bootstrap-server')!,
+        await readSettings(options.text('command-config')),
       );
-      await awaitAdmin(cluster, terminal, 'listGroups', PATIENCE_MS);
-      await print((await listGroups(cluster)).filter(filterOf(given, type)), terminal);
+      await awaitAdmin(cluster, terminal, 'listGroups', MAX_WAIT_MS);
+      await print((await listGroups(cluster)).filter(filterOf(options, type)), terminal);
       return 0;
     } catch (error) {
       await terminal.print(`Error while executing groups command : ${sentenceOf(error)}\n`);
@@ -62,14 +63,14 @@ export const allGroupsTool: Tool = {
   },
 };
 
-function filterOf(given: AllGiven, chosen: string | undefined): (group: ListedGroup) => boolean {
-  const wanted = given.text('protocol');
+function filterOf(options: AllArgs, chosen: string | undefined): (group: ListedGroup) => boolean {
+  const wanted = options.text('protocol');
   if (chosen !== undefined || wanted !== null)
     return ({ protocol, type }) =>
       (chosen === undefined || type === chosen) && (wanted === null || protocol === wanted);
-  if (given.has('consumer'))
+  if (options.has('consumer'))
     return ({ protocol, type }) => protocol === 'consumer' || protocol === '' || type === 'consumer';
-  const own = (['share', 'streams'] as const).find((type) => given.has(type));
+  const own = (['share', 'streams'] as const).find((type) => options.has(type));
   return ({ type }) => own === undefined || type === own;
 }
 

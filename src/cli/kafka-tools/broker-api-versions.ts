@@ -4,7 +4,7 @@ import type { Cluster } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
 import { JavaError, sentenceOf, traceText } from './java/errors';
 import { clusterOf, durationOf, readSettings } from './shell/connect';
-import { type Given, require, text } from './shell/options';
+import { type ParsedOptions, require, text } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
@@ -16,13 +16,13 @@ const options = {
 export const brokerApiVersionsTool: Tool = {
   about: 'This tool helps to retrieve broker version information.',
   options,
-  run: async (given: Given<keyof typeof options>, terminal) => {
-    require(given, 'bootstrap-server');
+  run: async (parsed: ParsedOptions<keyof typeof options>, terminal) => {
+    require(parsed, 'bootstrap-server');
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(given.text('command-config'));
+      const settings = await readSettings(parsed.text('command-config'));
       cluster = await clusterOf({
-        servers: given.text('bootstrap-server')!,
+        servers: parsed.text('bootstrap-server')!,
         settings,
         clientId: 'admin-1',
         timeoutMs: durationOf(settings, 'request.timeout.ms', 5_000),
@@ -31,7 +31,7 @@ export const brokerApiVersionsTool: Tool = {
       return 0;
     } catch (error) {
       const own =
-        error instanceof BrokerConnectionError ? failedRequest(given.text('bootstrap-server')!) : error;
+        error instanceof BrokerConnectionError ? failedRequest(parsed.text('bootstrap-server')!) : error;
       terminal.tell(`${sentenceOf(own)}\n${traceText(own)}`);
       return 1;
     } finally {

@@ -4,7 +4,7 @@ import { unregisterBroker, unregisterController } from '../../client/quorum';
 import { printApiVersions } from './broker-api-versions';
 import { illegal } from './java/errors';
 import { adminPart, serverOrControllerOptions, withAdmin } from './shell/admin';
-import { flag, type Given, type OptionTable, text, whole } from './shell/options';
+import { flag, type OptionTable, type ParsedOptions, text, whole } from './shell/options';
 import type { Subcommand, ToolOfParts } from './shell/subcommands';
 import { padded, type Terminal } from './shell/terminal';
 
@@ -16,18 +16,18 @@ const options = {
   config: text('file', 'Deprecated name of --command-config', { means: 'command-config' }),
 } as const;
 
-type Work = (cluster: Cluster, given: Given, terminal: Terminal) => Promise<void>;
+type Work = (cluster: Cluster, given: ParsedOptions, terminal: Terminal) => Promise<void>;
 
 const part = (about: string, work: Work, more: OptionTable = {}): Subcommand =>
-  adminPart(about, { ...options, ...more }, more.id === undefined ? [] : ['id'], (given, terminal) =>
-    withAdmin(given, terminal, 'listNodes', (cluster) => work(cluster, given, terminal)),
+  adminPart(about, { ...options, ...more }, more.id === undefined ? [] : ['id'], (options, terminal) =>
+    withAdmin(options, terminal, 'listNodes', (cluster) => work(cluster, options, terminal)),
   );
 
 const unregisterPart = (kind: 'Broker' | 'Controller'): Subcommand =>
   part(
     `Unregister a ${kind.toLowerCase()} that will not return`,
-    async (cluster, given, terminal) => {
-      const id = given.whole('id')!;
+    async (cluster, options, terminal) => {
+      const id = options.whole('id')!;
       await (kind === 'Broker' ? unregisterBroker : unregisterController)(cluster, id);
       await terminal.print(`${kind} ${id} is no longer registered.\n`);
     },
@@ -56,11 +56,11 @@ export const clusterTool: ToolOfParts = {
   },
 };
 
-async function listEndpoints(cluster: Cluster, given: Given, terminal: Terminal): Promise<void> {
+async function listEndpoints(cluster: Cluster, options: ParsedOptions, terminal: Terminal): Promise<void> {
   const { usesControllers } = cluster;
-  if (usesControllers && given.has('include-fenced-brokers'))
+  if (usesControllers && options.has('include-fenced-brokers'))
     throw illegal('The option --include-fenced-brokers is only supported with --bootstrap-server option');
-  const { brokers } = await cluster.endpoints(given.has('include-fenced-brokers'));
+  const { brokers } = await cluster.endpoints(options.has('include-fenced-brokers'));
   const hostWidth = Math.max(0, ...brokers.map(({ host }) => host.length));
   const rackWidth = Math.max(0, ...brokers.map(({ rack }) => rack?.length ?? 0)) || 10;
   const row = (cells: readonly (string | number)[], state: string, type: string): string =>

@@ -2,7 +2,7 @@
 import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
 import { illegal, sentenceOf } from './java/errors';
 import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
-import { type Given, text, whole } from './shell/options';
+import { type ParsedOptions, text, whole } from './shell/options';
 import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
@@ -42,18 +42,18 @@ export const cubTool: ToolOfParts = {
 
 const RETRY_PAUSE_MS = 200;
 
-async function kafkaReady(given: Given, terminal: Terminal): Promise<number> {
+async function kafkaReady(options: ParsedOptions, terminal: Terminal): Promise<number> {
   try {
-    const [expected, seconds] = given.others.map(Number);
-    if (!(expected! >= 0 && seconds! > 0 && given.others.length === 2))
+    const [expected, seconds] = options.others.map(Number);
+    if (!(expected! >= 0 && seconds! > 0 && options.others.length === 2))
       throw illegal(
         'Expected the number of brokers and the seconds to wait, as in: cub kafka-ready -b HOST:PORT 1 40',
       );
-    const settings = new Map(await readSettings(given.text('config')));
-    const protocol = given.text('security');
+    const settings = new Map(await readSettings(options.text('config')));
+    const protocol = options.text('security');
     if (protocol !== null) settings.set('security.protocol', protocol);
     const security = await securityOf(settings);
-    const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+    const servers = options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
     const bootstrap = parseServers(servers);
     const found = await awaitBrokers({ ...security, bootstrap }, expected!, seconds! * 1_000);
     if (found.length >= expected!) return 0;
@@ -70,10 +70,10 @@ async function kafkaReady(given: Given, terminal: Terminal): Promise<number> {
 async function awaitBrokers(
   options: Pick<ClusterOptions, 'bootstrap' | 'dial' | 'login'>,
   expected: number,
-  patienceMs: number,
+  maxWaitMs: number,
 ): Promise<readonly string[]> {
-  const deadlineMs = performance.now() + patienceMs;
-  const cluster = new Cluster({ ...options, clientId: 'cub', timeoutMs: Math.min(patienceMs, 30_000) });
+  const deadlineMs = performance.now() + maxWaitMs;
+  const cluster = new Cluster({ ...options, clientId: 'cub', timeoutMs: Math.min(maxWaitMs, 30_000) });
   let found: readonly string[] = [];
   try {
     for (;;) {

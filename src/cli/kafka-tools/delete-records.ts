@@ -1,13 +1,13 @@
 /** `kafka-delete-records`: deletes what lies before the offsets that a file names. */
 import { ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
-import { RefusedError } from '../../client/errors';
+import { ResponseError } from '../../client/errors';
 import { partitionName } from '../../client/offsets';
 import { deleteRecords } from '../../client/topics';
 import { exceptionText, sentenceOf, traceText } from './java/errors';
-import { adminOf, awaitAdmin, patienceOf, readSettings } from './shell/connect';
+import { adminOf, awaitAdmin, maxWaitOf, readSettings } from './shell/connect';
 import { commandFailure, duplicatesOf, JsonValue } from './shell/input-files';
-import { type Given, OptionError, require, text, UsageError } from './shell/options';
+import { OptionError, type ParsedOptions, require, text, UsageError } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 
@@ -23,14 +23,14 @@ const options = {
 export const deleteRecordsTool: Tool = {
   about: 'This tool helps to delete records of the given partitions down to the specified offset.',
   options,
-  run: async (given: Given<keyof typeof options>, terminal) => {
-    require(given, 'bootstrap-server', 'offset-json-file');
+  run: async (parsed: ParsedOptions<keyof typeof options>, terminal) => {
+    require(parsed, 'bootstrap-server', 'offset-json-file');
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(given.text('command-config'));
-      cluster = await adminOf(given.text('bootstrap-server')!, settings);
-      const wanted = await wantedOf(given.text('offset-json-file')!);
-      await awaitAdmin(cluster, terminal, 'deleteRecords(api=METADATA)', patienceOf(settings));
+      const settings = await readSettings(parsed.text('command-config'));
+      cluster = await adminOf(parsed.text('bootstrap-server')!, settings);
+      const wanted = await wantedOf(parsed.text('offset-json-file')!);
+      await awaitAdmin(cluster, terminal, 'deleteRecords(api=METADATA)', maxWaitOf(settings));
       await remove(cluster, wanted, terminal);
       return 0;
     } catch (error) {
@@ -76,7 +76,7 @@ async function remove(cluster: Cluster, wanted: readonly Wanted[], terminal: Ter
       if (!known.includes(one))
         failed(
           one,
-          new RefusedError(topic!.errorCode || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name}`),
+          new ResponseError(topic!.errorCode || ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${name}`),
         );
     const offsets = new Map(known.map(({ offset, partition }) => [partition, offset]));
     for (const { error, partition, startOffset } of await deleteRecords(cluster, topic!, offsets)) {

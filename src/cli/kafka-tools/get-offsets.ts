@@ -4,8 +4,8 @@ import { AuthenticationError } from '../../client/errors';
 import { listOffsets } from '../../client/offsets';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from './java/errors';
 import { type PartitionFilter, partitionFilter } from './partition-filter';
-import { adminOf, awaitAdmin, patienceOf, readSettings } from './shell/connect';
-import { flag, type Given, require, text, UsageError, whole } from './shell/options';
+import { adminOf, awaitAdmin, maxWaitOf, readSettings } from './shell/connect';
+import { flag, type ParsedOptions, require, text, UsageError, whole } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
 import { patternOf } from './topics/names';
@@ -28,24 +28,24 @@ const options = {
   'max-wait-ms': whole('ms', 'Has no effect'),
 } as const;
 
-type OffsetsGiven = Given<keyof typeof options>;
+type OffsetsArgs = ParsedOptions<keyof typeof options>;
 
 export const getOffsetsTool: Tool = {
   about: 'An interactive shell for getting topic-partition offsets.',
   options,
-  run: async (given: OffsetsGiven, terminal) => {
-    require(given, 'bootstrap-server');
+  run: async (options: OffsetsArgs, terminal) => {
+    require(options, 'bootstrap-server');
     let cluster: Cluster | null = null;
     try {
-      const servers = given.text('bootstrap-server')!;
+      const servers = options.text('bootstrap-server')!;
       if (!servers.split(',').every((server) => /:\d+$/.test(server.trim())))
         throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
-      const chosen = filterOf(given);
-      const timestamp = timestampOf(given.text('time') ?? 'latest');
-      const settings = await readSettings(given.text('command-config'));
+      const chosen = filterOf(options);
+      const timestamp = timestampOf(options.text('time') ?? 'latest');
+      const settings = await readSettings(options.text('command-config'));
       cluster = await adminOf(servers, settings);
-      await awaitAdmin(cluster, terminal, 'listTopics', patienceOf(settings));
-      await print(cluster, chosen, timestamp, given.has('exclude-internal-topics'), terminal);
+      await awaitAdmin(cluster, terminal, 'listTopics', maxWaitOf(settings));
+      await print(cluster, chosen, timestamp, options.has('exclude-internal-topics'), terminal);
       return 0;
     } catch (error) {
       if (error instanceof UsageError) throw error;
@@ -62,13 +62,13 @@ export const getOffsetsTool: Tool = {
 const TERSE = 'org.apache.kafka.tools.TerseException';
 const refused = (message: string): JavaError => new JavaError(TERSE, message);
 
-function filterOf(given: OffsetsGiven): PartitionFilter {
-  const rules = given.text('topic-partitions');
-  if (rules !== null && (given.has('topic') || given.has('partitions')))
+function filterOf(options: OffsetsArgs): PartitionFilter {
+  const rules = options.text('topic-partitions');
+  if (rules !== null && (options.has('topic') || options.has('partitions')))
     throw refused('--topic-partitions cannot be used with --topic or --partitions');
   if (rules !== null) return partitionFilter(rules);
-  const isTopic = patternOf(given.text('topic'));
-  const list = given.text('partitions');
+  const isTopic = patternOf(options.text('topic'));
+  const list = options.text('partitions');
   const numbers = list?.split(',').filter((word) => word !== '') ?? [];
   if (numbers.some((word) => !/^[+-]?\d+$/.test(word)))
     throw refused(

@@ -23,11 +23,11 @@ export async function startServer([first, ...rest]: readonly string[], terminal:
 }
 
 /** Starts a broker that outlives this process. Its log goes to a file in `LOG_DIR`, or in `logs`. */
-function startInBackground(words: readonly string[]): void {
+function startInBackground(args: readonly string[]): void {
   const folder = process.env.LOG_DIR || 'logs';
   mkdirSync(folder, { recursive: true });
   const log = openSync(join(folder, 'kafkaServer.out'), 'w');
   const [program, ...script] = ownProgram() as [string];
-  spawn(program, [...script, 'start', ...words], { detached: true, stdio: ['ignore', log, log] }).unref();
+  spawn(program, [...script, 'start', ...args], { detached: true, stdio: ['ignore', log, log] }).unref();
   closeSync(log);
 }

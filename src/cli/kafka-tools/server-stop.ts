@@ -15,15 +15,15 @@ export function brokersIn(processes: readonly ProcessInfo[], userId: number): re
   return processes.filter((one) => one.userId === userId && isBroker(one.words)).map(({ id }) => id);
 }
 
-function isBroker(words: readonly string[]): boolean {
+function isBroker(args: readonly string[]): boolean {
   // Before the name of the program there may be that of Node with its options, and nothing else.
-  const at = words.findIndex(
+  const at = args.findIndex(
     (word, index) =>
       !(index === 0 && /^node(?:js)?(?:\.exe)?$/.test(basename(word))) && !word.startsWith('-'),
   );
-  const name = basename(words[at] ?? '');
+  const name = basename(args[at] ?? '');
   if (/^kafka-server-start(?:\.sh)?$/.test(name)) return true;
-  return /^pyralog(?:\.js)?$/.test(name) && words[at + 1] === 'start';
+  return /^pyralog(?:\.js)?$/.test(name) && args[at + 1] === 'start';
 }
 
 /** What the system tells of its processes; empty where there is no `/proc`. */
@@ -49,8 +49,8 @@ function entriesOf(folder: string): readonly string[] {
   }
 }
 
-export async function stopServers(words: readonly string[], terminal: Terminal): Promise<number> {
-  const [option] = words;
+export async function stopServers(args: readonly string[], terminal: Terminal): Promise<number> {
+  const [option] = args;
   if (option !== undefined) {
     terminal.tell(
       `Option "${option}" is not supported by Pyralog: this tool stops all brokers of this user\n`,

@@ -8,7 +8,7 @@ import { parseProperties } from '../../config/properties';
 import { featureLookupParts } from './admin/feature-levels';
 import { JavaError, traceText } from './java/errors';
 import { readSettings, type Settings } from './shell/connect';
-import { flag, type Given, text } from './shell/options';
+import { flag, type ParsedOptions, text } from './shell/options';
 import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
@@ -24,7 +24,7 @@ export const storageTool: ToolOfParts = {
       about: 'Show which cluster and node the log directories belong to',
       options: config,
       required: ['config'],
-      run: (given, terminal) => withSettings(given, terminal, info),
+      run: (options, terminal) => withSettings(options, terminal, info),
     },
     format: {
       about: 'Format the log directories for a cluster. Without it, the first start generates an id',
@@ -51,7 +51,7 @@ export const storageTool: ToolOfParts = {
         S: text('credential', '', { means: 'add-scram' }),
       },
       required: ['config', 'cluster-id'],
-      run: (given, terminal) => withSettings(given, terminal, format),
+      run: (options, terminal) => withSettings(options, terminal, format),
     },
     ...featureLookupParts,
     'random-uuid': {
@@ -74,11 +74,11 @@ function randomId(): string {
   }
 }
 
-type Work = (settings: Settings, given: Given, terminal: Terminal) => Promise<number>;
+type Work = (settings: Settings, given: ParsedOptions, terminal: Terminal) => Promise<number>;
 
-async function withSettings(given: Given, terminal: Terminal, work: Work): Promise<number> {
+async function withSettings(options: ParsedOptions, terminal: Terminal, work: Work): Promise<number> {
   try {
-    return await work(await readSettings(given.text('config')), given, terminal);
+    return await work(await readSettings(options.text('config')), options, terminal);
   } catch (error) {
     terminal.tell(traceText(error));
     return 1;
@@ -107,7 +107,7 @@ const metadataDirectoryOf = (settings: Settings): string =>
 const isFormatted = (directory: string): boolean =>
   [META, IDENTITY].some((name) => existsSync(join(directory, name)));
 
-async function format(settings: Settings, given: Given, terminal: Terminal): Promise<number> {
+async function format(settings: Settings, options: ParsedOptions, terminal: Terminal): Promise<number> {
   const nodeId = settings.get('node.id') ?? settings.get('broker.id');
   if (nodeId === undefined)
     throw new JavaError(
@@ -116,7 +116,7 @@ async function format(settings: Settings, given: Given, terminal: Terminal): Pro
     );
   const directories = directoriesOf(settings);
   const taken = directories.filter(isFormatted);
-  if (taken.length > 0 && !given.has('ignore-formatted')) {
+  if (taken.length > 0 && !options.has('ignore-formatted')) {
     terminal.tell(
       `Log directory ${taken[0]} is already formatted. Use --ignore-formatted to ignore this directory and format the others.\n`,
     );
@@ -126,15 +126,15 @@ async function format(settings: Settings, given: Given, terminal: Terminal): Pro
     await terminal.print('All of the log directories are already formatted.\n');
     return 0;
   }
-  const users = await usersText(given.texts('add-scram'));
-  const isVoter = given.has('standalone') || given.has('initial-controllers');
+  const users = await usersText(options.texts('add-scram'));
+  const isVoter = options.has('standalone') || options.has('initial-controllers');
   const metadataKind = isVoter ? 'dynamic metadata voter' : 'metadata';
   for (const directory of directories.filter((one) => !taken.includes(one))) {
     const lines = [
       `node.id=${nodeId}`,
       `directory.id=${randomId()}`,
       'version=1',
-      `cluster.id=${given.text('cluster-id')}`,
+      `cluster.id=${options.text('cluster-id')}`,
       ...(users === '' ? [] : [`${USERS}=${users.replaceAll('\\', '\\\\')}`]),
     ];
     mkdirSync(directory, { recursive: true });
@@ -146,8 +146,8 @@ async function format(settings: Settings, given: Given, terminal: Terminal): Pro
 }
 
 /** The users without the text of their passwords. */
-async function usersText(words: readonly string[]): Promise<string> {
-  const users = words.map(async (word) => {
+async function usersText(args: readonly string[]): Promise<string> {
+  const users = args.map(async (word) => {
     const user = parseFirstUser(word);
     const { mechanism, password } = user;
     if (typeof password !== 'string') return firstUserText(user);
@@ -162,7 +162,7 @@ async function usersText(words: readonly string[]): Promise<string> {
   return (await Promise.all(users)).join(';');
 }
 
-async function info(settings: Settings, _: Given, terminal: Terminal): Promise<number> {
+async function info(settings: Settings, _: ParsedOptions, terminal: Terminal): Promise<number> {
   const directories = directoriesOf(settings);
   const found = directories.filter((directory) => existsSync(directory));
   const problems = directories

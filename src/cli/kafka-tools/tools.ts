@@ -88,15 +88,15 @@ export const optionTables: ReadonlyMap<string, OptionTable> = new Map([
 /** Returns the exit code. */
 export async function runNamed(
   name: string,
-  words: readonly string[],
+  args: readonly string[],
   terminal: Terminal = ownTerminal,
 ): Promise<number> {
-  if (Object.hasOwn(tools, name)) return runTool(tools[name]!, words, terminal);
-  if (Object.hasOwn(toolsOfParts, name)) return runPart(name, toolsOfParts[name]!, words, terminal);
-  if (name === PRODUCER_PERF) return runCommand(name, producerPerfTool, words, terminal);
-  if (name === 'kafka-run-class') return runClass(words, terminal);
-  if (name === 'kafka-server-stop') return stopServers(words, terminal);
-  if (name === 'kafka-server-start') return startServer(words, terminal);
+  if (Object.hasOwn(tools, name)) return runTool(tools[name]!, args, terminal);
+  if (Object.hasOwn(toolsOfParts, name)) return runPart(name, toolsOfParts[name]!, args, terminal);
+  if (name === PRODUCER_PERF) return runCommand(name, producerPerfTool, args, terminal);
+  if (name === 'kafka-run-class') return runClass(args, terminal);
+  if (name === 'kafka-server-stop') return stopServers(args, terminal);
+  if (name === 'kafka-server-start') return startServer(args, terminal);
   terminal.tell(`pyralog: ${name} is not included. Available tools: ${toolNames.join(', ')}\n`);
   return 1;
 }
@@ -114,8 +114,8 @@ function runClass(
 }
 
 /** Runs a tool as the whole work of this process. */
-export async function runKafkaTool(name: string, words: readonly string[]): Promise<void> {
-  process.exitCode = await runNamed(name, words);
+export async function runKafkaTool(name: string, args: readonly string[]): Promise<void> {
+  process.exitCode = await runNamed(name, args);
 }
 
 /** `pyralog tools list` and `pyralog tools install DIR...`. */

@@ -41,14 +41,14 @@ export function outlineOf(
   return { usage, describe, options, commands };
 }
 
-/** The command that `words` begin with, as far as they name one, and the path to it. */
+/** The command that `args` begin with, as far as they name one, and the path to it. */
 export function commandAt(
   outline: Outline,
-  words: readonly string[],
+  args: readonly string[],
 ): { readonly path: readonly string[]; readonly command: Outline } {
   let command = outline;
   const path = [outline.usage];
-  for (const word of words) {
+  for (const word of args) {
     const next = command.commands.get(word);
     if (next === undefined) continue;
     path.push(word);

@@ -53,7 +53,7 @@ export const startOptions = {
   },
   'admin-port': {
     type: 'number',
-    describe: 'Port for /livez, /readyz, /metrics and /version; 0 picks a free one, -1 turns it off',
+    describe: 'Port for /livez, /readyz, /syncz, /metrics and /version; 0 picks a free one, -1 turns it off',
     defaultDescription: '9644; off with a properties file',
   },
   'log-level': {
@@ -104,19 +104,19 @@ const WHOLE_NUMBER = /^-?\d{1,9}$/;
  * Parses the arguments if all options have the form `--name value`. null: they need yargs, for help, an error
  * message or another form. Loading yargs takes a good part of the processor time of a start.
  */
-export function readPlainStart(words: readonly string[]): StartArguments | null {
+export function readPlainStart(args: readonly string[]): StartArguments | null {
   const lists: Readonly<Record<string, string[]>> = { override: [], seed: [] };
   const given = new Map<string, string>();
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at]!;
+  for (let at = 0; at < args.length; at++) {
+    const word = args[at]!;
     const isOption = word.startsWith('-');
     const name = isOption ? word.slice('--'.length) : 'config';
-    const isAlone = mayStandAlone.has(word) && (words[at + 1] ?? '-').startsWith('-');
+    const isAlone = mayStandAlone.has(word) && (args[at + 1] ?? '-').startsWith('-');
     if (isAlone && !given.has(name)) {
       given.set(name, '');
       continue;
     }
-    const value = isOption ? words[++at] : word;
+    const value = isOption ? args[++at] : word;
     if (isOption && !(word.startsWith('--') && Object.hasOwn(startOptions, name))) return null;
     if (value === undefined || value === '' || given.has(name)) return null;
     if (isNumber(name) ? !WHOLE_NUMBER.test(value) : value.startsWith('-')) return null;

@@ -23,7 +23,7 @@ export interface LoadedProgram {
 }
 
 /** The exports of a CommonJS file, or null if no code is kept for it that this process can use. */
-export function loadKept(path: string): unknown {
+export function loadCached(path: string): unknown {
   let kept: Buffer;
   let source: Buffer;
   try {

@@ -52,10 +52,10 @@ export function readConfigs(
   if (port === 0)
     throw new UsageError(`--port 0 ${option}: the nodes need fixed ports to connect to each other`);
   if (existsSync(join(dataDir, 'identity'))) {
-    const words = `${dataDir} contains the data of a single broker, which ${option} does not use`;
+    const message = `${dataDir} contains the data of a single broker, which ${option} does not use`;
     // Commands with --nodes have always started there.
-    if (processes !== undefined) throw new UsageError(`${words}: choose another --data-dir`);
-    logger?.warn(`${words}: the nodes store theirs in ${join(dataDir, '0')} and its siblings`);
+    if (processes !== undefined) throw new UsageError(`${message}: choose another --data-dir`);
+    logger?.warn(`${message}: the nodes store theirs in ${join(dataDir, '0')} and its siblings`);
   }
   const ports = Array.from({ length: nodes }, (_, index) => port + index);
   const shared = file === null ? null : forLocalNodes(file, listener);

@@ -67,7 +67,7 @@ function outputOf(command: string): string {
 const COMMAND_MS_MAX = 10_000;
 
 /** Scripts and test containers wait until one of these words of Kafka is in the log. */
-export const wordsOfStart = (nodeId: number): string =>
+export const kafkaStartupMessages = (nodeId: number): string =>
   [
     `Kafka-compatible startup messages: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,
     'Kafka Server started (kafka.server.KafkaRaftServer)',

@@ -69,7 +69,7 @@ export class OtherProcesses {
     if (this.#isStopping) return;
     const logger = this.#logger.child({ node: index });
     const sink = this.#sink.child({ node: index });
-    const child = spawn(process.execPath, ownWords(), {
+    const child = spawn(process.execPath, ownArguments(), {
       argv0: process.argv0,
       env: { ...process.env, [INDEX_VARIABLE]: String(index) },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -106,7 +106,7 @@ export class OtherProcesses {
  * The single executable has itself in the place of a script, and takes no options of Node. Unlike `ownProgram` this
  * keeps the name of a link, which stands for the word `start` in `kafka-server-start`.
  */
-function ownWords(): readonly string[] {
+function ownArguments(): readonly string[] {
   const [node, script, ...words] = process.argv as [string, string];
   return isSameFile(node, script) ? words : [...process.execArgv, script, ...words];
 }

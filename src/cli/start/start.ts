@@ -15,13 +15,13 @@ import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
 import { createLogger, type Logger } from '../../telemetry/logger';
 import { type LineTarget, standardOutput } from '../../telemetry/output';
 import { TestControls } from '../../test-controls/controls';
-import { say } from '../../test-controls/door';
-import { orderFaults } from '../../test-controls/fault-file';
-import { DirectoryPlace } from '../../test-controls/places';
+import { say } from '../../test-controls/dispatch';
+import { injectFaults } from '../../test-controls/fault-file';
+import { DirectoryStorage } from '../../test-controls/storage';
 import { version } from '../../version';
 import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
-import { containerSettings, wordsOfStart } from './container-env';
+import { containerSettings, kafkaStartupMessages } from './container-env';
 import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
@@ -61,7 +61,7 @@ export async function start(options: StartArguments): Promise<void> {
   let named = (message: string): string => message;
   const index = ownIndex();
   const others = new OtherProcesses(logger, sink, (error) => fail(error, logger, exit));
-  const serving = stopWhenAsked(logger, exit, others);
+  const serving = stopOnRequest(logger, exit, others);
   try {
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
@@ -80,8 +80,8 @@ export async function start(options: StartArguments): Promise<void> {
     const controls = controlsOf(options, first);
     named = configs[0]!.named;
     let brokers: readonly RunningBroker[] = [];
-    const door = controls === null ? null : doorOf(controls, options.testControls);
-    const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, door);
+    const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls);
+    const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
     const startAll = (seeds: Seeding | null, known: Partial<BrokerConfig> = {}): Promise<DirectoryBroker[]> =>
       Promise.all(
@@ -112,7 +112,7 @@ export async function start(options: StartArguments): Promise<void> {
       get brokers() {
         return brokers;
       },
-      places: configs.map(({ config }) => new DirectoryPlace(config.logDir)),
+      places: configs.map(({ config }) => new DirectoryStorage(config.logDir)),
       async restart(change, needsSeeds) {
         // Clients remember the cluster, also when the directory is empty now.
         const { clusterId } = brokers[0]!;
@@ -134,7 +134,7 @@ export async function start(options: StartArguments): Promise<void> {
         { clusterId, nodeId, dataDirectory: directory, startMs: Math.round(performance.now()) },
         `Pyralog ${version} ${at === '' ? 'is a controller, without clients' : `serves Kafka on ${at}`}`,
       );
-      if (options.env !== undefined) logger.info(wordsOfStart(nodeId));
+      if (options.env !== undefined) logger.info(kafkaStartupMessages(nodeId));
     }
     await admin.open();
     if (index > 0) reportServing();
@@ -164,7 +164,7 @@ function controlsOf({ faults, testControls }: StartArguments, config: BrokerConf
   if (testControls !== undefined && config.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
   const controls = new TestControls();
-  if (faults !== undefined) orderFaults(controls, faults, readText(faults));
+  if (faults !== undefined) injectFaults(controls, faults, readText(faults));
   return controls;
 }
 
@@ -176,7 +176,7 @@ function readText(path: string): string {
   }
 }
 
-const doorOf = (controls: TestControls, heard: string | undefined): TestEndpoint | null =>
+const testEndpointOf = (controls: TestControls, heard: string | undefined): TestEndpoint | null =>
   heard === undefined
     ? null
     : { isOpenToAll: heard === 'all', run: (command, args) => say(controls, command, args) };
@@ -216,7 +216,7 @@ function adminOf(
   logger: Logger,
   exit: Exit,
   brokers: () => readonly RunningBroker[],
-  door: TestEndpoint | null,
+  endpoint: TestEndpoint | null,
 ): { open(): Promise<void> } {
   const firstPort = config.int('admin.port');
   // Each process has its own metrics.
@@ -224,7 +224,11 @@ function adminOf(
   const host = adminHostOf(config);
   const open = async (): Promise<void> => {
     try {
-      const admin: AdminServer = await startAdmin({ host, port }, brokers, { config, logger, tests: door });
+      const admin: AdminServer = await startAdmin({ host, port }, brokers, {
+        config,
+        logger,
+        tests: endpoint,
+      });
       logger.info(`Health and metrics on ${addressText(admin)}`);
     } catch (error) {
       if (isNeeded) fail(error, logger, exit);
@@ -245,7 +249,7 @@ function adminOf(
 }
 
 /** Returns a function to call with the brokers once they serve. */
-function stopWhenAsked(
+function stopOnRequest(
   logger: Logger,
   exit: Exit,
   others: OtherProcesses,

@@ -28,7 +28,7 @@ export interface Consumed extends Throughput {
 
 const POLL_MS = 100;
 
-/** @throws RefusedError, BrokerConnectionError */
+/** @throws ResponseError, BrokerConnectionError */
 export async function consumeLoad(cluster: Cluster, load: ConsumeLoad): Promise<Consumed> {
   const { count, group, idleMs, topics } = load;
   const member = group === null ? null : new GroupMember(cluster, group, topics);

@@ -54,7 +54,7 @@ interface PartitionQueue {
   stopLingering: () => void;
 }
 
-/** Stops at the first record that cannot be written. @throws RefusedError, BrokerConnectionError */
+/** Stops at the first record that cannot be written. @throws ResponseError, BrokerConnectionError */
 export async function produceLoad(cluster: Cluster, load: ProduceLoad): Promise<ProduceResult> {
   const producer = new Producer(cluster, { ...load, partition: null, allowAutoTopicCreation: true });
   await producer.start();

@@ -1,6 +1,7 @@
 /** The variables and files of `bitnami/kafka` and `bitnamilegacy/kafka`. */
-import { isSecurityKey } from '../protections';
+
 import { sampleValues } from '../sample-values';
+import { isSecurityKey } from '../security-settings';
 import { MOUNTED_FILE } from './apache';
 import { addMountedCertificates, valueOrFile } from './secrets';
 import { addUsers } from './users';

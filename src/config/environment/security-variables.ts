@@ -4,7 +4,7 @@
  */
 import { brokerKeys } from '../broker-config';
 import { listenerProtocols, overrideOf } from '../listener-overrides';
-import { isRestrictingKey, isSecurityKey } from '../protections';
+import { isRestrictingKey, isSecurityKey } from '../security-settings';
 import { withSecrets } from './secrets';
 import { type ContainerSources, type ImageSettings, settingOf } from './variables';
 

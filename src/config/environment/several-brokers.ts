@@ -59,8 +59,8 @@ export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrok
   const single = 'A single one starts without zookeeper.connect.';
   // Whether the first of several is 0 or 1 shows at broker 0 alone.
   if (name !== null && count > 1 && id !== 0) {
-    const words = `${sign}: this is one of several brokers. They find each other without ZooKeeper, as if each had controller.quorum.voters=${voters}. ${single}`;
-    return { voters, warnings: [words], problems: [] };
+    const message = `${sign}: this is one of several brokers. They find each other without ZooKeeper, as if each had controller.quorum.voters=${voters}. ${single}`;
+    return { voters, warnings: [message], problems: [] };
   }
   return {
     voters: null,

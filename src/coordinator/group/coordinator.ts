@@ -5,11 +5,11 @@ import type { BrokerConfig } from '../../config/broker-config';
 import type { Host, Timer } from '../../host/host';
 import type { MetadataImage } from '../../metadata/types';
 import type {
-  AnswersWhen,
   MachineRecord,
   OperationResult,
   Outcome,
   Refusal,
+  RespondWhen,
   TransactionEnd,
 } from '../../replicated/machine';
 import type { LogRuntime, MachineLog } from '../../replicated/runtime';
@@ -137,7 +137,7 @@ export class GroupOperations implements CommonGroups {
     this.#sweepTimer?.cancel();
     this.#deadlines.close();
     for (const { runtime } of this.#shards) {
-      for (const group of runtime.machine.groups.values()) group.answerWaiting(ErrorCode.NOT_COORDINATOR);
+      for (const group of runtime.machine.groups.values()) group.respondToWaiting(ErrorCode.NOT_COORDINATOR);
     }
   }
 
@@ -161,7 +161,7 @@ export class GroupOperations implements CommonGroups {
     return this.#shards.partitionFor(groupId);
   }
 
-  commitOffsets(request: CommitOffsets, done: (answer: CommittedOffsets) => void): void {
+  commitOffsets(request: CommitOffsets, done: (response: CommittedOffsets) => void): void {
     this.operate(
       request.groupId,
       (shard, nowMs) =>
@@ -176,7 +176,7 @@ export class GroupOperations implements CommonGroups {
   endTransaction(
     partitionIndex: number,
     end: TransactionEnd,
-    answersWhen: AnswersWhen,
+    respondWhen: RespondWhen,
     done: (errorCode: ErrorCode) => void,
   ): void {
     const runtime = this.#shards.at(partitionIndex)?.runtime;
@@ -188,11 +188,11 @@ export class GroupOperations implements CommonGroups {
       () => ({ records: [], end, response: null }),
       ({ refused }) =>
         done(refused === null ? ErrorCode.NONE : markerErrorOf(refused.errorCode as ErrorCode)),
-      answersWhen,
+      respondWhen,
     );
   }
 
-  fetchOffsets(request: FetchOffsets, done: (answer: FetchedOffsets) => void): void {
+  fetchOffsets(request: FetchOffsets, done: (response: FetchedOffsets) => void): void {
     this.operate(
       request.groupId,
       (shard) => ({ records: [], response: fetchOffsets(shard, request) }),
@@ -201,7 +201,7 @@ export class GroupOperations implements CommonGroups {
     );
   }
 
-  deleteOffsets(request: DeleteOffsets, done: (answer: DeletedOffsets) => void): void {
+  deleteOffsets(request: DeleteOffsets, done: (response: DeletedOffsets) => void): void {
     if (request.groupId === '') {
       done(refusedDeletion(ErrorCode.INVALID_GROUP_ID));
       return;
@@ -236,7 +236,7 @@ export class GroupOperations implements CommonGroups {
 
   list(
     filter: { readonly states: readonly string[]; readonly types: readonly string[] },
-    done: (answer: ListedGroups) => void,
+    done: (response: ListedGroups) => void,
   ): void {
     if (this.#isStopping) {
       done({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, groups: [] });
@@ -321,7 +321,7 @@ export class GroupOperations implements CommonGroups {
   operate<Answer>(
     groupId: string,
     operation: (shard: GroupShard, nowMs: number) => Outcome<Answer>,
-    done: (answer: Answer) => void,
+    done: (response: Answer) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     const runtime = this.runtimeOf(groupId);
@@ -339,7 +339,7 @@ export class GroupOperations implements CommonGroups {
   change<Answer>(
     groupId: string,
     operation: (shard: GroupShard, nowMs: number) => Change<Answer>,
-    done: (answer: Answer) => void,
+    done: (response: Answer) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     this.operate(

@@ -33,8 +33,8 @@ export interface Group extends Retaining {
   tombstones(): readonly MachineRecord[];
 
   /** Answers all waiting requests with an error, after which clients look for the next coordinator. */
-  answerWaiting(errorCode: ErrorCode): void;
-  /** The group is gone or led elsewhere: its deadlines end. `answerWaiting` follows. */
+  respondToWaiting(errorCode: ErrorCode): void;
+  /** The group is gone or led elsewhere: its deadlines end. `respondToWaiting` follows. */
   stop(context: GroupContext): void;
 }
 

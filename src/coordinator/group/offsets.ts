@@ -133,17 +133,17 @@ export function commitOffsets(
   const topics = request.topics.map(({ name, topicId, partitions }) => ({
     name,
     topicId,
-    partitions: partitions.map((asked) => {
-      const { partitionIndex } = asked;
-      const metadata = asked.committedMetadata ?? '';
+    partitions: partitions.map((requested) => {
+      const { partitionIndex } = requested;
+      const metadata = requested.committedMetadata ?? '';
       if (metadata.length > context.settings.offsetMetadataLengthMax) {
         return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE };
       }
-      if (asked.isOutdated === true) return { partitionIndex, errorCode: ErrorCode.NONE };
+      if (requested.isOutdated === true) return { partitionIndex, errorCode: ErrorCode.NONE };
       const committed = {
         topicId: expireTimestampMs === -1 ? topicId : zeroUuid,
-        offset: asked.committedOffset,
-        leaderEpoch: expireTimestampMs === -1 ? asked.committedLeaderEpoch : -1,
+        offset: requested.committedOffset,
+        leaderEpoch: expireTimestampMs === -1 ? requested.committedLeaderEpoch : -1,
         metadata,
         commitTimestampMs: nowMs,
         expireTimestampMs,

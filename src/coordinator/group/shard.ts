@@ -160,6 +160,6 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
 
   #stop(group: Group): void {
     group.stop(this.context);
-    group.answerWaiting(ErrorCode.NOT_COORDINATOR);
+    group.respondToWaiting(ErrorCode.NOT_COORDINATOR);
   }
 }

@@ -24,7 +24,7 @@
  * settings of one group, and what the group knows of its topics).
  */
 import type { ErrorCode } from '../../../protocol';
-import type { AnswersWhen, RecordsTransaction, TransactionEnd } from '../../replicated/machine';
+import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
 
 /** As in the answers to ListGroups. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
@@ -179,7 +179,7 @@ export interface CommonGroups {
   /** The groups of this coordinator, without a copy: they may change during the iteration. */
   views(): Iterable<GroupView>;
 
-  commitOffsets(request: CommitOffsets, done: (answer: CommittedOffsets) => void): void;
+  commitOffsets(request: CommitOffsets, done: (response: CommittedOffsets) => void): void;
   /**
    * Writes the marker of a transaction to one partition of `__consumer_offsets`: offsets committed in the
    * transaction take effect, or are dropped. Errors are those of an append to that partition.
@@ -187,16 +187,16 @@ export interface CommonGroups {
   endTransaction(
     partitionIndex: number,
     end: TransactionEnd,
-    answersWhen: AnswersWhen,
+    respondWhen: RespondWhen,
     done: (errorCode: ErrorCode) => void,
   ): void;
-  fetchOffsets(request: FetchOffsets, done: (answer: FetchedOffsets) => void): void;
-  deleteOffsets(request: DeleteOffsets, done: (answer: DeletedOffsets) => void): void;
+  fetchOffsets(request: FetchOffsets, done: (response: FetchedOffsets) => void): void;
+  deleteOffsets(request: DeleteOffsets, done: (response: DeletedOffsets) => void): void;
 
   /** Groups of this coordinator. Filters ignore case; empty ones match all, unknown names none. */
   list(
     filter: { readonly states: readonly string[]; readonly types: readonly string[] },
-    done: (answer: ListedGroups) => void,
+    done: (response: ListedGroups) => void,
   ): void;
   /** One result per id, in order. */
   deleteGroups(groupIds: readonly string[], done: (groups: readonly DeletedGroup[]) => void): void;

@@ -3,10 +3,10 @@ import type { ShareStateRecord } from '../../../protocol';
 import { decodeShareStateRecord, encodeShareStateRecord } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import { addBatch, combined, cutBefore } from './batches';
-import { NO_START, type SharePlace, type StateBatch, type StateCalls } from './types';
+import { NO_START, type SharePartitionId, type StateBatch, type StateCalls } from './types';
 
 export interface KeptState {
-  readonly place: SharePlace;
+  readonly place: SharePartitionId;
   readonly snapshotEpoch: number;
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
@@ -28,13 +28,13 @@ export interface KeptState {
 type Mutable<State> = { -readonly [Key in keyof State]: State[Key] };
 type OwnState = Omit<Mutable<KeptState>, 'batches'> & { readonly batches: StateBatch[] };
 
-export const keyOf = ({ groupId, partition, topicId }: SharePlace): string =>
+export const keyOf = ({ groupId, partition, topicId }: SharePartitionId): string =>
   `${topicId}/${partition}/${groupId}`;
 
 export const BATCH_BYTES = 80;
 
 /** An estimate of the memory of a state without its batches. The group id is in the state and in its key. */
-export const stateBytes = ({ groupId }: SharePlace): number => 800 + 4 * groupId.length;
+export const stateBytes = ({ groupId }: SharePartitionId): number => 800 + 4 * groupId.length;
 
 const bytesOf = (state: KeptState | undefined): number =>
   state === undefined ? 0 : stateBytes(state.place) + BATCH_BYTES * state.batches.length;
@@ -49,7 +49,7 @@ export class ShareStateShard implements Machine {
     return this.#sizeBytes;
   }
 
-  get(place: SharePlace): KeptState | undefined {
+  get(place: SharePartitionId): KeptState | undefined {
     return this.#states.get(keyOf(place));
   }
 
@@ -72,7 +72,7 @@ export class ShareStateShard implements Machine {
 
   /** An update without its snapshot stands for one, as in Kafka. */
   #apply(record: ShareStateRecord, offset: number): void {
-    const place: SharePlace = record.key;
+    const place: SharePartitionId = record.key;
     const known = this.#states.get(keyOf(place));
     if (record.value === null) {
       if (record.name === 'ShareSnapshot') this.#states.delete(keyOf(place));
@@ -138,7 +138,7 @@ export function snapshotRecord(state: Snapshot): MachineRecord {
   });
 }
 
-export const tombstone = (place: SharePlace): MachineRecord =>
+export const tombstone = (place: SharePartitionId): MachineRecord =>
   encodeShareStateRecord('ShareSnapshot', place, null);
 
 /** What changes in a state: an update, or a snapshot when there have been so many updates since the last one. */

@@ -15,11 +15,11 @@ import { prune, snapshotResting } from './pruning';
 import { BATCH_BYTES, changeRecord, ShareStateShard, snapshotRecord, stateBytes, tombstone } from './shard';
 import {
   NO_START,
-  type SharePlace,
+  type SharePartitionId,
   type ShareStates,
-  type StateAnswer,
   type StateCall,
   type StateCalls,
+  type StateResult,
 } from './types';
 
 export interface LocalShareStatesOptions {
@@ -41,14 +41,14 @@ const loading: Refusal = {
 type Steps = {
   readonly [Call in StateCall]: (
     shard: ShareStateShard,
-    place: SharePlace,
-    asked: StateCalls[Call]['asked'],
+    place: SharePartitionId,
+    requested: StateCalls[Call]['asked'],
     nowMs: number,
-  ) => Outcome<StateAnswer<Call>>;
+  ) => Outcome<StateResult<Call>>;
 };
 
 /** The id whose hash chooses the partition of `__share_group_state`. */
-export const stateId = ({ groupId, partition, topicId }: SharePlace): string =>
+export const stateId = ({ groupId, partition, topicId }: SharePartitionId): string =>
   `${groupId}:${uuidToBase64(topicId)}:${partition}`;
 
 export class LocalShareStates implements ShareStates {
@@ -123,13 +123,13 @@ export class LocalShareStates implements ShareStates {
 
   ask<Call extends StateCall>(
     call: Call,
-    place: SharePlace,
-    asked: StateCalls[Call]['asked'],
-    done: (answer: StateAnswer<Call>) => void,
+    place: SharePartitionId,
+    requested: StateCalls[Call]['asked'],
+    done: (response: StateResult<Call>) => void,
   ): void {
     const refuse = (errorCode: ErrorCode, errorMessage: string | null = null): void =>
       done({ errorCode, errorMessage: errorMessage ?? errorOf(errorCode)?.description ?? null, found: null });
-    const wrong = whatIsWrong(place, asked);
+    const wrong = whatIsWrong(place, requested);
     const runtime = this.#shards.shardOf(stateId(place))?.runtime;
     if (wrong !== null) refuse(ErrorCode.INVALID_REQUEST, wrong);
     else if (this.#isStopping) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
@@ -138,10 +138,10 @@ export class LocalShareStates implements ShareStates {
       refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     else {
       runtime.operate(
-        (shard, nowMs): Outcome<StateAnswer<Call>> => {
-          const full = this.#checkMemory(shard, call, place, asked);
+        (shard, nowMs): Outcome<StateResult<Call>> => {
+          const full = this.#checkMemory(shard, call, place, requested);
           if (full !== null) return refusal(ErrorCode.POLICY_VIOLATION, full);
-          return this.#steps[call](shard, place, asked, nowMs);
+          return this.#steps[call](shard, place, requested, nowMs);
         },
         ({ refused, response }) => {
           if (refused === null) done(response);
@@ -154,11 +154,11 @@ export class LocalShareStates implements ShareStates {
   #checkMemory(
     shard: ShareStateShard,
     call: StateCall,
-    place: SharePlace,
-    asked: StateCalls[StateCall]['asked'],
+    place: SharePartitionId,
+    requested: StateCalls[StateCall]['asked'],
   ): string | null {
     const isNew = call === 'initialize' && shard.get(place) === undefined;
-    const batchCount = asked !== null && 'batches' in asked ? asked.batches.length : 0;
+    const batchCount = requested !== null && 'batches' in requested ? requested.batches.length : 0;
     const addedBytes = isNew ? stateBytes(place) : BATCH_BYTES * batchCount;
     return this.#memory.check(
       this.#shards.sum(({ sizeBytes }) => sizeBytes),
@@ -175,11 +175,15 @@ export class LocalShareStates implements ShareStates {
   }
 }
 
-function whatIsWrong({ partition }: SharePlace, asked: StateCalls[StateCall]['asked']): string | null {
+function whatIsWrong(
+  { partition }: SharePartitionId,
+  requested: StateCalls[StateCall]['asked'],
+): string | null {
   if (partition < 0) return 'The partition id cannot be a negative number.';
-  if (asked === null) return null;
-  if ('leaderEpoch' in asked && asked.leaderEpoch < 0) return 'The leader epoch cannot be a negative number.';
-  return 'stateEpoch' in asked && asked.stateEpoch < 0
+  if (requested === null) return null;
+  if ('leaderEpoch' in requested && requested.leaderEpoch < 0)
+    return 'The leader epoch cannot be a negative number.';
+  return 'stateEpoch' in requested && requested.stateEpoch < 0
     ? 'The state epoch cannot be a negative number.'
     : null;
 }

@@ -4,7 +4,7 @@
  */
 import type { ErrorCode } from '../../../protocol';
 
-export interface SharePlace {
+export interface SharePartitionId {
   readonly groupId: string;
   readonly topicId: string;
   readonly partition: number;
@@ -70,7 +70,7 @@ export interface StateCalls {
 
 export type StateCall = keyof StateCalls;
 
-export interface StateAnswer<Call extends StateCall> {
+export interface StateResult<Call extends StateCall> {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   /** null on error. */
@@ -81,8 +81,8 @@ export interface ShareStates {
   /** `done` is called once, when the change is committed. */
   ask<Call extends StateCall>(
     call: Call,
-    place: SharePlace,
-    asked: StateCalls[Call]['asked'],
-    done: (answer: StateAnswer<Call>) => void,
+    place: SharePartitionId,
+    requested: StateCalls[Call]['asked'],
+    done: (response: StateResult<Call>) => void,
   ): void;
 }

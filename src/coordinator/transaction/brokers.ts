@@ -6,7 +6,7 @@ import type {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
 } from '../../../protocol';
-import type { AnswersWhen } from '../../replicated/machine';
+import type { RespondWhen } from '../../replicated/machine';
 import type { TopicPartition } from './types';
 
 /**
@@ -23,14 +23,14 @@ export interface TransactionBrokers {
   writeTxnMarkers(
     nodeId: number,
     request: WriteTxnMarkersRequest,
-    answersWhen: AnswersWhen,
+    respondWhen: RespondWhen,
     done: (response: InputOf<typeof WriteTxnMarkersResponse> | null) => void,
   ): void;
   /** Version 5, which brokers use for several transactions at once. */
   addPartitionsToTxn(
     nodeId: number,
     request: AddPartitionsToTxnRequest,
-    answersWhen: AnswersWhen,
+    respondWhen: RespondWhen,
     done: (response: InputOf<typeof AddPartitionsToTxnResponse> | null) => void,
   ): void;
 }

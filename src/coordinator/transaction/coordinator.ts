@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
-import type { AnswersWhen, Outcome, Refusal } from '../../replicated/machine';
+import type { Outcome, Refusal, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
@@ -133,7 +133,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     return this.#shards.partitionFor(transactionalId);
   }
 
-  initProducer(request: InitTransactionalProducer, done: (answer: InitialisedProducer) => void): void {
+  initProducer(request: InitTransactionalProducer, done: (response: InitialisedProducer) => void): void {
     const { timeoutMs, transactionalId } = request;
     if (transactionalId === '') return done(refusedProducer(ErrorCode.INVALID_REQUEST));
     if (timeoutMs <= 0 || timeoutMs > this.#settings.timeoutMsMax) {
@@ -157,7 +157,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       request.transactionalId,
       (transaction, context) => addPartitions(transaction, request, context),
       ({ errorCode }) => done(errorCode),
-      request.answersWhen,
+      request.respondWhen,
     );
   }
 
@@ -172,7 +172,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     );
   }
 
-  end(request: EndTransaction, done: (answer: InitialisedProducer) => void): void {
+  end(request: EndTransaction, done: (response: InitialisedProducer) => void): void {
     if (request.transactionalId === '') return done(refusedProducer(ErrorCode.INVALID_REQUEST));
     const hasEpochs = request.transactionVersion >= 2;
     this.#decide(
@@ -206,7 +206,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     );
   }
 
-  list(filter: TransactionFilter, done: (answer: ListedTransactions) => void): void {
+  list(filter: TransactionFilter, done: (response: ListedTransactions) => void): void {
     const runtimes = [...this.#shards].map(({ runtime }) => runtime);
     let errorCode: ErrorCode = ErrorCode.NONE;
     if (this.#isStopping) errorCode = ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -222,7 +222,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   #read<Answer>(
     transactionalId: string,
     read: (shard: TransactionShard) => Answer,
-    done: (answer: Answer) => void,
+    done: (response: Answer) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     const led = this.#shards.shardOf(transactionalId);
@@ -245,7 +245,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     transactionalId: string,
     decide: Decide,
     done: (decided: Decided) => void,
-    answersWhen: AnswersWhen = 'committed',
+    respondWhen: RespondWhen = 'committed',
   ): void {
     const { clock, untilMs } = this.#patience();
     const attempt = (freshProducerId: number | null): void => {
@@ -268,14 +268,14 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
         if (ending === undefined) attempt(freshProducerId);
         else ending.wait(leftMs, () => attempt(freshProducerId));
       };
-      this.#attempt(led, transactionalId, freshProducerId, decide, answersWhen, take);
+      this.#attempt(led, transactionalId, freshProducerId, decide, respondWhen, take);
     };
     attempt(null);
   }
 
   #patience() {
     const clock = this.#options.host.monotonic;
-    return { clock, untilMs: clock.nowMs() + this.#settings.patienceMs };
+    return { clock, untilMs: clock.nowMs() + this.#settings.maxWaitMs };
   }
 
   /** Runs `decide` once. `done(null)`: it needs a new producer id. */
@@ -284,7 +284,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     transactionalId: string,
     freshProducerId: number | null,
     decide: Decide,
-    answersWhen: AnswersWhen,
+    respondWhen: RespondWhen,
     done: (decided: Decided | null) => void,
   ): void {
     const transactionVersion = this.#options.transactionVersion();
@@ -315,7 +315,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
         const next = response?.transaction;
         if (next !== undefined && isPrepared(next)) this.#end(led, next);
       },
-      answersWhen,
+      respondWhen,
     );
   }
 
@@ -355,9 +355,9 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     const ending = led.runtime.machine.endings.get(transaction.transactionalId);
     if (ending === undefined || ending.markers !== null || ending.isOver) return;
     const { brokers, host, logger } = this.#options;
-    const answersWhen = led.log.isOnlyCopy ? 'placed' : 'committed';
+    const respondWhen = led.log.isOnlyCopy ? 'placed' : 'committed';
     const context = {
-      answersWhen,
+      respondWhen,
       brokers,
       clock: host.monotonic,
       logger,

@@ -32,7 +32,7 @@ export interface DecisionContext {
   readonly transactionVersion: number;
 }
 
-const answer = (errorCode: ErrorCode): Decision => ({ kind: 'answer', errorCode });
+const respond = (errorCode: ErrorCode): Decision => ({ kind: 'answer', errorCode });
 const needsProducerId: Decision = { kind: 'needs-producer-id' };
 
 /** InitProducerId. A step to PrepareAbort aborts the open transaction of the previous producer. */
@@ -55,8 +55,8 @@ export function initProducer(
     const none = { nextProducerId: NO_PRODUCER_ID, lastProducerEpoch: NO_EPOCH, transactionVersion: 0 };
     return { kind: 'step', next: { transactionalId, ...producer, ...none, ...begun } };
   }
-  if (isPrepared(transaction)) return answer(ErrorCode.CONCURRENT_TRANSACTIONS);
-  if (present !== null && !isKnown(transaction, present)) return answer(ErrorCode.PRODUCER_FENCED);
+  if (isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (present !== null && !isKnown(transaction, present)) return respond(ErrorCode.PRODUCER_FENCED);
   if (transaction.state === 'Ongoing') return fence(transaction, context);
   const { producerEpoch, lastProducerEpoch } = transaction;
   if (isExhausted(producerEpoch) && (present === null || present.producerEpoch === producerEpoch)) {
@@ -67,7 +67,7 @@ export function initProducer(
   }
   if (present !== null && present.producerEpoch !== producerEpoch) {
     // The client repeats its request, because it did not get the response.
-    if (present.producerEpoch !== lastProducerEpoch) return answer(ErrorCode.PRODUCER_FENCED);
+    if (present.producerEpoch !== lastProducerEpoch) return respond(ErrorCode.PRODUCER_FENCED);
     return { kind: 'step', next: step(transaction, begun) };
   }
   const kept = present === null ? NO_EPOCH : producerEpoch;
@@ -111,12 +111,12 @@ export function addPartitions(
   { nowMs }: DecisionContext,
 ): Decision {
   // Checked first: the producer may already use the id that it gets after this transaction.
-  if (transaction !== undefined && isPrepared(transaction)) return answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (transaction !== undefined && isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);
   const refused = checkProducer(transaction, producer);
-  if (transaction === undefined || refused !== ErrorCode.NONE) return answer(refused);
+  if (transaction === undefined || refused !== ErrorCode.NONE) return respond(refused);
   const isOpen = transaction.state === 'Ongoing';
   if (isOpen && partitions.every((one) => hasPartition(transaction.partitions, one))) {
-    return answer(ErrorCode.NONE);
+    return respond(ErrorCode.NONE);
   }
   return {
     kind: 'step',
@@ -160,7 +160,7 @@ export function endTransaction(
   request: EndTransaction,
   context: DecisionContext,
 ): Decision {
-  if (transaction === undefined) return answer(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+  if (transaction === undefined) return respond(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   return request.transactionVersion >= 2
     ? endWithEpoch(transaction, request, context)
     : endPlainly(transaction, request, context);
@@ -168,15 +168,15 @@ export function endTransaction(
 
 /** A request that repeats the decision gets the response of the first one. */
 const endAgain = ({ state }: Transaction, isCommit: boolean): Decision =>
-  answer(
+  respond(
     state === (isCommit ? 'CompleteCommit' : 'CompleteAbort') ? ErrorCode.NONE : ErrorCode.INVALID_TXN_STATE,
   );
 
 /** Transaction version 1: the epoch does not change, so a repeated request looks like a new one. */
 function endPlainly(transaction: Transaction, request: EndTransaction, { nowMs }: DecisionContext): Decision {
   const refused = checkProducer(transaction, request);
-  if (refused !== ErrorCode.NONE) return answer(refused);
-  if (isPrepared(transaction)) return answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (refused !== ErrorCode.NONE) return respond(refused);
+  if (isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);
   if (transaction.state !== 'Ongoing') return endAgain(transaction, request.isCommit);
   return {
     kind: 'step',
@@ -193,7 +193,7 @@ function endWithEpoch(transaction: Transaction, request: EndTransaction, context
   const { isCommit, producerEpoch, producerId, transactionVersion } = request;
   const { state } = transaction;
   // Decided and answered, markers not written yet: the producer may already end its next transaction.
-  if (isPrepared(transaction)) return answer(ErrorCode.CONCURRENT_TRANSACTIONS);
+  if (isPrepared(transaction)) return respond(ErrorCode.CONCURRENT_TRANSACTIONS);
   const isOverflown =
     transaction.previousProducerId === producerId &&
     isLastEpoch(producerEpoch) &&
@@ -202,13 +202,13 @@ function endWithEpoch(transaction: Transaction, request: EndTransaction, context
   const hasEpochs = transaction.transactionVersion >= 2;
   const isAgain = hasEpochs && (transaction.producerEpoch === producerEpoch + 1 || isOverflown);
   if (transaction.producerId !== producerId && !isOverflown) {
-    return answer(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+    return respond(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   }
   const isPresent = transaction.producerEpoch === producerEpoch;
   const isOpenOrNew = state === 'Ongoing' || state === 'Empty';
-  if (!isPresent && (isOpenOrNew || !isAgain)) return answer(ErrorCode.PRODUCER_FENCED);
+  if (!isPresent && (isOpenOrNew || !isAgain)) return respond(ErrorCode.PRODUCER_FENCED);
   if (!isOpenOrNew && isAgain) return endAgain(transaction, isCommit);
-  if (state !== 'Ongoing' && isCommit) return answer(ErrorCode.INVALID_TXN_STATE);
+  if (state !== 'Ongoing' && isCommit) return respond(ErrorCode.INVALID_TXN_STATE);
 
   const isUsedUp = isExhausted(transaction.producerEpoch);
   if (isUsedUp && context.freshProducerId === null) return needsProducerId;

@@ -4,7 +4,7 @@
  */
 import { type AddPartitionsToTxnRequest, coordinatorPartition, ErrorCode } from '../../../protocol';
 import { TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
-import type { AnswersWhen } from '../../replicated/machine';
+import type { RespondWhen } from '../../replicated/machine';
 import type { TransactionBrokers } from './brokers';
 import type { ProducerIdentity, TopicPartition } from './types';
 
@@ -19,7 +19,7 @@ export interface JoinTransaction extends ProducerIdentity {
   readonly partitions: readonly TopicPartition[];
   readonly client: JoiningClient;
   /** `placed`: no partition has another copy. */
-  readonly answersWhen: AnswersWhen;
+  readonly respondWhen: RespondWhen;
 }
 
 /** One error code per partition, in order. */
@@ -28,14 +28,14 @@ export function joinTransaction(
   request: JoinTransaction,
   done: (errorCodes: readonly ErrorCode[]) => void,
 ): void {
-  const { answersWhen, client, partitions, transactionalId } = request;
+  const { respondWhen, client, partitions, transactionalId } = request;
   const refuse = (errorCode: ErrorCode): void => done(partitions.map(() => errorCode));
   const count = brokers.partitionCountOf(TRANSACTION_STATE_TOPIC_NAME);
   if (count === 0) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   const partition = coordinatorPartition(transactionalId, count);
   const leaderId = brokers.leaderOf({ topic: TRANSACTION_STATE_TOPIC_NAME, partition }) ?? -1;
   if (leaderId < 0) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  brokers.addPartitionsToTxn(leaderId, requestOf(request), answersWhen, (response) => {
+  brokers.addPartitionsToTxn(leaderId, requestOf(request), respondWhen, (response) => {
     if (response === null) return refuse(ErrorCode.NETWORK_EXCEPTION);
     const refused = (response.errorCode ?? ErrorCode.NONE) as ErrorCode;
     if (refused !== ErrorCode.NONE) return refuse(refused);

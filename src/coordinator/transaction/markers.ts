@@ -1,7 +1,7 @@
 /** Writes the markers of a decided transaction to its partitions, with retries until each has its own. */
 import { ErrorCode, type WriteTxnMarkersRequest } from '../../../protocol';
 import type { MonotonicClock, Timer } from '../../host/host';
-import type { AnswersWhen } from '../../replicated/machine';
+import type { RespondWhen } from '../../replicated/machine';
 import type { Logger } from '../../telemetry/logger';
 import type { TransactionBrokers } from './brokers';
 import { eachPartition, type Transaction } from './transaction';
@@ -15,7 +15,7 @@ export interface MarkersContext {
   readonly logger: Logger;
   /** Pause before the first retry; each further pause is twice as long. */
   readonly retryMs: number;
-  readonly answersWhen: AnswersWhen;
+  readonly respondWhen: RespondWhen;
 }
 
 /** Does this response end the work for its partition? */
@@ -101,8 +101,8 @@ export class Markers {
         },
       ],
     };
-    const { answersWhen, brokers } = this.#context;
-    brokers.writeTxnMarkers(leaderId, request, answersWhen, (response) => {
+    const { respondWhen, brokers } = this.#context;
+    brokers.writeTxnMarkers(leaderId, request, respondWhen, (response) => {
       if (this.#isOver) return;
       for (const { name: topic, partitions: results } of response?.markers[0]?.topics ?? []) {
         for (const { partitionIndex: partition, errorCode } of results) {

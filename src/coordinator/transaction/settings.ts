@@ -7,7 +7,7 @@ export interface TransactionSettings {
   readonly idExpirationMs: number;
   readonly idExpirationIntervalMs: number;
   /** How long a producer's next transaction may wait for the markers of the previous one. */
-  readonly patienceMs: number;
+  readonly maxWaitMs: number;
   /** Pause before markers or records of the log are retried. */
   readonly retryMs: number;
   /** Time limit for the commit of a step. */
@@ -20,7 +20,7 @@ export function transactionSettings(config: BrokerConfig): TransactionSettings {
     abortIntervalMs: config.int('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
     idExpirationMs: config.int('transactional.id.expiration.ms'),
     idExpirationIntervalMs: config.int('transaction.remove.expired.transaction.cleanup.interval.ms'),
-    patienceMs: config.int('add.partitions.to.txn.retry.backoff.max.ms'),
+    maxWaitMs: config.int('add.partitions.to.txn.retry.backoff.max.ms'),
     retryMs: config.int('add.partitions.to.txn.retry.backoff.ms'),
     logTimeoutMs: config.int('request.timeout.ms'),
   };

@@ -10,7 +10,7 @@
  * Handlers check authorization and the existence of partitions.
  */
 import type { ErrorCode } from '../../../protocol';
-import type { AnswersWhen } from '../../replicated/machine';
+import type { RespondWhen } from '../../replicated/machine';
 
 /** As in the responses to DescribeTransactions and ListTransactions. */
 export type TransactionState =
@@ -47,7 +47,7 @@ export interface AddPartitions extends ProducerIdentity {
   readonly transactionalId: string;
   readonly partitions: readonly TopicPartition[];
   /** Default: `committed`. */
-  readonly answersWhen?: AnswersWhen;
+  readonly respondWhen?: RespondWhen;
   /** 2: sent by partition leaders, for a producer with an epoch per transaction (KIP-890). */
   readonly transactionVersion: number;
 }
@@ -91,18 +91,18 @@ export interface ListedTransactions {
 
 export interface TransactionCoordinator {
   /** CONCURRENT_TRANSACTIONS while the previous producer's transaction is aborted: the client retries. */
-  initProducer(request: InitTransactionalProducer, done: (answer: InitialisedProducer) => void): void;
+  initProducer(request: InitTransactionalProducer, done: (response: InitialisedProducer) => void): void;
   /** Adds all partitions or none; waits for a moment if the previous transaction has not ended yet. */
   addPartitions(request: AddPartitions, done: (errorCode: ErrorCode) => void): void;
   /** One error code per partition: does it belong to the open transaction? */
   verifyPartitions(request: AddPartitions, done: (errorCodes: readonly ErrorCode[]) => void): void;
   /** Responds when the decision is committed. The markers follow, if necessary from another coordinator. */
-  end(request: EndTransaction, done: (answer: InitialisedProducer) => void): void;
+  end(request: EndTransaction, done: (response: InitialisedProducer) => void): void;
   /** One result per id, in order. */
   describe(
     transactionalIds: readonly string[],
     done: (transactions: readonly DescribedTransaction[]) => void,
   ): void;
   /** Transactional ids of this coordinator. */
-  list(filter: TransactionFilter, done: (answer: ListedTransactions) => void): void;
+  list(filter: TransactionFilter, done: (response: ListedTransactions) => void): void;
 }

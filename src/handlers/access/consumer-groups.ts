@@ -27,13 +27,13 @@ export const HIDDEN_TOPICS =
   'The group has described topic(s) that the client is not authorized to describe.';
 
 /** A group that reads a topic which the client may not see is shown without its members. */
-const withoutHiddenTopics = answering((response: Described, { rights }) => ({
+const withoutHiddenTopics = answering((response: Described, { permissions }) => ({
   ...response,
   groups: response.groups.map((group) => {
     const isSeen = group.members
       .flatMap(({ assignment, targetAssignment }) => [assignment, targetAssignment])
       .flatMap(({ topicPartitions }) => topicPartitions)
-      .every(({ topicName }) => rights.sees(describe, Resource.topic, topicName));
+      .every(({ topicName }) => permissions.sees(describe, Resource.topic, topicName));
     if (isSeen) return group;
     const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     return { ...group, errorCode, errorMessage: HIDDEN_TOPICS, members: [] };

@@ -10,7 +10,7 @@ export type Guard<Request = unknown, Response = unknown> = {
 }['guard'];
 
 /** A right that a request needs; null: none. */
-export type Need = readonly [operation: number, resourceType: number, name: string] | null;
+export type RequiredPermission = readonly [operation: number, resourceType: number, name: string] | null;
 
 /** Kafka's error for a right that is missing. */
 const refusals: Readonly<Record<number, ErrorCode>> = {
@@ -20,8 +20,8 @@ const refusals: Readonly<Record<number, ErrorCode>> = {
   [Resource.transactionalId]: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 };
 
-export const judged = ({ rights }: RequestContext, need: Need): ErrorCode =>
-  need === null || rights.may(...need) ? ErrorCode.NONE : refusals[need[1]]!;
+export const judged = ({ permissions }: RequestContext, required: RequiredPermission): ErrorCode =>
+  required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
 
 /** @param judge  The reason to refuse the request as a whole, or NONE. */
 export const asking =
@@ -31,13 +31,14 @@ export const asking =
     handle(request, context) {
       const errorCode = judge(request, context);
       if (errorCode === ErrorCode.NONE) return handler.handle(request, context);
-      return { response: handler.refuse(request, errorCode, context) };
+      return { response: handler.errorResponse(request, errorCode, context) };
     },
   });
 
 /** The request as a whole needs a right. */
-export const whole = <Request>(needOf: (request: Request) => Need): Guard<Request> =>
-  asking((request, context) => judged(context, needOf(request)));
+export const whole = <Request>(
+  requiredPermissionOf: (request: Request) => RequiredPermission,
+): Guard<Request> => asking((request, context) => judged(context, requiredPermissionOf(request)));
 
 export const onCluster = (operation: number): Guard =>
   whole(() => [operation, Resource.cluster, CLUSTER_NAME]);
@@ -64,8 +65,8 @@ export function changed<Response>(
   change: (response: Response) => Response | 'close',
 ): Handled<Response> {
   const { response } = handled;
-  const apply = (answer: Response | null | 'close') =>
-    answer === null || answer === 'close' ? answer : change(answer);
+  const apply = (result: Response | null | 'close') =>
+    result === null || result === 'close' ? result : change(result);
   return { ...handled, response: response instanceof Promise ? response.then(apply) : apply(response) };
 }
 

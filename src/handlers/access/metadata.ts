@@ -19,12 +19,12 @@ const { create, describe } = Operation;
 export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
   ...handler,
   handle(request, context) {
-    const { header, rights } = context;
+    const { header, permissions } = context;
     const { topics } = request;
     if (topics === null || (header.apiVersion === 0 && topics.length === 0)) {
       return changed(handler.handle(request, context), (response) => ({
         ...response,
-        topics: response.topics.filter(({ name }) => rights.sees(describe, Resource.topic, name ?? '')),
+        topics: response.topics.filter(({ name }) => permissions.sees(describe, Resource.topic, name ?? '')),
       }));
     }
     const denied = new Set(topics.filter((topic) => !isAllowed(topic, request, context)));
@@ -46,18 +46,18 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
 });
 
 function isAllowed({ name, topicId }: Asked, request: MetadataRequest, context: RequestContext): boolean {
-  const { broker, rights } = context;
+  const { broker, permissions } = context;
   const { topicsById, topicsByName } = broker.metadata.image;
   const known = topicId === zeroUuid ? name : topicsById.get(topicId)?.name;
   // An id that no topic has tells nothing.
   if (known === undefined || known === null) return true;
-  if (!rights.may(describe, Resource.topic, known)) return false;
+  if (!permissions.may(describe, Resource.topic, known)) return false;
   const isMissing = !topicsByName.has(known);
   return (
     !isMissing ||
     !request.allowAutoTopicCreation ||
     !broker.config.autoCreateTopics ||
-    rights.sees(create, Resource.cluster, CLUSTER_NAME) ||
-    rights.may(create, Resource.topic, known)
+    permissions.sees(create, Resource.cluster, CLUSTER_NAME) ||
+    permissions.may(create, Resource.topic, known)
   );
 }

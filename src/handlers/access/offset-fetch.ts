@@ -9,11 +9,11 @@ import { Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { each } from './each';
 import { all, changed, type Guard, onGroup } from './guard';
-import { topicNeed } from './topic-need';
+import { topicPermission } from './topic-need';
 
 type Response = InputOf<typeof OffsetFetchResponse>;
 type GroupResponse = NonNullable<Response['groups']>[number];
-type AskedTopics = OffsetFetchRequest['groups'][number]['topics'];
+type RequestedTopics = OffsetFetchRequest['groups'][number]['topics'];
 
 const { describe } = Operation;
 
@@ -36,16 +36,16 @@ const ofGroups: Guard = (handler) => {
 
 interface Split {
   /** null: all, of which those that the client may see are answered. */
-  readonly allowed: AskedTopics;
+  readonly allowed: RequestedTopics;
   readonly refused: GroupResponse['topics'];
 }
 
-function split(topics: AskedTopics, context: RequestContext): Split {
+function split(topics: RequestedTopics, context: RequestContext): Split {
   if (topics === null) return { allowed: null, refused: [] };
-  const need = topicNeed(describe)(null, context);
-  const isAllowed = (topic: NonNullable<AskedTopics>[number]): boolean => {
-    const needed = need(topic);
-    return needed === null || context.rights.may(...needed);
+  const required = topicPermission(describe)(null, context);
+  const isAllowed = (topic: NonNullable<RequestedTopics>[number]): boolean => {
+    const needed = required(topic);
+    return needed === null || context.permissions.may(...needed);
   };
   const allowed = topics.filter(isAllowed);
   const allowedSet = new Set(allowed);
@@ -72,7 +72,7 @@ const ofTopics: Guard<OffsetFetchRequest, Response> = (handler) => ({
     const joined = <Group extends Answered>(group: Group, { allowed, refused }: Split): Group => {
       if ((group.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE) return group;
       const isSeen = ({ name }: Answered['topics'][number]): boolean =>
-        allowed !== null || context.rights.sees(describe, Resource.topic, name ?? '');
+        allowed !== null || context.permissions.sees(describe, Resource.topic, name ?? '');
       return { ...group, topics: [...group.topics.filter(isSeen), ...refused] };
     };
     if (!isOfSeveral(context)) {

@@ -4,7 +4,7 @@ import { Operation, Resource } from '../../security/authorizer/actions';
 import { transactionalBatches } from '../transactional-produce';
 import { each } from './each';
 import { all, changed, type Guard, whole } from './guard';
-import { topicNeed } from './topic-need';
+import { topicPermission } from './topic-need';
 
 const { write } = Operation;
 
@@ -26,5 +26,5 @@ const ofTransaction = whole((request: ProduceRequest) =>
 export const produceGuard = all(
   toldByClosing,
   ofTransaction,
-  each('topicData', 'responses', topicNeed(write)),
+  each('topicData', 'responses', topicPermission(write)),
 );

@@ -27,12 +27,12 @@ export const shareSessionGuard = whole(({ groupId }: { readonly groupId: string 
 );
 
 /** A group that reads a topic which the client may not see is shown without its members. */
-const withoutHiddenTopics = answering((response: Described, { rights }) => ({
+const withoutHiddenTopics = answering((response: Described, { permissions }) => ({
   ...response,
   groups: response.groups.map((group) => {
     const isSeen = group.members
       .flatMap(({ assignment }) => assignment.topicPartitions)
-      .every(({ topicName }) => rights.sees(describe, Resource.topic, topicName));
+      .every(({ topicName }) => permissions.sees(describe, Resource.topic, topicName));
     if (isSeen) return group;
     const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     return { ...group, errorCode, errorMessage: HIDDEN_TOPICS, members: [] };
@@ -63,7 +63,7 @@ const withoutHiddenOffsets: Guard<DescribeShareGroupOffsetsRequest, Offsets> = (
       groups: response.groups.map((group) => ({
         ...group,
         topics: group.topics.flatMap((topic): Offsets['groups'][number]['topics'] => {
-          if (context.rights.sees(describe, Resource.topic, topic.topicName)) return [topic];
+          if (context.permissions.sees(describe, Resource.topic, topic.topicName)) return [topic];
           if (!isNamed.has(group.groupId)) return [];
           const partitions = topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, ...refused }));
           return [{ ...topic, topicId: zeroUuid, partitions }];
@@ -88,8 +88,8 @@ function toChangeTopics<Topic extends { readonly topicName: string }>(
 ): Guard {
   const refusingTopics: Guard<{ readonly topics: readonly Topic[] }> = (handler) => ({
     ...handler,
-    refuse(request, errorCode, context) {
-      if (errorCode !== topicRefusal.errorCode) return handler.refuse(request, errorCode, context);
+    errorResponse(request, errorCode, context) {
+      if (errorCode !== topicRefusal.errorCode) return handler.errorResponse(request, errorCode, context);
       const responses = request.topics.map((topic) => ({
         topicName: topic.topicName,
         topicId: zeroUuid,

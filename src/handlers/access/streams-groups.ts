@@ -40,12 +40,12 @@ export const streamsGroupHeartbeatGuard = all(onGroup(read), toRun);
 const HIDDEN_TOPICS = 'The described group uses topics that the client is not authorized to describe.';
 
 /** A group that uses a topic which the client may not see is shown without its topology and members. */
-const withoutHiddenTopics = answering((response: Described, { rights }) => ({
+const withoutHiddenTopics = answering((response: Described, { permissions }) => ({
   ...response,
   groups: response.groups.map((group) => {
     const isSeen = (group.topology?.subtopologies ?? [])
       .flatMap(topicsOf)
-      .every((name) => rights.sees(describe, Resource.topic, name));
+      .every((name) => permissions.sees(describe, Resource.topic, name));
     if (isSeen) return group;
     return {
       errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,

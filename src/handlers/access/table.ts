@@ -15,16 +15,17 @@ import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/act
 import type { Handler } from '../handler';
 import { consumerGroupDescribeGuard, consumerGroupHeartbeatGuard } from './consumer-groups';
 import { each } from './each';
+import { inWords } from './error-messages';
 import {
   all,
   answering,
   asking,
   type Guard,
   judged,
-  type Need,
   onCluster,
   onGroup,
   onTransaction,
+  type RequiredPermission,
   whole,
 } from './guard';
 import { metadataGuard } from './metadata';
@@ -39,29 +40,30 @@ import {
   shareSessionGuard,
 } from './share-groups';
 import { streamsGroupDescribeGuard, streamsGroupHeartbeatGuard } from './streams-groups';
-import { topicNeed } from './topic-need';
+import { topicPermission } from './topic-need';
 import { createTopicsGuard, deleteTopicsGuard } from './topics';
 import { addPartitionsGuard, describeTransactionsGuard, initProducerIdGuard } from './transactions';
-import { inWords } from './words';
 
 const { alter, alterConfigs, clusterAction, describe, describeConfigs, read, write } = Operation;
 
 /** Needs no right, or the handler asks. */
 const open: Guard = (handler) => handler;
 
-const eachGroup = (list: string, answers: string, operation: number): Guard =>
-  each(list, answers, () => (groupId: string) => [operation, Resource.group, groupId]);
+const eachGroup = (list: string, responses: string, operation: number): Guard =>
+  each(list, responses, () => (groupId: string) => [operation, Resource.group, groupId]);
 
 const SHARE_KEY = 2;
 
-const coordinatorNeed =
+const coordinatorPermission =
   ({ keyType }: FindCoordinatorRequest) =>
-  (key: string): Need =>
+  (key: string): RequiredPermission =>
     keyType === SHARE_KEY
       ? [clusterAction, Resource.cluster, CLUSTER_NAME]
       : [describe, keyType === 0 ? Resource.group : Resource.transactionalId, key];
-const oneCoordinator = whole((request: FindCoordinatorRequest) => coordinatorNeed(request)(request.key));
-const coordinators = each('coordinatorKeys', 'coordinators', coordinatorNeed);
+const oneCoordinator = whole((request: FindCoordinatorRequest) =>
+  coordinatorPermission(request)(request.key),
+);
+const coordinators = each('coordinatorKeys', 'coordinators', coordinatorPermission);
 
 const findCoordinator: Guard = (handler) => {
   const [one, several] = [oneCoordinator(handler), coordinators(handler)];
@@ -71,28 +73,28 @@ const findCoordinator: Guard = (handler) => {
   };
 };
 
-const listGroups = answering((response: InputOf<typeof ListGroupsResponse>, { rights }) => {
-  if (rights.sees(describe, Resource.cluster, CLUSTER_NAME)) return response;
-  const groups = response.groups.filter(({ groupId }) => rights.sees(describe, Resource.group, groupId));
+const listGroups = answering((response: InputOf<typeof ListGroupsResponse>, { permissions }) => {
+  if (permissions.sees(describe, Resource.cluster, CLUSTER_NAME)) return response;
+  const groups = response.groups.filter(({ groupId }) => permissions.sees(describe, Resource.group, groupId));
   return { ...response, groups };
 });
 
-const listTransactions = answering((response: InputOf<typeof ListTransactionsResponse>, { rights }) => ({
+const listTransactions = answering((response: InputOf<typeof ListTransactionsResponse>, { permissions }) => ({
   ...response,
   transactionStates: response.transactionStates.filter(({ transactionalId }) =>
-    rights.sees(describe, Resource.transactionalId, transactionalId),
+    permissions.sees(describe, Resource.transactionalId, transactionalId),
   ),
 }));
 
 /** Administrators end hanging transactions, coordinators all others. */
 const writeTxnMarkers = asking((_request, context) =>
-  context.rights.sees(alter, Resource.cluster, CLUSTER_NAME)
+  context.permissions.sees(alter, Resource.cluster, CLUSTER_NAME)
     ? ErrorCode.NONE
     : judged(context, [clusterAction, Resource.cluster, CLUSTER_NAME]),
 );
 
-const offsetForLeaderEpoch = each('topics', 'topics', (_request, { rights }) => {
-  const isBroker = rights.sees(clusterAction, Resource.cluster, CLUSTER_NAME);
+const offsetForLeaderEpoch = each('topics', 'topics', (_request, { permissions }) => {
+  const isBroker = permissions.sees(clusterAction, Resource.cluster, CLUSTER_NAME);
   return ({ topic }: { readonly topic: string }) => (isBroker ? null : [describe, Resource.topic, topic]);
 });
 
@@ -102,8 +104,8 @@ interface Configured {
 }
 
 /** The settings of brokers, of their loggers and of subscriptions to metrics are those of the cluster. */
-const eachConfig = (answers: string, operation: number): Guard =>
-  each('resources', answers, () => ({ resourceName, resourceType }: Configured) => {
+const eachConfig = (responses: string, operation: number): Guard =>
+  each('resources', responses, () => ({ resourceName, resourceType }: Configured) => {
     if (resourceType === ResourceType.topic) return [operation, Resource.topic, resourceName];
     if (resourceType === ResourceType.group) return [operation, Resource.group, resourceName];
     return [operation, Resource.cluster, CLUSTER_NAME];
@@ -112,7 +114,7 @@ const eachConfig = (answers: string, operation: number): Guard =>
 /** Refuses a topic by the codes of its partitions, where the handler refuses the whole request. */
 const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
   ...handler,
-  refuse: ({ topics }, errorCode) => ({
+  errorResponse: ({ topics }, errorCode) => ({
     errorCode: ErrorCode.NONE,
     topics: topics.map(({ name, partitions }) => ({
       name,
@@ -123,16 +125,20 @@ const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
 
 /** A group that may not be changed refuses the request, a topic only its own partitions. */
 const offsetDelete: Guard = (handler) => {
-  const ofTopics = each('topics', 'topics', topicNeed(read))(byPartition(handler as Handler<never, never>));
-  return onGroup(Operation.delete)({ ...ofTopics, refuse: handler.refuse });
+  const ofTopics = each(
+    'topics',
+    'topics',
+    topicPermission(read),
+  )(byPartition(handler as Handler<never, never>));
+  return onGroup(Operation.delete)({ ...ofTopics, errorResponse: handler.errorResponse });
 };
 
 export const guards: Readonly<Record<number, Guard>> = {
   0: produceGuard,
   1: open,
-  2: each('topics', 'topics', topicNeed(describe)),
+  2: each('topics', 'topics', topicPermission(describe)),
   3: metadataGuard,
-  8: all(onGroup(read), each('topics', 'topics', topicNeed(read))),
+  8: all(onGroup(read), each('topics', 'topics', topicPermission(read))),
   9: offsetFetchGuard,
   10: findCoordinator,
   11: onGroup(read),
@@ -145,14 +151,14 @@ export const guards: Readonly<Record<number, Guard>> = {
   18: open,
   19: createTopicsGuard,
   20: deleteTopicsGuard,
-  21: each('topics', 'topics', topicNeed(Operation.delete)),
+  21: each('topics', 'topics', topicPermission(Operation.delete)),
   22: initProducerIdGuard,
   23: offsetForLeaderEpoch,
   24: addPartitionsGuard,
   25: all(onTransaction(write), onGroup(read)),
   26: onTransaction(write),
   27: writeTxnMarkers,
-  28: all(onTransaction(write), onGroup(read), each('topics', 'topics', topicNeed(read))),
+  28: all(onTransaction(write), onGroup(read), each('topics', 'topics', topicPermission(read))),
   29: onCluster(describe),
   30: onCluster(alter),
   31: onCluster(alter),
@@ -161,7 +167,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   34: onCluster(alter),
   35: onCluster(describe),
   36: open,
-  37: each('topics', 'results', topicNeed(alter)),
+  37: each('topics', 'results', topicPermission(alter)),
   38: open,
   39: open,
   40: open,
@@ -179,7 +185,7 @@ export const guards: Readonly<Record<number, Guard>> = {
   55: onCluster(describe),
   57: onCluster(alter),
   60: open,
-  61: each('topics', 'topics', topicNeed(read)),
+  61: each('topics', 'topics', topicPermission(read)),
   64: onCluster(alter),
   80: onCluster(alter),
   81: onCluster(alter),

@@ -1,13 +1,13 @@
 import { Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { findTopic, type TopicReference } from '../topics';
-import type { Need } from './guard';
+import type { RequiredPermission } from './guard';
 
 /** An id that no topic has needs no right: ids tell nothing, and the handler says that it is unknown. */
-export const topicNeed =
+export const topicPermission =
   (operation: number) =>
   (_request: unknown, context: RequestContext) =>
-  (reference: TopicReference): Need => {
+  (reference: TopicReference): RequiredPermission => {
     const name = reference.name || reference.topic || findTopic(context, reference)?.name;
     return name === undefined ? null : [operation, Resource.topic, name];
   };

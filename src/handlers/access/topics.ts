@@ -19,8 +19,8 @@ type Deleted = InputOf<typeof DeleteTopicsResponse>;
 
 const { create, describe, describeConfigs } = Operation;
 
-const mayCreate = each('topics', 'topics', ({ topics }: CreateTopicsRequest, { rights }) => {
-  const isForAll = rights.sees(create, Resource.cluster, CLUSTER_NAME);
+const mayCreate = each('topics', 'topics', ({ topics }: CreateTopicsRequest, { permissions }) => {
+  const isForAll = permissions.sees(create, Resource.cluster, CLUSTER_NAME);
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
   // A name that stands twice is refused in any case, with another error.
@@ -29,11 +29,11 @@ const mayCreate = each('topics', 'topics', ({ topics }: CreateTopicsRequest, { r
 });
 
 /** The settings of the new topic are shown only to those who may see them. */
-const withoutConfigs = answering((response: Created, { rights }) => ({
+const withoutConfigs = answering((response: Created, { permissions }) => ({
   ...response,
   topics: response.topics.map((topic) => {
     const { errorCode, name } = topic;
-    if (errorCode !== ErrorCode.NONE || rights.sees(describeConfigs, Resource.topic, name)) return topic;
+    if (errorCode !== ErrorCode.NONE || permissions.sees(describeConfigs, Resource.topic, name)) return topic;
     return {
       ...topic,
       numPartitions: -1,
@@ -60,7 +60,7 @@ interface Named {
 export const deleteTopicsGuard: Guard<DeleteTopicsRequest, Deleted> = (handler) => ({
   ...handler,
   handle(request, context) {
-    if (context.rights.sees(Operation.delete, Resource.cluster, CLUSTER_NAME))
+    if (context.permissions.sees(Operation.delete, Resource.cluster, CLUSTER_NAME))
       return handler.handle(request, context);
     const refused: Deleted['responses'][number][] = [];
     const isAllowed = (topic: Named): boolean => {
@@ -80,15 +80,15 @@ export const deleteTopicsGuard: Guard<DeleteTopicsRequest, Deleted> = (handler) 
   },
 });
 
-function refusalOf({ name, topicId }: Named, { broker, rights }: RequestContext): Named | null {
+function refusalOf({ name, topicId }: Named, { broker, permissions }: RequestContext): Named | null {
   const { topicsById, topicsByName } = broker.metadata.image;
   const isById = topicId !== zeroUuid;
   // Both or neither: the handler refuses the topic.
   if ((name !== null) === isById) return null;
   const known = name ?? topicsById.get(topicId)?.name;
   if (known === undefined) return null;
-  const isSeen = rights.may(describe, Resource.topic, known);
-  if (isSeen && (!topicsByName.has(known) || rights.may(Operation.delete, Resource.topic, known)))
+  const isSeen = permissions.may(describe, Resource.topic, known);
+  if (isSeen && (!topicsByName.has(known) || permissions.may(Operation.delete, Resource.topic, known)))
     return null;
   return { name: isById && !isSeen ? null : known, topicId };
 }

@@ -18,7 +18,7 @@ const { clusterAction, describe, idempotentWrite, write } = Operation;
 /** Who may write to any topic may do so idempotently. */
 export const initProducerIdGuard = asking(({ transactionalId }: InitProducerIdRequest, context) => {
   if (transactionalId !== null) return judged(context, [write, Resource.transactionalId, transactionalId]);
-  return context.rights.mayAny(write, Resource.topic)
+  return context.permissions.mayAny(write, Resource.topic)
     ? ErrorCode.NONE
     : judged(context, [idempotentWrite, Resource.cluster, CLUSTER_NAME]);
 });
@@ -39,7 +39,7 @@ export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (hand
     );
     if (errorCode !== ErrorCode.NONE && isFromBroker)
       return { response: { errorCode, resultsByTransaction: [], resultsByTopicV3AndBelow: [] } };
-    if (errorCode !== ErrorCode.NONE) return { response: handler.refuse(request, errorCode, context) };
+    if (errorCode !== ErrorCode.NONE) return { response: handler.errorResponse(request, errorCode, context) };
     const topics = isFromBroker ? [] : request.v3AndBelowTopics;
     const denied = new Set(topics.map(({ name }) => name).filter((name) => !mayWrite(name, context)));
     if (denied.size === 0) return handler.handle(request, context);
@@ -60,8 +60,8 @@ export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (hand
   },
 });
 
-const mayWrite = (name: string, { rights }: RequestContext): boolean =>
-  !isInternalTopicName(name) && rights.may(write, Resource.topic, name);
+const mayWrite = (name: string, { permissions }: RequestContext): boolean =>
+  !isInternalTopicName(name) && permissions.may(write, Resource.topic, name);
 
 type Described = InputOf<typeof DescribeTransactionsResponse>;
 
@@ -72,11 +72,11 @@ export const describeTransactionsGuard = all(
     Resource.transactionalId,
     id,
   ]),
-  answering((response: Described, { rights }) => ({
+  answering((response: Described, { permissions }) => ({
     ...response,
     transactionStates: response.transactionStates.map((state) => ({
       ...state,
-      topics: state.topics.filter(({ topic }) => rights.sees(describe, Resource.topic, topic)),
+      topics: state.topics.filter(({ topic }) => permissions.sees(describe, Resource.topic, topic)),
     })),
   })),
 );

@@ -6,7 +6,7 @@ import type { FetchRequest } from '../../../protocol';
 import type { FetchOutcome } from '../../partition/types';
 
 /** The fields of a request for one partition that a session remembers. */
-export type AskedPartition = Pick<
+export type RequestedPartition = Pick<
   FetchRequest['topics'][number]['partitions'][number],
   'partition' | 'partitionMaxBytes' | 'currentLeaderEpoch' | 'lastFetchedEpoch'
 >;
@@ -42,26 +42,26 @@ export class SessionPartition {
     this.#topic = topic;
   }
 
-  ask(asked: AskedPartition, offset: number): void {
+  ask(requested: RequestedPartition, offset: number): void {
     this.offset = offset;
-    this.partitionMaxBytes = asked.partitionMaxBytes;
-    this.currentLeaderEpoch = asked.currentLeaderEpoch;
-    this.lastFetchedEpoch = asked.lastFetchedEpoch;
+    this.partitionMaxBytes = requested.partitionMaxBytes;
+    this.currentLeaderEpoch = requested.currentLeaderEpoch;
+    this.lastFetchedEpoch = requested.lastFetchedEpoch;
   }
 }
 
 /** A partition of a full fetch, with its answer. */
-export interface AnsweredPartition {
+export interface PartitionResult {
   readonly topic: string;
   readonly topicId: string;
-  readonly asked: AskedPartition;
+  readonly asked: RequestedPartition;
   readonly offset: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
 }
 
 /** The fields that decide whether the client has to be told. */
-export type SessionAnswer = Pick<
+export type SessionResponse = Pick<
   FetchOutcome,
   'errorCode' | 'highWatermark' | 'logStartOffset' | 'sizeBytes' | 'divergingEpoch'
 >;
@@ -146,29 +146,29 @@ export class FetchSession {
   }
 
   /** Adds a partition at the end, or updates the request for it. */
-  put(topic: string, topicId: string, asked: AskedPartition, offset: number): SessionPartition {
+  put(topic: string, topicId: string, requested: RequestedPartition, offset: number): SessionPartition {
     const key = this.usesTopicIds ? topicId : topic;
     let ofTopic = this.#topics.get(key);
     if (ofTopic === undefined) {
       ofTopic = new Map();
       this.#topics.set(key, ofTopic);
     }
-    let partition = ofTopic.get(asked.partition);
+    let partition = ofTopic.get(requested.partition);
     if (partition === undefined) {
-      partition = new SessionPartition(topic, topicId, asked.partition);
-      ofTopic.set(asked.partition, partition);
+      partition = new SessionPartition(topic, topicId, requested.partition);
+      ofTopic.set(requested.partition, partition);
       this.#append(partition);
       this.#partitionCount++;
     }
-    partition.ask(asked, offset);
+    partition.ask(requested, offset);
     return partition;
   }
 
   /** Adds a partition of a full fetch, with its answer. */
-  note(answer: AnsweredPartition): void {
-    const partition = this.put(answer.topic, answer.topicId, answer.asked, answer.offset);
-    partition.highWatermark = answer.highWatermark;
-    partition.logStartOffset = answer.logStartOffset;
+  note(response: PartitionResult): void {
+    const partition = this.put(response.topic, response.topicId, response.asked, response.offset);
+    partition.highWatermark = response.highWatermark;
+    partition.logStartOffset = response.logStartOffset;
   }
 
   forget(topicOrId: string, index: number): void {
@@ -186,16 +186,16 @@ export class FetchSession {
    * the end of the order, so that partitions that always have data do not starve the others. An error is
    * always told, and so is its end.
    */
-  tell(partition: SessionPartition, answer: SessionAnswer): boolean {
+  tell(partition: SessionPartition, response: SessionResponse): boolean {
     const isNews =
-      answer.sizeBytes > 0 ||
-      answer.highWatermark !== partition.highWatermark ||
-      answer.logStartOffset !== partition.logStartOffset ||
-      answer.errorCode !== 0 ||
-      answer.divergingEpoch !== null;
-    partition.highWatermark = answer.errorCode === 0 ? answer.highWatermark : -1;
-    partition.logStartOffset = answer.logStartOffset;
-    if (answer.sizeBytes > 0 && partition !== this.#last) {
+      response.sizeBytes > 0 ||
+      response.highWatermark !== partition.highWatermark ||
+      response.logStartOffset !== partition.logStartOffset ||
+      response.errorCode !== 0 ||
+      response.divergingEpoch !== null;
+    partition.highWatermark = response.errorCode === 0 ? response.highWatermark : -1;
+    partition.logStartOffset = response.logStartOffset;
+    if (response.sizeBytes > 0 && partition !== this.#last) {
       this.#unlink(partition);
       this.#append(partition);
     }

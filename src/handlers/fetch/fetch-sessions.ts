@@ -11,9 +11,9 @@ import { asOffset, ErrorCode, type FetchRequest } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { type HeapHost, heapLimitOf } from '../../config/memory-limits';
 import {
-  type AnsweredPartition,
   EVICTABLE_AFTER_MS,
   FetchSession,
+  type PartitionResult,
   type SessionPartition,
 } from './fetch-session';
 
@@ -137,7 +137,7 @@ export class FetchSessions {
    * place of the first.
    */
   create(
-    answers: Iterable<AnsweredPartition>,
+    responses: Iterable<PartitionResult>,
     options: { readonly usesTopicIds: boolean; readonly isPrivileged: boolean },
     nowMs: number,
   ): number {
@@ -145,8 +145,8 @@ export class FetchSessions {
     if (slotsMax === 0) return NO_SESSION_ID;
     const { usesTopicIds, isPrivileged } = options;
     const session = new FetchSession({ id: this.#newId(), usesTopicIds, isPrivileged, createdMs: nowMs });
-    for (const answer of answers) {
-      session.note(answer);
+    for (const response of responses) {
+      session.note(response);
       if (session.partitionCount > partitionsMax) return NO_SESSION_ID;
     }
     while (this.#sessions.size >= slotsMax || this.#partitionCount + session.partitionCount > partitionsMax) {
@@ -162,7 +162,8 @@ export class FetchSessions {
   #update(session: FetchSession, { topics, forgottenTopicsData }: SessionRequest): void {
     const before = session.partitionCount;
     for (const { topic, topicId, partitions } of topics) {
-      for (const asked of partitions) session.put(topic, topicId, asked, asOffset(asked.fetchOffset));
+      for (const requested of partitions)
+        session.put(topic, topicId, requested, asOffset(requested.fetchOffset));
     }
     for (const { topic, topicId, partitions } of forgottenTopicsData) {
       for (const index of partitions) session.forget(session.usesTopicIds ? topicId : topic, index);

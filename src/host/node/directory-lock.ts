@@ -58,16 +58,16 @@ function socketPath(directory: string): string {
 
 /** null when the path is taken. */
 function listen(path: string, owner: Buffer): Promise<Server | null> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     const server = createServer((socket) => {
       socket.on('error', () => {});
       socket.end(owner);
     });
     server.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EADDRINUSE') fulfil(null);
+      if (error.code === 'EADDRINUSE') resolve(null);
       else reject(error);
     });
-    server.listen(path, () => fulfil(server));
+    server.listen(path, () => resolve(server));
   });
 }
 
@@ -80,7 +80,7 @@ const tickMs = 100;
 
 /** The response of the owner at `path`, empty on timeout; null if there is no owner. */
 function ask(path: string): Promise<Buffer | null> {
-  return new Promise((fulfil) => {
+  return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     const socket = connect(path);
     socket.on('data', (chunk) => chunks.push(chunk));
@@ -88,9 +88,9 @@ function ask(path: string): Promise<Buffer | null> {
     const timer = setInterval(() => ++ticks === answerTicksMax && socket.destroy(), tickMs);
     socket.on('close', () => {
       clearInterval(timer);
-      fulfil(Buffer.concat(chunks));
+      resolve(Buffer.concat(chunks));
     });
-    socket.on('error', () => fulfil(null));
+    socket.on('error', () => resolve(null));
   });
 }
 

@@ -13,7 +13,7 @@ import { heapLimitBytes } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
-import { type Neighbours, NodeStream, socketReadingInto } from './stream';
+import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
 import { web } from './web';
 
 /** The longest delay of setTimeout. With a longer one Node calls back at once. */
@@ -84,7 +84,7 @@ function nodeRandom(): Random {
 
 function nodeNetwork(): Network {
   let nextStreamId = 1;
-  const neighbours: Neighbours = { smallReads: 0 };
+  const clusterServices: ClusterServices = { smallReads: 0 };
   return {
     checkTls,
     lookup(name, done) {
@@ -103,13 +103,13 @@ function nodeNetwork(): Network {
         );
       };
       const accepted = (socket: Socket): void => {
-        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
         if (handler === null) socket.destroy();
         else stream.startAccepted(handler);
       };
       const shakingHands = (socket: Socket): Handshake | null => {
-        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
         return handler === null ? null : stream.shakeHands(handler);
       };
@@ -129,7 +129,7 @@ function nodeNetwork(): Network {
       const connected = (): void => {
         clearTimeout(late);
         socket.off('error', failed);
-        const stream = new NodeStream(nextStreamId++, socket, neighbours);
+        const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         if (tls === null) stream.start(handler);
         else stream.startSecured(socket, handler);
         done(null, stream);
@@ -146,7 +146,7 @@ function nodeNetwork(): Network {
       }, timeoutMs);
       const socket =
         tls === null
-          ? socketReadingInto(handler, () => neighbours.smallReads++).connect(options, connected)
+          ? socketReadingInto(handler, () => clusterServices.smallReads++).connect(options, connected)
           : connectSecurely(tls, options, connected);
       socket.once('error', failed);
     },

@@ -44,7 +44,7 @@ const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
 /** Shared by all streams of one network. */
-export interface Neighbours {
+export interface ClusterServices {
   /** Number of reads from streams whose last write was not large. */
   smallReads: number;
 }
@@ -74,7 +74,7 @@ export class NodeStream implements Stream {
   readonly #unwritten: Unwritten[] = [];
   /** `end` was called; the socket closes after the unwritten data. */
   #isEnding = false;
-  readonly #neighbours: Neighbours;
+  readonly #clusterServices: ClusterServices;
   /** The last write was large. */
   #isBulk = false;
   /** `smallReads` at the last large write. */
@@ -84,9 +84,9 @@ export class NodeStream implements Stream {
   /** Paused by the handler. */
   #isPaused = false;
 
-  constructor(id: number, socket: Socket, neighbours: Neighbours) {
-    this.#neighbours = neighbours;
-    this.#knownSmallReads = neighbours.smallReads;
+  constructor(id: number, socket: Socket, clusterServices: ClusterServices) {
+    this.#clusterServices = clusterServices;
+    this.#knownSmallReads = clusterServices.smallReads;
     this.id = id;
     this.#socket = socket;
     this.remoteAddress = plainAddress(socket.remoteAddress);
@@ -175,7 +175,7 @@ export class NodeStream implements Stream {
   };
 
   readonly #heard = (): void => {
-    if (!this.#isBulk) this.#neighbours.smallReads++;
+    if (!this.#isBulk) this.#clusterServices.smallReads++;
   };
 
   /**
@@ -183,7 +183,7 @@ export class NodeStream implements Stream {
    * cost throughput.
    */
   #isAmongBulk(): boolean {
-    const { smallReads } = this.#neighbours;
+    const { smallReads } = this.#clusterServices;
     const isAmongBulk = smallReads === this.#knownSmallReads;
     this.#knownSmallReads = smallReads;
     return isAmongBulk;

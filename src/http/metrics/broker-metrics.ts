@@ -10,15 +10,15 @@ const SHUTTING_DOWN = 7;
 
 /** @param broker  null until it serves clients. */
 export function* brokerFamilies(broker: RunningBroker | null): Generator<Family> {
-  const impediment = broker?.impediment() ?? null;
-  const isStopping = impediment === 'stopping';
+  const notReadyReason = broker?.notReadyReason() ?? null;
+  const isStopping = notReadyReason === 'stopping';
   const state = broker === null ? STARTING : isStopping ? SHUTTING_DOWN : RUNNING;
   yield single('kafka_server_kafkaserver_brokerstate', 'gauge', '1 starting, 3 serving, 7 stopping', state);
   yield single(
     'kafka_log_logmanager_offlinelogdirectorycount',
     'gauge',
     '1 while the disk takes no appends',
-    impediment === null || isStopping ? 0 : 1,
+    notReadyReason === null || isStopping ? 0 : 1,
   );
   const unclean = 'Partitions that were restarted empty by a request to this broker';
   const elections = broker?.services.counters.uncleanElections ?? 0;

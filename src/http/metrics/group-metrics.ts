@@ -91,7 +91,11 @@ function* placesOf(broker: RunningBroker, group: GroupView): Generator<Place> {
   }
 }
 
-function endOf({ remoteEnds, services }: RunningBroker, topicId: string, partition: number): number {
+function endOf(
+  { remoteHighWatermarks, services }: RunningBroker,
+  topicId: string,
+  partition: number,
+): number {
   const end = services.partitions.get(topicId, partition)?.highWatermark ?? -1;
-  return end < 0 && remoteEnds !== null ? remoteEnds.get(topicId, partition) : end;
+  return end < 0 && remoteHighWatermarks !== null ? remoteHighWatermarks.get(topicId, partition) : end;
 }

@@ -42,11 +42,11 @@ export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
     samples: answeredSamples(counters),
   };
   const channel = 'kafka_network_requestchannel_';
-  const { answersWaiting, requestsWaiting } = counters;
+  const { responsesWaiting, requestsWaiting } = counters;
   const waiting = 'Requests that wait for an earlier one of their connection, or for memory';
   yield single(`${channel}requestqueuesize`, 'gauge', waiting, requestsWaiting);
   const ready = 'Answers that wait for those to earlier requests';
-  yield single(`${channel}responsequeuesize`, 'gauge', ready, answersWaiting);
+  yield single(`${channel}responsequeuesize`, 'gauge', ready, responsesWaiting);
 }
 
 const FETCH_KEY = 1;

@@ -101,7 +101,7 @@ export class Survey {
       inSyncCount: inSyncReplicas.length,
       minInSyncCount: Math.min(minInSync, replicas.length),
       isToldHere: (leaderId < 0 ? metadata.controllerId : leaderId) === nodeId,
-      here: replica === null ? null : replicaFacts(replica),
+      here: replica === null ? null : replicaInfo(replica),
     };
   }
 }
@@ -117,7 +117,7 @@ function replicaOf(
   return found === undefined || found.startOffset < 0 ? null : found;
 }
 
-const replicaFacts = ({
+const replicaInfo = ({
   isLeader,
   startOffset,
   endOffset,

@@ -5,15 +5,15 @@ import { Cluster, type ClusterOptions } from '../../client/cluster';
 import { InProcessSocket } from '../../client/in-process-socket';
 import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
-import { type Planted, plant } from './plant';
-import { noSeeds, readSeedObjects, readSeeds, readTopicWords, SeedError, type Seeds } from './seeds';
+import { applySeeds, type SeedCounts } from './apply';
+import { noSeeds, readSeedObjects, readSeeds, readTopicSpecs, SeedError, type Seeds } from './seeds';
 
 /** Seeds are read into memory. */
 const SIZE_BYTES_MAX = 64 * 1024 * 1024;
 const TIMEOUT_MS = 30_000;
 
 /** Topics in a variable of the environment. */
-export interface TopicWords {
+export interface TopicSpecs {
   readonly variable: string;
   readonly text: string;
   readonly separators: string;
@@ -51,7 +51,7 @@ export class Seeding {
   }
 
   /** @throws SeedError  for a file that cannot be read, and for its broken lines. */
-  static read(files: readonly string[], words: TopicWords | null, logger: Logger): Seeding {
+  static read(files: readonly string[], words: TopicSpecs | null, logger: Logger): Seeding {
     const seeds = noSeeds();
     let sizeBytes = 0;
     for (const file of files) {
@@ -68,7 +68,7 @@ export class Seeding {
         throw new SeedError(`${file}: expected ${limit}. Write larger amounts with pyralog produce`);
       }
     }
-    if (words !== null) readTopicWords(seeds, words.variable, words.text, words.separators);
+    if (words !== null) readTopicSpecs(seeds, words.variable, words.text, words.separators);
     return new Seeding(seeds, logger);
   }
 
@@ -98,9 +98,9 @@ export class Seeding {
     try {
       // Others may have joined a broker that was configured alone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
-      const planted = await plant(cluster, this.#seeds, hasClients);
+      const counts = await applySeeds(cluster, this.#seeds, hasClients);
       this.#isDone = !hasClients;
-      this.#logger.info(summaryOf(planted));
+      this.#logger.info(summaryOf(counts));
     } finally {
       await cluster.close();
     }
@@ -108,7 +108,7 @@ export class Seeding {
 }
 
 /** For example `Seeded 3 topics and 1 offset`. */
-function summaryOf({ offsets, records, topics }: Planted): string {
+function summaryOf({ offsets, records, topics }: SeedCounts): string {
   const counts = Object.entries({ topic: topics, record: records, offset: offsets }).filter(
     ([, count]) => count > 0,
   );

@@ -101,8 +101,8 @@ function withoutBytes(object: unknown): unknown {
   return Object.fromEntries(fields);
 }
 
-function add(seeds: Seeds, words: string, bytes: Buffer, where: string, nowMs: number): void {
-  const json: unknown = JSON.parse(words);
+function add(seeds: Seeds, message: string, bytes: Buffer, where: string, nowMs: number): void {
+  const json: unknown = JSON.parse(message);
   if (typeof json !== 'object' || json === null || Array.isArray(json)) throw new Error('expected an object');
   const object = json as Readonly<Record<string, unknown>>;
   const topic = nameIn(object, 'topic');
@@ -175,7 +175,7 @@ function expectFields(object: Readonly<Record<string, unknown>>, known: readonly
  * @param separators  Each of these characters ends a topic.
  * @throws SeedError
  */
-export function readTopicWords(seeds: Seeds, variable: string, text: string, separators: string): void {
+export function readTopicSpecs(seeds: Seeds, variable: string, text: string, separators: string): void {
   // A compose file writes a line end for a shell, as $'\n'.
   const ends = new Set(separators.replaceAll('\\n', '\n'));
   const words = Array.from(text, (char) => (ends.has(char) ? '\n' : char)).join('');

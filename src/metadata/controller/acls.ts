@@ -2,12 +2,12 @@
 import { ErrorCode } from '../../../protocol';
 import { isRange, parseRange } from '../../security/authorizer/hosts';
 import { AclCode, aclKey, filterProblem, isOperation, isResourceType, matchesFilter } from '../acl-filter';
+import { refused } from '../api-error';
 import { supportsAclRanges, UPGRADE_ADVICE } from '../features';
 import type { ClusterImage } from '../image';
 import type { MetadataRecord } from '../records';
-import { refused } from '../refused';
 import { randomUuid } from '../topic-id';
-import type { AclFilter, AclImage, NewAcl, RemovedAcls, Verdict } from '../types';
+import type { AclFilter, AclImage, NewAcl, RemovedAcls, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 /** A request may compare filters with this many ACLs, and with ten more for each ACL and filter. */
@@ -18,10 +18,10 @@ export function createAcls(
   { image }: Pick<ControllerState, 'image'>,
   { acls }: { readonly acls: readonly NewAcl[] },
   { random }: Pick<ControllerContext, 'random'>,
-): ControllerOutcome<readonly Verdict[]> {
+): ControllerOutcome<readonly Result[]> {
   const added = new Set<string>();
   const records: MetadataRecord[] = [];
-  const response = acls.map((acl): Verdict => {
+  const response = acls.map((acl): Result => {
     const problem = problemOf(acl);
     if (problem !== null) return refused(ErrorCode.INVALID_REQUEST, problem);
     const hostError = checkHost(acl.host, image);
@@ -107,7 +107,7 @@ function problemOf(acl: NewAcl): string | null {
   return principal.includes(':') ? null : `The principal ${principal} has no type: write User:${principal}`;
 }
 
-function checkHost(host: string, { features }: ClusterImage): Verdict | null {
+function checkHost(host: string, { features }: ClusterImage): Result | null {
   if (host === '')
     return refused(ErrorCode.INVALID_REQUEST, 'The host must not be empty: write * for all hosts');
   if (!isRange(host)) return null;

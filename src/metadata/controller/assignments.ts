@@ -1,15 +1,15 @@
 /** Replica assignments that a client specified (Kafka's rules and error codes). */
 import { ErrorCode } from '../../../protocol';
-import { type Refused, refused } from '../refused';
+import { type ApiError, refused } from '../api-error';
 import type { BrokerImage, CreatableTopic } from '../types';
 
-const wrong = (message: string): Refused => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+const wrong = (message: string): ApiError => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
 
 /** `[partition] -> node ids`, or the error in `topic.assignments`, which must not be empty. */
 export function checkAssignments(
   topic: CreatableTopic,
   brokers: ReadonlyMap<number, BrokerImage>,
-): readonly (readonly number[])[] | Refused {
+): readonly (readonly number[])[] | ApiError {
   if (topic.replicationFactor !== -1) {
     return refused(
       ErrorCode.INVALID_REQUEST,

@@ -2,10 +2,10 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { INTER_BROKER_ENDPOINT, PEER_LISTENER } from '../../config/quorum';
+import { refused } from '../api-error';
 import { initialFeatureLevels, SHARE_VERSION } from '../features';
 import type { MetadataRecord } from '../records';
-import { refused } from '../refused';
-import type { BrokerImage, EndpointImage, Verdict } from '../types';
+import type { BrokerImage, EndpointImage, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface BrokerRegistration {
@@ -80,7 +80,7 @@ export function unregisterBroker(
   { image }: Pick<ControllerState, 'image'>,
   { brokerId }: { readonly brokerId: number },
   { isAlive }: Pick<ControllerContext, 'isAlive'>,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   const known = image.brokers.get(brokerId);
   const refuse = (errorCode: ErrorCode, message: string) => ({
     records: [],

@@ -13,8 +13,8 @@ import type {
   DeletedTopic,
   Metadata,
   RemovedAcls,
-  UserVerdict,
-  Verdict,
+  Result,
+  UserResult,
 } from '../types';
 import { createAcls, deleteAcls } from './acls';
 import { type BrokerRegistration, fenceBroker, registerBroker, unregisterBroker } from './brokers';
@@ -43,7 +43,7 @@ export interface Change<Request, Response> {
   /** Partitions that must have leaders before the response is sent. */
   created(request: Request, response: Response): readonly PartitionName[];
   /** The response if, as far as is known, nothing was changed. */
-  refuse(request: Request, why: Verdict): Response;
+  refuse(request: Request, why: Result): Response;
   /** The response if the change is committed, but did not reach every broker in time. */
   late(request: Request, response: Response): Response;
   /** May the request be sent again after its response was lost? */
@@ -61,20 +61,20 @@ type RequestOf<Name extends keyof Metadata> = Metadata[Name] extends (
 
 const TIMED_OUT = 'The request did not finish in the time it allowed.';
 
-export const timedOut: Verdict = { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: TIMED_OUT };
+export const timedOut: Result = { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: TIMED_OUT };
 
 const nothing = (): readonly PartitionName[] => [];
 const always = (): boolean => true;
 const never = (): boolean => false;
-const withinTime = (verdict: Verdict): Verdict => (verdict.errorCode === ErrorCode.NONE ? timedOut : verdict);
+const withinTime = (result: Result): Result => (result.errorCode === ErrorCode.NONE ? timedOut : result);
 
 /** A change with one verdict. */
-const judged = <Request>(name: string, run: Change<Request, Verdict>['run']): Change<Request, Verdict> => ({
+const judged = <Request>(name: string, run: Change<Request, Result>['run']): Change<Request, Result> => ({
   name,
   run,
   created: nothing,
   refuse: (_request, why) => why,
-  late: (_request, verdict) => withinTime(verdict),
+  late: (_request, result) => withinTime(result),
   isRepeatable: never,
 });
 
@@ -109,12 +109,12 @@ export const topicDeletion: Change<RequestOf<'deleteTopics'>, readonly DeletedTo
   isRepeatable: never,
 };
 
-export const configChange: Change<AlterConfigs, readonly Verdict[]> = {
+export const configChange: Change<AlterConfigs, readonly Result[]> = {
   name: 'alter-configs',
   run: alterConfigs,
   created: nothing,
   refuse: ({ resources }, why) => resources.map(() => why),
-  late: (_request, verdicts) => verdicts.map(withinTime),
+  late: (_request, results) => results.map(withinTime),
   isRepeatable: never,
 };
 
@@ -130,23 +130,23 @@ export const partitionCreation: Change<RequestOf<'createPartitions'>, CreatePart
 
 export const featureUpdate = judged('update-features', updateFeatures);
 
-export const credentialChange: Change<AlteredCredentials, readonly UserVerdict[]> = {
+export const credentialChange: Change<AlteredCredentials, readonly UserResult[]> = {
   name: 'alter-credentials',
   run: alterCredentials,
   created: nothing,
   refuse: ({ deletions, settings }, why) =>
     [...new Set([...deletions, ...settings].map(({ user }) => user))].map((user) => ({ user, ...why })),
-  late: (_request, verdicts) => verdicts.map((verdict) => ({ ...verdict, ...withinTime(verdict) })),
+  late: (_request, results) => results.map((result) => ({ ...result, ...withinTime(result) })),
   isRepeatable: never,
 };
 
-export const aclCreation: Change<RequestOf<'createAcls'>, readonly Verdict[]> = {
+export const aclCreation: Change<RequestOf<'createAcls'>, readonly Result[]> = {
   name: 'create-acls',
   fullDiskUse: () => 'half',
   run: createAcls,
   created: nothing,
   refuse: ({ acls }, why) => acls.map(() => why),
-  late: (_request, verdicts) => verdicts.map(withinTime),
+  late: (_request, results) => results.map(withinTime),
   // A rule that exists is no error.
   isRepeatable: always,
 };
@@ -160,37 +160,37 @@ export const aclDeletion: Change<RequestOf<'deleteAcls'>, readonly RemovedAcls[]
   isRepeatable: never,
 };
 
-export const quotaChange: Change<RequestOf<'alterQuotas'>, readonly Verdict[]> = {
+export const quotaChange: Change<RequestOf<'alterQuotas'>, readonly Result[]> = {
   name: 'alter-quotas',
   run: alterQuotas,
   created: nothing,
   refuse: ({ quotas }, why) => quotas.map(() => why),
-  late: (_request, verdicts) => verdicts.map(withinTime),
+  late: (_request, results) => results.map(withinTime),
   // A value that is set already is no error, nor is the removal of one that is not there.
   isRepeatable: always,
 };
 
-export const tokenChange: Change<AlteredTokens, Verdict> = {
+export const tokenChange: Change<AlteredTokens, Result> = {
   name: 'alter-tokens',
   run: alterTokens,
   created: nothing,
   refuse: (_request, why) => why,
-  late: (_request, verdict) => withinTime(verdict),
+  late: (_request, result) => withinTime(result),
   isRepeatable: always,
 };
 
 export const brokerRemoval = judged('unregister-broker', unregisterBroker);
 
-export const reassignment: Change<RequestOf<'reassign'>, readonly Verdict[]> = {
+export const reassignment: Change<RequestOf<'reassign'>, readonly Result[]> = {
   name: 'reassign',
   run: reassign,
   created: nothing,
   refuse: ({ partitions }, why) => partitions.map(() => why),
-  late: (_request, verdicts) => verdicts.map(withinTime),
+  late: (_request, results) => results.map(withinTime),
   isRepeatable: ({ partitions }) => partitions.every(({ replicas }) => replicas !== null),
 };
 
-export const partitionRestart: Change<PartitionRestart, Verdict> = {
+export const partitionRestart: Change<PartitionRestart, Result> = {
   ...judged('restart-partition', restartPartition),
   created: ({ topicId, index }, { errorCode }) => (errorCode === ErrorCode.NONE ? [{ topicId, index }] : []),
 };
@@ -200,7 +200,7 @@ export const voterChange = judged('change-voter', changeVoter);
 export const controllerRemoval = judged('unregister-controller', unregisterController);
 
 /** A response, or the reason why there is none. */
-export type Decided<Response> = { readonly why: Verdict; readonly value: Response | null };
+export type Decided<Response> = { readonly why: Result; readonly value: Response | null };
 
 const decided = <Request, Response>(
   name: string,
@@ -264,6 +264,6 @@ export const changes: ReadonlyMap<string, Change<unknown, unknown>> = new Map(
   ).map((change) => [change.name, change]),
 );
 
-function notCreated({ name }: { readonly name: string }, why: Verdict): CreatedTopic {
+function notCreated({ name }: { readonly name: string }, why: Result): CreatedTopic {
   return { name, ...why, topicId: zeroUuid, numPartitions: -1, replicationFactor: -1 };
 }

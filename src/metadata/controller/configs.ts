@@ -9,11 +9,11 @@ import type { ConfigKey } from '../../config/keys';
 import { affectsTls } from '../../config/listener-keys';
 import { checkTopicConfigs } from '../../config/topic-config';
 import { topicKeyByName } from '../../config/topic-keys';
+import { type ApiError, refused } from '../api-error';
 import { configsOf, resourceKey } from '../image';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import { checkTopicName } from '../topic-names';
-import type { AlteredResource, MetadataImage, Verdict } from '../types';
+import type { AlteredResource, MetadataImage, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface AlterConfigs {
@@ -30,7 +30,7 @@ export function alterConfigs(
   state: Pick<ControllerState, 'image'>,
   request: AlterConfigs,
   { config }: Pick<ControllerContext, 'config'>,
-): ControllerOutcome<readonly Verdict[]> {
+): ControllerOutcome<readonly Result[]> {
   const { records, verdicts } = planRequest(state.image, request, config);
   return { records, response: verdicts };
 }
@@ -61,7 +61,7 @@ function planRequest(image: MetadataImage, request: AlterConfigs, config: Broker
     broker: configsOf(image, ResourceType.broker, String(request.nodeId)),
     cluster: configsOf(image, ResourceType.broker, ''),
   };
-  const verdicts = request.resources.map((resource): Verdict => {
+  const verdicts = request.resources.map((resource): Result => {
     if (counts.get(resourceKey(resource.type, resource.name)) !== 1) {
       return refused(ErrorCode.INVALID_REQUEST, 'The request names this resource more than once.');
     }
@@ -95,10 +95,10 @@ interface PlannedChanges {
 function planChanges(
   image: MetadataImage,
   resource: AlteredResource,
-  wrongName: Refused | null,
+  wrongName: ApiError | null,
   broker: BrokerConfig,
   brokerLayers: DynamicSettings,
-): PlannedChanges | Verdict {
+): PlannedChanges | Result {
   const { type, name, changes, replacesAll } = resource;
   // Kafka checks the names of these resources after the operations on their settings.
   const isNamedLater = NAMED_LATER.has(type);
@@ -121,7 +121,7 @@ function planChanges(
   return { records: recordsOf(resource, before, after), after };
 }
 
-function checkShape({ changes }: AlteredResource): Refused | null {
+function checkShape({ changes }: AlteredResource): ApiError | null {
   if (new Set(changes.map((change) => change.name)).size !== changes.length) {
     return refused(ErrorCode.INVALID_REQUEST, 'The request names a key of this resource more than once.');
   }
@@ -131,8 +131,8 @@ function checkShape({ changes }: AlteredResource): Refused | null {
   return refused(ErrorCode.INVALID_REQUEST, `A value is missing, null is none: ${names}`);
 }
 
-function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterConfigs): Refused | null {
-  const invalid = (message: string): Refused => refused(ErrorCode.INVALID_REQUEST, message);
+function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterConfigs): ApiError | null {
+  const invalid = (message: string): ApiError => refused(ErrorCode.INVALID_REQUEST, message);
   switch (type) {
     case ResourceType.topic: {
       if (name === '')
@@ -158,7 +158,7 @@ const namesOtherNode = ({ name, type }: AlteredResource, nodeId: number): boolea
   type === ResourceType.broker && /^(?:0|[1-9]\d*)$/.test(name) && name !== String(nodeId);
 
 /** Only a broker itself can try its TLS settings. Deleting them is how one that cannot be reached is repaired. */
-function checkOtherNode({ nodes }: MetadataImage, { changes, name }: AlteredResource): Refused | null {
+function checkOtherNode({ nodes }: MetadataImage, { changes, name }: AlteredResource): ApiError | null {
   if (!nodes.has(Number(name)))
     return refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} is registered.`);
   const ofTls = changes.find((change) => change.operation !== 'delete' && affectsTls(change.name));
@@ -180,7 +180,7 @@ function valueAfter(
   type: number,
   { name, operation, value }: AlteredResource['changes'][number],
   before: string | undefined,
-): string | null | Verdict {
+): string | null | Result {
   switch (operation) {
     case 'set':
       return value;
@@ -233,8 +233,8 @@ function checkValues(
   values: ReadonlyMap<string, string>,
   broker: BrokerConfig,
   brokerLayers: DynamicSettings,
-): Refused | null {
-  const invalidConfig = (message: string | null): Refused | null =>
+): ApiError | null {
+  const invalidConfig = (message: string | null): ApiError | null =>
     message === null ? null : refused(ErrorCode.INVALID_CONFIG, message);
   switch (type) {
     case ResourceType.topic:

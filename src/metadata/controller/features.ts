@@ -1,9 +1,9 @@
 /** Controller operation on finalized feature levels (KIP-584, KIP-778). */
 import { ErrorCode } from '../../../protocol';
+import { type ApiError, refused } from '../api-error';
 import { servedFeatures } from '../features';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
-import type { FeatureUpdate, Verdict } from '../types';
+import type { FeatureUpdate, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
 
 export interface UpdateFeatures {
@@ -15,7 +15,7 @@ export interface UpdateFeatures {
 export function updateFeatures(
   { image }: Pick<ControllerState, 'image'>,
   { updates, validateOnly }: UpdateFeatures,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   const records: MetadataRecord[] = [];
   for (const update of updates) {
     const { name, level } = update;
@@ -30,8 +30,8 @@ export function updateFeatures(
   };
 }
 
-function checkUpdate({ name, level, upgradeType }: FeatureUpdate, present: number): Refused | null {
-  const wrong = (reason: string): Refused =>
+function checkUpdate({ name, level, upgradeType }: FeatureUpdate, present: number): ApiError | null {
+  const wrong = (reason: string): ApiError =>
     refused(
       ErrorCode.INVALID_UPDATE_VERSION,
       `No feature is updated: level ${level} of ${name} cannot be set. ${reason}`,

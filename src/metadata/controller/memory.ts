@@ -2,10 +2,10 @@
 import { ErrorCode } from '../../../protocol';
 import { estimateBytes, stringBytes } from '../../config/memory-estimate';
 import { isMemoryLimitKey, MemoryLimit, type MemoryLimitOptions } from '../../config/memory-limits';
+import { type ApiError, refused } from '../api-error';
 import { type ClusterImage, emptyImage, ImageEdit } from '../image';
 import type { PersistentMap } from '../persistent-map';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import { isInternalTopicName } from '../topic-names';
 import type { TopicImage } from '../types';
 
@@ -42,7 +42,7 @@ export class MetadataMemory {
   }
 
   /** Returns null if the records may be applied to the image. */
-  check(image: ClusterImage, records: readonly MetadataRecord[]): Refused | null {
+  check(image: ClusterImage, records: readonly MetadataRecord[]): ApiError | null {
     if (!records.some((record) => mayGrow(record, image))) return null;
     // Without its internal topic a coordinator cannot work.
     const created = records.filter((record) => record.kind === 'topic');

@@ -1,13 +1,13 @@
 /** New and deleted partitions count towards the quotas of clients (KIP-599). */
 import { ErrorCode } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
-import type { Verdict } from '../types';
+import type { Result } from '../types';
 import type { ControllerContext } from './state';
 
 export interface Charged {
-  readonly problem: Verdict | null;
+  readonly problem: Result | null;
   /** Part of the result, whatever it is. */
-  readonly wait: Pick<Verdict, 'throttleTimeMs'>;
+  readonly wait: Pick<Result, 'throttleTimeMs'>;
 }
 
 /** To be called last: a change that is refused for another reason costs nothing. */

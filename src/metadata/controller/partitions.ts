@@ -1,10 +1,10 @@
 /** Controller operation that adds partitions to topics (KIP-195). */
 import { ErrorCode } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
+import { type ApiError, refused } from '../api-error';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import { targetOf } from '../transitions';
-import type { GrownTopic, TopicImage, Verdict } from '../types';
+import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
 import { charged } from './mutations';
 import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
@@ -19,7 +19,7 @@ export interface CreatePartitions {
 
 /** Includes the new partitions, because the response waits for their leaders. */
 export interface CreatePartitionsResponse {
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly Result[];
   readonly created: readonly { readonly topicId: string; readonly index: number }[];
 }
 
@@ -33,13 +33,13 @@ export function createPartitions(
   const created: { topicId: string; index: number }[] = [];
   const counts = new Map<string, number>();
   for (const { name } of request.topics) counts.set(name, (counts.get(name) ?? 0) + 1);
-  let asked = 0;
+  let requested = 0;
   for (const { name, count } of request.topics) {
     const present = state.image.topicsByName.get(name)?.partitions.length;
-    if (present !== undefined) asked += Math.max(0, count - present);
+    if (present !== undefined) requested += Math.max(0, count - present);
   }
-  const isTooMuch = asked > PARTITIONS_PER_REQUEST_MAX;
-  const verdicts = request.topics.map((grown): Verdict => {
+  const isTooMuch = requested > PARTITIONS_PER_REQUEST_MAX;
+  const verdicts = request.topics.map((grown): Result => {
     if (counts.get(grown.name) !== 1) {
       return refused(ErrorCode.INVALID_REQUEST, 'The request names this topic more than once.');
     }
@@ -69,7 +69,7 @@ const tooMuch = refused(
   `One request creates at most ${PARTITIONS_PER_REQUEST_MAX} partitions.`,
 );
 
-function checkCount({ name, partitions }: TopicImage, { count }: GrownTopic): Refused | null {
+function checkCount({ name, partitions }: TopicImage, { count }: GrownTopic): ApiError | null {
   const present = partitions.length;
   if (count > present) return null;
   return refused(
@@ -85,8 +85,8 @@ function replicasOf(
   topic: TopicImage,
   { count, assignments }: GrownTopic,
   { config, random }: Pick<ControllerContext, 'config' | 'random'>,
-): readonly (readonly number[])[] | Refused {
-  const wrong = (message: string): Refused => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
+): readonly (readonly number[])[] | ApiError {
+  const wrong = (message: string): ApiError => refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message);
   const newCount = count - topic.partitions.length;
   const replicationFactor = targetOf(topic.partitions[0]!).length;
   if (assignments === null) {

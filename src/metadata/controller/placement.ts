@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { DRAINED_BROKERS, drainedBrokers } from '../../config/own-keys';
-import { type Refused, refused } from '../refused';
+import { type ApiError, refused } from '../api-error';
 
 export interface PlacementBroker {
   readonly id: number;
@@ -32,7 +32,7 @@ export function placeable(
   return replicasMax(staying) >= replicationFactor ? staying : [...brokers.values()];
 }
 
-export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[]): Refused {
+export function tooFewBrokers(wanted: number, brokers: readonly PlacementBroker[]): ApiError {
   const present = brokers.filter(({ isFenced }) => !isFenced).length;
   const message = `${wanted} replicas of a partition need ${wanted} brokers; ${brokers.length} are registered, and ${present} of them there.`;
   return refused(ErrorCode.INVALID_REPLICATION_FACTOR, message);

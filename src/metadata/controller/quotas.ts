@@ -1,9 +1,9 @@
 /** Controller operation on the quotas of clients (KIP-546). */
 import { ErrorCode } from '../../../protocol';
 import { entityKey, type QuotaEntity } from '../../quotas/entity';
+import { type ApiError, refused } from '../api-error';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
-import type { AlteredQuotas, Verdict } from '../types';
+import type { AlteredQuotas, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
 
 /** Whether a quota may have a fraction. */
@@ -21,14 +21,14 @@ const LONG_MAX = 2 ** 63;
 export function alterQuotas(
   { image }: Pick<ControllerState, 'image'>,
   { quotas, validateOnly }: { readonly quotas: readonly AlteredQuotas[]; readonly validateOnly: boolean },
-): ControllerOutcome<readonly Verdict[]> {
+): ControllerOutcome<readonly Result[]> {
   const counts = new Map<string, number>();
   for (const { entity } of quotas) {
     const key = entityKey(entity);
     counts.set(key, (counts.get(key) ?? 0) + 1);
   }
   const records: MetadataRecord[] = [];
-  const response = quotas.map((altered): Verdict => {
+  const response = quotas.map((altered): Result => {
     const key = entityKey(altered.entity);
     const problem =
       counts.get(key) === 1 ? problemOf(altered) : invalid('An entity stands twice in the request');
@@ -43,9 +43,9 @@ export function alterQuotas(
   return { records: validateOnly ? [] : records, response };
 }
 
-const invalid = (reason: string): Refused => refused(ErrorCode.INVALID_REQUEST, reason);
+const invalid = (reason: string): ApiError => refused(ErrorCode.INVALID_REQUEST, reason);
 
-function problemOf({ changes, entity }: AlteredQuotas): Refused | null {
+function problemOf({ changes, entity }: AlteredQuotas): ApiError | null {
   const known = valuesOf(entity);
   if ('errorCode' in known) return known;
   const names = new Set<string>();
@@ -65,7 +65,7 @@ function problemOf({ changes, entity }: AlteredQuotas): Refused | null {
 }
 
 /** The quotas that an entity can have. */
-function valuesOf(entity: QuotaEntity): ReadonlyMap<string, boolean> | Refused {
+function valuesOf(entity: QuotaEntity): ReadonlyMap<string, boolean> | ApiError {
   const named = Object.entries(entity).filter(([, name]) => name !== undefined);
   if (named.length === 0) return invalid('Invalid empty client quota entity');
   const empty = named.find(([, name]) => name === '');

@@ -1,11 +1,11 @@
 /** Controller operations that move replicas (KIP-455), and that take the reports of their Raft groups. */
 import { ErrorCode } from '../../../protocol';
 import type { LogPosition } from '../../../raft';
+import { type ApiError, refused } from '../api-error';
 import { servesMoves, UPGRADE_ADVICE } from '../features';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import { AS_CREATED, hostsOf, isMoving, originOf, partitionRecord, targetOf, without } from '../transitions';
-import type { Metadata, MetadataImage, PartitionImage, Reassignment, Verdict } from '../types';
+import type { Metadata, MetadataImage, PartitionImage, Reassignment, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
 
 const ascending = (nodeIds: readonly number[]): number[] => [...nodeIds].sort((left, right) => left - right);
@@ -14,21 +14,21 @@ const ascending = (nodeIds: readonly number[]): number[] => [...nodeIds].sort((l
 export function reassign(
   { image }: Pick<ControllerState, 'image'>,
   { partitions, mayChangeFactor }: Parameters<Metadata['reassign']>[0],
-): ControllerOutcome<readonly Verdict[]> {
+): ControllerOutcome<readonly Result[]> {
   const records = new Map<PartitionImage, MetadataRecord>();
-  const response = partitions.map((asked): Verdict => {
-    const { name, index } = asked;
+  const response = partitions.map((requested): Result => {
+    const { name, index } = requested;
     const topic = image.topicsByName.get(name);
     const partition = topic?.partitions[index];
     if (topic === undefined || partition === undefined) {
       const missing = topic === undefined ? `topic named ${name}` : `partition ${name}-${index}`;
       return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no ${missing}.`);
     }
-    if (asked.replicas === null && !isMoving(partition))
+    if (requested.replicas === null && !isMoving(partition))
       return { errorCode: ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, errorMessage: null };
-    const wrong = checkTarget(image, partition, asked, mayChangeFactor);
+    const wrong = checkTarget(image, partition, requested, mayChangeFactor);
     if (wrong !== null) return wrong;
-    const target = asked.replicas ?? originOf(partition);
+    const target = requested.replicas ?? originOf(partition);
     if (target.join() === targetOf(partition).join()) records.delete(partition);
     else if (!servesMoves(image.features)) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
     else records.set(partition, partitionRecord(topic.id, retargeted(partition, target)));
@@ -42,10 +42,10 @@ function checkTarget(
   partition: PartitionImage,
   { name, index, replicas }: Reassignment,
   mayChangeFactor: boolean,
-): Refused | null {
+): ApiError | null {
   if (replicas === null) return null;
-  const wrong = (words: string): Refused =>
-    refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `The list of replicas ${words}.`);
+  const wrong = (text: string): ApiError =>
+    refused(ErrorCode.INVALID_REPLICA_ASSIGNMENT, `The list of replicas ${text}.`);
   if (replicas.length === 0) return wrong('is empty');
   const sorted = ascending(replicas);
   for (const [at, id] of sorted.entries()) {

@@ -1,6 +1,7 @@
 /** Keeps out of the metadata log what a broker of an older release could not read. */
 import { ErrorCode } from '../../../protocol';
 import { DRAINED_BROKERS } from '../../config/own-keys';
+import { type ApiError, refused } from '../api-error';
 import {
   FIRST_RELEASE_LEVEL,
   METADATA_VERSION,
@@ -10,7 +11,6 @@ import {
   UPGRADE_ADVICE,
 } from '../features';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import type { MetadataImage } from '../types';
 
 function isOfFirstRelease(record: MetadataRecord): boolean {
@@ -38,7 +38,7 @@ function isOfFirstRelease(record: MetadataRecord): boolean {
 function checkShareLevel(
   { features, nodes }: Pick<MetadataImage, 'features' | 'nodes'>,
   record: MetadataRecord,
-): Refused | null {
+): ApiError | null {
   if (record.kind === 'feature-level' && record.name === SHARE_VERSION) {
     const { level } = record;
     const older = [...nodes.values()].find(({ olderShareLevel = level }) => olderShareLevel < level);
@@ -62,7 +62,7 @@ function checkShareLevel(
 export function checkReleases(
   { features, nodes }: MetadataImage,
   records: readonly MetadataRecord[],
-): Refused | null {
+): ApiError | null {
   const isNewest = features.size === 0 || servesMoves(features);
   for (const record of records) {
     const drains =

@@ -1,7 +1,7 @@
 /** State and result of the controller's operations, which are pure functions of state and request. */
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Random } from '../../host/host';
-import type { MutationOrigin, MutationVerdict } from '../../quotas/client-quotas';
+import type { MutationOrigin, MutationResult } from '../../quotas/client-quotas';
 import type { DeletedEpochs } from '../deleted-epochs';
 import type { ClusterImage } from '../image';
 import type { MetadataRecord } from '../records';
@@ -26,7 +26,7 @@ export interface ControllerContext {
   /** No client has seen a higher epoch of this topic; -1: not known. */
   highestEpoch(topic: TopicImage): number;
   /** Counts new or deleted partitions towards the quota of who asks for them. */
-  charge(origin: MutationOrigin | undefined, partitionCount: number): MutationVerdict;
+  charge(origin: MutationOrigin | undefined, partitionCount: number): MutationResult;
 }
 
 /** An Outcome (replicated/machine.ts) with decoded records, which tests can compare. */

@@ -1,12 +1,12 @@
 /** Controller operation on delegation tokens (KIP-48). The broker that was asked has made or changed them. */
 import { ErrorCode } from '../../../protocol';
-import type { AlteredTokens, Verdict } from '../types';
+import type { AlteredTokens, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
 
 export function alterTokens(
   { image }: Pick<ControllerState, 'image'>,
   { changed, created, removed }: AlteredTokens,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   // It may have ended since that broker looked.
   const isGone = changed.some(({ id }) => !image.tokens.has(id));
   if (isGone)

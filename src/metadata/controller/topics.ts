@@ -2,12 +2,12 @@
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import { checkTopicConfigs } from '../../config/topic-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
+import { type ApiError, refused } from '../api-error';
 import { servesMoves } from '../features';
 import type { MetadataRecord } from '../records';
-import { type Refused, refused } from '../refused';
 import { newTopicId } from '../topic-id';
 import { checkTopicName, collisionKey, isInternalTopicName, METADATA_TOPIC_NAME } from '../topic-names';
-import type { CreatableTopic, CreatedTopic, Verdict } from '../types';
+import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
 import { charged } from './mutations';
 import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
@@ -92,7 +92,7 @@ function planTopic(
   topic: CreatableTopic,
   context: PlacingContext,
   notices: string[],
-): PlannedTopic | Refused {
+): PlannedTopic | ApiError {
   const wrong = checkName(state, topic.name) ?? checkConfigs(topic, context);
   if (wrong !== null) return wrong;
   const replicas =
@@ -111,7 +111,7 @@ function planTopic(
   return { topicId: topic.topicId ?? newTopicId(context.random, isTaken), partitions };
 }
 
-function checkName(state: ControllerState, name: string): Refused | null {
+function checkName(state: ControllerState, name: string): ApiError | null {
   if (state.image.topicsByName.has(name)) {
     return refused(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
   }
@@ -132,7 +132,7 @@ function checkName(state: ControllerState, name: string): Refused | null {
   return null;
 }
 
-function checkConfigs(topic: CreatableTopic, { config }: PlacingContext): Refused | null {
+function checkConfigs(topic: CreatableTopic, { config }: PlacingContext): ApiError | null {
   const wrong = checkTopicConfigs(topic.configs, config);
   return wrong === null ? null : refused(ErrorCode.INVALID_CONFIG, wrong);
 }
@@ -142,7 +142,7 @@ function chooseReplicas(
   topic: CreatableTopic,
   { config, random }: PlacingContext,
   notices: string[],
-): readonly (readonly number[])[] | Refused {
+): readonly (readonly number[])[] | ApiError {
   if (topic.replicationFactor === 0 || topic.replicationFactor < -1) {
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -203,7 +203,7 @@ function created(name: string, topicId: string, partitions: PlannedTopic['partit
   };
 }
 
-function failed(topic: CreatableTopic, { errorCode, errorMessage }: Verdict): CreatedTopic {
+function failed(topic: CreatableTopic, { errorCode, errorMessage }: Result): CreatedTopic {
   return {
     name: topic.name,
     errorCode,

@@ -1,9 +1,9 @@
 /** Controller operation that restarts a partition whose replicas have all lost their disks. */
 import { ErrorCode } from '../../../protocol';
+import { refused } from '../api-error';
 import { servesMoves, UPGRADE_ADVICE } from '../features';
-import { refused } from '../refused';
 import { AS_CREATED, originOf, partitionRecord } from '../transitions';
-import type { Verdict } from '../types';
+import type { Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface PartitionRestart {
@@ -23,7 +23,7 @@ export function restartPartition(
   { image }: Pick<ControllerState, 'image'>,
   { topicId, index, epoch, leaderEpoch }: PartitionRestart,
   { highestEpoch }: Pick<ControllerContext, 'highestEpoch'>,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   const reject = (errorCode: ErrorCode, message: string) => ({
     records: [],
     response: refused(errorCode, message),

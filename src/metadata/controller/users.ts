@@ -10,9 +10,9 @@ import {
   scramMechanisms,
 } from '../../security/sasl/scram';
 import { DECOY_KEY_BYTES, decoyKeyOf } from '../../security/sasl/scram-decoys';
+import { refused } from '../api-error';
 import type { MetadataRecord } from '../records';
-import { refused } from '../refused';
-import type { AlteredCredentials, DeletedCredential, SetCredential, UserVerdict, Verdict } from '../types';
+import type { AlteredCredentials, DeletedCredential, Result, SetCredential, UserResult } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 /** A user succeeds or fails as a whole; the others are not concerned. */
@@ -20,18 +20,18 @@ export function alterCredentials(
   { image }: Pick<ControllerState, 'image'>,
   { deletions, settings }: AlteredCredentials,
   { random }: Pick<ControllerContext, 'random'>,
-): ControllerOutcome<readonly UserVerdict[]> {
+): ControllerOutcome<readonly UserResult[]> {
   const counts = new Map<string, number>();
   for (const { user } of [...deletions, ...settings]) counts.set(user, (counts.get(user) ?? 0) + 1);
   const records: MetadataRecord[] = [];
-  const verdicts = new Map<string, Verdict>();
-  const decide = (user: string, result: MetadataRecord | Verdict): void => {
+  const results = new Map<string, Result>();
+  const decide = (user: string, result: MetadataRecord | Result): void => {
     const isRecord = 'kind' in result;
     if (isRecord) records.push(result);
-    verdicts.set(user, isRecord ? { errorCode: ErrorCode.NONE, errorMessage: null } : result);
+    results.set(user, isRecord ? { errorCode: ErrorCode.NONE, errorMessage: null } : result);
   };
-  for (const { user } of [...deletions, ...settings]) if (counts.get(user)! > 1) verdicts.set(user, twice);
-  const isOnce = ({ user }: { readonly user: string }): boolean => !verdicts.has(user);
+  for (const { user } of [...deletions, ...settings]) if (counts.get(user)! > 1) results.set(user, twice);
+  const isOnce = ({ user }: { readonly user: string }): boolean => !results.has(user);
   for (const deletion of deletions.filter(isOnce)) {
     const isThere = (mechanism: ScramMechanism): boolean =>
       image.users.get(deletion.user)?.credentials.has(mechanism) ?? false;
@@ -39,7 +39,7 @@ export function alterCredentials(
   }
   const decoyKey = decoyKeyOf(image.users) ?? random.bytes(DECOY_KEY_BYTES);
   for (const setting of settings.filter(isOnce)) decide(setting.user, addition(setting, decoyKey));
-  return { records, response: [...verdicts].map(([user, verdict]) => ({ user, ...verdict })) };
+  return { records, response: [...results].map(([user, result]) => ({ user, ...result })) };
 }
 
 const twice = refused(
@@ -47,9 +47,9 @@ const twice = refused(
   'A user credential cannot be altered twice in the same request',
 );
 
-const unacceptable = (reason: string): Verdict => refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, reason);
+const unacceptable = (reason: string): Result => refused(ErrorCode.UNACCEPTABLE_CREDENTIAL, reason);
 
-function mechanismOf({ mechanism, user }: DeletedCredential): ScramMechanism | Verdict {
+function mechanismOf({ mechanism, user }: DeletedCredential): ScramMechanism | Result {
   if (user === '') return unacceptable('Username must not be empty');
   return (
     scramMechanisms[mechanism - 1] ?? refused(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism')
@@ -59,14 +59,14 @@ function mechanismOf({ mechanism, user }: DeletedCredential): ScramMechanism | V
 function removal(
   deletion: DeletedCredential,
   isThere: (mechanism: ScramMechanism) => boolean,
-): MetadataRecord | Verdict {
+): MetadataRecord | Result {
   const mechanism = mechanismOf(deletion);
   if (typeof mechanism !== 'string') return mechanism;
   if (isThere(mechanism)) return { kind: 'remove-scram-credential', user: deletion.user, mechanism };
   return refused(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist');
 }
 
-function addition(setting: SetCredential, decoyKey: Buffer): MetadataRecord | Verdict {
+function addition(setting: SetCredential, decoyKey: Buffer): MetadataRecord | Result {
   const mechanism = mechanismOf(setting);
   if (typeof mechanism !== 'string') return mechanism;
   const { iterations, user } = setting;

@@ -1,14 +1,14 @@
 /** Controller operations on the voters of the metadata log (KIP-853). */
 import { ErrorCode } from '../../../protocol';
+import { refused } from '../api-error';
 import { servesMoves, UPGRADE_ADVICE } from '../features';
-import { refused } from '../refused';
 import { without } from '../transitions';
-import type { Verdict, VoterChange } from '../types';
+import type { Result, VoterChange } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
-const taken: Verdict = { errorCode: ErrorCode.NONE, errorMessage: null };
+const taken: Result = { errorCode: ErrorCode.NONE, errorMessage: null };
 
-const refuse = (errorCode: ErrorCode, message: string): ControllerOutcome<Verdict> => ({
+const refuse = (errorCode: ErrorCode, message: string): ControllerOutcome<Result> => ({
   records: [],
   response: refused(errorCode, message),
 });
@@ -18,7 +18,7 @@ export function changeVoter(
   { image }: Pick<ControllerState, 'image'>,
   { nodeId, incarnation, isVoter }: VoterChange,
   { configuredVoterIds, isAlive }: Pick<ControllerContext, 'configuredVoterIds' | 'isAlive'>,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   if (!servesMoves(image.features)) return refuse(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
   const present = image.voterIds ?? configuredVoterIds;
   const known = image.nodes.get(nodeId)?.incarnation;
@@ -47,7 +47,7 @@ export function unregisterController(
   { image }: Pick<ControllerState, 'image'>,
   { nodeId }: { readonly nodeId: number },
   { configuredVoterIds, isAlive }: Pick<ControllerContext, 'configuredVoterIds' | 'isAlive'>,
-): ControllerOutcome<Verdict> {
+): ControllerOutcome<Result> {
   if ((image.voterIds ?? configuredVoterIds).includes(nodeId))
     return refuse(ErrorCode.INVALID_REQUEST, `Controller ${nodeId} is a voter.`);
   const broker = image.nodes.get(nodeId);

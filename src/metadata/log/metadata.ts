@@ -8,6 +8,7 @@ import type { Partitions } from '../../partition/types';
 import type { OperationResult, Refusal, Runtime } from '../../replicated/machine';
 import type { Spread } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
+import { refused } from '../api-error';
 import type { BrokerRegistration } from '../controller/brokers';
 import {
   aclCreation,
@@ -42,7 +43,6 @@ import type { ControllerContext } from '../controller/state';
 import type { ClusterImage } from '../image';
 import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
-import { refused } from '../refused';
 import { newTopicId } from '../topic-id';
 import { originOf } from '../transitions';
 import type {
@@ -53,9 +53,9 @@ import type {
   Metadata,
   QuorumImage,
   RemovedAcls,
+  Result,
   TopicImage,
-  UserVerdict,
-  Verdict,
+  UserResult,
   VoterChange,
 } from '../types';
 import type { MetadataMachine } from './machine';
@@ -149,8 +149,8 @@ export class BrokerMetadata implements Metadata {
     const isAlive = (id: number): boolean => id === nodeId || peers?.isAlive(id) === true;
     this.#context = { config, random: host.random, charge, highestEpoch, configuredVoterIds, isAlive };
     this.#producerIds = new ProducerIdStock((done) =>
-      this.#change(producerIdAllocation, { brokerId: nodeId }, CHANGE_TIMEOUT_MS, (answer) =>
-        done(resultOf(answer)),
+      this.#change(producerIdAllocation, { brokerId: nodeId }, CHANGE_TIMEOUT_MS, (response) =>
+        done(resultOf(response)),
       ),
     );
   }
@@ -241,7 +241,7 @@ export class BrokerMetadata implements Metadata {
 
   alterConfigs(
     request: Parameters<Metadata['alterConfigs']>[0],
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void {
     const { nodeId } = this.#options;
     this.#change(configChange, { ...request, nodeId }, CHANGE_TIMEOUT_MS, done);
@@ -249,22 +249,22 @@ export class BrokerMetadata implements Metadata {
 
   createPartitions(
     request: Parameters<Metadata['createPartitions']>[0],
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void {
     this.#change(partitionCreation, request, request.timeoutMs, ({ verdicts }) => done(verdicts));
   }
 
-  updateFeatures(request: Parameters<Metadata['updateFeatures']>[0], done: (verdict: Verdict) => void): void {
+  updateFeatures(request: Parameters<Metadata['updateFeatures']>[0], done: (result: Result) => void): void {
     this.#change(featureUpdate, request, request.timeoutMs, done);
   }
 
-  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserVerdict[]) => void): void {
+  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserResult[]) => void): void {
     this.#change(credentialChange, request, CHANGE_TIMEOUT_MS, done);
   }
 
   createAcls(
     request: Parameters<Metadata['createAcls']>[0],
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void {
     this.#change(aclCreation, request, CHANGE_TIMEOUT_MS, done);
   }
@@ -278,44 +278,44 @@ export class BrokerMetadata implements Metadata {
 
   alterQuotas(
     request: Parameters<Metadata['alterQuotas']>[0],
-    done: (verdicts: readonly Verdict[]) => void,
+    done: (verdicts: readonly Result[]) => void,
   ): void {
     this.#change(quotaChange, request, CHANGE_TIMEOUT_MS, done);
   }
 
-  alterTokens(request: AlteredTokens, done: (verdict: Verdict) => void): void {
+  alterTokens(request: AlteredTokens, done: (result: Result) => void): void {
     this.#change(tokenChange, request, CHANGE_TIMEOUT_MS, done);
   }
 
-  unregisterBroker(request: { readonly brokerId: number }, done: (verdict: Verdict) => void): void {
+  unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void {
     this.#change(brokerRemoval, request, CHANGE_TIMEOUT_MS, done);
   }
 
-  unregisterController(request: { readonly nodeId: number }, done: (verdict: Verdict) => void): void {
+  unregisterController(request: { readonly nodeId: number }, done: (result: Result) => void): void {
     this.#change(controllerRemoval, request, CHANGE_TIMEOUT_MS, done);
   }
 
-  changeVoter(request: VoterChange, done: (verdict: Verdict) => void): void {
+  changeVoter(request: VoterChange, done: (result: Result) => void): void {
     const within = this.#deadline(request.timeoutMs, () => done(timedOut));
-    const end = (verdict: Verdict): void => {
+    const end = (result: Result): void => {
       if (within.isOver) return;
       within.end();
-      done(verdict);
+      done(result);
     };
-    this.#change(voterChange, request, request.timeoutMs, (verdict) => {
+    this.#change(voterChange, request, request.timeoutMs, (result) => {
       // The operator may stop a node as soon as the answer says that it votes no more.
       const look = (): void =>
         this.describeQuorum((quorum) => {
           const votes = quorum?.replicas.some(({ isVoter, nodeId }) => isVoter && nodeId === request.nodeId);
-          if (votes === request.isVoter) end(verdict);
+          if (votes === request.isVoter) end(result);
           else within.after(CONTROLLER_RETRY_MS, look);
         });
-      if (verdict.errorCode === ErrorCode.NONE) look();
-      else end(verdict);
+      if (result.errorCode === ErrorCode.NONE) look();
+      else end(result);
     });
   }
 
-  reassign(request: Parameters<Metadata['reassign']>[0], done: (verdicts: readonly Verdict[]) => void): void {
+  reassign(request: Parameters<Metadata['reassign']>[0], done: (verdicts: readonly Result[]) => void): void {
     this.#change(reassignment, request, request.timeoutMs, done);
   }
 
@@ -359,7 +359,7 @@ export class BrokerMetadata implements Metadata {
     else peers.transfer(leaderId, request, goOn);
   }
 
-  electUnclean(request: Parameters<Metadata['electUnclean']>[0], done: (verdict: Verdict) => void): void {
+  electUnclean(request: Parameters<Metadata['electUnclean']>[0], done: (result: Result) => void): void {
     const { epochIfLost, nodeId: self, peers } = this.#options;
     const { topicId, index, timeoutMs } = request;
     const partition = this.image.topicsById.get(topicId)!.partitions[index]!;
@@ -397,7 +397,7 @@ export class BrokerMetadata implements Metadata {
     registration: BrokerRegistration,
     done: (result: OperationResult<{ readonly epoch: number }>) => void,
   ): void {
-    this.#change(brokerRegistration, registration, CHANGE_TIMEOUT_MS, (answer) => done(resultOf(answer)));
+    this.#change(brokerRegistration, registration, CHANGE_TIMEOUT_MS, (response) => done(resultOf(response)));
   }
 
   /** Fences a broker that is gone. `done` when that is committed, or after `timeoutMs`. */
@@ -510,8 +510,8 @@ export class BrokerMetadata implements Metadata {
         } catch (error) {
           // Nothing is written yet. The caller may be a retry timer or another broker's link, not the client's request.
           logger.error({ error: (error as Error).stack }, `The controller failed to process ${change.name}`);
-          const verdict = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
-          return { records: [], response: change.refuse(request, verdict) };
+          const result = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
+          return { records: [], response: change.refuse(request, result) };
         }
       },
       ({ refused, response }) => {
@@ -524,7 +524,7 @@ export class BrokerMetadata implements Metadata {
           const mayHelp =
             refused.errorCode === ErrorCode.NOT_CONTROLLER || change.name === brokerRegistration.name;
           if (again !== null && mayHelp && isHarmless) again();
-          else end(change.refuse(request, verdictOf(refused)));
+          else end(change.refuse(request, checkResultOf(refused)));
           return;
         }
         const created = change.created(request, response);
@@ -576,12 +576,12 @@ interface Ways<Response> {
 
 const NO_REPLICAS: readonly number[] = [];
 
-const diskFull = (nodeId: number): Verdict => ({
+const diskFull = (nodeId: number): Result => ({
   errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
   errorMessage: `The disk of the controller, broker ${nodeId}, is full. Delete something first.`,
 });
 
-const verdictOf = ({ errorCode, message }: Refusal): Verdict => ({
+const checkResultOf = ({ errorCode, message }: Refusal): Result => ({
   errorCode: errorCode as ErrorCode,
   errorMessage: message,
 });

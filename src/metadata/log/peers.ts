@@ -45,7 +45,7 @@ interface Has {
 }
 
 /** A response may arrive this much later than the timeout of the work. */
-const ANSWER_GRACE_MS = 100;
+const RESPONSE_GRACE_MS = 100;
 const LEADERS_PER_MESSAGE = 2_000;
 
 const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
@@ -68,7 +68,7 @@ export interface MetadataLinkOptions {
 }
 
 /** Timeout of requests that the other broker answers at once. */
-const ANSWER_MS = 1_000;
+const RESPONSE_MS = 1_000;
 
 export class MetadataLink implements MetadataPeers {
   readonly #peers: Peers;
@@ -85,17 +85,17 @@ export class MetadataLink implements MetadataPeers {
     this.#metadata = metadata;
     this.#leaders = leaders;
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
-    peers.onAsked(DECIDE, (from, body, answer) => {
+    peers.onRequest(DECIDE, (from, body, respond) => {
       const decision = decode(body) as Decision;
       const { change, request, timeoutMs } = decision;
       if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
       const addressed = change === 'register-broker' ? this.#addressed(from, decision) : request;
       metadata().decideFor(change, addressed, timeoutMs, (response) =>
-        answer(encode({ response, endOffset: metadata().image.endOffset } satisfies Decided)),
+        respond(encode({ response, endOffset: metadata().image.endOffset } satisfies Decided)),
       );
     });
-    peers.onAsked(HAS, (_from, body, answer) => this.#onHas(decode(body) as Has, answer));
-    peers.onAsked(TRANSFER, (_from, body, answer) => {
+    peers.onRequest(HAS, (_from, body, response) => this.#onHas(decode(body) as Has, response));
+    peers.onRequest(TRANSFER, (_from, body, respond) => {
       const request = decode(body) as Transfer;
       // The transfer starts in a later turn, where an exception would end the process.
       if (
@@ -104,12 +104,12 @@ export class MetadataLink implements MetadataPeers {
         !Number.isFinite(request.timeoutMs)
       )
         throw new TypeError('invalid transfer');
-      transfer(request, (isMoved) => answer(encode(isMoved)));
+      transfer(request, (isMoved) => respond(encode(isMoved)));
     });
-    peers.onAsked(LOST, (_from, body, answer) =>
-      answer(encode(options.epochIfLost(decode(body) as PartitionName))),
+    peers.onRequest(LOST, (_from, body, respond) =>
+      respond(encode(options.epochIfLost(decode(body) as PartitionName))),
     );
-    peers.onAsked(QUORUM, (_from, _body, answer) => answer(encode(quorum())));
+    peers.onRequest(QUORUM, (_from, _body, respond) => respond(encode(quorum())));
     peers.onTold(LEADERS, (_from, body) => leaders.note(decodeLeaders(body)));
     peers.onTold(LEADERS_WANTED, ({ nodeId }) => this.#tellAllLeaders(nodeId));
     // Peers connect before this broker has its metadata, so their earlier notices about leaders were ignored.
@@ -128,27 +128,27 @@ export class MetadataLink implements MetadataPeers {
     }
     const levels = { level: METADATA_VERSION_LEVEL, shareLevel: SHARE_VERSION_LEVEL };
     const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
-    this.#peers.ask(nodeId, DECIDE, body, timeoutMs + ANSWER_GRACE_MS, (error, answer) => {
+    this.#peers.ask(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
       if (error !== null) {
         done(error.code === 'NOT_SENT' ? null : 'lost');
         return;
       }
-      const { response, endOffset } = decode(answer!) as Decided;
+      const { response, endOffset } = decode(result!) as Decided;
       if (response === null) done(null);
       else this.whenHere(endOffset, () => done(response));
     });
   }
 
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void {
-    const patienceMs = request.timeoutMs + ANSWER_GRACE_MS;
-    this.#peers.ask(leaderId, TRANSFER, encode(request), patienceMs, (error, answer) =>
-      done(error === null && (decode(answer!) as boolean)),
+    const maxWaitMs = request.timeoutMs + RESPONSE_GRACE_MS;
+    this.#peers.ask(leaderId, TRANSFER, encode(request), maxWaitMs, (error, response) =>
+      done(error === null && (decode(response!) as boolean)),
     );
   }
 
   epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void {
-    this.#peers.ask(nodeId, LOST, encode(partition), ANSWER_MS, (error, answer) =>
-      done(error === null ? (decode(answer!) as number | null) : null),
+    this.#peers.ask(nodeId, LOST, encode(partition), RESPONSE_MS, (error, response) =>
+      done(error === null ? (decode(response!) as number | null) : null),
     );
   }
 
@@ -156,8 +156,8 @@ export class MetadataLink implements MetadataPeers {
     const nodeId = this.#controllerOrNextPeer();
     if (nodeId < 0) done(null);
     else
-      this.#peers.ask(nodeId, QUORUM, Buffer.alloc(0), ANSWER_MS, (error, answer) =>
-        done(error === null ? (decode(answer!) as QuorumImage | null) : null),
+      this.#peers.ask(nodeId, QUORUM, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
+        done(error === null ? (decode(response!) as QuorumImage | null) : null),
       );
   }
 
@@ -175,16 +175,16 @@ export class MetadataLink implements MetadataPeers {
     }
     const body = encode({ endOffset, timeoutMs, partitions: [...topics] } satisfies Has);
     let missing = 1;
-    const answered = (): void => {
+    const onResponse = (): void => {
       missing--;
       if (missing === 0) done();
     };
     for (const { identity, isHeard } of this.#peers.peers()) {
       if (!isHeard) continue;
       missing++;
-      this.#peers.ask(identity.nodeId, HAS, body, timeoutMs, answered);
+      this.#peers.ask(identity.nodeId, HAS, body, timeoutMs, onResponse);
     }
-    answered();
+    onResponse();
   }
 
   /** Called when the committed image was replaced. */
@@ -243,12 +243,12 @@ export class MetadataLink implements MetadataPeers {
     };
   }
 
-  #onHas({ endOffset, partitions }: Has, answer: (body: Buffer) => void): void {
+  #onHas({ endOffset, partitions }: Has, respond: (body: Buffer) => void): void {
     const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
     if (!Number.isInteger(endOffset) || !names.every(isPartitionName))
       throw new TypeError('invalid offset or partition');
     this.whenHere(endOffset, () => {
-      this.#metadata().whenAllStand(names, () => answer(Buffer.alloc(0)));
+      this.#metadata().whenAllStand(names, () => respond(Buffer.alloc(0)));
     });
   }
 }

@@ -14,12 +14,12 @@ import { encodeSavedState } from '../log/saved-state';
 import type { RaftMember } from '../raft/member';
 import type { RaftMembership } from '../raft/membership';
 import { encodeRebuildStep, type RebuildStep } from './rebuild-codec';
-import { RebuildAnswer, rebuildTopic } from './rebuild-target';
+import { RebuildResponse, rebuildTopic } from './rebuild-target';
 
 /** Limit on concurrent copies. Each has one chunk of this size in flight. */
 const COPIES_MAX = 4;
 const PIECE_SIZE_BYTES = 1 << 20;
-const ANSWER_TIMEOUT_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 /** Minimum backoff before a failed copy is retried. */
 const PAUSE_MS = 500;
 
@@ -111,10 +111,11 @@ export class RebuildSource {
       next: () => void,
     ): void => {
       const body = encodeRebuildStep(step, state, entries);
-      this.#peers.ask(to.nodeId, rebuildTopic, body, ANSWER_TIMEOUT_MS, (error, answer) => {
+      this.#peers.ask(to.nodeId, rebuildTopic, body, RESPONSE_TIMEOUT_MS, (error, response) => {
         const isLeader =
           membership.member === member && member.node.term === term && member.node.role === 'leader';
-        if (error !== null || answer?.[0] !== RebuildAnswer.done || !isLeader) return this.#end(copy, null);
+        if (error !== null || response?.[0] !== RebuildResponse.done || !isLeader)
+          return this.#end(copy, null);
         next();
       });
     };

@@ -10,7 +10,7 @@ import { decodeRebuildStep, RebuildFormatError, type RebuildStep } from './rebui
 export const rebuildTopic = 'partition.rebuild';
 
 /** The first byte of a response. */
-export const RebuildAnswer = { done: 1, refused: 2 } as const;
+export const RebuildResponse = { done: 1, refused: 2 } as const;
 
 export interface RebuiltReplica {
   readonly log: StoredLog;
@@ -29,7 +29,7 @@ interface Copy {
 
 type Answer = (body: Buffer) => void;
 
-const answered = (code: number): Buffer => Buffer.from([code]);
+const onResponse = (code: number): Buffer => Buffer.from([code]);
 
 export class RebuildTarget {
   readonly #find: (key: LogKey) => RebuiltReplica | undefined;
@@ -39,9 +39,9 @@ export class RebuildTarget {
     this.#find = find;
   }
 
-  take(from: PeerIdentity, body: Buffer, answer: Answer): void {
+  take(from: PeerIdentity, body: Buffer, respond: Answer): void {
     const reply = (isDone: boolean): void =>
-      answer(answered(isDone ? RebuildAnswer.done : RebuildAnswer.refused));
+      respond(onResponse(isDone ? RebuildResponse.done : RebuildResponse.refused));
     try {
       this.#step(from, body, reply);
     } catch (error) {

@@ -15,7 +15,7 @@ import type { CopiedReplica, RebuildSource } from './rebuild-source';
 const repairTopic = 'partition.repair';
 const INTERVAL_MS = 500;
 
-interface Question {
+interface PendingRequest {
   readonly key: LogKey;
   /**
    * The last term that the damaged replica knows. A leader of an older term may lack entries that were
@@ -46,21 +46,21 @@ export class RepairRequest extends Deadline {
     const { awaitsRepair, replicas } = membership;
     if (!awaitsRepair) return;
     const { peers, self, wheel } = this.#context;
-    const question: Question = { key: log.key, term: log.hardState.term };
-    const body = Buffer.from(JSON.stringify(question));
+    const request: PendingRequest = { key: log.key, term: log.hardState.term };
+    const body = Buffer.from(JSON.stringify(request));
     for (const nodeId of replicas) if (nodeId !== self.nodeId) peers.tell(nodeId, repairTopic, body);
     wheel.add(this, INTERVAL_MS);
   }
 }
 
 /** Handles repair requests from corrupt replicas on other brokers. */
-export function answerRepairs(
+export function respondToRepairs(
   peers: Pick<Peers, 'onTold'>,
   find: (key: LogKey) => CopiedReplica | undefined,
   rebuilds: Pick<RebuildSource, 'want'>,
 ): void {
   peers.onTold(repairTopic, ({ nodeId, incarnation }, body) => {
-    const { key, term } = JSON.parse(body.toString()) as Question;
+    const { key, term } = JSON.parse(body.toString()) as PendingRequest;
     if (!Number.isInteger(term) || term > TERM_MAX) throw new RangeError('invalid term');
     const replica = find(key);
     const member = replica?.membership.member;

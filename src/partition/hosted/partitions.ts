@@ -9,7 +9,7 @@ import { type Assignment, defaultRaftConfig, fullPace, noPeers, type Pace, repli
 import { EntryReads, paced } from '../copies/entry-reads';
 import { RebuildSource } from '../copies/rebuild-source';
 import { RebuildTarget, rebuildTopic } from '../copies/rebuild-target';
-import { answerRepairs } from '../copies/repair';
+import { respondToRepairs } from '../copies/repair';
 import { DeadlineWheel } from '../deadlines';
 import { parkFetch } from '../log/purgatory';
 import type { ProducerMemory } from '../producers/producer-memory';
@@ -154,10 +154,10 @@ export class PartitionRegistry implements Partitions {
     const find = ({ topicId, partition }: LogKey): PartitionReplica | undefined =>
       this.get(topicId, partition);
     const target = new RebuildTarget(find);
-    peers.onAsked(rebuildTopic, (from, body, answer) => target.take(from, body, answer));
+    peers.onRequest(rebuildTopic, (from, body, response) => target.take(from, body, response));
     this.#rebuilt = target;
     const source = new RebuildSource(host, peers, logger, pace);
-    answerRepairs(peers, find, source);
+    respondToRepairs(peers, find, source);
     return source;
   }
 

@@ -28,7 +28,7 @@ interface CopyState {
 
 export interface RollbackGuardOptions {
   readonly clock: MonotonicClock;
-  readonly peers: Pick<Peers, 'ask' | 'onAsked' | 'peers' | 'self'>;
+  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peers' | 'self'>;
   readonly store: Pick<LogStore, 'log'>;
   readonly logger: Logger;
   find(key: LogKey): PartitionReplica | undefined;
@@ -53,7 +53,7 @@ export class RollbackGuard {
 
   constructor(options: RollbackGuardOptions) {
     this.#options = options;
-    options.peers.onAsked(POSITIONS, (_from, body, respond) => {
+    options.peers.onRequest(POSITIONS, (_from, body, respond) => {
       const keys: readonly LogKey[] = JSON.parse(body.toString());
       respond(Buffer.from(JSON.stringify(keys.map((key) => this.#stateOf(key)))));
     });

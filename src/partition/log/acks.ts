@@ -105,7 +105,7 @@ export class Acks {
       return;
     }
     const waiter = new DuplicateWaiter(awaiting, first.offset, first.timestamp, listener, (late) => {
-      this.#answerDuplicate(late, this.#refusal(ErrorCode.REQUEST_TIMED_OUT));
+      this.#respondToDuplicate(late, this.#refusal(ErrorCode.REQUEST_TIMED_OUT));
     });
     if (entry.duplicates === null) entry.duplicates = [waiter];
     else entry.duplicates.push(waiter);
@@ -136,7 +136,7 @@ export class Acks {
       const entry = this.#entries.get(at);
       if (entry === undefined) continue;
       if (entry.awaiting === Awaiting.stored) this.#succeed(entry, Awaiting.stored);
-      if (entry.duplicates !== null) this.#answerDuplicates(entry, Awaiting.stored, ErrorCode.NONE);
+      if (entry.duplicates !== null) this.#respondToDuplicates(entry, Awaiting.stored, ErrorCode.NONE);
     }
     this.#storedIndex = Math.max(this.#storedIndex, index);
     this.#releaseTo(Math.min(index, this.#owner.durableIndex));
@@ -165,7 +165,7 @@ export class Acks {
   #answerMajority(entry: PendingEntry): void {
     if (entry.awaiting === Awaiting.majority) this.#succeed(entry, Awaiting.majority);
     if (entry.duplicates?.some(({ awaiting }) => awaiting === Awaiting.majority))
-      this.#answerDuplicates(entry, Awaiting.majority, ErrorCode.NONE);
+      this.#respondToDuplicates(entry, Awaiting.majority, ErrorCode.NONE);
   }
 
   /** Entries up to `index` are committed and have enough copies, unless `errorCode` says otherwise. */
@@ -178,7 +178,7 @@ export class Acks {
         if (errorCode === ErrorCode.NONE) this.#succeed(entry, Awaiting.committed);
         else this.#answer(entry, this.#refusal(errorCode));
       }
-      if (entry.duplicates !== null) this.#answerDuplicates(entry, Awaiting.committed, errorCode);
+      if (entry.duplicates !== null) this.#respondToDuplicates(entry, Awaiting.committed, errorCode);
     }
     this.#ackedIndex = Math.max(this.#ackedIndex, index);
     this.#forget();
@@ -279,7 +279,7 @@ export class Acks {
     if (entry.listener !== null) this.#answer(entry, this.#refusal(errorCode));
     const { duplicates } = entry;
     entry.duplicates = null;
-    for (const waiter of duplicates ?? []) this.#answerDuplicate(waiter, this.#refusal(errorCode));
+    for (const waiter of duplicates ?? []) this.#respondToDuplicate(waiter, this.#refusal(errorCode));
   }
 
   #answer(entry: PendingEntry, outcome: AppendOutcome): void {
@@ -291,7 +291,7 @@ export class Acks {
     listener.done(outcome);
   }
 
-  #answerDuplicates(entry: PendingEntry, reached: Awaiting, errorCode: ErrorCode): void {
+  #respondToDuplicates(entry: PendingEntry, reached: Awaiting, errorCode: ErrorCode): void {
     const waiting = entry.duplicates ?? [];
     if (errorCode === ErrorCode.NONE) this.#assertCovered(entry, reached);
     entry.duplicates = waiting.filter((waiter) => waiter.awaiting !== reached);
@@ -301,11 +301,11 @@ export class Acks {
         errorCode === ErrorCode.NONE
           ? this.#success(waiter.baseOffset, waiter.logAppendTimeMs)
           : this.#refusal(errorCode);
-      this.#answerDuplicate(waiter, outcome);
+      this.#respondToDuplicate(waiter, outcome);
     }
   }
 
-  #answerDuplicate(waiter: DuplicateWaiter, outcome: AppendOutcome): void {
+  #respondToDuplicate(waiter: DuplicateWaiter, outcome: AppendOutcome): void {
     const { listener } = waiter;
     waiter.listener = null;
     this.#wheel.remove(waiter);

@@ -37,8 +37,8 @@ export function decodeLogStart(bytes: Buffer): number {
 /** Notes an entry in the appended view. It reads the header of a batch, and the record of a control batch. */
 export function noteAppended(producers: ProducerState, entry: LogEntry): void {
   if (entry.kind === EntryKind.batch) {
-    const facts = factsOf(entry.bytes, 0);
-    if (facts !== null) producers.append(entry.index, facts);
+    const info = factsOf(entry.bytes, 0);
+    if (info !== null) producers.append(entry.index, info);
   } else if (entry.kind === EntryKind.producerExpiry) {
     producers.appendExpiry(entry.index, decodeProducerExpiry(entry.bytes));
   }

@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '../../../protocol';
 import { AppendErrorCode } from '../../../protocol/batch';
-import type { BatchFacts } from '../producers/producer-entry';
+import type { BatchInfo } from '../producers/producer-entry';
 import type { ProducerState } from '../producers/producer-state';
 import type { TransactionalWriter, Verification } from '../types';
 
@@ -70,12 +70,8 @@ export class Verifications {
   }
 
   /** Returns null if the batch's transaction allows it. */
-  check(
-    facts: BatchFacts,
-    verification: Verification | null,
-    leaderEpoch: number,
-  ): VerificationRefusal | null {
-    const { producerId, producerEpoch, baseSequence } = facts;
+  check(info: BatchInfo, verification: Verification | null, leaderEpoch: number): VerificationRefusal | null {
+    const { producerId, producerEpoch, baseSequence } = info;
     const producers = this.#log.producers;
     const knownEpoch = producers.epochOf(producerId);
     if (producerEpoch < knownEpoch) return null;
@@ -96,7 +92,7 @@ export class Verifications {
   }
 
   /** A transactional batch or a marker of this producer was appended. */
-  appended({ producerId, producerEpoch, marker }: BatchFacts): void {
+  appended({ producerId, producerEpoch, marker }: BatchInfo): void {
     const verification = this.#byProducer.get(producerId);
     if (verification === undefined) return;
     // The marker that ends a transaction carries the next transaction's epoch, and may overtake that

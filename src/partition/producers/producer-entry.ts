@@ -18,7 +18,7 @@ const REMEMBERED_BATCHES_MAX = 5;
 const SEQUENCE_MAX = 0x7fff_ffff;
 const EPOCH_MAX = 0x7fff;
 
-export interface MarkerFacts {
+export interface MarkerInfo {
   readonly isCommit: boolean;
   readonly coordinatorEpoch: number;
   /** 2 and above: the marker carries an epoch of its own (KIP-890). */
@@ -26,7 +26,7 @@ export interface MarkerFacts {
 }
 
 /** The producer-related fields of a batch. */
-export interface BatchFacts {
+export interface BatchInfo {
   readonly producerId: number;
   readonly producerEpoch: number;
   /** -1 in batches written by coordinators, which have no sequence to check. */
@@ -36,11 +36,11 @@ export interface BatchFacts {
   readonly lastOffset: number;
   readonly maxTimestamp: number;
   readonly isTransactional: boolean;
-  readonly marker: MarkerFacts | null;
+  readonly marker: MarkerInfo | null;
 }
 
 /** Null for a batch without a producer. Offsets are the ones assigned in the batch. */
-export function factsOf(batch: Buffer, at: number, transactionVersion = 0): BatchFacts | null {
+export function factsOf(batch: Buffer, at: number, transactionVersion = 0): BatchInfo | null {
   const producerId = producerIdOf(batch, at);
   if (producerId < 0) return null;
   const firstOffset = baseOffsetOf(batch, at);
@@ -97,7 +97,7 @@ export const copyEntry = (entry: ProducerEntry): ProducerEntry => ({
   batches: entry.batches.slice(),
 });
 
-export type ProducerVerdict =
+export type ProducerResult =
   | { readonly kind: 'append' }
   /** The batch is already in the log: succeed with these offsets. `timestamp` is that batch's largest. */
   | {
@@ -108,9 +108,9 @@ export type ProducerVerdict =
     }
   | { readonly kind: 'refused'; readonly errorCode: AppendErrorCode; readonly errorMessage: string };
 
-const APPEND: ProducerVerdict = { kind: 'append' };
+const APPEND: ProducerResult = { kind: 'append' };
 
-function refused(errorCode: AppendErrorCode, errorMessage: string): ProducerVerdict {
+function refused(errorCode: AppendErrorCode, errorMessage: string): ProducerResult {
   return { kind: 'refused', errorCode, errorMessage };
 }
 
@@ -118,16 +118,16 @@ function refused(errorCode: AppendErrorCode, errorMessage: string): ProducerVerd
  * A marker with its own epoch follows all batches of its transaction. It may arrive twice, because a
  * coordinator that got no response retries; the duplicate ends nothing.
  */
-function isOldMarker(entry: ProducerEntry, { producerEpoch }: BatchFacts, marker: MarkerFacts): boolean {
+function isOldMarker(entry: ProducerEntry, { producerEpoch }: BatchInfo, marker: MarkerInfo): boolean {
   if (marker.transactionVersion < 2 || producerEpoch !== entry.producerEpoch) {
     return producerEpoch < entry.producerEpoch;
   }
   return entry.transactionFirstOffset >= 0 && producerEpoch !== EPOCH_MAX;
 }
 
-function checkMarker(entry: ProducerEntry, facts: BatchFacts, marker: MarkerFacts): ProducerVerdict {
-  const { producerId, producerEpoch } = facts;
-  if (isOldMarker(entry, facts, marker)) {
+function checkMarker(entry: ProducerEntry, info: BatchInfo, marker: MarkerInfo): ProducerResult {
+  const { producerId, producerEpoch } = info;
+  if (isOldMarker(entry, info, marker)) {
     return refused(
       AppendErrorCode.INVALID_PRODUCER_EPOCH,
       `the marker of producer ${producerId} has epoch ${producerEpoch}, but the log has epoch ${entry.producerEpoch}`,
@@ -143,76 +143,76 @@ function checkMarker(entry: ProducerEntry, facts: BatchFacts, marker: MarkerFact
   return APPEND;
 }
 
-function outOfOrder(facts: BatchFacts, reason: string): ProducerVerdict {
+function outOfOrder(info: BatchInfo, reason: string): ProducerResult {
   return refused(
     AppendErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    `producer ${facts.producerId}, sequence ${facts.baseSequence}: ${reason}`,
+    `producer ${info.producerId}, sequence ${info.baseSequence}: ${reason}`,
   );
 }
 
-function checkSequence(entry: ProducerEntry, facts: BatchFacts): ProducerVerdict {
-  const { baseSequence } = facts;
+function checkSequence(entry: ProducerEntry, info: BatchInfo): ProducerResult {
+  const { baseSequence } = info;
   // The producer is unknown, perhaps because retention removed its records: any sequence is accepted.
   if (entry.producerEpoch < 0) return APPEND;
-  if (facts.producerEpoch !== entry.producerEpoch) {
-    return baseSequence === 0 ? APPEND : outOfOrder(facts, 'a new epoch begins with 0');
+  if (info.producerEpoch !== entry.producerEpoch) {
+    return baseSequence === 0 ? APPEND : outOfOrder(info, 'a new epoch begins with 0');
   }
   const last = entry.batches.at(-1)?.lastSequence ?? -1;
   const isNext = baseSequence === last + 1 || (baseSequence === 0 && last === SEQUENCE_MAX);
-  return isNext ? APPEND : outOfOrder(facts, `the last one was ${last}`);
+  return isNext ? APPEND : outOfOrder(info, `the last one was ${last}`);
 }
 
 /** Checks whether this batch may follow the state in `entry`. */
-export function checkFacts(entry: ProducerEntry, facts: BatchFacts): ProducerVerdict {
-  if (facts.marker !== null) return checkMarker(entry, facts, facts.marker);
-  if (facts.producerEpoch === entry.producerEpoch && facts.baseSequence >= 0) {
+export function checkInfo(entry: ProducerEntry, info: BatchInfo): ProducerResult {
+  if (info.marker !== null) return checkMarker(entry, info, info.marker);
+  if (info.producerEpoch === entry.producerEpoch && info.baseSequence >= 0) {
     for (const { baseSequence, lastSequence, firstOffset, lastOffset, timestamp } of entry.batches) {
-      if (baseSequence === facts.baseSequence && lastSequence === facts.lastSequence) {
+      if (baseSequence === info.baseSequence && lastSequence === info.lastSequence) {
         return { kind: 'duplicate', firstOffset, lastOffset, timestamp };
       }
     }
   }
-  if (facts.producerEpoch < entry.producerEpoch) {
+  if (info.producerEpoch < entry.producerEpoch) {
     return refused(
       AppendErrorCode.INVALID_PRODUCER_EPOCH,
-      `producer ${facts.producerId} has epoch ${facts.producerEpoch}, but the log has epoch ${entry.producerEpoch}`,
+      `producer ${info.producerId} has epoch ${info.producerEpoch}, but the log has epoch ${entry.producerEpoch}`,
     );
   }
-  if (facts.baseSequence >= 0) {
-    const verdict = checkSequence(entry, facts);
-    if (verdict !== APPEND) return verdict;
+  if (info.baseSequence >= 0) {
+    const result = checkSequence(entry, info);
+    if (result !== APPEND) return result;
   }
-  if (entry.transactionFirstOffset >= 0 && !facts.isTransactional) {
+  if (entry.transactionFirstOffset >= 0 && !info.isTransactional) {
     return refused(
       AppendErrorCode.INVALID_TXN_STATE,
-      `producer ${facts.producerId} has an open transaction and wrote outside of it`,
+      `producer ${info.producerId} has an open transaction and wrote outside of it`,
     );
   }
   return APPEND;
 }
 
 /** Updates `entry` with this batch. Batches in the log are not validated again. */
-export function noteFacts(entry: ProducerEntry, facts: BatchFacts): void {
-  if (facts.producerEpoch !== entry.producerEpoch) {
-    entry.producerEpoch = facts.producerEpoch;
+export function noteInfo(entry: ProducerEntry, info: BatchInfo): void {
+  if (info.producerEpoch !== entry.producerEpoch) {
+    entry.producerEpoch = info.producerEpoch;
     entry.batches = [];
   }
-  entry.lastTimestamp = facts.maxTimestamp;
-  if (facts.marker !== null) {
-    entry.coordinatorEpoch = facts.marker.coordinatorEpoch;
+  entry.lastTimestamp = info.maxTimestamp;
+  if (info.marker !== null) {
+    entry.coordinatorEpoch = info.marker.coordinatorEpoch;
     entry.transactionFirstOffset = -1;
     return;
   }
-  if (facts.isTransactional && entry.transactionFirstOffset < 0) {
-    entry.transactionFirstOffset = facts.firstOffset;
+  if (info.isTransactional && entry.transactionFirstOffset < 0) {
+    entry.transactionFirstOffset = info.firstOffset;
   }
-  if (facts.baseSequence < 0) return;
+  if (info.baseSequence < 0) return;
   if (entry.batches.length === REMEMBERED_BATCHES_MAX) entry.batches.shift();
   entry.batches.push({
-    baseSequence: facts.baseSequence,
-    lastSequence: facts.lastSequence,
-    firstOffset: facts.firstOffset,
-    lastOffset: facts.lastOffset,
-    timestamp: facts.maxTimestamp,
+    baseSequence: info.baseSequence,
+    lastSequence: info.lastSequence,
+    firstOffset: info.firstOffset,
+    lastOffset: info.lastOffset,
+    timestamp: info.maxTimestamp,
   });
 }

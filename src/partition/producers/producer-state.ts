@@ -10,15 +10,15 @@
 import assert from 'node:assert/strict';
 import { type AbortedTransaction, added, type LastOfProducer, NOTHING } from '../../../storage';
 import type { ProducerDescription } from '../types';
-import type { BatchFacts, ProducerEntry, ProducerVerdict } from './producer-entry';
-import { checkFacts, copyEntry, newEntry, noteFacts } from './producer-entry';
+import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
+import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';
 import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES } from './producer-memory';
 import type { ProducerSnapshot } from './producer-snapshot';
 import { decodeSnapshot, encodeSnapshot } from './producer-snapshot';
 import { TransactionIndex } from './transaction-index';
 
 type Pending =
-  | { readonly index: number; readonly facts: BatchFacts }
+  | { readonly index: number; readonly facts: BatchInfo }
   | { readonly index: number; readonly facts: null; readonly cutoffMs: number; producerIds: number[] };
 
 /** A producer in the appended view; `entry` is null if it has expired there. */
@@ -104,8 +104,8 @@ export class ProducerState {
   }
 
   /** Checks whether this batch may be appended to the log. Changes nothing. */
-  check(facts: BatchFacts): ProducerVerdict {
-    return checkFacts(this.lastOf(facts.producerId) ?? newEntry(facts.producerId), facts);
+  check(info: BatchInfo): ProducerResult {
+    return checkInfo(this.lastOf(info.producerId) ?? newEntry(info.producerId), info);
   }
 
   /** Epoch of the producer's last write in the appended view; -1 for an unknown producer. */
@@ -119,7 +119,7 @@ export class ProducerState {
   }
 
   /** Records a batch appended at `index`: after `check` on a leader, unchecked on a follower. */
-  append(index: number, facts: BatchFacts): void {
+  append(index: number, facts: BatchInfo): void {
     this.push({ index, facts });
   }
 
@@ -139,7 +139,7 @@ export class ProducerState {
     if (pending.facts !== null) {
       const appended = this.appendedOf(pending.facts.producerId);
       appended.entry ??= newEntry(pending.facts.producerId);
-      noteFacts(appended.entry, pending.facts);
+      noteInfo(appended.entry, pending.facts);
       return;
     }
     pending.producerIds = this.expiredAt(pending.cutoffMs);
@@ -205,7 +205,7 @@ export class ProducerState {
       this.applied.set(facts.producerId, entry);
     }
     const before = entry.transactionFirstOffset;
-    noteFacts(entry, facts);
+    noteInfo(entry, facts);
     if (facts.marker !== null) {
       if (before >= 0) this.transactions.end(before, facts.firstOffset, facts.marker.isCommit);
     } else if (before < 0 && entry.transactionFirstOffset >= 0) {

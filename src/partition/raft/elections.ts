@@ -13,7 +13,7 @@ const SLOW_TICKS = 5;
 /** After an urgent election, other work waits for this long, while clients look for their next leaders. */
 const HURRY_TICKS = 5;
 /** A member that is still queued after this time campaigns anyway. */
-const PATIENCE_TICKS = 20;
+const MAX_WAIT_TICKS = 20;
 
 export class Elections {
   readonly #inUse: RaftMember[] = [];
@@ -46,7 +46,7 @@ export class Elections {
     const waiting = isInUse ? this.#inUse : this.#others;
     waiting.push(member);
     this.#beginNext();
-    if (waiting[waiting.length - 1] === member) member.expectLeader(PATIENCE_TICKS);
+    if (waiting[waiting.length - 1] === member) member.expectLeader(MAX_WAIT_TICKS);
   }
 
   /** Role, term or leader of this member changed: its election may be over. */

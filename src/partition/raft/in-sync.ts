@@ -4,7 +4,7 @@ import { NOTHING } from '../../../storage';
 import type { MonotonicClock } from '../../host/host';
 import type { RaftNode } from '../context';
 import type { Acks } from '../log/acks';
-import type { ReplicaFacts } from '../types';
+import type { ReplicaInfo } from '../types';
 
 type Progress = RaftNode['state']['progress'][number];
 
@@ -130,7 +130,7 @@ export function acknowledge(
 }
 
 /** The leader's view of each replica, for DescribeQuorum. */
-export function replicaFacts(leader: RaftNode, endOffset: number, acks: Acks): readonly ReplicaFacts[] {
+export function replicaInfo(leader: RaftNode, endOffset: number, acks: Acks): readonly ReplicaInfo[] {
   const { log, progress, self } = leader.state;
   return progress.map(({ id, isConnected, isOutgoing, isVoter, matchIndex }) => ({
     nodeId: id.nodeId,

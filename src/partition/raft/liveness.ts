@@ -32,7 +32,7 @@ const ELECTIONS_PER_TICK = 50;
 const GREETING_TICKS = 3;
 const LEADER_TICKS = 10;
 /** How long idle partitions let others go first after a node has failed. */
-const PATIENCE_TICKS = 25;
+const MAX_WAIT_TICKS = 25;
 /** Election timeouts grow with the silence limit up to this factor, so that slow votes do not start new elections. */
 const SLOWDOWN_MAX = 5;
 
@@ -175,9 +175,9 @@ export class Liveness implements PeerListener {
     });
     this.#walk(
       (member, membership) => member.node.role !== 'leader' && visit(member, membership),
-      PATIENCE_TICKS,
+      MAX_WAIT_TICKS,
     );
-    this.#walk(visit, PATIENCE_TICKS);
+    this.#walk(visit, MAX_WAIT_TICKS);
   }
 
   /**
@@ -206,22 +206,22 @@ export class Liveness implements PeerListener {
     return true;
   }
 
-  /** Makes the member campaign after `patienceTicks`, or later if connected replicas precede it in the assignment. */
-  #elect(member: RaftMember, { replicas, isInUse }: RaftMembership, patienceTicks: number): void {
+  /** Makes the member campaign after `maxWaitTicks`, or later if connected replicas precede it in the assignment. */
+  #elect(member: RaftMember, { replicas, isInUse }: RaftMembership, maxWaitTicks: number): void {
     let precedence = 0;
     for (const nodeId of replicas) {
       if (nodeId === this.#options.selfId) break;
       if (this.#options.isConnected(nodeId)) precedence++;
     }
-    const ticks = patienceTicks + precedence * PRECEDENCE_TICKS;
+    const ticks = maxWaitTicks + precedence * PRECEDENCE_TICKS;
     if (ticks === 0) return this.#elections.plan(member, isInUse);
     member.expectLeader(ticks);
-    if (isInUse && patienceTicks === 0) this.#elections.watch(member);
+    if (isInUse && maxWaitTicks === 0) this.#elections.watch(member);
   }
 
-  #walk(visit: Visit, patienceTicks = 0): void {
+  #walk(visit: Visit, maxWaitTicks = 0): void {
     if (this.#isClosed) return;
-    this.#walks.push({ visit, latestTick: this.#tickCount + patienceTicks, memberships: null });
+    this.#walks.push({ visit, latestTick: this.#tickCount + maxWaitTicks, memberships: null });
     this.#resume();
   }
 

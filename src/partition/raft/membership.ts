@@ -17,8 +17,8 @@ import type { Assignment, RaftNode, ReplicaContext } from '../context';
 import { isDamage } from '../errors';
 import type { PartitionLog, SavedAt } from '../log/partition-log';
 import type { RecoveredState } from '../log/recovery';
-import type { PartitionListener, ReplicaFacts } from '../types';
-import { caughtUpNodes, InSyncReplicas, isKept, replicaFacts } from './in-sync';
+import type { PartitionListener, ReplicaInfo } from '../types';
+import { caughtUpNodes, InSyncReplicas, isKept, replicaInfo } from './in-sync';
 import { type MemberOwner, RaftMember } from './member';
 import { laterOf } from './positions';
 import { ReadConfirmations } from './read-confirmations';
@@ -206,8 +206,8 @@ export class RaftMembership implements MemberOwner {
   }
 
   /** Empty unless this replica leads. */
-  get replicaFacts(): readonly ReplicaFacts[] {
-    return this.node === null ? [] : replicaFacts(this.node, this.#log.endOffset, this.#log.acks);
+  get replicaInfo(): readonly ReplicaInfo[] {
+    return this.node === null ? [] : replicaInfo(this.node, this.#log.endOffset, this.#log.acks);
   }
 
   /** The applied state, and the index that it belongs to; null while it is not complete. */
@@ -263,7 +263,7 @@ export class RaftMembership implements MemberOwner {
   /** The partition was deleted. */
   close(): void {
     // An error object per partition would be most of the work when thousands of topics are deleted at once.
-    if (this.#waiting.length > 0) this.#answerWaiting(this.#deletedError());
+    if (this.#waiting.length > 0) this.#respondToWaiting(this.#deletedError());
     this.#follow();
   }
 
@@ -331,7 +331,7 @@ export class RaftMembership implements MemberOwner {
   fence(): void {
     this.#isFenced = true;
     this.leave();
-    this.#answerWaiting(null);
+    this.#respondToWaiting(null);
   }
 
   /** See `PartitionRegistry.setTarget`. */
@@ -406,7 +406,7 @@ export class RaftMembership implements MemberOwner {
     this.#waiting = this.#waiting.concat(done);
   }
 
-  #answerWaiting(error: Error | null): void {
+  #respondToWaiting(error: Error | null): void {
     const waiting = this.#waiting;
     this.#waiting = NOTHING;
     for (const done of waiting) done(error);
@@ -458,7 +458,7 @@ export class RaftMembership implements MemberOwner {
   announce(node: RaftNode): void {
     const { appliedIndex } = this.#log;
     if (node.role !== 'leader') {
-      if (node.leader !== null) this.#answerWaiting(null);
+      if (node.leader !== null) this.#respondToWaiting(null);
     } else if (
       node.isTermCommitted &&
       this.#announcedTerm !== node.term &&
@@ -466,7 +466,7 @@ export class RaftMembership implements MemberOwner {
     ) {
       this.#announcedTerm = node.term;
       this.#listener?.onLeading(node.term);
-      this.#answerWaiting(null);
+      this.#respondToWaiting(null);
     }
     if (this.#confirmations?.answer(appliedIndex) === true) this.#owner.mark();
   }
@@ -504,7 +504,7 @@ export class RaftMembership implements MemberOwner {
     if (isLost) acks.abandon();
     acks.failAll(ErrorCode.KAFKA_STORAGE_ERROR);
     this.#member?.handOver();
-    this.#answerWaiting(error);
+    this.#respondToWaiting(error);
   }
 
   /** See `MemberOwner`. */

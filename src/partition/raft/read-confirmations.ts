@@ -37,10 +37,10 @@ export class ReadConfirmations {
   answer(appliedIndex: number): boolean {
     const index = this.#index;
     if (index === undefined || index > appliedIndex) return false;
-    const asked = this.#asked;
+    const requested = this.#asked;
     this.#asked = [];
     this.#index = undefined;
-    for (const done of asked) done(index >= 0);
+    for (const done of requested) done(index >= 0);
     return this.#waiting.length > 0;
   }
 

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '../../../protocol';
 import {
-  type BatchVerdict,
+  type BatchResult,
   lastOffsetDeltaOf,
   markLogAppendTime,
   maxTimestampOf,
@@ -22,7 +22,7 @@ import { Awaiting, type OutcomeListener } from '../log/pending';
 import { noteAppended } from '../log/recovery';
 import { Verifications } from '../log/verification';
 import { notAppended } from '../outcomes';
-import { type BatchFacts, factsOf, type ProducerVerdict } from '../producers/producer-entry';
+import { type BatchInfo, factsOf, type ProducerResult } from '../producers/producer-entry';
 import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES, type ProducerMemory } from '../producers/producer-memory';
 import type { RaftMembership } from '../raft/membership';
 import { validationOf } from '../settings';
@@ -91,7 +91,7 @@ class HeldRefusal extends Deadline {
 }
 
 /** Passes on only the error code of an append. */
-class ProposalAnswer implements OutcomeListener {
+class ProposalResponse implements OutcomeListener {
   constructor(readonly tell: (errorCode: ErrorCode) => void) {}
 
   done({ errorCode }: AppendOutcome): void {
@@ -130,15 +130,15 @@ export class Appends {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
       const validation = this.#validation;
-      const verdict = validateSmallBatch(
+      const result = validateSmallBatch(
         records,
         validation,
         this.#nowMs(),
         apiVersion,
         validatedHereSizeBytesMax,
       );
-      if (verdict === null) return this.#appendLarge(request, validation, listener);
-      this.#appendValidated(request, verdict, listener);
+      if (result === null) return this.#appendLarge(request, validation, listener);
+      this.#appendValidated(request, result, listener);
     }
     listener.ordered();
   }
@@ -146,20 +146,20 @@ export class Appends {
   /** Validates the batch on another thread. The leader may have changed by the time that finishes. */
   #appendLarge(request: AppendRequest, config: ValidateConfig, listener: AppendListener): void {
     const { records, apiVersion } = request;
-    this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (verdict) => {
+    this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (result) => {
       const refusal = this.#refusal(request.acks);
-      if (refusal === ErrorCode.NONE) this.#appendValidated(request, verdict, listener);
+      if (refusal === ErrorCode.NONE) this.#appendValidated(request, result, listener);
       else this.#refuse(refusal, null, listener);
       listener.ordered();
     });
   }
 
-  #appendValidated(request: AppendRequest, verdict: BatchVerdict, listener: OutcomeListener): void {
-    if (verdict.errorCode === 0) {
-      this.#appendValid(request, verdict.batch, verdict.logAppendTimeMs, listener);
+  #appendValidated(request: AppendRequest, result: BatchResult, listener: OutcomeListener): void {
+    if (result.errorCode === 0) {
+      this.#appendValid(request, result.batch, result.logAppendTimeMs, listener);
       return;
     }
-    const { errorCode, errorMessage, recordErrors, isOfRequest } = verdict;
+    const { errorCode, errorMessage, recordErrors, isOfRequest } = result;
     const outcome = this.#refused(errorCode as ErrorCode, errorMessage, recordErrors);
     listener.done(isOfRequest === true ? { ...outcome, logStartOffset: -1 } : outcome);
   }
@@ -187,9 +187,9 @@ export class Appends {
     const baseOffset = log.endOffset;
     const nextOffset = baseOffset + lastOffsetDeltaOf(batch, 0) + 1;
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
-    const facts = producerIdOf(batch, 0) < 0 ? null : factsOf(batch, 0, request.transactionVersion);
-    if (facts !== null) {
-      const check = this.#checkProducer(facts, request);
+    const info = producerIdOf(batch, 0) < 0 ? null : factsOf(batch, 0, request.transactionVersion);
+    if (info !== null) {
+      const check = this.#checkProducer(info, request);
       if (check.kind === 'refused') {
         listener.done(this.#refused(check.errorCode as ErrorCode, check.errorMessage));
         return;
@@ -200,7 +200,7 @@ export class Appends {
         acks.expectDuplicate(awaitingOf(request.acks), first, timeoutMs, listener);
         return;
       }
-      const full = request.origin === 'coordinator' ? null : this.admitProducer(facts.producerId);
+      const full = request.origin === 'coordinator' ? null : this.admitProducer(info.producerId);
       if (full !== null) {
         listener.done(this.#refused(ErrorCode.POLICY_VIOLATION, full));
         return;
@@ -215,7 +215,7 @@ export class Appends {
       batch,
       logAppendTimeMs,
     );
-    if (facts !== null) this.#noteProducer(entry.index, facts);
+    if (info !== null) this.#noteProducer(entry.index, info);
     this.#context.driver.proposed(batch.length);
     traffic.messagesIn += nextOffset - baseOffset;
     traffic.bytesIn += batch.length;
@@ -260,9 +260,9 @@ export class Appends {
     const baseOffset = this.#log.endOffset;
     const nextOffset = baseOffset + lastOffsetDeltaOf(batch, 0) + 1;
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
-    const facts = factsOf(batch, 0, transaction.transactionVersion);
-    if (refusal === ErrorCode.NONE && facts !== null) {
-      const check = this.#checkProducer(facts, transaction);
+    const info = factsOf(batch, 0, transaction.transactionVersion);
+    if (refusal === ErrorCode.NONE && info !== null) {
+      const check = this.#checkProducer(info, transaction);
       if (check.kind === 'refused') refusal = check.errorCode as ErrorCode;
     }
     if (refusal !== ErrorCode.NONE) {
@@ -271,8 +271,8 @@ export class Appends {
     }
     const member = this.#membership.member!;
     const entry = member.propose(EntryKind.batch, nextOffset, maxTimestampOf(batch, 0), batch);
-    if (facts !== null) this.#noteProducer(entry.index, facts);
-    this.#log.acks.expect(entry, Awaiting.committed, -1, new ProposalAnswer(done));
+    if (info !== null) this.#noteProducer(entry.index, info);
+    this.#log.acks.expect(entry, Awaiting.committed, -1, new ProposalResponse(done));
     return baseOffset;
   }
 
@@ -286,7 +286,7 @@ export class Appends {
     const entry = this.#membership.member!.propose(kind, endOffset, -1, bytes);
     noteAppended(producers, entry);
     if (awaited !== null) {
-      acks.expect(entry, Awaiting.committed, awaited.timeoutMs, new ProposalAnswer(awaited.done));
+      acks.expect(entry, Awaiting.committed, awaited.timeoutMs, new ProposalResponse(awaited.done));
     }
     return ErrorCode.NONE;
   }
@@ -355,19 +355,19 @@ export class Appends {
   }
 
   /** Checks a batch against the state of its producer and of its transaction. */
-  #checkProducer(facts: BatchFacts, { verification }: ProposedTransaction): ProducerVerdict {
-    const check = this.#log.producers.check(facts);
-    if (!facts.isTransactional || facts.marker !== null || verification === undefined) return check;
+  #checkProducer(info: BatchInfo, { verification }: ProposedTransaction): ProducerResult {
+    const check = this.#log.producers.check(info);
+    if (!info.isTransactional || info.marker !== null || verification === undefined) return check;
     if (check.kind === 'duplicate') return check;
     this.#verifications ??= new Verifications(this.#log);
-    const refusal = this.#verifications.check(facts, verification, this.#membership.leaderEpoch);
+    const refusal = this.#verifications.check(info, verification, this.#membership.leaderEpoch);
     if (refusal === null) return check;
     return { kind: 'refused', errorCode: refusal.errorCode, errorMessage: refusal.message };
   }
 
-  #noteProducer(index: number, facts: BatchFacts): void {
-    this.#log.producers.append(index, facts);
-    if (facts.isTransactional) this.#verifications?.appended(facts);
+  #noteProducer(index: number, info: BatchInfo): void {
+    this.#log.producers.append(index, info);
+    if (info.isTransactional) this.#verifications?.appended(info);
   }
 
   #refused(

@@ -45,7 +45,7 @@ export class Cleaner {
   /** Replicas to clean regardless of their settings, each with its callback. */
   readonly #wanted = new Map<PartitionReplica, () => void>();
   /** Some were added since the last scan began. */
-  #isWantedAnew = false;
+  #isWantedAgain = false;
   /** A scan or a compaction is running. */
   #isAtWork = false;
   #pause: Timer | null = null;
@@ -68,7 +68,7 @@ export class Cleaner {
   /** Cleans all but the last segment of a replica now; `done` is called when nothing is left to clean. */
   clean(replica: PartitionReplica, done: () => void): void {
     this.#wanted.set(replica, done);
-    this.#isWantedAnew = true;
+    this.#isWantedAgain = true;
     if (!this.#isAtWork) this.#look();
   }
 
@@ -81,7 +81,7 @@ export class Cleaner {
   #look(): void {
     this.#pause?.cancel();
     this.#isAtWork = true;
-    this.#isWantedAnew = false;
+    this.#isWantedAgain = false;
     this.#lookOn(this.#options.replicas()[Symbol.iterator](), null);
   }
 
@@ -95,7 +95,7 @@ export class Cleaner {
       const { done, value: replica } = replicas.next();
       if (done === true) {
         if (found !== null) this.#clean(found, nowMs);
-        else if (this.#isWantedAnew) this.#look();
+        else if (this.#isWantedAgain) this.#look();
         else this.#allClean();
         return;
       }
@@ -123,8 +123,8 @@ export class Cleaner {
     const replicatedIndex = replica.membership.member?.replicatedIndex ?? 0;
     const replicated = segments.findLast(({ nextIndex }) => nextIndex - 1 <= replicatedIndex);
     const lastStableOffset = Math.min(replica.lastStableOffset, replicated?.nextOffset ?? 0);
-    const facts = { segments, startOffset, cleanedOffset, lastStableOffset };
-    return planCleaning(facts, this.#wanted.has(replica) ? ALL_THERE_IS : config, nowMs);
+    const info = { segments, startOffset, cleanedOffset, lastStableOffset };
+    return planCleaning(info, this.#wanted.has(replica) ? ALL_THERE_IS : config, nowMs);
   }
 
   #clean({ replica, plan }: Candidate, nowMs: number): void {

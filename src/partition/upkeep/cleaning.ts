@@ -1,10 +1,10 @@
 /** Plans compaction: which part of a log is new since the last run, and how dirty the log is. */
-import type { CompactionLimits, SegmentFacts } from '../../../storage';
+import type { CompactionLimits, SegmentInfo } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
 
-export interface CleaningFacts {
+export interface CleaningInfo {
   /** Oldest first. The last one still grows and is never cleaned. */
-  readonly segments: readonly SegmentFacts[];
+  readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly cleanedOffset: number;
   readonly lastStableOffset: number;
@@ -29,13 +29,9 @@ export interface CleaningPlan {
  * stable offset, before the newest segment, and before the first dirty segment with a record younger than
  * `minCompactionLagMs`.
  */
-export function planCleaning(
-  facts: CleaningFacts,
-  policy: CleaningPolicy,
-  nowMs: number,
-): CleaningPlan | null {
-  const { segments, startOffset, lastStableOffset } = facts;
-  const firstDirtyOffset = Math.max(facts.cleanedOffset, startOffset);
+export function planCleaning(info: CleaningInfo, policy: CleaningPolicy, nowMs: number): CleaningPlan | null {
+  const { segments, startOffset, lastStableOffset } = info;
+  const firstDirtyOffset = Math.max(info.cleanedOffset, startOffset);
   let endOffset = firstDirtyOffset;
   let dirtyBytes = 0;
   let cleanBytes = 0;

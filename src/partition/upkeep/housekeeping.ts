@@ -3,19 +3,19 @@
  * removed. The leader moves the start of the log for all replicas; each replica then removes its own files.
  */
 import { ErrorCode } from '../../../protocol';
-import type { SegmentFacts } from '../../../storage';
+import type { SegmentInfo } from '../../../storage';
 import type { Host, Timer } from '../../host/host';
 import { proposeLogStart } from '../replica/commands';
 import type { PartitionReplica } from '../replica/partition';
 import { evictedFrom } from './total-retention';
 
-export interface RetentionFacts {
+export interface RetentionInfo {
   /** Oldest first. */
-  readonly segments: readonly SegmentFacts[];
+  readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
   /** For a segment whose records have no timestamps: the time when it was last seen to grow. */
-  grownAtMs(segment: SegmentFacts): number;
+  grownAtMs(segment: SegmentInfo): number;
 }
 
 export interface RetentionPolicy {
@@ -26,15 +26,15 @@ export interface RetentionPolicy {
 }
 
 /**
- * The new start of the log, or `facts.startOffset` when nothing has to be deleted. Whole segments are
+ * The new start of the log, or `info.startOffset` when nothing has to be deleted. Whole segments are
  * deleted, oldest first, the last one too: by size while at least `retentionBytes` remain, then by age while
  * the largest timestamp of the segment is older than `retentionMs`. Records that are not committed are never
  * deleted.
  */
-export function retainedFrom(facts: RetentionFacts, policy: RetentionPolicy, nowMs: number): number {
-  const { segments, highWatermark } = facts;
+export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs: number): number {
+  const { segments, highWatermark } = info;
   const { retentionBytes, retentionMs } = policy;
-  let { startOffset } = facts;
+  let { startOffset } = info;
   let surplusBytes = 0;
   if (retentionBytes >= 0) {
     for (const { nextOffset, sizeBytes } of segments) if (nextOffset > startOffset) surplusBytes += sizeBytes;
@@ -51,7 +51,7 @@ export function retainedFrom(facts: RetentionFacts, policy: RetentionPolicy, now
     } else {
       isBySize = false;
       if (retentionMs < 0) break;
-      const timestamp = maxTimestamp >= 0 ? maxTimestamp : facts.grownAtMs(segment);
+      const timestamp = maxTimestamp >= 0 ? maxTimestamp : info.grownAtMs(segment);
       if (nowMs - timestamp <= retentionMs) break;
     }
     startOffset = nextOffset;
@@ -106,7 +106,7 @@ export class Housekeeping {
   /** Elapsed broker time at which the files of a replica are removed. */
   readonly #due = new Map<PartitionReplica, number>();
   /** For segments without timestamps: their end at the last check that saw them grow, and when that was. */
-  readonly #grown = new WeakMap<SegmentFacts, { readonly nextOffset: number; readonly atMs: number }>();
+  readonly #grown = new WeakMap<SegmentInfo, { readonly nextOffset: number; readonly atMs: number }>();
   #beat: Timer | null = null;
   #freeing: Timer | null = null;
   #freeingAtMs = Number.POSITIVE_INFINITY;
@@ -180,9 +180,9 @@ export class Housekeeping {
     }
     if (!replica.config.cleanupPolicies.delete) return;
     const { highWatermark } = replica;
-    const grownAtMs = (segment: SegmentFacts): number => this.#grownAt(segment, nowMs);
-    const facts = { segments, startOffset, highWatermark, grownAtMs };
-    const newStartOffset = retainedFrom(facts, replica.config, nowMs);
+    const grownAtMs = (segment: SegmentInfo): number => this.#grownAt(segment, nowMs);
+    const info = { segments, startOffset, highWatermark, grownAtMs };
+    const newStartOffset = retainedFrom(info, replica.config, nowMs);
     if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
   }
 
@@ -211,7 +211,7 @@ export class Housekeeping {
   /**
    * Kafka uses the time when the file was last written. Here the time counts from the start of the broker.
    */
-  #grownAt(segment: SegmentFacts, nowMs: number): number {
+  #grownAt(segment: SegmentInfo, nowMs: number): number {
     const elapsedMs = this.#options.host.brokerTime.elapsedMs();
     const before = this.#grown.get(segment);
     if (before?.nextOffset === segment.nextOffset) return nowMs - (elapsedMs - before.atMs);

@@ -2,11 +2,11 @@
  * Limits the size of all logs of a broker together: the oldest closed segments are deleted first, whatever
  * their topic is.
  */
-import type { SegmentFacts } from '../../../storage';
+import type { SegmentInfo } from '../../../storage';
 
 export interface CappedLog {
   /** Oldest first. */
-  readonly segments: readonly SegmentFacts[];
+  readonly segments: readonly SegmentInfo[];
   readonly startOffset: number;
   readonly highWatermark: number;
   /** Its segments may be deleted: this broker leads it, and its topic has the cleanup policy `delete`. */

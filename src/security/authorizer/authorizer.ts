@@ -6,7 +6,7 @@ import { RefusedSettingError } from '../refused-setting';
 import { operationNames, Resource, resourceNames } from './actions';
 import { AllowedTopics } from './allowed-topics';
 import { hostOf } from './hosts';
-import { everyRight, type Rights } from './rights';
+import { everyRight, type Permissions } from './permissions';
 import { type AclRule, type Client, RuleBook } from './rules';
 
 export interface Asker {
@@ -60,7 +60,7 @@ export class Authorizer {
   }
 
   /** The result may be cached: it follows changes of the ACLs. */
-  rightsOf(asker: Asker): Rights {
+  permissionsOf(asker: Asker): Permissions {
     if (asker.principal === thisBroker) return everyRight;
     const client: Client = {
       principal: principalText(asker.principal),

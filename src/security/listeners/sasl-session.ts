@@ -7,7 +7,7 @@ import type { Host } from '../../host/host';
 import { anonymous, type Principal, principalText } from '../principal';
 import { type Deferred, type Exchange, mapResult, nothing, type Step } from '../sasl/exchange';
 import { type Mechanism, OAUTHBEARER } from '../sasl/mechanisms';
-import type { ClientSession, HandshakeAnswer, SaslDialogue, TokenAnswer, Verdict } from './session';
+import type { ClientSession, HandshakeResponse, Result, SaslDialogue, TokenResponse } from './session';
 
 export interface SaslSessionOptions {
   /** By name. */
@@ -24,7 +24,7 @@ const API_VERSIONS_KEY = 18;
 const AUTHENTICATE_KEY = 36;
 
 /** Before the login only tokens of OAUTHBEARER are larger. It bounds the memory that strangers can take. */
-const STRANGER_SIZE_BYTES_MAX = 64 * 1024;
+const UNAUTHENTICATED_SIZE_BYTES_MAX = 64 * 1024;
 
 /** A client may authenticate again only after this time. */
 const AGAIN_MS = 1_000;
@@ -58,7 +58,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     if (this.#state === 'open') return Number.POSITIVE_INFINITY;
     const { requestSizeBytesMax } = this.#options;
     const takesTokens = this.#state === 'exchange' && this.#mechanism === OAUTHBEARER;
-    return takesTokens ? requestSizeBytesMax : Math.min(requestSizeBytesMax, STRANGER_SIZE_BYTES_MAX);
+    return takesTokens ? requestSizeBytesMax : Math.min(requestSizeBytesMax, UNAUTHENTICATED_SIZE_BYTES_MAX);
   }
 
   get failureDelayMs(): number {
@@ -73,7 +73,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return this.#state === 'exchange' && this.#isBare;
   }
 
-  judge(apiKey: number): Verdict | null {
+  judge(apiKey: number): Result | null {
     const isExpected = {
       new: apiKey === HANDSHAKE_KEY || apiKey === API_VERSIONS_KEY,
       asked: apiKey === HANDSHAKE_KEY,
@@ -94,7 +94,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     if (this.#state === 'new') this.#state = 'asked';
   }
 
-  handshake(name: string, apiVersion: number): HandshakeAnswer {
+  handshake(name: string, apiVersion: number): HandshakeResponse {
     const { host, mechanisms } = this.#options;
     const known = [...mechanisms.keys()];
     const nowMs = host.monotonic.nowMs();
@@ -113,25 +113,25 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return { errorCode: ErrorCode.NONE, mechanisms: known, closes: false };
   }
 
-  authenticate(token: Buffer): TokenAnswer | Deferred<TokenAnswer> {
+  authenticate(token: Buffer): TokenResponse | Deferred<TokenResponse> {
     if (this.#doom !== null) return this.#fail({ kind: 'failed', message: null, reason: this.#doom });
     return mapResult(this.#exchange!.take(token), (step: Step) => this.#apply(step));
   }
 
-  #apply(step: Step): TokenAnswer {
+  #apply(step: Step): TokenResponse {
     if (step.kind === 'failed') return this.#fail(step);
-    const answer = { errorCode: ErrorCode.NONE, errorMessage: null, token: step.token, failure: null };
-    if (step.kind === 'goes-on') return { ...answer, lifetimeMs: 0 };
+    const response = { errorCode: ErrorCode.NONE, errorMessage: null, token: step.token, failure: null };
+    if (step.kind === 'goes-on') return { ...response, lifetimeMs: 0 };
     const { name } = this.principal;
     if (this.principal !== anonymous && name !== step.user) {
-      const words = `Cannot change principals during re-authentication from User.${name}: User.${step.user}`;
-      return this.#fail({ kind: 'failed', message: words, reason: words });
+      const message = `Cannot change principals during re-authentication from User.${name}: User.${step.user}`;
+      return this.#fail({ kind: 'failed', message: message, reason: message });
     }
     if (this.principal === anonymous) this.principal = { type: 'User', name: step.user };
     this.isByToken = step.isByToken === true;
     this.#exchange = null;
     this.#state = 'open';
-    return { ...answer, lifetimeMs: this.#begin(step.endsMs) };
+    return { ...response, lifetimeMs: this.#begin(step.endsMs) };
   }
 
   /** Sets the end of the session, by the age that is allowed and by the end of the credential. */
@@ -149,7 +149,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return Math.floor(lifetimeMs);
   }
 
-  #fail({ message, reason }: Extract<Step, { kind: 'failed' }>): TokenAnswer {
+  #fail({ message, reason }: Extract<Step, { kind: 'failed' }>): TokenResponse {
     this.hasFailed = true;
     const again = this.principal === anonymous ? 'authentication' : 're-authentication';
     return {

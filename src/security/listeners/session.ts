@@ -7,20 +7,20 @@ import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';
 
 /** A request that ends its connection. */
-export interface Verdict {
+export interface Result {
   readonly reason: string;
   /** The client gets this answer first; otherwise none. */
   readonly errorCode?: ErrorCode | undefined;
 }
 
 /** The answer to a SaslHandshake, and whether the connection closes after it. */
-export interface HandshakeAnswer {
+export interface HandshakeResponse {
   readonly errorCode: ErrorCode;
   readonly mechanisms: readonly string[];
   readonly closes: boolean;
 }
 
-export interface TokenAnswer {
+export interface TokenResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   readonly token: Buffer;
@@ -41,9 +41,9 @@ export interface SaslDialogue {
   readonly failureDelayMs: number;
   /** The client knows which versions are served. */
   greeted(): void;
-  handshake(mechanism: string, apiVersion: number): HandshakeAnswer;
+  handshake(mechanism: string, apiVersion: number): HandshakeResponse;
   /** Takes a token of the exchange that `handshake` has begun. No request may start while the result is deferred. */
-  authenticate(token: Buffer): TokenAnswer | Deferred<TokenAnswer>;
+  authenticate(token: Buffer): TokenResponse | Deferred<TokenResponse>;
 }
 
 export interface ClientSession {
@@ -55,7 +55,7 @@ export interface ClientSession {
   /** Limit on the size of the next request, beside that of the broker. */
   readonly requestSizeBytesMax: number;
   /** null: the request may start. */
-  judge(apiKey: number): Verdict | null;
+  judge(apiKey: number): Result | null;
 }
 
 /** False until the first SASL exchange has succeeded; always true on a listener without SASL. */
@@ -94,7 +94,7 @@ export class CertificateSession implements ClientSession {
     return this.#principal ?? anonymous;
   }
 
-  judge(): Verdict | null {
+  judge(): Result | null {
     if (this.#principal !== null) return null;
     const certificate = this.#stream.peerCertificate;
     if (certificate === null) {

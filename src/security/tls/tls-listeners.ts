@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
 import { listenerProtocols, overrideOf } from '../../config/listener-overrides';
 import type { ListenerConfig } from '../../config/listeners';
-import { unservedProtections } from '../../config/protections';
+import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Host, Listener, Network, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { alteredFingerprint, filesFor, mayQuoteVariable } from './altered-values';
@@ -95,7 +95,7 @@ export class TlsListeners {
   /** Tries the TLS settings of `config` without using them. Returns null, or a message that a client may see. */
   check(config: BrokerConfig): string | null {
     const altered = [...config.dynamic.broker].filter(([name]) => name.includes('.ssl.'));
-    const [unsupported] = unservedProtections(new Map(altered), config.defaultValue);
+    const [unsupported] = unsupportedSecuritySettings(new Map(altered), config.defaultValue);
     if (unsupported !== undefined) return unsupported;
     const names = [...listenerProtocols(config.value).keys()];
     for (const [name] of altered) {

@@ -1,10 +1,10 @@
 /** What members do with the records that they hold. */
 import { ErrorCode } from '../../../protocol';
-import type { FlightBatch, FlightState, Range } from './flight';
+import type { InFlightBatch, Range, RecordState } from './in-flight';
 import { type SharePartition, stateOf, type Transition } from './share-partition';
 import { type AcknowledgedBatch, AcknowledgeType, type ShareLimits, ShareRefusal } from './types';
 
-const nextStates: Readonly<Record<number, FlightState>> = {
+const nextStates: Readonly<Record<number, RecordState>> = {
   [AcknowledgeType.gap]: 'archived',
   [AcknowledgeType.accept]: 'acknowledged',
   [AcknowledgeType.release]: 'available',
@@ -84,15 +84,15 @@ function acknowledgeOne(
   return null;
 }
 
-function notHeld(flight: Range['flight'], memberId: string, what: 'batch' | 'offset'): ShareRefusal | null {
-  if (flight.state !== 'acquired') {
+function notHeld(inFlight: Range['flight'], memberId: string, what: 'batch' | 'offset'): ShareRefusal | null {
+  if (inFlight.state !== 'acquired') {
     return invalidState(
       what === 'batch'
         ? 'The batch cannot be acknowledged. The batch is not in the acquired state.'
         : 'The offset cannot be acknowledged. The offset is not acquired.',
     );
   }
-  if (flight.memberId === memberId) return null;
+  if (inFlight.memberId === memberId) return null;
   return invalidState(
     what === 'batch' ? 'Member is not the owner of batch record' : 'Member is not the owner of offset',
   );
@@ -103,7 +103,7 @@ export function release(partition: SharePartition, memberId: string, limits: Sha
   const ranges: Range[] = [];
   const isHeld = ({ flight }: Range): boolean =>
     flight.memberId === memberId && flight.state === 'acquired' && !flight.isChanging;
-  const giveUp = (batch: FlightBatch): void => {
+  const giveUp = (batch: InFlightBatch): void => {
     for (const range of batch.flights()) {
       if (!isHeld(range)) continue;
       const isGone = range.firstOffset < partition.startOffset;

@@ -1,5 +1,5 @@
 /** Gives records to a member. The rules for what comes together are Kafka's. */
-import { Flight, FlightBatch } from './flight';
+import { InFlightBatch, InFlightState } from './in-flight';
 import type { SharePartition } from './share-partition';
 import type { Acquired, AcquireRequest, ReadBatch, ShareLimits } from './types';
 
@@ -81,14 +81,14 @@ class Acquisition {
     return this.#acquired;
   }
 
-  #mostDeliveries(batch: FlightBatch, firstOffset: number, lastOffset: number): number {
+  #mostDeliveries(batch: InFlightBatch, firstOffset: number, lastOffset: number): number {
     let most = 0;
     for (const { flight } of batch.flights(firstOffset, lastOffset))
       if (flight.isAvailable) most = Math.max(most, flight.deliveryCount);
     return most;
   }
 
-  #take(batch: FlightBatch, firstOffset: number, lastOffset: number, isSlow: boolean): void {
+  #take(batch: InFlightBatch, firstOffset: number, lastOffset: number, isSlow: boolean): void {
     const { isStrict, memberId, recordCountMax } = this.#request;
     const isWhole = batch.firstOffset >= firstOffset && batch.lastOffset <= lastOffset;
     const isTooLong = isStrict && batch.recordCount > recordCountMax - this.#count;
@@ -103,7 +103,7 @@ class Acquisition {
     this.#add(batch.firstOffset, batch.lastOffset, whole.deliveryCount);
   }
 
-  #takeEach(batch: FlightBatch, firstOffset: number, lastOffset: number): void {
+  #takeEach(batch: InFlightBatch, firstOffset: number, lastOffset: number): void {
     const { isStrict, memberId, recordCountMax } = this.#request;
     const { deliveryCountMax } = this.#limits;
     const isLastAlone = deliveryCountMax >= LAST_ALONE_FROM;
@@ -167,7 +167,7 @@ class Acquisition {
   /** The member gets the first `count` records; the others stay available. */
   #begin(firstOffset: number, lastOffset: number, count: number): void {
     const { memberId } = this.#request;
-    const batch = new FlightBatch(firstOffset, lastOffset, new Flight('available', 0));
+    const batch = new InFlightBatch(firstOffset, lastOffset, new InFlightState('available', 0));
     const lastTaken = firstOffset + count - 1;
     if (lastTaken < lastOffset) {
       batch.part();

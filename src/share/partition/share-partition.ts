@@ -4,7 +4,7 @@
  * durable is returned as a `Transition`, which ends when that is known.
  */
 import { DeliveryState, type StateBatch } from '../../coordinator/share-state/types';
-import { Flight, FlightBatch, type FlightState, type Range } from './flight';
+import { InFlightBatch, InFlightState, type Range, type RecordState } from './in-flight';
 import type { ShareLimits } from './types';
 
 /** Changes that are not durable yet. */
@@ -15,7 +15,7 @@ export interface Transition {
 
 export const NO_CHANGE: Transition = { ranges: [], batches: [] };
 
-const stored: Readonly<Record<FlightState, number>> = {
+const stored: Readonly<Record<RecordState, number>> = {
   available: DeliveryState.available,
   // After a failure, no member holds it.
   acquired: DeliveryState.available,
@@ -39,7 +39,7 @@ export class SharePartition {
   /** The first record that the group has not begun to read. */
   #nextOffset: number;
   /** Ascending. Offsets between them are not in the log. */
-  #batches: FlightBatch[] = [];
+  #batches: InFlightBatch[] = [];
   /** There may be records before `#nextOffset` that no member holds. */
   #mayHaveAvailable = false;
   /** There may be records that wait for their dead letters. */
@@ -65,7 +65,9 @@ export class SharePartition {
   #restore({ deliveryCount, deliveryState, firstOffset, lastOffset }: StateBatch): void {
     if (lastOffset < this.#nextOffset) return;
     if (firstOffset > this.#nextOffset)
-      this.#batches.push(new FlightBatch(this.#nextOffset, firstOffset - 1, new Flight('available', 0)));
+      this.#batches.push(
+        new InFlightBatch(this.#nextOffset, firstOffset - 1, new InFlightState('available', 0)),
+      );
     const states = {
       [DeliveryState.acknowledged]: 'acknowledged',
       [DeliveryState.archiving]: 'archiving',
@@ -74,7 +76,7 @@ export class SharePartition {
     const state = states[deliveryState as 2 | 3 | 4] ?? 'available';
     if (state === 'archiving') this.#mayHaveArchiving = true;
     const first = Math.max(firstOffset, this.#nextOffset);
-    this.#batches.push(new FlightBatch(first, lastOffset, new Flight(state, deliveryCount)));
+    this.#batches.push(new InFlightBatch(first, lastOffset, new InFlightState(state, deliveryCount)));
     this.#nextOffset = lastOffset + 1;
   }
 
@@ -86,7 +88,7 @@ export class SharePartition {
     return this.#nextOffset;
   }
 
-  get batches(): readonly FlightBatch[] {
+  get batches(): readonly InFlightBatch[] {
     return this.#batches;
   }
 
@@ -150,7 +152,7 @@ export class SharePartition {
   }
 
   /** Batches that have records between two offsets. */
-  between(firstOffset: number, lastOffset: number): readonly FlightBatch[] {
+  between(firstOffset: number, lastOffset: number): readonly InFlightBatch[] {
     const from = this.indexFrom(firstOffset);
     let to = from;
     while (to < this.#batches.length && this.#batches[to]!.firstOffset <= lastOffset) to++;
@@ -158,7 +160,7 @@ export class SharePartition {
   }
 
   /** The group begins to read these records. */
-  begin(batch: FlightBatch): void {
+  begin(batch: InFlightBatch): void {
     if (this.#batches.length === 0) this.#startOffset = batch.firstOffset;
     this.#batches.push(batch);
     this.#nextOffset = Math.max(this.#nextOffset, batch.lastOffset + 1);
@@ -256,7 +258,7 @@ export class SharePartition {
   }
 
   /** Part of a batch may lie before the start. */
-  partAtStart(batch: FlightBatch): void {
+  partAtStart(batch: InFlightBatch): void {
     const isAcross = batch.firstOffset < this.#startOffset && batch.lastOffset >= this.#startOffset;
     if (isAcross && batch.whole?.state === 'acquired') batch.part();
   }

@@ -50,7 +50,7 @@ interface Instance extends ClientSeries {
   readonly connectionId: number;
   readonly intervalMs: number;
   readonly subscriptionId: number;
-  askedAtMs: number;
+  requestedAtMs: number;
   reportedAtMs: number;
   heardAtMs: number;
   hasEnded: boolean;
@@ -103,13 +103,13 @@ export class ClientMetrics {
     nowMs: number,
   ): { readonly subscriptionId: number } | ErrorCode {
     const instance = this.#instance(client, wanted, nowMs);
-    const latestMs = Math.max(instance.askedAtMs, instance.reportedAtMs);
+    const latestMs = Math.max(instance.requestedAtMs, instance.reportedAtMs);
     const isInTime = nowMs - latestMs >= wanted.intervalMs;
     const mayAskAgain =
       instance.lastError === ErrorCode.UNKNOWN_SUBSCRIPTION_ID ||
       instance.lastError === ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
     if (!isInTime && !mayAskAgain) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
-    if (isInTime) instance.askedAtMs = nowMs;
+    if (isInTime) instance.requestedAtMs = nowMs;
     instance.lastError = ErrorCode.NONE;
     return { subscriptionId: instance.subscriptionId };
   }
@@ -213,7 +213,7 @@ export class ClientMetrics {
             hasEnded: false,
             lastError: ErrorCode.NONE,
             heardAtMs: nowMs,
-            askedAtMs: Number.NEGATIVE_INFINITY,
+            requestedAtMs: Number.NEGATIVE_INFINITY,
             reportedAtMs: Number.NEGATIVE_INFINITY,
             series: kept?.series ?? new Map(),
             sizeBytes: kept?.sizeBytes ?? INSTANCE_SIZE_BYTES,
@@ -253,10 +253,11 @@ function checkReport(
   { compression, isLast, sizeBytes, subscriptionId }: Report,
   { nowMs, sizeBytesMax }: { readonly nowMs: number; readonly sizeBytesMax: number },
 ): ErrorCode {
-  const { askedAtMs, intervalMs, reportedAtMs } = instance;
+  const { requestedAtMs, intervalMs, reportedAtMs } = instance;
   if (instance.hasEnded) return ErrorCode.INVALID_REQUEST;
   // The first report after a subscription comes after a random part of the interval.
-  const isInTime = askedAtMs > reportedAtMs || nowMs - Math.max(askedAtMs, reportedAtMs) >= intervalMs;
+  const isInTime =
+    requestedAtMs > reportedAtMs || nowMs - Math.max(requestedAtMs, reportedAtMs) >= intervalMs;
   if (isInTime) instance.reportedAtMs = nowMs;
   else if (!isLast) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
   if (subscriptionId !== instance.subscriptionId) return ErrorCode.UNKNOWN_SUBSCRIPTION_ID;

@@ -16,15 +16,15 @@ export interface RequestLine {
 }
 
 /** What a later request may repeat: names and numbers that the broker has given out. */
-export type GivenOut = Readonly<Record<string, string | number>>;
+export type IssuedValues = Readonly<Record<string, string | number>>;
 
-export interface AnswerLine {
+export interface ResponseLine {
   readonly ms: number;
   /** Number of the request. */
   readonly answer: number;
   /** Names of errors, each once. */
   readonly errors: readonly string[];
-  readonly given: GivenOut;
+  readonly given: IssuedValues;
 }
 
 /** The last line of a recording that reached its size limit. */
@@ -33,15 +33,15 @@ export interface TruncationLine {
   readonly truncated: string;
 }
 
-export type Line = RequestLine | AnswerLine | TruncationLine;
+export type Line = RequestLine | ResponseLine | TruncationLine;
 
 const given = ['producerId', 'memberId', 'sessionId'] as const;
 
-export function answerFacts(answer: unknown): Pick<AnswerLine, 'errors' | 'given'> {
+export function responseInfo(response: unknown): Pick<ResponseLine, 'errors' | 'given'> {
   const errors = new Set<string>();
   const out: Record<string, string | number> = {};
-  if (typeof answer !== 'object' || answer === null) return { errors: [], given: out };
-  const fields = answer as Readonly<Record<string, unknown>>;
+  if (typeof response !== 'object' || response === null) return { errors: [], given: out };
+  const fields = response as Readonly<Record<string, unknown>>;
   for (const name of given) {
     const value = fields[name];
     if (typeof value === 'string' || typeof value === 'number') out[name] = value;
@@ -56,6 +56,6 @@ export function answerFacts(answer: unknown): Pick<AnswerLine, 'errors' | 'given
       else if (typeof each === 'number' && each !== 0) errors.add(errorName(each));
     }
   };
-  visit(answer);
+  visit(response);
   return { errors: [...errors].sort(), given: out };
 }

@@ -2,7 +2,7 @@
 import { apiByKey } from '../../../protocol';
 import type { Handler } from '../../handlers/handler';
 import type { Logger } from '../../telemetry/logger';
-import { answerFacts, type Line } from './lines';
+import { type Line, responseInfo } from './lines';
 import { type JsonObject, toJson } from './readable';
 import { withoutSecrets } from './secrets';
 
@@ -67,11 +67,11 @@ export class Recorder {
           ...(redacted === null ? { body: json } : { body: redacted, redacted: true }),
         });
         const handled = real.handle(body, context);
-        const answered = (answer: unknown): void => {
-          this.#add(broker.logger, { ms: this.#now(), answer: request, ...answerFacts(answer) });
+        const onResponse = (response: unknown): void => {
+          this.#add(broker.logger, { ms: this.#now(), answer: request, ...responseInfo(response) });
         };
-        if (handled.response instanceof Promise) handled.response.then(answered, () => {});
-        else answered(handled.response);
+        if (handled.response instanceof Promise) handled.response.then(onResponse, () => {});
+        else onResponse(handled.response);
         return handled;
       },
     };

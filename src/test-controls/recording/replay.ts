@@ -5,7 +5,7 @@
  */
 import { type Api, apis, type Fields, type InputOf, type Message } from '../../../protocol';
 import { type Address, ClientConnection } from '../../client/connection';
-import { answerFacts, type GivenOut, type Line, type RequestLine } from './lines';
+import { type IssuedValues, type Line, type RequestLine, responseInfo } from './lines';
 import { fromJson, type Translate } from './readable';
 
 export interface ReplayOptions {
@@ -22,7 +22,7 @@ export interface Replayed {
 }
 
 /** Fetches and joins wait for others, up to minutes. */
-const ANSWER_TIMEOUT_MS = 120_000;
+const RESPONSE_TIMEOUT_MS = 120_000;
 const byName: ReadonlyMap<string, Api> = new Map(apis.map((api) => [api.name, api]));
 
 export async function replay(lines: readonly Line[], options: ReplayOptions): Promise<Replayed> {
@@ -38,7 +38,7 @@ export async function replay(lines: readonly Line[], options: ReplayOptions): Pr
     if (known !== undefined) return known;
     const opened = ClientConnection.open(options.addressOf(line.node), {
       clientId: line.client ?? '',
-      timeoutMs: ANSWER_TIMEOUT_MS,
+      timeoutMs: RESPONSE_TIMEOUT_MS,
     });
     connections.set(key, opened);
     return opened;
@@ -64,10 +64,10 @@ export async function replay(lines: readonly Line[], options: ReplayOptions): Pr
       }
       const before = sent.get(line.answer);
       if (before === undefined) continue;
-      const answer = await before.answer;
-      const now = answerFacts(answer);
+      const response = await before.answer;
+      const now = responseInfo(response);
       learn(renamed, line.given, now.given);
-      const errors = answer instanceof Error ? answer.message : now.errors.join(', ');
+      const errors = response instanceof Error ? response.message : now.errors.join(', ');
       if (errors !== line.errors.join(', '))
         differences.push(
           `request ${line.answer}, ${before.line.api}: ${errors || 'no error'} instead of ${line.errors.join(', ') || 'none'}`,
@@ -96,7 +96,7 @@ async function send(
   return hasAnswer ? connection.send(exchange, values) : connection.sendOnly(exchange, values);
 }
 
-function learn(renamed: Map<string, unknown>, then: GivenOut, now: GivenOut): void {
+function learn(renamed: Map<string, unknown>, then: IssuedValues, now: IssuedValues): void {
   for (const [name, value] of Object.entries(then)) {
     const own = now[name];
     // 0 and '' stand for none.

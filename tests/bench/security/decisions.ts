@@ -4,7 +4,7 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { produceGuard } from '../../../src/handlers/access/produce';
 import type { ConnectionInfo, Handler, RequestContext } from '../../../src/handlers/handler';
 import { authorizerOf } from '../../../src/security/authorizer/authorizer';
-import { rightsAt } from '../../../src/server/rights';
+import { permissionsAt } from '../../../src/server/permissions';
 import { authorizerSettings, ruleOf } from '../../support/acls';
 import { lineLogger } from '../../support/fixtures';
 import { median } from '../../support/statistics';
@@ -31,9 +31,13 @@ export function decisionCostNs(): number {
     remoteAddress: '127.0.0.1',
     session: { principal: { type: 'User', name: 'alice' } },
   } as ConnectionInfo;
-  const rightsOf = rightsAt(broker);
+  const permissionsOf = permissionsAt(broker);
   const handled = { response: null };
-  const idle: Handler = { apiKey: 0, handle: () => handled, refuse: () => assert.fail('alice was refused') };
+  const idle: Handler = {
+    apiKey: 0,
+    handle: () => handled,
+    errorResponse: () => assert.fail('alice was refused'),
+  };
   const handler = produceGuard(idle);
   const name = Buffer.from('alice-orders');
   const round = (): number => {
@@ -45,7 +49,7 @@ export function decisionCostNs(): number {
     }));
     const startMs = performance.now();
     for (const request of requests)
-      handler.handle(request, { rights: rightsOf(connection, 'Produce') } as RequestContext);
+      handler.handle(request, { permissions: permissionsOf(connection, 'Produce') } as RequestContext);
     return ((performance.now() - startMs) * 1e6) / REQUESTS;
   };
   return median(Array.from({ length: 15 }, round));

@@ -29,14 +29,14 @@ export async function walked(
     const report = new Report([], false);
     const [one, other] = brokers.map(({ port }) => ({ host: '127.0.0.1', port }));
     for (const { host, port } of [one!, other!]) await untilCoordinators(await Connection.open(host, port));
-    const side = (address: { host: string; port: number }, name: string, patienceMs?: number): Side => {
+    const side = (address: { host: string; port: number }, name: string, maxWaitMs?: number): Side => {
       const dialect = { ports: [address.port], dataFolder: null, firstLeaderEpoch: 1 };
       const control = () => Promise.reject(new Error('one node stays'));
-      return new Side({ addresses: [address], dialect, control }, `${name}-`, report.startMs, patienceMs);
+      return new Side({ addresses: [address], dialect, control }, `${name}-`, report.startMs, maxWaitMs);
     };
-    const pairOf = (name: string, patienceMs?: number) => ({
-      kafka: side(one!, name, patienceMs),
-      ours: side(other!, name, patienceMs),
+    const pairOf = (name: string, maxWaitMs?: number) => ({
+      kafka: side(one!, name, maxWaitMs),
+      ours: side(other!, name, maxWaitMs),
       restart: () => Promise.reject(new Error('nothing restarts here')),
     });
     await new Walks({ seed: 7, steps, walk }, pairOf, report).run();

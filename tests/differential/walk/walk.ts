@@ -31,7 +31,7 @@ export interface WalkOptions {
 }
 
 /** Creates a new pair of sides whose names have this prefix. */
-export type PairOf = (name: string, patienceMs?: number) => Pair;
+export type PairOf = (name: string, maxWaitMs?: number) => Pair;
 
 /** Walks mostly wait for a disk or another thread. */
 const SIDE_BY_SIDE = 8;

@@ -5,7 +5,7 @@ import { nodeCodecs } from '../../../protocol/batch/codecs-node';
 import { CompressionCode, compress } from '../../../protocol/batch/compression/compression';
 import { buildBatch } from '../../../protocol/batch/record-build';
 import { validateBatch } from '../../../protocol/batch/validate';
-import type { BatchVerdict, ValidateConfig } from '../../../protocol/batch/verdict';
+import type { BatchResult, ValidateConfig } from '../../../protocol/batch/verdict';
 
 const file = resolve('node_modules/.cache/pyralog', `codecs-${process.pid}.js`);
 const text = Buffer.from('it was the best of times, it was the worst of times; '.repeat(20_000));
@@ -55,19 +55,19 @@ const validations: Readonly<
   'a batch from tomorrow': { config: defaults, compression: lz4, timestamp: NOW_MS + 86_400_000 },
 };
 
-const verdictOf = (codecs: Codecs, batch: ProducedBatch): Promise<BatchVerdict> =>
-  new Promise((fulfil) => codecs.validate(batch, fulfil));
+const checkResultOf = (codecs: Codecs, batch: ProducedBatch): Promise<BatchResult> =>
+  new Promise((resolve) => codecs.validate(batch, resolve));
 
 type Work = (codecs: Codecs, done: (error: Error | null, bytes: Buffer) => void) => void;
 
 /** Also checks that `done` is not called before the call has returned, which the steps rely on. */
 function answerOf(codecs: Codecs, work: Work): Promise<Buffer> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     let hasReturned = false;
     work(codecs, (error, bytes) => {
       if (!hasReturned) reject(new Error('answered from within the call'));
       else if (error !== null) reject(error);
-      else fulfil(bytes);
+      else resolve(bytes);
     });
     hasReturned = true;
   });
@@ -113,7 +113,7 @@ describe.each([
     const records = [{ timestamp, key: null, value: text }];
     const batch = buildBatch({ records, compression });
     const expected = validateBatch(Buffer.from(batch), config, NOW_MS, 13);
-    const verdict = await verdictOf(create(), { records: batch, config, nowMs: NOW_MS, apiVersion: 13 });
+    const verdict = await checkResultOf(create(), { records: batch, config, nowMs: NOW_MS, apiVersion: 13 });
     expect(verdict).toEqual(expected);
     const isInPlace = verdict.errorCode === 0 && verdict.batch.buffer === batch.buffer;
     expect(isInPlace).toBe(expected.errorCode === 0 && config.compression === 'producer');
@@ -135,7 +135,7 @@ test('if the thread cannot start, batches are validated on this thread', async (
     buildBatch({ records: [{ timestamp: NOW_MS, key: null, value: Buffer.from(value) }] }),
   );
   const verdicts = batches.map((records) =>
-    verdictOf(codecs, { records, config, nowMs: NOW_MS, apiVersion: 13 }),
+    checkResultOf(codecs, { records, config, nowMs: NOW_MS, apiVersion: 13 }),
   );
   expect(await Promise.all(verdicts)).toMatchObject(batches.map((batch) => ({ errorCode: 0, batch })));
 });

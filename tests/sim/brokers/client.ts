@@ -131,7 +131,7 @@ export class SimulatedClient {
       try {
         return await attempt();
       } catch (error) {
-        if (!(error instanceof LostError) && !(error instanceof RefusedError && error.mayHelpLater))
+        if (!(error instanceof LostError) && !(error instanceof ResponseError && error.mayHelpLater))
           throw error;
       }
       await this.scene.rest(RETRY_PAUSE_MS);
@@ -139,7 +139,7 @@ export class SimulatedClient {
     return null;
   }
 
-  /** A broker's view of a topic; null when the broker does not know it. @throws LostError, RefusedError */
+  /** A broker's view of a topic; null when the broker does not know it. @throws LostError, ResponseError */
   async view(topicName: string, nodeId = this.anyNode()): Promise<TopicView | null> {
     const topics = [{ name: topicName, topicId: zeroUuid }];
     const exchange = { request: MetadataRequest, response: MetadataResponse };
@@ -157,7 +157,7 @@ export class SimulatedClient {
     return { topicId: topic.topicId, leaders, replicas };
   }
 
-  /** A broker's view of a permanent topic. @throws LostError, RefusedError */
+  /** A broker's view of a permanent topic. @throws LostError, ResponseError */
   async steadyView(topicName: string): Promise<TopicView> {
     const view = await this.view(topicName);
     // A broker that was down may not have learned of the topic yet.
@@ -165,7 +165,7 @@ export class SimulatedClient {
     return view;
   }
 
-  /** The coordinator of a group or of a transactional id. @throws LostError, RefusedError */
+  /** The coordinator of a group or of a transactional id. @throws LostError, ResponseError */
   async coordinatorOf(key: string, keyType: 0 | 1 = GROUP): Promise<number> {
     const exchange = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
     const body = { key, keyType, coordinatorKeys: [key] };
@@ -195,7 +195,7 @@ export class SimulatedClient {
 }
 
 /** A broker answered with an error. */
-export class RefusedError extends Error {
+export class ResponseError extends Error {
   override readonly name = 'RefusedError';
 
   constructor(
@@ -211,11 +211,11 @@ export class RefusedError extends Error {
 }
 
 /**
- * @throws RefusedError for a code that clients expect while there are faults; any other one is a violation.
+ * @throws ResponseError for a code that clients expect while there are faults; any other one is a violation.
  */
 export function accept(errorCode: number, what: string): void {
   if (errorCode === ErrorCode.NONE) return;
-  const refusal = new RefusedError(errorCode, what);
+  const refusal = new ResponseError(errorCode, what);
   if (!refusal.mayHelpLater) throw new Violation(refusal.message);
   throw refusal;
 }

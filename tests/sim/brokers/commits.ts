@@ -30,10 +30,10 @@ export class CommitRegisters {
     return commit;
   }
 
-  /** `stored` is the answer to a question that was sent at `askedMs`. */
-  check(key: string, stored: Stored, askedMs: number): void {
+  /** `stored` is the answer to a question that was sent at `requestedMs`. */
+  check(key: string, stored: Stored, requestedMs: number): void {
     const register = this.#registers.get(key) ?? new Map<string, Commit>();
-    const overwritten = [...register.values()].filter((commit) => commit.endedMs < askedMs);
+    const overwritten = [...register.values()].filter((commit) => commit.endedMs < requestedMs);
     if (stored.offset < 0) {
       check(
         overwritten.length === 0,

@@ -64,7 +64,7 @@ export class SimulatedConnection implements StreamHandler {
     timeoutMs: number,
   ): Promise<SimulatedConnection> {
     const connection = new SimulatedConnection(world, clientId, at.address);
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       const timeout = world.scheduler.after(timeoutMs, connection.#lifetime, () => {
         connection.close();
         reject(new LostError('connect: timed out'));
@@ -72,7 +72,7 @@ export class SimulatedConnection implements StreamHandler {
       world.network.connect(at, connection.#lifetime, connection, (error, stream) => {
         timeout.cancel();
         connection.#stream = stream;
-        if (error === null) fulfil(connection);
+        if (error === null) resolve(connection);
         else reject(new LostError(error.message));
       });
     });
@@ -94,7 +94,7 @@ export class SimulatedConnection implements StreamHandler {
     body: InputOf<Message<Request>>,
     timeoutMs: number,
   ): Promise<ValueOf<Message<Response>>> {
-    return new Promise((fulfil, reject) => {
+    return new Promise((resolve, reject) => {
       if (this.#isClosed) {
         reject(new LostError(`${request.name}: not sent`));
         return;
@@ -105,7 +105,7 @@ export class SimulatedConnection implements StreamHandler {
         take: (frame) => {
           timeout?.cancel();
           const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, version));
-          fulfil(decode(response, version, frame, bodyOffset));
+          resolve(decode(response, version, frame, bodyOffset));
         },
         lose: () => {
           timeout?.cancel();

@@ -12,7 +12,7 @@ import {
   OffsetCommitResponse,
 } from '../../../protocol';
 import { check } from '../violation';
-import { accept, RefusedError } from './client';
+import { accept, ResponseError } from './client';
 import { LostError } from './connection';
 import { committedPosition, registerOf, type Share } from './positions';
 import { Reader } from './reader';
@@ -215,7 +215,7 @@ export class ConsumerMember extends Reader {
       const node = await this.coordinatorOf(groupId);
       await this.ask(node, exchange, { groupId, memberId, memberEpoch: LEAVES });
     } catch (error) {
-      if (!(error instanceof LostError || error instanceof RefusedError)) throw error;
+      if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }
   }
 }

@@ -42,7 +42,7 @@ export class Copier extends Member {
   }
 
   /**
-   * Returns the offset to continue from; null when the transaction failed. @throws LostError, RefusedError
+   * Returns the offset to continue from; null when the transaction failed. @throws LostError, ResponseError
    */
   async #copy(share: Share, offset: number): Promise<number | null> {
     const at = this.positionIn(share.topicName, await this.steadyView(share.topicName), share.index);

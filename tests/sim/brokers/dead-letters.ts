@@ -36,7 +36,7 @@ export class DeadLetters {
     return this.#found.has(`${partition}/${offset}`);
   }
 
-  /** Reads on in each partition, after the source topic was read. @throws LostError, RefusedError */
+  /** Reads on in each partition, after the source topic was read. @throws LostError, ResponseError */
   async read(client: SimulatedClient): Promise<void> {
     const { name } = this.topic;
     const { leaders, topicId } = await client.steadyView(name);

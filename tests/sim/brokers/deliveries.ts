@@ -11,7 +11,7 @@ export interface Delivery {
   readonly offset: number;
   readonly count: number;
   readonly to: string;
-  readonly askedMs: number;
+  readonly requestedMs: number;
   /** Of the broker when it was asked. */
   readonly leaderEpoch: number;
   /** The broker had the same epoch when its answer arrived. */
@@ -48,7 +48,7 @@ export class Deliveries {
   ) {}
 
   delivered(delivery: Delivery, nowMs: number): void {
-    const { askedMs, count, isEpochSure, leaderEpoch, offset, to } = delivery;
+    const { requestedMs, count, isEpochSure, leaderEpoch, offset, to } = delivery;
     const what = `${this.name}: ${to} gets ${offset} as delivery ${count}`;
     check(count >= 1 && count <= this.countMax, () => `deliveries: ${what} of ${this.countMax}`);
     const fate = this.#fates.get(offset) ?? {
@@ -59,7 +59,7 @@ export class Deliveries {
     };
     this.#fates.set(offset, fate);
     for (const { atMs, delivery: before, isFinal } of fate.confirmations) {
-      if (atMs > askedMs || before.leaderEpoch > leaderEpoch) continue;
+      if (atMs > requestedMs || before.leaderEpoch > leaderEpoch) continue;
       check(!isFinal, () => `settled: ${what}, after ${before.to} settled it at ${atMs}`);
       check(count > before.count, () => `deliveries: ${what}, after delivery ${before.count} was released`);
     }

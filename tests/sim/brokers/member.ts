@@ -16,7 +16,7 @@ import {
   SyncGroupResponse,
 } from '../../../protocol';
 import { check } from '../violation';
-import { accept, RefusedError } from './client';
+import { accept, ResponseError } from './client';
 import { LostError } from './connection';
 import { committedPosition, registerOf, type Share } from './positions';
 import { Reader } from './reader';
@@ -205,9 +205,9 @@ export class Member extends Reader {
     const { scheduler } = this.scene.world;
     const sentMs = scheduler.nowMs;
     const { errorCode } = await this.ask(node, exchange, body);
-    const patienceMs = Math.min(this.scene.plan.sessionMs, REBALANCE_TIMEOUT_MS);
+    const maxWaitMs = Math.min(this.scene.plan.sessionMs, REBALANCE_TIMEOUT_MS);
     check(
-      errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || scheduler.nowMs - this.#heardMs >= patienceMs,
+      errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || scheduler.nowMs - this.#heardMs >= maxWaitMs,
       () => `${this.groupId}: ${this.name} was expelled, though it was heard at ${this.#heardMs}`,
     );
     if (rejoinCodes.has(errorCode)) return false;
@@ -226,7 +226,7 @@ export class Member extends Reader {
       const node = await this.coordinatorOf(groupId);
       await this.ask(node, exchange, { groupId, memberId, members: [{ memberId }] });
     } catch (error) {
-      if (!(error instanceof LostError || error instanceof RefusedError)) throw error;
+      if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }
   }
 }

@@ -18,7 +18,7 @@ export const registerOf = (groupId: string, { topicName, index }: Share): string
 /**
  * @param requireStable  Required for groups that commit positions in transactions.
  * @returns -1: none.
- * @throws LostError, RefusedError
+ * @throws LostError, ResponseError
  */
 export async function committedPosition(
   client: SimulatedClient,
@@ -31,7 +31,7 @@ export async function committedPosition(
   const { topicId } = await client.steadyView(topicName);
   const node = await client.coordinatorOf(groupId);
   const { commits, world } = client.scene;
-  const askedMs = world.scheduler.nowMs;
+  const requestedMs = world.scheduler.nowMs;
   const topics = [{ name: topicName, topicId, partitionIndexes: [index] }];
   // When all positions are asked for, Kafka leaves out those that only an open transaction has. A client that
   // needs a stable position names its partition.
@@ -47,6 +47,6 @@ export async function committedPosition(
   const found = topic?.partitions.find(({ partitionIndex }) => partitionIndex === index);
   if (found !== undefined) accept(found.errorCode, `OffsetFetch of ${topicName}-${index}`);
   const stored = { offset: found?.committedOffset ?? -1, metadata: found?.metadata ?? '' };
-  commits.check(registerOf(groupId, share), stored, askedMs);
+  commits.check(registerOf(groupId, share), stored, requestedMs);
   return stored.offset;
 }

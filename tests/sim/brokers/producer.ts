@@ -12,7 +12,7 @@ import {
 } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
 import { check, Violation } from '../violation';
-import { accept, RefusedError, SimulatedClient } from './client';
+import { accept, ResponseError, SimulatedClient } from './client';
 import { LostError, type SimulatedConnection } from './connection';
 import type { PartitionLedger } from './ledger';
 
@@ -101,7 +101,7 @@ export abstract class Producer extends SimulatedClient {
     const view = await this.view(topicName);
     if (view === null || view.topicId !== topicId) return null;
     const leader = view.leaders[index]!;
-    if (leader < 0) throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
+    if (leader < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
     return this.connect(leader);
   }
 
@@ -171,7 +171,7 @@ export class PlainProducer extends Producer {
   }
 
   private refused(errorCode: number): void {
-    const refusal = new RefusedError(errorCode, 'Produce');
+    const refusal = new ResponseError(errorCode, 'Produce');
     check(refusal.mayHelpLater || errorCode === ErrorCode.UNKNOWN_TOPIC_ID, () => refusal.message);
   }
 }
@@ -250,7 +250,7 @@ export class IdempotentProducer extends Producer {
       if (at < lastKnown && outcome !== LOST) return false;
       // After a batch with an unknown outcome the next ones are out of order.
       const isBehind = errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && unknown.length > 0;
-      const mayHelp = outcome === LOST || isBehind || new RefusedError(errorCode, '').mayHelpLater;
+      const mayHelp = outcome === LOST || isBehind || new ResponseError(errorCode, '').mayHelpLater;
       if (!mayHelp) {
         throw new Violation(
           `once: ${target.ledger.name}: ${batch.values[0]}, sequence ${batch.sequence} of producer ${this.#id}: ${errorName(errorCode)}`,

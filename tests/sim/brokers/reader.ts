@@ -10,7 +10,7 @@ import {
   ListOffsetsResponse,
 } from '../../../protocol';
 import { check } from '../violation';
-import { accept, RefusedError, SimulatedClient, type TopicView } from './client';
+import { accept, ResponseError, SimulatedClient, type TopicView } from './client';
 import { LostError } from './connection';
 import { type PartitionLedger, SequenceCheck } from './ledger';
 import { MarkerCheck } from './transactions';
@@ -75,19 +75,19 @@ export class Reader extends SimulatedClient {
     await this.insist(async () => {
       const view = await this.view(topicName, nodeId);
       if (view?.leaders.every((leaderId) => leaderId >= 0) !== true)
-        throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, `${topicName} at node ${nodeId}`);
+        throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, `${topicName} at node ${nodeId}`);
     });
   }
 
-  /** @throws RefusedError  The partition has no leader. */
+  /** @throws ResponseError  The partition has no leader. */
   positionIn(topicName: string, { topicId, leaders }: TopicView, index: number): Position {
     const node = leaders[index]!;
-    if (node < 0) throw new RefusedError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
+    if (node < 0) throw new ResponseError(ErrorCode.LEADER_NOT_AVAILABLE, topicName);
     const ledger = this.scene.ledger.partition(topicName, { topicId, index });
     return { topicName, topicId, index, node, ledger };
   }
 
-  /** @throws LostError, RefusedError */
+  /** @throws LostError, ResponseError */
   async listOffset({ node, topicName, index }: Position, timestamp: number): Promise<number> {
     const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
     const body = {
@@ -100,7 +100,7 @@ export class Reader extends SimulatedClient {
     return offset;
   }
 
-  /** null: the topic is gone, or the log starts at a higher offset. @throws LostError, RefusedError */
+  /** null: the topic is gone, or the log starts at a higher offset. @throws LostError, ResponseError */
   async fetch(
     at: Position,
     offset: number,
@@ -131,7 +131,7 @@ export class Reader extends SimulatedClient {
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
     accept(errorCode, `Fetch of ${ledger.name}`);
     if (at.mayLag === true && logStartOffset < startOffsetMin)
-      throw new RefusedError(
+      throw new ResponseError(
         ErrorCode.LEADER_NOT_AVAILABLE,
         `${ledger.name} at node ${at.node} begins at ${logStartOffset}`,
       );
@@ -184,7 +184,7 @@ export class Reader extends SimulatedClient {
     }
   }
 
-  /** @throws LostError, RefusedError */
+  /** @throws LostError, ResponseError */
   async #readLeader(topicName: string, index: number): Promise<Bounds> {
     const at = this.positionIn(topicName, await this.steadyView(topicName), index);
     const bounds = await this.#readWhole(at, await this.listOffset(at, EARLIEST), 0, true);
@@ -195,7 +195,7 @@ export class Reader extends SimulatedClient {
     return bounds;
   }
 
-  /** @throws LostError, RefusedError  Also while the node has not caught up. */
+  /** @throws LostError, ResponseError  Also while the node has not caught up. */
   async #readWhole(
     at: Position,
     fromOffset: number,

@@ -68,13 +68,13 @@ export class ShareSession {
     return this.group.scene.world.scheduler.nowMs;
   }
 
-  /** Acknowledgements go by themselves, or with the next fetch. @throws LostError, RefusedError */
+  /** Acknowledgements go by themselves, or with the next fetch. @throws LostError, ResponseError */
   async turn(indexes: readonly number[]): Promise<void> {
     await this.#fetch(indexes);
     if (this.client.random.chance(0.5)) await this.#acknowledge(this.#epoch++);
   }
 
-  /** @throws LostError, RefusedError */
+  /** @throws LostError, ResponseError */
   close(): Promise<void> {
     this.#epoch = CLOSES;
     return this.#acknowledge(CLOSES);
@@ -207,7 +207,7 @@ export class ShareSession {
     const isEpochSure = leaderEpoch >= 0 && leaderEpoch === this.#leaderEpoch(index);
     const common = {
       to,
-      askedMs: atMs,
+      requestedMs: atMs,
       leaderEpoch,
       isEpochSure,
       lockedUntilMs: atMs + plan.lockMs,

@@ -9,7 +9,7 @@ import {
   StreamsGroupHeartbeatResponse,
 } from '../../../protocol';
 import { check } from '../violation';
-import { accept, RefusedError, SimulatedClient } from './client';
+import { accept, ResponseError, SimulatedClient } from './client';
 import { LostError } from './connection';
 import type { Scene } from './scene';
 import type { Tenures } from './tenures';
@@ -154,7 +154,7 @@ export class StreamsMember extends SimulatedClient {
       const body = { groupId, memberId, memberEpoch: LEAVES, endpointInformationEpoch: -1 };
       await this.ask(node, exchange, body);
     } catch (error) {
-      if (!(error instanceof LostError || error instanceof RefusedError)) throw error;
+      if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }
   }
 }

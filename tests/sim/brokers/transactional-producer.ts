@@ -18,7 +18,7 @@ import {
   TxnOffsetCommitResponse,
 } from '../../../protocol';
 import { check } from '../violation';
-import { accept, RefusedError } from './client';
+import { accept, ResponseError } from './client';
 import { LostError } from './connection';
 import { type Membership, rejoinCodes } from './member';
 import { registerOf, type Share } from './positions';
@@ -299,7 +299,7 @@ export class TransactionalProducer extends Producer {
       const answer = await this.ask(node, exchange, body, { versionMin, versionMax, waitMs: TIMEOUT_MS });
       return answer.errorCode;
     } catch (error) {
-      if (!(error instanceof LostError || error instanceof RefusedError)) throw error;
+      if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
       return -1;
     }
   }

@@ -14,7 +14,7 @@ import type { PartitionLedger } from './ledger';
 interface Batch {
   readonly firstNumber: number;
   readonly words: readonly string[];
-  askedMs: number;
+  requestedMs: number;
   /** Counts the attempts: answers to older ones are ignored. */
   attempt: number;
 }
@@ -78,7 +78,7 @@ export class PartitionProducers {
       { length: this.#random.between(1, 3) },
       (_, at) => `${producer.id}.${producer.nextNumber + at}`,
     );
-    const batch = { firstNumber: producer.nextNumber, words, askedMs: -1, attempt: 0 };
+    const batch = { firstNumber: producer.nextNumber, words, requestedMs: -1, attempt: 0 };
     producer.batch = batch;
     producer.nextNumber += words.length;
     this.#send(producer, batch);
@@ -86,7 +86,7 @@ export class PartitionProducers {
 
   #sendAgain(producer: Producer, batch: Batch, timeoutMs: number): void {
     const { nowMs } = this.#cluster.scheduler;
-    if (batch.askedMs < 0 || nowMs - batch.askedMs >= timeoutMs) this.#send(producer, batch);
+    if (batch.requestedMs < 0 || nowMs - batch.requestedMs >= timeoutMs) this.#send(producer, batch);
   }
 
   /** Sends to the node that seems to lead. */
@@ -99,7 +99,7 @@ export class PartitionProducers {
     const target = leaders.length > 0 && this.#random.chance(0.95) ? this.#random.pick(leaders) : undefined;
     const replica = replicaOn((target ?? running[0])?.id ?? -1);
     if (replica === undefined) return;
-    batch.askedMs = this.#cluster.scheduler.nowMs;
+    batch.requestedMs = this.#cluster.scheduler.nowMs;
     const attempt = ++batch.attempt;
     const records = textBatch(batch.words.join(' '), { producer: `${producer.id}/0/${batch.firstNumber}` });
     const done = (outcome: AppendOutcome): void => {
@@ -113,7 +113,7 @@ export class PartitionProducers {
     if (errorCode !== ErrorCode.NONE) {
       assert(RETRIABLE.has(errorCode), `${errorName(errorCode)} for ${batch.words}`);
       this.refusedCount++;
-      batch.askedMs = -1;
+      batch.requestedMs = -1;
       return;
     }
     producer.batch = null;

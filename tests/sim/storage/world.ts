@@ -283,14 +283,14 @@ export class StorageWorld {
   /** Registers a question to the engine; the returned function takes its only answer. */
   question(title: () => string): (judge: () => void) => void {
     const { lifetime } = this.disk;
-    let isAnswered = false;
+    let hasResponse = false;
     this.unanswered++;
     this.note(title);
     return (judge) => {
       if (!lifetime.alive) return;
       this.#guard(() => {
-        check(!isAnswered, () => `answered twice: ${title()}`);
-        isAnswered = true;
+        check(!hasResponse, () => `answered twice: ${title()}`);
+        hasResponse = true;
         this.unanswered--;
         judge();
       });

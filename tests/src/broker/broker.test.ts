@@ -83,13 +83,13 @@ test('a deletion that a crash interrupts is finished by the next start', async (
   const { id } = world.metadata.image.topicsByName.get('t')!;
   const filesOf = () => world.machine.disk.files().filter(([path]) => path.includes(id));
   expect(filesOf()).not.toEqual([]);
-  let isAnswered = false;
+  let hasResponse = false;
   world.metadata.deleteTopics({ topics: named('t'), timeoutMs: 30_000 }, () => {
-    isAnswered = true;
+    hasResponse = true;
     // The answer has been sent, but the journal does not have the deletion of the log yet.
     world.machine.crash('power');
   });
-  await elapseUntil(world.world, () => isAnswered);
+  await elapseUntil(world.world, () => hasResponse);
   expect(filesOf()).not.toEqual([]);
   await world.start();
   await elapse(world.world, 50);

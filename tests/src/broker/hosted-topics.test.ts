@@ -35,7 +35,7 @@ describe('a topic with the name of a deleted one begins above its leader epoch',
       const assignments = [{ partitionIndex: 0, brokerIds }];
       const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
       const request = { topics: [topic], validateOnly: false, isAutomatic: false, timeoutMs: 10_000 };
-      return cluster.until(new Promise((fulfil) => metadata.createTopics(request, fulfil)));
+      return cluster.until(new Promise((resolve) => metadata.createTopics(request, resolve)));
     };
     const epoch = (): number => metadata.leadership(metadata.image.topicsByName.get('t')!.id, 0).leaderEpoch;
     await create([3, 4, 5]);
@@ -48,7 +48,7 @@ describe('a topic with the name of a deleted one begins above its leader epoch',
     const before = epoch();
     expect(before).toBeGreaterThan(1);
     const request = { topics: [{ name: 't', topicId: zeroUuid }], timeoutMs: 10_000 };
-    await cluster.until(new Promise((fulfil) => metadata.deleteTopics(request, fulfil)));
+    await cluster.until(new Promise((resolve) => metadata.deleteTopics(request, resolve)));
     await create([1, 5]);
     expect(epoch()).toBeGreaterThan(before);
   });

@@ -289,7 +289,7 @@ test('messages, notices, questions and answers', () => {
     one!.links.ask(nodeId, topic, Buffer.from(words), timeoutMs, (error, answer) =>
       answers.push(error === null ? `${words}: ${answer}` : `${words}: ${error.code}, ${error.message}`),
     );
-  two!.links.onAsked('never', () => {});
+  two!.links.onRequest('never', () => {});
   ask(2, 'echo', 'too early');
   expect(answers).toEqual([]);
   cluster.advance(100);
@@ -483,7 +483,7 @@ test('a body that its handler cannot decode closes the link, and the contact sta
 test('a request in flight does not time out after the links are closed', () => {
   const cluster = new Cluster(5, [1, 2]);
   const [one, two] = cluster.nodes;
-  two!.links.onAsked('never', () => {});
+  two!.links.onRequest('never', () => {});
   cluster.advance(100);
   const outcomes: unknown[] = [];
   one!.links.ask(2, 'never', Buffer.alloc(0), 100, (error) => outcomes.push(error?.code));

@@ -1,7 +1,7 @@
 /** Nodes on simulated machines, linked through the real server, and the events that each of them gets. */
 
 import { clientQuotas } from '../../../src/broker/quotas';
-import type { ContactLimits } from '../../../src/cluster/contact';
+import type { PeerConnectionLimits } from '../../../src/cluster/peer-connection';
 import { PeerLinks, type PeerLinksOptions } from '../../../src/cluster/peers';
 import type { RaftMessage } from '../../../src/cluster/types';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
@@ -16,7 +16,7 @@ import { noShares } from '../../support/no-shares';
 
 export const key: LogKey = { topicId: '00000000-0000-4000-8000-00000000000a', partition: 3 };
 const port = 9092;
-export const limits: ContactLimits = {
+export const limits: PeerConnectionLimits = {
   heartbeatIntervalMs: 50,
   silenceMsMax: 250,
   unsentSizeBytesMax: 4 * 1024 * 1024,
@@ -70,7 +70,7 @@ export class LinkedNode {
       ...options,
     });
     this.links.onTold('words', (from, body) => this.events.push(`${from.nodeId} says ${body}`));
-    this.links.onAsked('echo', (_from, body, answer) => answer(body));
+    this.links.onRequest('echo', (_from, body, answer) => answer(body));
     const config = defaultBrokerConfig({ listeners: `PLAINTEXT://:${port}`, ...options.config });
     const services = {
       host,

@@ -86,7 +86,7 @@ test('returns all settings of this broker; the empty name returns the cluster-wi
     });
     expect(byName.get('default.replication.factor')).toMatchObject({ value: '1', readOnly: true });
     expect(byName.get('log.flush.interval.messages')).toMatchObject({ value: '9223372036854775807' });
-    if (version >= 3) expect(byName.get('num.partitions')!.documentation).toMatch(/Partitions of a topic/);
+    if (version >= 3) expect(byName.get('num.partitions')!.documentation).toMatch(/partitions of a topic/);
   }
   expect(await ask(4, '', null, 4)).toMatchObject({ errorCode: 0, configs: [] });
   expect(await alterConfigs(broker, 4, '', { 'log.retention.ms': '9223372036854775807' })).toBe(0);

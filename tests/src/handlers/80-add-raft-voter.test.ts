@@ -30,7 +30,7 @@ test('voters that the configuration does not name find each other after a power 
     [2, false],
   ] as const) {
     const change = { nodeId, incarnation: cluster.voter(nodeId).voterDirectoryId, isVoter, timeoutMs: 5_000 };
-    await cluster.until(new Promise((fulfil) => cluster.metadata.changeVoter(change, fulfil)));
+    await cluster.until(new Promise((resolve) => cluster.metadata.changeVoter(change, resolve)));
   }
   await cluster.pass(500);
   for (const { nodeId } of cluster.running) cluster.crash(nodeId);

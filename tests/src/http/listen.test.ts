@@ -10,12 +10,12 @@ afterEach(() => {
 });
 
 const reach = (host: string, port: number): Promise<string> =>
-  new Promise((fulfil) => {
+  new Promise((resolve) => {
     const socket = connect({ host, port }, () => {
       socket.destroy();
-      fulfil('reached');
+      resolve('reached');
     });
-    socket.on('error', (error: NodeJS.ErrnoException) => fulfil(error.code!));
+    socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code!));
   });
 
 // Health checks resolve `localhost` to either family.

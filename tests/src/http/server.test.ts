@@ -21,14 +21,14 @@ function ask(
   path: string,
   method = 'GET',
 ): Promise<{ status: number; type: string | undefined; body: string }> {
-  return new Promise((fulfil, reject) => {
+  return new Promise((resolve, reject) => {
     const request = httpRequest(
       { host: '127.0.0.1', port: admin.port, path, method, agent: false },
       (response) => {
         const chunks: Buffer[] = [];
         response.on('data', (chunk: Buffer) => chunks.push(chunk));
         response.on('end', () =>
-          fulfil({
+          resolve({
             status: response.statusCode!,
             type: response.headers['content-type'],
             body: Buffer.concat(chunks).toString(),

@@ -6,7 +6,7 @@ import { idempotent, producerId, type Rig, startServer } from './rig';
 const quick: Handler = {
   apiKey: 22,
   handle: () => ({ response: producerId(0) }),
-  refuse: () => producerId(-1),
+  errorResponse: () => producerId(-1),
 };
 const twoListeners = {
   listeners: 'OUTER://:9092,INNER://:9094',

@@ -161,7 +161,7 @@ test('above the quota for partitions, new versions are refused, and old ones ser
 
 test('requests that came together wait too', async () => {
   const answer = { ...producerId(0), throttleTimeMs: 500 };
-  const handler: Handler = { apiKey: 22, handle: () => ({ response: answer }), refuse: () => answer };
+  const handler: Handler = { apiKey: 22, handle: () => ({ response: answer }), errorResponse: () => answer };
   const { connect, quotas, world } = await startServer([handler]);
   quotas.follow(quotaTable([[{ user: null }, 'producer_byte_rate', 1]]));
   const client = await connect();

@@ -28,7 +28,7 @@ test('requests before an invalid one are answered before the connection closes',
 
 test('no request behind a failed acks-0 produce is started', async () => {
   const spoken = scripted(22, { ordered: 'now' });
-  const failing: Handler = { apiKey: 60, handle: () => ({ response: 'close' }), refuse: () => ({}) };
+  const failing: Handler = { apiKey: 60, handle: () => ({ response: 'close' }), errorResponse: () => ({}) };
   const { world, connect } = await startServer([spoken.handler, failing]);
   const client = await connect();
   client.send(InitProducerIdRequest, 4, idempotent);
@@ -140,7 +140,7 @@ test('if the error response fails too, only that connection closes', async () =>
     handle: () => {
       throw new Error('handler');
     },
-    refuse: () => {
+    errorResponse: () => {
       throw new Error('refusal');
     },
   };
@@ -223,10 +223,10 @@ test('a connection that closes takes its waiting requests and answers out of the
   await elapseUntil(world, () => slow.finish.length === 2 && ordered.finish.length === 1);
   slow.finish[1]!(producerId(0));
   await elapse(world, 1);
-  expect([counters.requestsWaiting, counters.answersWaiting]).toEqual([1, 1]);
+  expect([counters.requestsWaiting, counters.responsesWaiting]).toEqual([1, 1]);
   client.close();
   await elapse(world, 5);
   slow.finish[0]!(producerId(0));
   await elapse(world, 1);
-  expect([counters.requestsWaiting, counters.answersWaiting]).toEqual([0, 0]);
+  expect([counters.requestsWaiting, counters.responsesWaiting]).toEqual([0, 0]);
 });

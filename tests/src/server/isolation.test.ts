@@ -13,7 +13,7 @@ import { cluster, idempotent, producerId, type Rig, scripted, startServer } from
 const quick: Handler = {
   apiKey: 22,
   handle: () => ({ response: producerId(0) }),
-  refuse: () => producerId(-1),
+  errorResponse: () => producerId(-1),
 };
 /** ApiVersions of an unknown version, which a client may repeat without authenticating. */
 const smallRequest = Buffer.from('0000000a00120063000000000000', 'hex');
@@ -55,7 +55,7 @@ describe('an exception closes only its connection, with one bounded log line', (
     };
     // A frame that is not released would stop all reading.
     const settings = { 'queued.max.request.bytes': '10' };
-    const rig = await startServer([quick, { apiKey: 60, handle, refuse: fail }], settings, sessionOf);
+    const rig = await startServer([quick, { apiKey: 60, handle, errorResponse: fail }], settings, sessionOf);
     const client = await rig.connect();
     client.send(DescribeClusterRequest, 1, cluster);
     await elapseUntil(rig.world, () => client.isClosed);
@@ -70,7 +70,7 @@ describe('an exception closes only its connection, with one bounded log line', (
 
   test('the cancellation of a request', async () => {
     const handle: Handler['handle'] = () => ({ response: new Promise(() => {}), cancelled: fail });
-    const rig = await startServer([quick, { apiKey: 60, handle, refuse: fail }]);
+    const rig = await startServer([quick, { apiKey: 60, handle, errorResponse: fail }]);
     const client = await rig.connect();
     client.send(DescribeClusterRequest, 1, cluster);
     await elapse(rig.world, 5);

@@ -30,9 +30,9 @@ export function scripted(apiKey: number, options: { ordered?: 'now'; sent?: () =
     apiKey,
     handle: (_request, { header }): Handled<unknown> => {
       started.push(header.correlationId);
-      return { response: new Promise((fulfil) => finish.push(fulfil)), ...options };
+      return { response: new Promise((resolve) => finish.push(resolve)), ...options };
     },
-    refuse: (_request, errorCode) => producerId(errorCode),
+    errorResponse: (_request, errorCode) => producerId(errorCode),
   };
   return { handler, started, finish };
 }

@@ -168,7 +168,7 @@ test('a failed handler answers UNKNOWN_SERVER_ERROR, and the connection stays op
       if (header.correlationId === 1) throw new Error('synchronous');
       return { response: Promise.reject(new Error('asynchronous')) };
     },
-    refuse: (_request, errorCode) => producerId(errorCode),
+    errorResponse: (_request, errorCode) => producerId(errorCode),
   };
   const { world, connect, lines } = await startServer([failing]);
   const client = await connect();
@@ -218,7 +218,7 @@ test('a client that does not read its answers gets no more requests served', asy
   const quick: Handler = {
     apiKey: 22,
     handle: () => ({ response: { ...producerId(0) } }),
-    refuse: (_request, errorCode) => producerId(errorCode),
+    errorResponse: (_request, errorCode) => producerId(errorCode),
   };
   let started = 0;
   const large: Handler = {
@@ -231,7 +231,7 @@ test('a client that does not read its answers gets no more requests served', asy
       ];
       return { response: { throttleTimeMs: 0, responses: [{ topic: 't', partitions }] } };
     },
-    refuse: () => ({ throttleTimeMs: 0, responses: [] }),
+    errorResponse: () => ({ throttleTimeMs: 0, responses: [] }),
   };
   const { world, connect } = await startServer([quick, large]);
   const client = await connect();

@@ -41,7 +41,7 @@ test('over real sockets, clients that fill each shared limit are closed and a pr
   const produce: Handler<ProduceRequest> = {
     apiKey: 0,
     handle: ({ topicData }) => ({ response: topicData.length === 0 ? largeResponse : { responses: [] } }),
-    refuse: () => 'close',
+    errorResponse: () => 'close',
   };
   const server = createServer(services, [produce, scripted(60).handler]);
   const { port } = (await server.listen())[0]!;

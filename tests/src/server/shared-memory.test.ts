@@ -23,7 +23,7 @@ const pass = ({ world }: Pick<Rig, 'world'>, durationMs: number): Promise<void> 
 const answering = (apiKey: number, response: unknown): Handler => ({
   apiKey,
   handle: () => ({ response }),
-  refuse: () => response,
+  errorResponse: () => response,
 });
 const quick = answering(22, producerId(0));
 const produced = answering(0, { responses: [] });

@@ -5,7 +5,7 @@ import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { ResourceType } from '../../../src/config/config-entry';
 import { DeadlineHeap } from '../../../src/coordinator/deadlines';
 import { LocalShareStates } from '../../../src/coordinator/share-state/states';
-import { NO_START, type SharePlace } from '../../../src/coordinator/share-state/types';
+import { NO_START, type SharePartitionId } from '../../../src/coordinator/share-state/types';
 import { SHARE_VERSION } from '../../../src/metadata/features';
 import { emptyImage, ImageEdit } from '../../../src/metadata/image';
 import type { MetadataRecord } from '../../../src/metadata/records';
@@ -19,7 +19,7 @@ import { Answer, defaultAppend, PartitionWorld, TOPIC_ID } from '../../support/p
 import { texts } from '../../support/topics';
 
 const STATES = 1;
-const place: SharePlace = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
+const place: SharePartitionId = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
 
 export class ShareWorld {
   readonly partitions: PartitionWorld;

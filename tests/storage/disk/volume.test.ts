@@ -5,9 +5,9 @@ import { Volume } from '../../../storage/disk/volume';
 const ROOT = os.tmpdir();
 const real = fs.statfsSync(ROOT);
 const spaceOf = (volume: Volume): Promise<readonly [number, number]> =>
-  new Promise((fulfil, reject) =>
+  new Promise((resolve, reject) =>
     volume.space((error, totalBytes, usableBytes) =>
-      error === null ? fulfil([totalBytes, usableBytes]) : reject(error),
+      error === null ? resolve([totalBytes, usableBytes]) : reject(error),
     ),
   );
 

@@ -9,19 +9,19 @@ import {
 const newDisk = (): Disk => new MemoryDisk((run) => void setImmediate(run), 1 << 20);
 
 const read = (disk: Disk): Promise<JoinedCluster | null> =>
-  new Promise((fulfil, reject) => {
-    readJoinedCluster(disk, (error, cluster) => (error === null ? fulfil(cluster) : reject(error)));
+  new Promise((resolve, reject) => {
+    readJoinedCluster(disk, (error, cluster) => (error === null ? resolve(cluster) : reject(error)));
   });
 
 const write = (disk: Disk, cluster: JoinedCluster): Promise<void> =>
-  new Promise((fulfil, reject) => {
-    writeJoinedCluster(disk, cluster, (error) => (error === null ? fulfil() : reject(error)));
+  new Promise((resolve, reject) => {
+    writeJoinedCluster(disk, cluster, (error) => (error === null ? resolve() : reject(error)));
   });
 
 const overwrite = (disk: Disk, position: number, byte: number): Promise<void> =>
-  new Promise((fulfil) => {
+  new Promise((resolve) => {
     disk.open('cluster', { create: 'never' }, (_error, file) => {
-      file.write(position, [Buffer.from([byte])], () => file.close(() => fulfil()));
+      file.write(position, [Buffer.from([byte])], () => file.close(() => resolve()));
     });
   });
 

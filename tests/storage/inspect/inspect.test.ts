@@ -166,7 +166,7 @@ const cases: readonly Case[] = [
   ['bypassed batch gone', 'crashed', lose(data(4))],
 ];
 
-function verdictOf([, from, damage]: Case): string {
+function checkResultOf([, from, damage]: Case): string {
   const { disk, queue } = copyOf(from);
   damage(disk);
   queue.settle();
@@ -179,7 +179,7 @@ function verdictOf([, from, damage]: Case): string {
 }
 
 test('all damage is reported with file, position and loss, and nothing is written', () => {
-  const text = cases.map((each) => `# ${each[0]}\n${verdictOf(each)}\n`).join('\n');
+  const text = cases.map((each) => `# ${each[0]}\n${checkResultOf(each)}\n`).join('\n');
   if (process.env.UPDATE === '1') writeFileSync(GOLDEN, text);
   expect(text).toBe(readFileSync(GOLDEN, 'utf8'));
 });

@@ -19,7 +19,7 @@ import type { Cluster } from '../../../client/cluster';
 import { illegal, sentenceOf, traceText } from '../java/errors';
 import { checkedPrincipal } from '../java/principal';
 import { exitCodeOf, serverOrControllerOptions, withAdmin } from '../shell/admin';
-import { exclude, flag, type Given, text, UsageError } from '../shell/options';
+import { exclude, flag, type ParsedOptions, text, UsageError } from '../shell/options';
 import { inputLines, logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 
@@ -47,27 +47,27 @@ const options = {
   force: flag('Do not ask for confirmation'),
 } as const;
 
-type AclsGiven = Given<keyof typeof options>;
+type AclsArgs = ParsedOptions<keyof typeof options>;
 
 export const aclsTool: Tool = {
   about: 'This tool helps to manage acls on kafka.',
   options,
-  run: (given: AclsGiven, terminal) => {
-    checkOptions(given);
+  run: (options: AclsArgs, terminal) => {
+    checkOptions(options);
     return exitCodeOf(
       terminal,
-      () => run(given, terminal),
+      () => run(options, terminal),
       (error) =>
         terminal.print(`Error while executing ACL command: ${sentenceOf(error)}\n${traceText(error)}\n`),
     );
   },
 };
 
-function checkOptions(given: AclsGiven): void {
+function checkOptions(options: AclsArgs): void {
   const fail = (isWrong: boolean, message: string): void => {
     if (isWrong) throw new UsageError(message);
   };
-  const has = given.has.bind(given);
+  const has = options.has.bind(options);
   fail(
     has('bootstrap-server') === has('bootstrap-controller'),
     `${has('bootstrap-server') ? 'Only one' : 'One'} of --bootstrap-server or --bootstrap-controller must be specified`,
@@ -77,7 +77,7 @@ function checkOptions(given: AclsGiven): void {
     'Command must include exactly one action: --list, --add, --remove. ',
   );
   exclude(
-    given,
+    options,
     'list',
     'producer',
     'consumer',
@@ -87,7 +87,7 @@ function checkOptions(given: AclsGiven): void {
     'deny-principal',
   );
   for (const role of ['producer', 'consumer'] as const)
-    exclude(given, role, 'operation', 'deny-principal', 'deny-host');
+    exclude(options, role, 'operation', 'deny-principal', 'deny-host');
   fail(has('principal') && !has('list'), 'The --principal option is only available if --list is set');
   fail(has('producer') && !has('topic'), 'With --producer you must specify a --topic');
   fail(
@@ -107,37 +107,37 @@ function checkOptions(given: AclsGiven): void {
   );
 }
 
-async function run(given: AclsGiven, terminal: Terminal): Promise<void> {
+async function run(options: AclsArgs, terminal: Terminal): Promise<void> {
   // For combinations in which Kafka's tool succeeds without applying an option.
   const warn = (message: string): void =>
     terminal.tell(logLine('WARN', message, 'org.apache.kafka.tools.AclCommand'));
-  const resources = resourcesOf(given, warn);
-  if (given.has('list')) {
-    if (given.has('operation')) warn('--operation does not filter --list');
-    const principals = [...new Set(given.texts('principal').map(checkedPrincipal))];
-    return withAdmin(given, terminal, 'describeAcls', (cluster) =>
+  const resources = resourcesOf(options, warn);
+  if (options.has('list')) {
+    if (options.has('operation')) warn('--operation does not filter --list');
+    const principals = [...new Set(options.texts('principal').map(checkedPrincipal))];
+    return withAdmin(options, terminal, 'describeAcls', (cluster) =>
       list(cluster, resources, principals, terminal),
     );
   }
-  const changes = changesOf(given, resources, warn);
-  if (given.has('remove'))
-    return withAdmin(given, terminal, 'deleteAcls', (cluster) =>
-      remove(cluster, changes, given.has('force'), terminal),
+  const changes = changesOf(options, resources, warn);
+  if (options.has('remove'))
+    return withAdmin(options, terminal, 'deleteAcls', (cluster) =>
+      remove(cluster, changes, options.has('force'), terminal),
     );
   if (changes.some(({ acls }) => acls.length === 0))
     throw new UsageError(
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
     );
-  return withAdmin(given, terminal, 'describeAcls', (cluster) => add(cluster, changes, terminal));
+  return withAdmin(options, terminal, 'describeAcls', (cluster) => add(cluster, changes, terminal));
 }
 
-function patternTypeOf(given: AclsGiven): AclPatternType {
-  const value = given.text('resource-pattern-type') ?? 'literal';
+function patternTypeOf(options: AclsArgs): AclPatternType {
+  const value = options.text('resource-pattern-type') ?? 'literal';
   const type = (['ANY', 'MATCH', 'LITERAL', 'PREFIXED'] as const).find(
     (name) => name === value.toUpperCase(),
   );
   if (type === undefined) throw illegal(`Cannot parse argument '${value}' of option resource-pattern-type`);
-  if (given.has('add') && (type === 'ANY' || type === 'MATCH'))
+  if (options.has('add') && (type === 'ANY' || type === 'MATCH'))
     throw new UsageError(`A '--resource-pattern-type' value of '${type}' is not valid when adding acls.`);
   return type;
 }
@@ -152,15 +152,15 @@ const resourceOptions = [
 
 type Warn = (message: string) => void;
 
-function resourcesOf(given: AclsGiven, warn: Warn): readonly AclResource[] {
-  const patternType = patternTypeOf(given);
+function resourcesOf(options: AclsArgs, warn: Warn): readonly AclResource[] {
+  const patternType = patternTypeOf(options);
   const named = resourceOptions.flatMap(([option, resourceType]) => {
-    const names = given.texts(option).map((name) => (option === 'transactional-id' ? name : name.trim()));
+    const names = options.texts(option).map((name) => (option === 'transactional-id' ? name : name.trim()));
     return [...new Set(names)].map((name) => ({ resourceType, name, patternType }));
   });
-  if (given.has('cluster') && patternType !== 'LITERAL')
+  if (options.has('cluster') && patternType !== 'LITERAL')
     warn('--cluster applies only with --resource-pattern-type literal');
-  const hasCluster = given.has('idempotent') || (given.has('cluster') && patternType === 'LITERAL');
+  const hasCluster = options.has('idempotent') || (options.has('cluster') && patternType === 'LITERAL');
   return hasCluster ? [...named, clusterResource] : named;
 }
 
@@ -170,13 +170,15 @@ interface Change {
   readonly acls: readonly Acl[];
 }
 
-function changesOf(given: AclsGiven, resources: readonly AclResource[], warn: Warn): readonly Change[] {
+function changesOf(options: AclsArgs, resources: readonly AclResource[], warn: Warn): readonly Change[] {
   const subjects = (['allow', 'deny'] as const).flatMap((kind) => {
-    const hosts = given.has(`${kind}-host`) ? given.texts(`${kind}-host`).map((host) => host.trim()) : ['*'];
-    if (given.has(`${kind}-host`) && !given.has(`${kind}-principal`))
+    const hosts = options.has(`${kind}-host`)
+      ? options.texts(`${kind}-host`).map((host) => host.trim())
+      : ['*'];
+    if (options.has(`${kind}-host`) && !options.has(`${kind}-principal`))
       warn(`--${kind}-host applies only with --${kind}-principal`);
     const permission = kind === 'allow' ? ('ALLOW' as const) : ('DENY' as const);
-    return given
+    return options
       .texts(`${kind}-principal`)
       .flatMap((principal) =>
         hosts.map((host) => ({ principal: checkedPrincipal(principal), host, permission })),
@@ -187,7 +189,7 @@ function changesOf(given: AclsGiven, resources: readonly AclResource[], warn: Wa
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
     );
   return resources.flatMap((resource) => {
-    const operations = operationsOf(given, resource);
+    const operations = operationsOf(options, resource);
     if (operations.length === 0) {
       warn(`No ACLs for ${patternText(resource)}: the role does not use this resource`);
       return [];
@@ -204,11 +206,11 @@ function changesOf(given: AclsGiven, resources: readonly AclResource[], warn: Wa
   });
 }
 
-function operationsOf(given: AclsGiven, { resourceType }: AclResource): readonly AclOperation[] {
-  const roles = (['producer', 'consumer'] as const).filter((role) => given.has(role));
+function operationsOf(options: AclsArgs, { resourceType }: AclResource): readonly AclOperation[] {
+  const roles = (['producer', 'consumer'] as const).filter((role) => options.has(role));
   if (roles.length === 0)
-    return given.has('operation') ? given.texts('operation').map(parseOperation) : ['ALL'];
-  if (resourceType === 'CLUSTER' && given.has('idempotent')) return ['IDEMPOTENT_WRITE'];
+    return options.has('operation') ? options.texts('operation').map(parseOperation) : ['ALL'];
+  if (resourceType === 'CLUSTER' && options.has('idempotent')) return ['IDEMPOTENT_WRITE'];
   return roleOperations(roles, resourceType);
 }
 

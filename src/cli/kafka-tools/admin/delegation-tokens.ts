@@ -5,7 +5,7 @@ import { illegal } from '../java/errors';
 import { checkedPrincipal } from '../java/principal';
 import { dateFormatOf } from '../java/time';
 import { exitCodeOf, serverOptions, withAdmin } from '../shell/admin';
-import { exclude, flag, type Given, require, text, UsageError, whole } from '../shell/options';
+import { exclude, flag, type ParsedOptions, require, text, UsageError, whole } from '../shell/options';
 import { padded, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 
@@ -25,12 +25,12 @@ const options = {
 } as const;
 
 type Name = keyof typeof options;
-type TokensGiven = Given<Name>;
+type TokensArgs = ParsedOptions<Name>;
 
 interface Action {
   readonly required: readonly Name[];
   readonly optional: readonly Name[];
-  readonly run: (cluster: Cluster, given: TokensGiven, terminal: Terminal) => Promise<void>;
+  readonly run: (cluster: Cluster, given: TokensArgs, terminal: Terminal) => Promise<void>;
 }
 
 const actions: Readonly<Record<'create' | 'renew' | 'expire' | 'describe', Action>> = {
@@ -47,18 +47,20 @@ const actions: Readonly<Record<'create' | 'renew' | 'expire' | 'describe', Actio
 export const delegationTokensTool: Tool = {
   about: 'This tool helps to create, renew, expire, or describe delegation tokens.',
   options,
-  run: (given: TokensGiven, terminal) => {
-    const [name, second] = (Object.keys(actions) as (keyof typeof actions)[]).filter((one) => given.has(one));
+  run: (options: TokensArgs, terminal) => {
+    const [name, second] = (Object.keys(actions) as (keyof typeof actions)[]).filter((one) =>
+      options.has(one),
+    );
     if (name === undefined || second !== undefined)
       throw new UsageError(
         'Command must include exactly one action: --create, --renew, --expire or --describe',
       );
     const { optional, required, run } = actions[name];
-    require(given, 'bootstrap-server', 'command-config', ...required);
+    require(options, 'bootstrap-server', 'command-config', ...required);
     const all = Object.values(actions).flatMap((action) => [...action.required, ...action.optional]);
-    exclude(given, name, ...all.filter((one) => !required.includes(one) && !optional.includes(one)));
+    exclude(options, name, ...all.filter((one) => !required.includes(one) && !optional.includes(one)));
     return exitCodeOf(terminal, () =>
-      withAdmin(given, terminal, `${name}DelegationToken`, (cluster) => run(cluster, given, terminal)),
+      withAdmin(options, terminal, `${name}DelegationToken`, (cluster) => run(cluster, options, terminal)),
     );
   },
 };
@@ -80,10 +82,10 @@ function tokenTable(tokens: readonly Token[]): string {
   return [headers, ...rows].map(row).join('');
 }
 
-async function create(cluster: Cluster, given: TokensGiven, terminal: Terminal): Promise<void> {
-  const renewers = given.texts('renewer-principal').map(checkedPrincipal);
-  const owner = given.text('owner-principal');
-  const lifetimeMs = given.whole('max-life-time-period', 64)!;
+async function create(cluster: Cluster, options: TokensArgs, terminal: Terminal): Promise<void> {
+  const renewers = options.texts('renewer-principal').map(checkedPrincipal);
+  const owner = options.text('owner-principal');
+  const lifetimeMs = options.whole('max-life-time-period', 64)!;
   await terminal.print(
     `Calling create token operation with renewers :[${renewers.join(', ')}] , max-life-time-period :${lifetimeMs}\n`,
   );
@@ -96,10 +98,10 @@ async function create(cluster: Cluster, given: TokensGiven, terminal: Terminal):
   await terminal.print(`Created delegation token with tokenId : ${token.tokenId}\n${tokenTable([token])}`);
 }
 
-async function changeExpiry(cluster: Cluster, given: TokensGiven, terminal: Terminal): Promise<void> {
-  const verb = given.has('renew') ? 'renew' : 'expire';
-  const hmac = given.text('hmac')!;
-  const periodMs = given.whole(verb === 'renew' ? 'renew-time-period' : 'expiry-time-period', 64)!;
+async function changeExpiry(cluster: Cluster, options: TokensArgs, terminal: Terminal): Promise<void> {
+  const verb = options.has('renew') ? 'renew' : 'expire';
+  const hmac = options.text('hmac')!;
+  const periodMs = options.whole(verb === 'renew' ? 'renew-time-period' : 'expiry-time-period', 64)!;
   await terminal.print(
     `Calling ${verb} token operation with hmac :${hmac} , ${verb}-time-period :${periodMs}\n`,
   );
@@ -113,8 +115,8 @@ async function changeExpiry(cluster: Cluster, given: TokensGiven, terminal: Term
   await terminal.print(`Completed ${verb} operation. New expiry date : ${dateText(expiryMs)}\n`);
 }
 
-async function describe(cluster: Cluster, given: TokensGiven, terminal: Terminal): Promise<void> {
-  const owners = given.texts('owner-principal').map(checkedPrincipal);
+async function describe(cluster: Cluster, options: TokensArgs, terminal: Terminal): Promise<void> {
+  const owners = options.texts('owner-principal').map(checkedPrincipal);
   const whose = owners.length === 0 ? 'current user.' : `owners: [${owners.join(', ')}]`;
   await terminal.print(`Calling describe token operation for ${whose}\n`);
   const tokens = await describeTokens(cluster, owners);

@@ -90,9 +90,9 @@ export const featureLookupParts: Readonly<Record<string, Subcommand>> = {
     options: mappingOptions,
     required: [],
     rejectsArguments: true,
-    run: (given, terminal) =>
+    run: (options, terminal) =>
       exitCodeOf(terminal, () => {
-        const version = given.text('release-version') ?? stableVersions.at(-1)!;
+        const version = options.text('release-version') ?? stableVersions.at(-1)!;
         const level = metadataLevelOf(version);
         const others = [...defaultLevels(level)].map(([name, own]) => `${name}=${own}\n`);
         return terminal.print(`${METADATA_VERSION}=${level} (${version})\n${others.join('')}`);
@@ -106,9 +106,9 @@ export const featureLookupParts: Readonly<Record<string, Subcommand>> = {
     },
     required: ['feature'],
     rejectsArguments: true,
-    run: (given, terminal) =>
+    run: (options, terminal) =>
       exitCodeOf(terminal, async () => {
-        for (const input of given.texts('feature'))
+        for (const input of options.texts('feature'))
           await terminal.print(dependenciesText(parseFeature(input)));
       }),
   },

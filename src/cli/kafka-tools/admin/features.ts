@@ -4,7 +4,7 @@ import { describeFeatures, UpgradeType, updateFeatures } from '../../../client/f
 import { sentenceOf, TerseError } from '../java/errors';
 import { adminPart, isRequestError, serverOrControllerOptions, withAdmin } from '../shell/admin';
 import { duplicatesOf } from '../shell/input-files';
-import { flag, type Given, type OptionTable, text, whole } from '../shell/options';
+import { flag, type OptionTable, type ParsedOptions, text, whole } from '../shell/options';
 import type { Subcommand, ToolOfParts } from '../shell/subcommands';
 import { logLine, type Terminal } from '../shell/terminal';
 import {
@@ -28,10 +28,10 @@ const levelOptions = {
 };
 
 const updatePart = (operation: Operation, about: string, options: OptionTable): Subcommand =>
-  adminPart(about, options, [], async (given, terminal) => {
-    const levels = await levelsOf(operation, given, terminal);
-    await withAdmin(given, terminal, 'updateFeatures', (cluster) =>
-      update(cluster, operation, levels, given, terminal),
+  adminPart(about, options, [], async (parsed, terminal) => {
+    const levels = await levelsOf(operation, parsed, terminal);
+    await withAdmin(parsed, terminal, 'updateFeatures', (cluster) =>
+      update(cluster, operation, levels, parsed, terminal),
     );
   });
 
@@ -56,10 +56,10 @@ export const featuresTool: ToolOfParts = {
   },
 };
 
-async function describe(given: Given, terminal: Terminal): Promise<void> {
-  const nodeId = given.whole('node-id');
+async function describe(options: ParsedOptions, terminal: Terminal): Promise<void> {
+  const nodeId = options.whole('node-id');
   if (nodeId !== null && nodeId < 0) throw new TerseError(`Invalid node id ${nodeId}: must be non-negative.`);
-  const { epoch, features } = await withAdmin(given, terminal, 'describeFeatures', async (cluster) =>
+  const { epoch, features } = await withAdmin(options, terminal, 'describeFeatures', async (cluster) =>
     describeFeatures(await (nodeId === null ? cluster.any() : cluster.broker(nodeId))),
   );
   const sorted = features.toSorted((left, right) => (left.name < right.name ? -1 : 1));
@@ -77,12 +77,12 @@ async function describe(given: Given, terminal: Terminal): Promise<void> {
 /** @throws TerseError */
 async function levelsOf(
   operation: Operation,
-  given: Given,
+  options: ParsedOptions,
   terminal: Terminal,
 ): Promise<Map<string, number>> {
-  const [release, metadata] = [given.text('release-version'), given.text('metadata')];
+  const [release, metadata] = [options.text('release-version'), options.text('metadata')];
   if (release !== null) {
-    if (metadata !== null || given.has('feature'))
+    if (metadata !== null || options.has('feature'))
       throw new TerseError('Can not specify `release-version` with other feature flags.');
     const level = metadataLevelOf(release);
     const others = [...defaultLevels(level)].filter(([, own]) => operation !== 'upgrade' || own > 0);
@@ -92,7 +92,7 @@ async function levelsOf(
     await terminal.print(' `metadata` flag is deprecated and may be removed in a future release.\n');
   const levels = [
     ...(metadata === null ? [] : [[METADATA_VERSION, metadataLevelOf(metadata)] as const]),
-    ...given
+    ...options
       .texts('feature')
       .map((input) => (operation === 'disable' ? ([input, 0] as const) : parseFeature(input))),
   ];
@@ -106,12 +106,12 @@ async function update(
   cluster: Cluster,
   operation: Operation,
   levels: Map<string, number>,
-  given: Given,
+  options: ParsedOptions,
   terminal: Terminal,
 ): Promise<void> {
-  if (given.has('release-version')) await dropUnsupported(cluster, levels, terminal);
-  const isDryRun = given.has('dry-run');
-  const downgradeType = given.has('unsafe') ? UpgradeType.unsafeDowngrade : UpgradeType.safeDowngrade;
+  if (options.has('release-version')) await dropUnsupported(cluster, levels, terminal);
+  const isDryRun = options.has('dry-run');
+  const downgradeType = options.has('unsafe') ? UpgradeType.unsafeDowngrade : UpgradeType.safeDowngrade;
   const type = operation === 'upgrade' ? UpgradeType.upgrade : downgradeType;
   const failure = await cluster
     .retrying(() => updateFeatures(cluster, levels, type, isDryRun))

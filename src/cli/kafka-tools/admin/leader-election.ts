@@ -1,13 +1,13 @@
 /** `kafka-leader-election`: elects preferred or unclean leaders. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { partitionName, type TopicPartition } from '../../../client/offsets';
 import { electLeaders } from '../../../client/replicas';
 import { exceptionText } from '../java/errors';
 import { exitCodeOf, serverOptions, withAdmin } from '../shell/admin';
 import { commandFailure, duplicatesOf, JsonValue } from '../shell/input-files';
-import { flag, type Given, OptionError, text, whole } from '../shell/options';
+import { flag, OptionError, type ParsedOptions, text, whole } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 
@@ -21,43 +21,44 @@ const options = {
   'all-topic-partitions': flag('All partitions that need an election'),
 } as const;
 
-type ElectionGiven = Given<keyof typeof options>;
+type ElectionArgs = ParsedOptions<keyof typeof options>;
 
 export const leaderElectionTool: Tool = {
   about:
     'This tool attempts to elect a new leader for a set of topic partitions. The type of elections supported are preferred replicas and unclean replicas.',
   options,
-  run: (given: ElectionGiven, terminal) =>
+  run: (options: ElectionArgs, terminal) =>
     exitCodeOf(terminal, async () => {
-      checkOptions(given);
-      const value = given.text('election-type')!;
+      checkOptions(options);
+      const value = options.text('election-type')!;
       const type = value.toUpperCase();
       if (type !== 'PREFERRED' && type !== 'UNCLEAN')
         throw new OptionError(`Cannot parse argument '${value}' of option election-type`);
-      const partitions = await partitionsOf(given);
-      await withAdmin(given, terminal, 'electLeaders', (cluster) =>
+      const partitions = await partitionsOf(options);
+      await withAdmin(options, terminal, 'electLeaders', (cluster) =>
         elect(cluster, type, partitions, terminal),
       );
     }),
 };
 
-function checkOptions(given: ElectionGiven): void {
-  const missing = (['bootstrap-server', 'election-type'] as const).filter((name) => !given.has(name));
+function checkOptions(options: ElectionArgs): void {
+  const missing = (['bootstrap-server', 'election-type'] as const).filter((name) => !options.has(name));
   if (missing.length > 0) throw commandFailure(`Missing required option(s): ${missing.join(', ')}`);
   const selectors = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const;
-  if (selectors.filter((name) => given.has(name)).length !== 1)
+  if (selectors.filter((name) => options.has(name)).length !== 1)
     throw commandFailure(`One and only one of the following options is required: ${selectors.join(', ')}`);
-  if (given.has('topic') && !given.has('partition'))
+  if (options.has('topic') && !options.has('partition'))
     throw commandFailure('Missing required option(s): partition');
-  if (given.has('partition') && !given.has('topic'))
+  if (options.has('partition') && !options.has('topic'))
     throw commandFailure('Option partition is only allowed if topic is used');
 }
 
 /** null: all partitions. */
-async function partitionsOf(given: ElectionGiven): Promise<readonly TopicPartition[] | null> {
-  if (given.has('topic')) return [{ topic: given.text('topic')!, partition: given.whole('partition')! }];
-  if (!given.has('path-to-json-file')) return null;
-  const json = await JsonValue.read(given.text('path-to-json-file')!);
+async function partitionsOf(options: ElectionArgs): Promise<readonly TopicPartition[] | null> {
+  if (options.has('topic'))
+    return [{ topic: options.text('topic')!, partition: options.whole('partition')! }];
+  if (!options.has('path-to-json-file')) return null;
+  const json = await JsonValue.read(options.text('path-to-json-file')!);
   if (!json.has('partitions')) throw json.error('Replica election data is missing "partitions" field');
   const partitions = json
     .get('partitions')
@@ -78,7 +79,7 @@ async function elect(
   const results = await cluster
     .retrying(() => electLeaders(cluster, type, partitions))
     .catch(async (error: unknown) => {
-      if (!(error instanceof RefusedError && error.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
+      if (!(error instanceof ResponseError && error.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED))
         throw error;
       await terminal.print('Not authorized to perform leader election\n');
       throw commandFailure('Not authorized to perform leader election');

@@ -1,11 +1,11 @@
 /** `kafka-log-dirs`: the size of each replica, as JSON. */
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { describeLogDirs } from '../../../client/replicas';
 import { exceptionOf, TerseError } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { exitCodeOf, serverOptions, withAdmin } from '../shell/admin';
-import { flag, type Given, require, text } from '../shell/options';
+import { flag, type ParsedOptions, require, text } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 
@@ -16,22 +16,22 @@ const options = {
   'broker-list': text('id,...', 'Only these brokers; default: all'),
 } as const;
 
-type LogDirsGiven = Given<keyof typeof options>;
+type LogDirsArgs = ParsedOptions<keyof typeof options>;
 
 export const logDirsTool: Tool = {
   about: 'This tool helps to query log directory usage on the specified brokers.',
   options,
-  run: (given: LogDirsGiven, terminal) => {
-    require(given, 'bootstrap-server', 'describe');
+  run: (options: LogDirsArgs, terminal) => {
+    require(options, 'bootstrap-server', 'describe');
     return exitCodeOf(terminal, () =>
-      withAdmin(given, terminal, 'listNodes', (cluster) => describe(cluster, given, terminal)),
+      withAdmin(options, terminal, 'listNodes', (cluster) => describe(cluster, options, terminal)),
     );
   },
 };
 
-async function describe(cluster: Cluster, given: LogDirsGiven, terminal: Terminal): Promise<void> {
+async function describe(cluster: Cluster, options: LogDirsArgs, terminal: Terminal): Promise<void> {
   const listOf = (option: 'topic-list' | 'broker-list'): readonly string[] =>
-    (given.text(option) ?? '')
+    (options.text(option) ?? '')
       .split(',')
       .map((item) => item.trim())
       .filter((item) => item !== '');
@@ -60,7 +60,7 @@ async function describe(cluster: Cluster, given: LogDirsGiven, terminal: Termina
               isFuture: isFutureKey,
             })),
           ),
-        error: errorCode === 0 ? null : exceptionOf(new RefusedError(errorCode, logDir)),
+        error: errorCode === 0 ? null : exceptionOf(new ResponseError(errorCode, logDir)),
         logDir,
       })),
     })),

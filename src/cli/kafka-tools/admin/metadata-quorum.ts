@@ -14,7 +14,7 @@ import { sentenceOf, TerseError } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { adminPart, serverOrControllerOptions, withAdmin } from '../shell/admin';
 import { readSettings, type Settings } from '../shell/connect';
-import { flag, type Given, text, whole } from '../shell/options';
+import { flag, type ParsedOptions, text, whole } from '../shell/options';
 import type { ToolOfParts } from '../shell/subcommands';
 import { type Terminal, tabbedTable } from '../shell/terminal';
 
@@ -58,16 +58,16 @@ export const metadataQuorumTool: ToolOfParts = {
 
 type Replica = Quorum['currentVoters'][number];
 
-async function describe(given: Given, terminal: Terminal): Promise<void> {
-  if (given.has('status') && given.has('replication'))
+async function describe(options: ParsedOptions, terminal: Terminal): Promise<void> {
+  if (options.has('status') && options.has('replication'))
     throw new TerseError(
       'Only one of --status or --replication should be specified with describe sub-command',
     );
-  if (!given.has('status') && !given.has('replication'))
+  if (!options.has('status') && !options.has('replication'))
     throw new TerseError('One of --status or --replication must be specified with describe sub-command');
-  if (given.has('status') && given.has('human-readable'))
+  if (options.has('status') && options.has('human-readable'))
     throw new TerseError('The option --human-readable is only supported along with --replication');
-  await withAdmin(given, terminal, 'describeMetadataQuorum', async (cluster) => {
+  await withAdmin(options, terminal, 'describeMetadataQuorum', async (cluster) => {
     const quorum = await cluster.retrying(() => describeQuorum(cluster));
     // A leader that is being removed is already listed as an observer.
     const leader = [...quorum.currentVoters, ...quorum.observers].find(
@@ -75,9 +75,9 @@ async function describe(given: Given, terminal: Terminal): Promise<void> {
     );
     if (leader === undefined) throw new TerseError('The metadata quorum has no leader');
     await terminal.print(
-      given.has('status')
+      options.has('status')
         ? statusText((await cluster.describe([])).clusterId, quorum, leader)
-        : replicationText(quorum, leader, given.has('human-readable')),
+        : replicationText(quorum, leader, options.has('human-readable')),
     );
   });
 }
@@ -168,12 +168,12 @@ function controllerListeners(settings: Settings): readonly QuorumListener[] {
   });
 }
 
-async function addController(given: Given, terminal: Terminal): Promise<void> {
-  if (!given.has('command-config'))
+async function addController(options: ParsedOptions, terminal: Terminal): Promise<void> {
+  if (!options.has('command-config'))
     throw new TerseError(
       'You must supply the configuration file of the controller you are adding when using add-controller.',
     );
-  const settings = await readSettings(given.text('command-config'));
+  const settings = await readSettings(options.text('command-config'));
   if (!settings.has('node.id')) throw invalidConfig('node.id not found in configuration file');
   const voterId = parseInteger(settings.get('node.id')!);
   if (voterId < 0) throw invalidConfig('node.id was negative in configuration file');
@@ -188,25 +188,25 @@ async function addController(given: Given, terminal: Terminal): Promise<void> {
   if (directoryId === undefined) throw new TerseError(`No directory id found in ${directory}`);
   const voter = { voterId, voterDirectoryId: parseDirectoryId(directoryId, `directory.id in ${directory}`) };
   const listeners = controllerListeners(settings);
-  if (!given.has('dry-run'))
-    await withAdmin(given, terminal, 'addRaftVoter', (cluster) => addVoter(cluster, voter, listeners));
+  if (!options.has('dry-run'))
+    await withAdmin(options, terminal, 'addRaftVoter', (cluster) => addVoter(cluster, voter, listeners));
   await terminal.print(
-    `${given.has('dry-run') ? 'DRY RUN of adding' : 'Added'} controller ${voterId} with directory id ${directoryId}` +
+    `${options.has('dry-run') ? 'DRY RUN of adding' : 'Added'} controller ${voterId} with directory id ${directoryId}` +
       ` and endpoints: ${listeners.map(endpointText).join(', ')}\n`,
   );
 }
 
-async function removeController(given: Given, terminal: Terminal): Promise<void> {
-  const voterId = given.whole('controller-id')!;
+async function removeController(options: ParsedOptions, terminal: Terminal): Promise<void> {
+  const voterId = options.whole('controller-id')!;
   if (voterId < 0) throw new TerseError(`Invalid negative --controller-id: ${voterId}`);
   const voterDirectoryId = parseDirectoryId(
-    given.text('controller-directory-id')!,
+    options.text('controller-directory-id')!,
     '--controller-directory-id',
   );
   const node = `KRaft controller ${voterId}`;
   const voter = `${node} with directory id ${uuidText(voterDirectoryId)}`;
-  const unregisters = given.has('unregister');
-  if (given.has('dry-run')) {
+  const unregisters = options.has('unregister');
+  if (options.has('dry-run')) {
     await terminal.print(
       `DRY RUN of removing ${voter}\n${unregisters ? `DRY RUN of unregistering ${node}\n` : ''}`,
     );
@@ -217,7 +217,7 @@ async function removeController(given: Given, terminal: Terminal): Promise<void>
       `Failed to ${what} ${voterId}: ${sentenceOf(error)}. To unregister the controller from the cluster, run` +
         ` \`kafka-cluster.sh unregister-controller --id ${voterId}\`.`,
     );
-  await withAdmin(given, terminal, 'removeRaftVoter', async (cluster) => {
+  await withAdmin(options, terminal, 'removeRaftVoter', async (cluster) => {
     await removeVoter(cluster, { voterId, voterDirectoryId }).catch((error: { readonly code?: string }) => {
       throw unregisters && error.code === 'VOTER_NOT_FOUND' ? withHint('remove KRaft voter', error) : error;
     });

@@ -15,7 +15,7 @@ import { JavaError, sentenceOf, TerseError, traceText } from '../java/errors';
 import { parseInteger } from '../java/numbers';
 import { exitCodeOf, serverOrControllerOptions, withAdmin } from '../shell/admin';
 import { adminOperationError, commandFailure, duplicatesOf } from '../shell/input-files';
-import { flag, type Given, require, text, UsageError, whole } from '../shell/options';
+import { flag, type ParsedOptions, require, text, UsageError, whole } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { checkTargets, readTargets, readTopics, reassignmentJson } from './reassignment-files';
@@ -45,12 +45,12 @@ const options = {
 } as const;
 
 type Name = keyof typeof options;
-type ReassignGiven = Given<Name>;
+type ReassignArgs = ParsedOptions<Name>;
 
 interface Action {
   readonly required: readonly Name[];
   readonly optional: readonly Name[];
-  readonly run: (cluster: Cluster, given: ReassignGiven, terminal: Terminal) => Promise<unknown>;
+  readonly run: (cluster: Cluster, given: ReassignArgs, terminal: Terminal) => Promise<unknown>;
 }
 
 const FILE = 'reassignment-json-file';
@@ -84,12 +84,14 @@ const actions: Readonly<Record<'generate' | 'execute' | 'verify' | 'cancel' | 'l
 export const reassignPartitionsTool: Tool = {
   about: 'This tool helps to move topic partitions between replicas.',
   options,
-  run: (given: ReassignGiven, terminal) => {
-    const { run } = actionOf(given);
+  run: (options: ReassignArgs, terminal) => {
+    const { run } = actionOf(options);
     return exitCodeOf(
       terminal,
       () =>
-        withAdmin(given, terminal, 'listPartitionReassignments', (cluster) => run(cluster, given, terminal)),
+        withAdmin(options, terminal, 'listPartitionReassignments', (cluster) =>
+          run(cluster, options, terminal),
+        ),
       (error) =>
         terminal.print(
           error instanceof TerseError
@@ -100,21 +102,21 @@ export const reassignPartitionsTool: Tool = {
   },
 };
 
-function actionOf(given: ReassignGiven): Action {
+function actionOf(parsed: ReassignArgs): Action {
   const names = Object.keys(actions) as (keyof typeof actions)[];
-  const [name, second] = names.filter((one) => given.has(one));
+  const [name, second] = names.filter((one) => parsed.has(one));
   if (name === undefined || second !== undefined)
     throw new UsageError(`Command must include exactly one action: --${names.join(', --')}`);
-  if (given.has('bootstrap-server') === given.has('bootstrap-controller'))
+  if (parsed.has('bootstrap-server') === parsed.has('bootstrap-controller'))
     throw new UsageError(
-      given.has('bootstrap-server')
+      parsed.has('bootstrap-server')
         ? "Please don't specify both --bootstrap-server and --bootstrap-controller"
         : 'Please specify either --bootstrap-server or --bootstrap-controller',
     );
   const { optional, required } = actions[name];
-  require(given, ...required);
+  require(parsed, ...required);
   const permitted: readonly Name[] = [name, 'bootstrap-server', 'command-config', ...required, ...optional];
-  const other = (Object.keys(options) as Name[]).find((one) => given.has(one) && !permitted.includes(one));
+  const other = (Object.keys(options) as Name[]).find((one) => parsed.has(one) && !permitted.includes(one));
   if (other !== undefined) throw new UsageError(`Option "[${other}]" can't be used with action "[${name}]"`);
   return actions[name];
 }
@@ -144,14 +146,14 @@ async function currentJson(cluster: Cluster, current: readonly Assignment[]): Pr
   return reassignmentJson(current, locations.current);
 }
 
-async function generate(cluster: Cluster, given: ReassignGiven, terminal: Terminal): Promise<void> {
-  const ids = given.text('broker-list')!.split(',').map(parseInteger);
+async function generate(cluster: Cluster, options: ReassignArgs, terminal: Terminal): Promise<void> {
+  const ids = options.text('broker-list')!.split(',').map(parseInteger);
   if (duplicatesOf(ids).length > 0)
     throw commandFailure(`Broker list contains duplicate entries: [${duplicatesOf(ids).join(', ')}]`);
-  const current = await assignmentsOf(cluster, await readTopics(given.text('topics-to-move-json-file')!));
+  const current = await assignmentsOf(cluster, await readTopics(options.text('topics-to-move-json-file')!));
   const brokers = (await checkedBrokers(cluster, ids)).map(({ id, rack }) => ({
     id,
-    rack: given.has('disable-rack-aware') ? null : rack,
+    rack: options.has('disable-rack-aware') ? null : rack,
   }));
   if (new Set(brokers.map(({ rack }) => rack === null)).size > 1)
     throw adminOperationError(
@@ -193,14 +195,14 @@ function checkResults(
   if (lines.length > 0) throw new TerseError([heading(lines), ...lines].join('\n'));
 }
 
-async function execute(cluster: Cluster, given: ReassignGiven, terminal: Terminal): Promise<void> {
-  const rate = given.whole('throttle', 64) ?? -1;
-  const logDirRate = given.whole('replica-alter-log-dirs-throttle', 64) ?? -1;
-  const timeoutMs = given.whole('timeout', 64) ?? 10_000;
-  const targets = await readTargets(given.text(FILE)!);
+async function execute(cluster: Cluster, options: ReassignArgs, terminal: Terminal): Promise<void> {
+  const rate = options.whole('throttle', 64) ?? -1;
+  const logDirRate = options.whole('replica-alter-log-dirs-throttle', 64) ?? -1;
+  const timeoutMs = options.whole('timeout', 64) ?? 10_000;
+  const targets = await readTargets(options.text(FILE)!);
   checkTargets(targets);
   const ongoing = await cluster.retrying(() => listReassignments(cluster));
-  if (ongoing.length > 0 && !given.has('additional'))
+  if (ongoing.length > 0 && !options.has('additional'))
     throw new TerseError(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create' +
         ' a new partition assignment in addition to the existing one. The --additional flag can also be used to change' +
@@ -239,7 +241,7 @@ async function execute(cluster: Cluster, given: ReassignGiven, terminal: Termina
     await terminal.print(`The replica-alter-dir throttle limit was set to ${logDirRate} B/s\n`);
   }
   checkResults(
-    await alterReassignments(cluster, targets, !given.has('disallow-replication-factor-change')),
+    await alterReassignments(cluster, targets, !options.has('disallow-replication-factor-change')),
     () => 'Error reassigning partition(s):',
   );
   await terminal.print(
@@ -248,8 +250,8 @@ async function execute(cluster: Cluster, given: ReassignGiven, terminal: Termina
   await startLogDirMoves(cluster, moves, timeoutMs, terminal);
 }
 
-async function verify(cluster: Cluster, given: ReassignGiven, terminal: Terminal): Promise<void> {
-  const targets = await readTargets(given.text(FILE)!);
+async function verify(cluster: Cluster, options: ReassignArgs, terminal: Terminal): Promise<void> {
+  const targets = await readTargets(options.text(FILE)!);
   const ongoing = new Set((await cluster.retrying(() => listReassignments(cluster))).map(partitionName));
   const assignments = await assignmentsOf(cluster, [...byTopic(targets).keys()], true);
   const current = new Map(assignments.map((one) => [partitionName(one), one.replicas.join()]));
@@ -268,13 +270,13 @@ async function verify(cluster: Cluster, given: ReassignGiven, terminal: Terminal
   await terminal.print(
     `Status of partition reassignment:\n${lines.join('')}${statuses.map((one) => one.text).join('\n')}\n`,
   );
-  if (ongoing.size === 0 && statuses.every(({ isDone }) => isDone) && !given.has('preserve-throttles'))
+  if (ongoing.size === 0 && statuses.every(({ isDone }) => isDone) && !options.has('preserve-throttles'))
     await clearThrottles(cluster, targets, terminal);
 }
 
-async function cancel(cluster: Cluster, given: ReassignGiven, terminal: Terminal): Promise<void> {
-  const timeoutMs = given.whole('timeout', 64) ?? 10_000;
-  const targets = await readTargets(given.text(FILE)!);
+async function cancel(cluster: Cluster, options: ReassignArgs, terminal: Terminal): Promise<void> {
+  const timeoutMs = options.whole('timeout', 64) ?? 10_000;
+  const targets = await readTargets(options.text(FILE)!);
   const names = new Set(targets.map(partitionName));
   const active = (await cluster.retrying(() => listReassignments(cluster))).filter(
     (one) => names.has(partitionName(one)) && one.adding.length + one.removing.length > 0,
@@ -305,10 +307,10 @@ async function cancel(cluster: Cluster, given: ReassignGiven, terminal: Terminal
   // Kafka's tool ends this line without a line feed.
   if (reversals.length === 0) await terminal.print('None of the specified partition moves are active.');
   await startLogDirMoves(cluster, reversals, timeoutMs, terminal);
-  if (!given.has('preserve-throttles')) await clearThrottles(cluster, targets, terminal);
+  if (!options.has('preserve-throttles')) await clearThrottles(cluster, targets, terminal);
 }
 
-async function list(cluster: Cluster, _: ReassignGiven, terminal: Terminal): Promise<void> {
+async function list(cluster: Cluster, _: ReassignArgs, terminal: Terminal): Promise<void> {
   const part = (label: string, ids: readonly number[]): string =>
     ids.length === 0 ? '' : ` ${label}: ${ids.join()}.`;
   const lines = (await cluster.retrying(() => listReassignments(cluster))).map(

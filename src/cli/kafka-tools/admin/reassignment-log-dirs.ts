@@ -1,7 +1,7 @@
 /** The part of `kafka-reassign-partitions` that moves replicas between the log directories of one broker. */
 import { ErrorCode } from '../../../../protocol';
 import { type Cluster, pause } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { comparePartitions, partitionName, type TopicPartition } from '../../../client/offsets';
 import { alterLogDir, describeLogDirs } from '../../../client/replicas';
 import { TerseError } from '../java/errors';
@@ -91,7 +91,7 @@ export async function startLogDirMoves(
       try {
         await alterLogDir(cluster, brokerId, move, path);
       } catch (error) {
-        if (error instanceof RefusedError && notYetCodes.includes(error.errorCode)) continue;
+        if (error instanceof ResponseError && notYetCodes.includes(error.errorCode)) continue;
         throw commandFailure(`Failed to alter dir for ${replicaName(move, brokerId)}`, error);
       }
       pending.delete(move);

@@ -1,6 +1,6 @@
 /** `kafka-transactions`: lists and describes transactions and producers, and finds and aborts hanging transactions. */
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { partitionName, type TopicPartition } from '../../../client/offsets';
 import { TransactionSession } from '../../../client/transaction-session';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../../../client/transactions';
 import { sentenceOf, TerseError } from '../java/errors';
 import { adminPart, isRequestError, serverOptions, withAdmin } from '../shell/admin';
-import { type Given, OptionError, type OptionTable, text, whole } from '../shell/options';
+import { OptionError, type OptionTable, type ParsedOptions, text, whole } from '../shell/options';
 import type { Subcommand, ToolOfParts } from '../shell/subcommands';
 import { tabbedTable } from '../shell/terminal';
 
@@ -23,10 +23,10 @@ const part = (
   about: string,
   options: OptionTable,
   required: readonly string[],
-  work: (cluster: Cluster, given: Given) => Promise<string>,
+  work: (cluster: Cluster, given: ParsedOptions) => Promise<string>,
 ): Subcommand =>
-  adminPart(about, options, ['bootstrap-server', ...required], async (given, terminal) =>
-    terminal.print(await withAdmin(given, terminal, 'metadata', (cluster) => work(cluster, given))),
+  adminPart(about, options, ['bootstrap-server', ...required], async (parsed, terminal) =>
+    terminal.print(await withAdmin(parsed, terminal, 'metadata', (cluster) => work(cluster, parsed))),
   );
 
 const partitionOptions = { topic: text('topic', 'The topic'), partition: whole('number', 'The partition') };
@@ -101,15 +101,15 @@ function attempt<T>(what: string, request: Promise<T>): Promise<T> {
   });
 }
 
-const partitionOf = (given: Given): TopicPartition => ({
-  topic: given.text('topic')!,
-  partition: given.whole('partition')!,
+const partitionOf = (options: ParsedOptions): TopicPartition => ({
+  topic: options.text('topic')!,
+  partition: options.whole('partition')!,
 });
 
-async function list(cluster: Cluster, given: Given): Promise<string> {
+async function list(cluster: Cluster, options: ParsedOptions): Promise<string> {
   const filter = {
-    durationFilter: given.whole('duration-filter', 64) ?? -1,
-    transactionalIdPattern: given.text('transactional-id-pattern') || null,
+    durationFilter: options.whole('duration-filter', 64) ?? -1,
+    transactionalIdPattern: options.text('transactional-id-pattern') || null,
   };
   const listed = await attempt('list transactions', listTransactions(cluster, filter));
   return tabbedTable(
@@ -120,16 +120,16 @@ async function list(cluster: Cluster, given: Given): Promise<string> {
 
 /** Java's admin client has its own messages for these errors. */
 function withJavaMessage(error: unknown, id: string): unknown {
-  if (!(error instanceof RefusedError)) return error;
+  if (!(error instanceof ResponseError)) return error;
   const messages: Readonly<Record<string, string>> = {
     TRANSACTIONAL_ID_NOT_FOUND: `DescribeTransactions request for transactionalId \`${id}\` failed because the ID could not be found`,
     TRANSACTIONAL_ID_AUTHORIZATION_FAILED: `FindCoordinator request for transactionalId \`CoordinatorKey(idValue='${id}', type=TRANSACTION)\` failed due to authorization failure`,
   };
-  return error.code in messages ? new RefusedError(error.errorCode, id, messages[error.code]) : error;
+  return error.code in messages ? new ResponseError(error.errorCode, id, messages[error.code]) : error;
 }
 
-async function describe(cluster: Cluster, given: Given): Promise<string> {
-  const id = given.text('transactional-id')!;
+async function describe(cluster: Cluster, options: ParsedOptions): Promise<string> {
+  const id = options.text('transactional-id')!;
   const one = await attempt(
     `describe transaction state of transactional-id \`${id}\``,
     describeTransaction(cluster, id).catch((error: unknown) => {
@@ -150,8 +150,8 @@ async function describe(cluster: Cluster, given: Given): Promise<string> {
   return tabbedTable(Object.keys(row), [Object.values(row)]);
 }
 
-async function producers(cluster: Cluster, given: Given): Promise<string> {
-  const [partition, brokerId] = [partitionOf(given), given.whole('broker-id')];
+async function producers(cluster: Cluster, options: ParsedOptions): Promise<string> {
+  const [partition, brokerId] = [partitionOf(options), options.whole('broker-id')];
   const states = await attempt(
     `describe producers for partition ${partitionName(partition)} on ${brokerId === null ? 'leader' : `broker ${brokerId}`}`,
     describeProducers(cluster, [partition], brokerId),
@@ -176,11 +176,11 @@ async function producers(cluster: Cluster, given: Given): Promise<string> {
   );
 }
 
-async function abortSpecOf(cluster: Cluster, given: Given): Promise<AbortSpec> {
-  const partition = partitionOf(given);
-  const [startOffset, producerId] = [given.whole('start-offset', 64), given.whole('producer-id', 64)];
+async function abortSpecOf(cluster: Cluster, options: ParsedOptions): Promise<AbortSpec> {
+  const partition = partitionOf(options);
+  const [startOffset, producerId] = [options.whole('start-offset', 64), options.whole('producer-id', 64)];
   if (startOffset !== null) {
-    const extra = ['producer-id', 'producer-epoch', 'coordinator-epoch'].find((name) => given.has(name));
+    const extra = ['producer-id', 'producer-epoch', 'coordinator-epoch'].find((name) => options.has(name));
     if (extra !== undefined)
       throw new OptionError(`argument --${extra}: not allowed with argument --start-offset`);
     const name = partitionName(partition);
@@ -201,16 +201,16 @@ async function abortSpecOf(cluster: Cluster, given: Given): Promise<AbortSpec> {
       'The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with' +
         ' --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)',
     );
-  const missing = ['producer-epoch', 'coordinator-epoch'].find((name) => !given.has(name));
+  const missing = ['producer-epoch', 'coordinator-epoch'].find((name) => !options.has(name));
   if (missing !== undefined) throw new TerseError(`Missing required argument --${missing}`);
-  const producerEpoch = given.whole('producer-epoch')!;
+  const producerEpoch = options.whole('producer-epoch')!;
   if (Math.abs(producerEpoch) >= 2 ** 15)
     throw new OptionError(`argument --producer-epoch: could not convert '${producerEpoch}' to Short`);
-  return { ...partition, producerId, producerEpoch, coordinatorEpoch: given.whole('coordinator-epoch')! };
+  return { ...partition, producerId, producerEpoch, coordinatorEpoch: options.whole('coordinator-epoch')! };
 }
 
-async function abort(cluster: Cluster, given: Given): Promise<string> {
-  const spec = await abortSpecOf(cluster, given);
+async function abort(cluster: Cluster, options: ParsedOptions): Promise<string> {
+  const spec = await abortSpecOf(cluster, options);
   await attempt(
     `abort transaction AbortTransactionSpec(topicPartition=${partitionName(spec)}, producerId=${spec.producerId},` +
       ` producerEpoch=${spec.producerEpoch}, coordinatorEpoch=${Math.max(spec.coordinatorEpoch, 0)})`,
@@ -221,17 +221,17 @@ async function abort(cluster: Cluster, given: Given): Promise<string> {
 
 const MINUTE_MS = 60_000;
 
-async function findHanging(cluster: Cluster, given: Given): Promise<string> {
-  const [topic, brokerId] = [given.text('topic'), given.whole('broker-id')];
+async function findHanging(cluster: Cluster, options: ParsedOptions): Promise<string> {
+  const [topic, brokerId] = [options.text('topic'), options.whole('broker-id')];
   if (topic === null && brokerId === null)
     throw new TerseError(
       'The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search',
     );
-  if (given.has('partition') && topic === null)
+  if (options.has('partition') && topic === null)
     throw new TerseError('The --partition argument requires --topic to be provided');
-  const idleMs = (given.whole('max-transaction-timeout') ?? 15) * MINUTE_MS;
-  const partitions = given.has('partition')
-    ? [partitionOf(given)]
+  const idleMs = (options.whole('max-transaction-timeout') ?? 15) * MINUTE_MS;
+  const partitions = options.has('partition')
+    ? [partitionOf(options)]
     : await attempt(
         topic === null ? 'list topics' : 'describe 1 topics',
         partitionsToSearch(cluster, topic, brokerId),
@@ -266,8 +266,8 @@ async function findHanging(cluster: Cluster, given: Given): Promise<string> {
   );
 }
 
-async function terminate(cluster: Cluster, given: Given): Promise<string> {
-  const id = given.text('transactionalId')!;
+async function terminate(cluster: Cluster, options: ParsedOptions): Promise<string> {
+  const id = options.text('transactionalId')!;
   await attempt(
     `force terminate transactionalId \`${id}\``,
     TransactionSession.open(cluster, id, cluster.timeoutMs),

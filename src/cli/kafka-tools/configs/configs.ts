@@ -11,12 +11,12 @@ import {
 } from '../../../client/configs';
 import { listGroups } from '../../../client/groups';
 import { illegal, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
-import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, patienceOf, readSettings } from '../shell/connect';
+import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings } from '../shell/connect';
 import { OptionError, UsageError } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import {
-  type ConfigsGiven,
+  type ConfigsArgs,
   type ConfigType,
   checkActions,
   configOptions,
@@ -30,29 +30,29 @@ export const configsTool: Tool = {
   about:
     'This tool helps to manipulate and describe entity config for a topic, client, user, broker, ip, client-metrics or group',
   options: configOptions,
-  run: async (given: ConfigsGiven, terminal) => {
+  run: async (options: ConfigsArgs, terminal) => {
     let cluster: Cluster | null = null;
     try {
-      checkActions(given);
-      const entities = entitiesOf(given);
-      const controllers = given.text('bootstrap-controller');
-      const servers = controllers ?? given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
-      const settings = await readSettings(given.text('command-config'));
+      checkActions(options);
+      const entities = entitiesOf(options);
+      const controllers = options.text('bootstrap-controller');
+      const servers = controllers ?? options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+      const settings = await readSettings(options.text('command-config'));
       cluster = await adminOf(servers, settings, controllers !== null);
-      if (given.has('alter')) {
-        const changes = await changesOf(given);
-        await awaitAdmin(cluster, terminal, 'incrementalAlterConfigs', patienceOf(settings));
+      if (options.has('alter')) {
+        const changes = await changesOf(options);
+        await awaitAdmin(cluster, terminal, 'incrementalAlterConfigs', maxWaitOf(settings));
         await alter(cluster, entities, changes, terminal);
       } else {
-        await awaitAdmin(cluster, terminal, 'describeConfigs', patienceOf(settings));
-        await describe(cluster, entities, given.has('all'), terminal);
+        await awaitAdmin(cluster, terminal, 'describeConfigs', maxWaitOf(settings));
+        await describe(cluster, entities, options.has('all'), terminal);
       }
       return 0;
     } catch (error) {
       if (error instanceof UsageError || error instanceof OptionError) throw error;
       if (isPlain(error)) terminal.tell(`${sentenceOf(error)}\n`);
       else {
-        terminal.tell(`Error while executing config command with args '${given.words.join(' ')}'\n`);
+        terminal.tell(`Error while executing config command with args '${options.words.join(' ')}'\n`);
         terminal.tell(traceText(error));
       }
       return 1;
@@ -78,12 +78,12 @@ const resourceTypes: Readonly<Partial<Record<ConfigType, (typeof ResourceType)[k
 /** One of them, as in `topic orders`. */
 const singular = (type: ConfigType): string => type.slice(0, -1);
 
-async function changesOf(given: ConfigsGiven): Promise<readonly ConfigChange[]> {
-  const words = given.text('add-config');
-  const added = words === null ? await readSettings(given.text('add-config-file')) : settingsIn(words);
+async function changesOf(options: ConfigsArgs): Promise<readonly ConfigChange[]> {
+  const words = options.text('add-config');
+  const added = words === null ? await readSettings(options.text('add-config-file')) : settingsIn(words);
   const wrong = [...added.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key));
   if (wrong !== undefined) throw illegal(`Invalid character found for config key: ${wrong}`);
-  const deleted = given.texts('delete-config').flatMap((list) => list.split(','));
+  const deleted = options.texts('delete-config').flatMap((list) => list.split(','));
   return [
     ...[...added].map(([key, value]) => ({ operation: 'set', key, value }) as const),
     ...deleted.map((key) => ({ operation: 'delete', key: key.trim(), value: '' }) as const),

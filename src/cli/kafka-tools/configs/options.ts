@@ -1,7 +1,7 @@
 /** The options of `kafka-configs`, and the entities that they name. */
 import { illegal } from '../java/errors';
 import { serverOrControllerOptions } from '../shell/admin';
-import { flag, type Given, text, UsageError } from '../shell/options';
+import { flag, type ParsedOptions, text, UsageError } from '../shell/options';
 
 export const configOptions = {
   ...serverOrControllerOptions,
@@ -34,7 +34,7 @@ export const configOptions = {
 } as const;
 
 export type ConfigsOption = keyof typeof configOptions;
-export type ConfigsGiven = Given<ConfigsOption>;
+export type ConfigsArgs = ParsedOptions<ConfigsOption>;
 
 export const types = [
   'broker-loggers',
@@ -75,13 +75,15 @@ export interface Entity {
 const keysOf = (table: object): readonly ConfigsOption[] => Object.keys(table) as ConfigsOption[];
 
 /** One entity, or a user and a client. @throws JavaError, UsageError */
-export function entitiesOf(given: ConfigsGiven): readonly Entity[] {
-  const own = [...keysOf(named), ...keysOf(defaults)].filter((name) => given.has(name));
-  const general = (['entity-type', 'entity-name', 'entity-default'] as const).some((name) => given.has(name));
-  const typeNames = [...given.texts('entity-type'), ...own.map((name) => (named[name] ?? defaults[name])!)];
+export function entitiesOf(options: ConfigsArgs): readonly Entity[] {
+  const own = [...keysOf(named), ...keysOf(defaults)].filter((name) => options.has(name));
+  const general = (['entity-type', 'entity-name', 'entity-default'] as const).some((name) =>
+    options.has(name),
+  );
+  const typeNames = [...options.texts('entity-type'), ...own.map((name) => (named[name] ?? defaults[name])!)];
   const names = [
-    ...given.inOrder('entity-name', 'entity-default').map(([, value]) => value ?? ''),
-    ...own.map((name) => (name in defaults ? '' : given.text(name)!)),
+    ...options.inOrder('entity-name', 'entity-default').map(([, value]) => value ?? ''),
+    ...own.map((name) => (name in defaults ? '' : options.text(name)!)),
   ];
   const twice = typeNames.filter((type, at) => typeNames.indexOf(type) !== at);
   if (typeNames.length === 0) throw illegal('At least one entity type must be specified');
@@ -99,14 +101,14 @@ export function entitiesOf(given: ConfigsGiven): readonly Entity[] {
       '--entity-{type,name,default} should not be used in conjunction with specific entity flags',
     );
   const entities = typeNames.map((type, at) => ({ type: type as ConfigType, name: names[at] }));
-  for (const entity of entities) checkName(entity, given);
+  for (const entity of entities) checkName(entity, options);
   return entities;
 }
 
 const withDefaults: readonly ConfigType[] = ['users', 'clients', 'brokers', 'ips'];
 
-function checkName({ name, type }: Entity, given: ConfigsGiven): void {
-  const isAlter = given.has('alter');
+function checkName({ name, type }: Entity, options: ConfigsArgs): void {
+  const isAlter = options.has('alter');
   if (isAlter && name === undefined) {
     if (withDefaults.includes(type))
       throw illegal(
@@ -125,26 +127,26 @@ function checkName({ name, type }: Entity, given: ConfigsGiven): void {
 }
 
 /** @throws JavaError, UsageError */
-export function checkActions(given: ConfigsGiven): void {
-  if (given.has('alter') === given.has('describe'))
+export function checkActions(options: ConfigsArgs): void {
+  if (options.has('alter') === options.has('describe'))
     throw new UsageError('Command must include exactly one action: --describe, --alter');
-  if (given.has('bootstrap-server') && given.has('bootstrap-controller'))
+  if (options.has('bootstrap-server') && options.has('bootstrap-controller'))
     throw illegal('Only one of --bootstrap-server or --bootstrap-controller can be specified');
-  if (!given.has('bootstrap-server') && !given.has('bootstrap-controller') && !given.has('zookeeper'))
+  if (!options.has('bootstrap-server') && !options.has('bootstrap-controller') && !options.has('zookeeper'))
     throw illegal('Either --bootstrap-server or --bootstrap-controller must be specified.');
-  if (!given.has('alter')) return;
-  if (given.has('add-config') && given.has('add-config-file'))
+  if (!options.has('alter')) return;
+  if (options.has('add-config') && options.has('add-config-file'))
     throw illegal('Only one of --add-config or --add-config-file must be specified');
-  if (!(['add-config', 'add-config-file', 'delete-config'] as const).some((name) => given.has(name)))
+  if (!(['add-config', 'add-config-file', 'delete-config'] as const).some((name) => options.has(name)))
     throw illegal(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
     );
 }
 
 /** Divides at commas and equals signs outside of brackets, and removes the brackets. @throws JavaError */
-export function settingsIn(words: string): ReadonlyMap<string, string> {
+export function settingsIn(message: string): ReadonlyMap<string, string> {
   const outside = '(?=[^\\]]*(?:\\[|$))';
-  const pairs = words
+  const pairs = message
     .split(new RegExp(`,${outside}`))
     .map((pair) => pair.split(new RegExp(`\\s*=\\s*${outside}`)));
   if (pairs.some(({ length }) => length !== 2))

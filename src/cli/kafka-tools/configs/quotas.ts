@@ -69,9 +69,9 @@ export async function alterClientConfigs(
 }
 
 /** An answer that Java waits for: errors come wrapped. */
-async function waited<T>(answer: Promise<T>): Promise<T> {
+async function waited<T>(response: Promise<T>): Promise<T> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     throw wrapped(error);
   }

@@ -1,6 +1,6 @@
 /** `kafka-console-consumer`: prints records of topics. */
 import type { Cluster } from '../../../client/cluster';
-import { AuthenticationError, RefusedError } from '../../../client/errors';
+import { AuthenticationError, ResponseError } from '../../../client/errors';
 import type { ReadRecord } from '../../../client/reader';
 import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
 import type { Point } from '../../commands/points';
@@ -14,7 +14,7 @@ import {
   readSettings,
   type Settings,
 } from '../shell/connect';
-import { flag, type Given, OptionError, require, text, UsageError, whole } from '../shell/options';
+import { flag, OptionError, type ParsedOptions, require, text, UsageError, whole } from '../shell/options';
 import { pairsOf } from '../shell/pairs';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -56,19 +56,19 @@ const options = {
   zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
 } as const;
 
-type ConsumerGiven = Given<keyof typeof options>;
+type ConsumerArgs = ParsedOptions<keyof typeof options>;
 
 const SOURCE = 'org.apache.kafka.tools.consumer.ConsoleConsumer';
 
 export const consoleConsumerTool: Tool = {
   about: 'This tool helps to read data from Kafka topics and outputs it to standard output.',
   options,
-  run: async (given: ConsumerGiven, terminal) => {
-    check(given);
-    const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+  run: async (options: ConsumerArgs, terminal) => {
+    check(options);
+    const servers = options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
     let plan: Plan;
     try {
-      plan = await planOf(given, servers, terminal);
+      plan = await planOf(options, servers, terminal);
     } catch (error) {
       if (error instanceof UsageError || error instanceof OptionError) throw error;
       // Kafka's tool reads the settings of the client when it has a log.
@@ -77,17 +77,17 @@ export const consoleConsumerTool: Tool = {
       return 1;
     }
     const { cluster, format, reading } = plan;
-    const printer = new Printer(format, given.has('skip-message-on-error'), terminal);
+    const printer = new Printer(format, options.has('skip-message-on-error'), terminal);
     try {
-      return await read(cluster, given, reading, terminal, printer);
+      return await read(cluster, options, reading, terminal, printer);
     } catch (error) {
       // As with Kafka's tool, brokers that refuse the client end it like the last record.
-      const isRefused = error instanceof AuthenticationError || error instanceof RefusedError;
+      const isRefused = error instanceof AuthenticationError || error instanceof ResponseError;
       terminal.tell(isRefused ? endLine(traceText(error).trimEnd()) : failureLine(error));
       return isRefused ? 0 : 1;
     } finally {
       terminal.tell(`Processed a total of ${printer.count} messages\n`);
-      if (given.has('enable-systest-events')) await terminal.print('shutdown_complete\n');
+      if (options.has('enable-systest-events')) await terminal.print('shutdown_complete\n');
       await cluster.close();
     }
   },
@@ -105,13 +105,13 @@ interface Plan {
   readonly format: Format;
 }
 
-async function planOf(given: ConsumerGiven, servers: string, terminal: Terminal): Promise<Plan> {
+async function planOf(options: ConsumerArgs, servers: string, terminal: Terminal): Promise<Plan> {
   const settings = new Map([
-    ...(await readSettings(given.text('command-config'))),
-    ...pairsOf(given.texts('command-property')),
+    ...(await readSettings(options.text('command-config'))),
+    ...pairsOf(options.texts('command-property')),
   ]);
-  const reading = readingOf(given, settings);
-  const format = await formatFor(given, terminal);
+  const reading = readingOf(options, settings);
+  const format = await formatFor(options, terminal);
   const timeoutMs = durationOf(settings, 'default.api.timeout.ms', 60_000);
   return {
     reading,
@@ -143,8 +143,8 @@ class Printer {
           failure = error;
           break;
         }
-        const words = `Error processing message, skipping this message: ${exceptionText(error)}`;
-        this.terminal.tell(logLine('ERROR', words, SOURCE));
+        const message = `Error processing message, skipping this message: ${exceptionText(error)}`;
+        this.terminal.tell(logLine('ERROR', message, SOURCE));
       }
     }
     const text = Buffer.concat(parts);
@@ -155,23 +155,24 @@ class Printer {
   }
 }
 
-function check(given: ConsumerGiven): void {
-  if (given.has('topic') === given.has('include'))
+function check(options: ConsumerArgs): void {
+  if (options.has('topic') === options.has('include'))
     throw new UsageError('Exactly one of the following arguments is required: [topic], [include]');
-  if (given.has('partition')) {
-    if (!given.has('topic')) throw new UsageError('The topic is required when partition is specified.');
-    if (given.has('from-beginning') && given.has('offset'))
+  if (options.has('partition')) {
+    if (!options.has('topic')) throw new UsageError('The topic is required when partition is specified.');
+    if (options.has('from-beginning') && options.has('offset'))
       throw new UsageError('Options from-beginning and offset cannot be specified together.');
-  } else if (given.has('offset')) throw new UsageError('The partition is required when offset is specified.');
-  if (!given.has('zookeeper')) require(given, 'bootstrap-server');
+  } else if (options.has('offset'))
+    throw new UsageError('The partition is required when offset is specified.');
+  if (!options.has('zookeeper')) require(options, 'bootstrap-server');
 }
 
 type Reading = Omit<Consuming, 'topics'>;
 
-function readingOf(given: ConsumerGiven, settings: Settings): Reading {
-  const partition = given.whole('partition');
+function readingOf(options: ConsumerArgs, settings: Settings): Reading {
+  const partition = options.whole('partition');
   const groups = new Set(
-    [given.text('group'), settings.get('group.id') ?? null].filter((one) => one !== null),
+    [options.text('group'), settings.get('group.id') ?? null].filter((one) => one !== null),
   );
   if (groups.size > 1)
     throw new UsageError(
@@ -185,7 +186,7 @@ function readingOf(given: ConsumerGiven, settings: Settings): Reading {
     throw new UsageError(
       'group.protocol=consumer is not supported by Pyralog: this tool joins classic groups',
     );
-  const isolation = given.text('isolation-level') ?? settings.get('isolation.level') ?? 'read_uncommitted';
+  const isolation = options.text('isolation-level') ?? settings.get('isolation.level') ?? 'read_uncommitted';
   if (isolation !== 'read_committed' && isolation !== 'read_uncommitted')
     throw new JavaError(
       CONFIG_EXCEPTION,
@@ -197,7 +198,7 @@ function readingOf(given: ConsumerGiven, settings: Settings): Reading {
     endsAtEnd: false,
     createsTopics: true,
     partitions: partition === null ? undefined : String(partition),
-    point: pointOf(given, settings),
+    point: pointOf(options, settings),
     commits: settings.get('enable.auto.commit')?.toLowerCase() !== 'false',
   };
 }
@@ -205,34 +206,34 @@ function readingOf(given: ConsumerGiven, settings: Settings): Reading {
 const START: Point = { kind: 'start', plus: 0 };
 const END: Point = { kind: 'end', minus: 0 };
 
-function pointOf(given: ConsumerGiven, settings: Settings): Point {
+function pointOf(options: ConsumerArgs, settings: Settings): Point {
   const reset = settings.get('auto.offset.reset');
-  if (given.has('from-beginning') && (reset ?? 'earliest') !== 'earliest')
+  if (options.has('from-beginning') && (reset ?? 'earliest') !== 'earliest')
     throw new OptionError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     );
-  const offset = given.text('offset')?.toLowerCase() ?? null;
-  if (offset === null) return given.has('from-beginning') || reset === 'earliest' ? START : END;
+  const offset = options.text('offset')?.toLowerCase() ?? null;
+  if (offset === null) return options.has('from-beginning') || reset === 'earliest' ? START : END;
   if (offset === 'earliest') return START;
   if (offset === 'latest') return END;
   if (/^\+?\d+$/.test(offset) && Number.isSafeInteger(Number(offset)))
     return { kind: 'offset', offset: Number(offset) };
   throw new UsageError(
-    `The provided offset value '${given.text('offset')}' is incorrect.` +
+    `The provided offset value '${options.text('offset')}' is incorrect.` +
       " Valid values are 'earliest', 'latest', or a non-negative long.",
   );
 }
 
-async function formatFor(given: ConsumerGiven, terminal: Terminal): Promise<Format> {
-  const properties = new Map(await readSettings(given.text('formatter-config')));
+async function formatFor(options: ConsumerArgs, terminal: Terminal): Promise<Format> {
+  const properties = new Map(await readSettings(options.text('formatter-config')));
   for (const what of ['key', 'value'] as const) {
-    const className = given.text(`${what}-deserializer`);
+    const className = options.text(`${what}-deserializer`);
     if (className) properties.set(`${what}.deserializer`, className);
   }
-  for (const [name, value] of pairsOf(given.texts('formatter-property'))) properties.set(name, value);
-  const warn = (words: string): void => terminal.tell(logLine('ERROR', words, FORMATTER));
+  for (const [name, value] of pairsOf(options.texts('formatter-property'))) properties.set(name, value);
+  const warn = (message: string): void => terminal.tell(logLine('ERROR', message, FORMATTER));
   try {
-    return formatOf(given.text('formatter') ?? FORMATTER, properties, warn);
+    return formatOf(options.text('formatter') ?? FORMATTER, properties, warn);
   } catch (error) {
     throw error instanceof JavaError ? new UsageError(error.message) : error;
   }
@@ -241,17 +242,17 @@ async function formatFor(given: ConsumerGiven, terminal: Terminal): Promise<Form
 /** Returns the exit code. */
 async function read(
   cluster: Cluster,
-  given: ConsumerGiven,
+  options: ConsumerArgs,
   reading: Reading,
   terminal: Terminal,
   printer: Printer,
 ): Promise<number> {
-  const idleMs = given.whole('timeout-ms', 64) ?? -1;
-  const most = given.whole('max-messages') ?? -1;
+  const idleMs = options.whole('timeout-ms', 64) ?? -1;
+  const most = options.whole('max-messages') ?? -1;
   const ending = new Ending(most < 0 ? undefined : most, idleMs < 0 ? undefined : idleMs);
   try {
     while (!ending.isReached && !(await awaitBroker(cluster, terminal, ending.pollMs, SOURCE)));
-    const topics = ending.isReached ? [] : await topicsOf(cluster, given, ending);
+    const topics = ending.isReached ? [] : await topicsOf(cluster, options, ending);
     if (topics.length > 0)
       await consumeRecords(cluster, { ...reading, topics }, (records) => printer.show(records), ending);
     if (ending.isIdle) terminal.tell(endLine('org.apache.kafka.common.errors.TimeoutException'));
@@ -262,10 +263,10 @@ async function read(
 }
 
 /** Waits until there is a topic that matches. */
-async function topicsOf(cluster: Cluster, given: ConsumerGiven, ending: Ending): Promise<readonly string[]> {
-  const topic = given.text('topic');
+async function topicsOf(cluster: Cluster, options: ConsumerArgs, ending: Ending): Promise<readonly string[]> {
+  const topic = options.text('topic');
   if (topic !== null) return [topic];
-  const matches = patternOf(given.text('include'));
+  const matches = patternOf(options.text('include'));
   for (;;) {
     const { topics } = await cluster.describe(null);
     const found = topics

@@ -1,7 +1,7 @@
 /** `kafka-console-producer`: each line of standard input is a record. */
 import { CompressionCode } from '../../../../protocol/batch';
 import type { Cluster } from '../../../client/cluster';
-import { AuthenticationError, RefusedError } from '../../../client/errors';
+import { AuthenticationError, ResponseError } from '../../../client/errors';
 import { type ProducedRecord, Producer } from '../../../client/producer';
 import { LineSplitter } from '../../commands/lines';
 import { exceptionText, JavaError, traceText } from '../java/errors';
@@ -13,7 +13,16 @@ import {
   durationOf,
   readSettings,
 } from '../shell/connect';
-import { flag, type Given, OptionError, optional, require, text, UsageError, whole } from '../shell/options';
+import {
+  flag,
+  OptionError,
+  optional,
+  type ParsedOptions,
+  require,
+  text,
+  UsageError,
+  whole,
+} from '../shell/options';
 import { pairsOf } from '../shell/pairs';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -56,16 +65,16 @@ const options = {
   zookeeper: text('host:port', 'For older scripts: connects to $PYRALOG_BOOTSTRAP or localhost:9092'),
 } as const;
 
-type ProducerGiven = Given<keyof typeof options>;
+type ProducerArgs = ParsedOptions<keyof typeof options>;
 
 export const consoleProducerTool: Tool = {
   about: 'This tool helps to read data from standard input and publish it to Kafka.',
   options,
-  run: async (given: ProducerGiven, terminal) => {
-    require(given, 'topic');
-    const servers = serversOf(given, terminal);
+  run: async (options: ProducerArgs, terminal) => {
+    require(options, 'topic');
+    const servers = serversOf(options, terminal);
     try {
-      return await produce(given, servers, terminal);
+      return await produce(options, servers, terminal);
     } catch (error) {
       if (error instanceof UsageError || error instanceof OptionError) throw error;
       terminal.tell(`${exceptionText(error)}\n`);
@@ -74,9 +83,9 @@ export const consoleProducerTool: Tool = {
   },
 };
 
-function serversOf(given: ProducerGiven, terminal: Terminal): string {
-  const servers = given.text('bootstrap-server');
-  if (servers === null && given.has('zookeeper')) return bootstrapWithoutZookeeper(terminal);
+function serversOf(options: ProducerArgs, terminal: Terminal): string {
+  const servers = options.text('bootstrap-server');
+  if (servers === null && options.has('zookeeper')) return bootstrapWithoutZookeeper(terminal);
   if (!servers?.trim()) throw new UsageError('Error while validating the bootstrap address\n');
   if (!servers.split(',').every((server) => /:\d+$/.test(server.trim())))
     throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
@@ -87,42 +96,42 @@ const acksOf: Readonly<Record<string, -1 | 0 | 1>> = { all: -1, '-1': -1, '0': 0
 
 const SOURCE = 'org.apache.kafka.tools.ConsoleProducer';
 
-async function produce(given: ProducerGiven, servers: string, terminal: Terminal): Promise<number> {
-  if ((given.text('line-reader') ?? LINE_READER) !== LINE_READER)
-    throw new JavaError('java.lang.ClassNotFoundException', given.text('line-reader')!);
+async function produce(options: ProducerArgs, servers: string, terminal: Terminal): Promise<number> {
+  if ((options.text('line-reader') ?? LINE_READER) !== LINE_READER)
+    throw new JavaError('java.lang.ClassNotFoundException', options.text('line-reader')!);
   const reader = new LineReader(
     new Map([
-      ...(await readSettings(given.text('reader-config'))),
-      ...pairsOf(given.texts('reader-property')),
+      ...(await readSettings(options.text('reader-config'))),
+      ...pairsOf(options.texts('reader-property')),
     ]),
   );
   const settings = new Map([
-    ...(await readSettings(given.text('command-config'))),
-    ...pairsOf(given.texts('command-property')),
+    ...(await readSettings(options.text('command-config'))),
+    ...pairsOf(options.texts('command-property')),
   ]);
-  const codec = given.has('compression-codec')
-    ? given.text('compression-codec') || 'gzip'
+  const codec = options.has('compression-codec')
+    ? options.text('compression-codec') || 'gzip'
     : (settings.get('compression.type') ?? 'none');
   if (!Object.hasOwn(CompressionCode, codec))
     throw new JavaError(
       CONFIG_EXCEPTION,
       `Invalid value ${codec} for configuration compression.type: String must be one of: ${Object.keys(CompressionCode).join(', ')}`,
     );
-  const acksText = given.text('request-required-acks') ?? settings.get('acks') ?? 'all';
+  const acksText = options.text('request-required-acks') ?? settings.get('acks') ?? 'all';
   const acks = acksOf[acksText];
   if (acks === undefined)
     throw new JavaError(
       CONFIG_EXCEPTION,
       `Invalid value ${acksText} for configuration acks: String must be one of: all, -1, 0, 1`,
     );
-  const patienceMs = given.whole('max-block-ms', 64) ?? durationOf(settings, 'max.block.ms', 60_000);
+  const maxWaitMs = options.whole('max-block-ms', 64) ?? durationOf(settings, 'max.block.ms', 60_000);
   const cluster = await clusterOf({
     servers,
     settings,
     clientId: 'console-producer',
-    timeoutMs: durationOf(settings, 'delivery.timeout.ms', Math.max(patienceMs, 1_000)),
+    timeoutMs: durationOf(settings, 'delivery.timeout.ms', Math.max(maxWaitMs, 1_000)),
   });
-  const topic = given.text('topic')!;
+  const topic = options.text('topic')!;
   try {
     const sender = new Sender(
       new Producer(cluster, {
@@ -135,9 +144,9 @@ async function produce(given: ProducerGiven, servers: string, terminal: Terminal
       cluster,
       terminal,
       topic,
-      patienceMs,
+      maxWaitMs,
     );
-    await sendAll(reader, sender, given.has('sync'), terminal);
+    await sendAll(reader, sender, options.has('sync'), terminal);
     return 0;
   } finally {
     await cluster.close();
@@ -185,7 +194,7 @@ class Sender {
     private readonly cluster: Cluster,
     private readonly terminal: Terminal,
     private readonly topic: string,
-    private readonly patienceMs: number,
+    private readonly maxWaitMs: number,
   ) {}
 
   async send(records: readonly ProducedRecord[]): Promise<void> {
@@ -220,17 +229,17 @@ class Sender {
           SOURCE,
         ),
       );
-      const isTold = [AuthenticationError, JavaError, RefusedError].some((kind) => error instanceof kind);
+      const isTold = [AuthenticationError, JavaError, ResponseError].some((kind) => error instanceof kind);
       if (!isTold) throw error;
     }
   }
 
   async #start(): Promise<void> {
     if (this.#isStarted) return;
-    if (!(await awaitBroker(this.cluster, this.terminal, this.patienceMs, SOURCE)))
+    if (!(await awaitBroker(this.cluster, this.terminal, this.maxWaitMs, SOURCE)))
       throw new JavaError(
         'org.apache.kafka.common.errors.TimeoutException',
-        `Topic ${this.topic} not present in metadata after ${this.patienceMs} ms.`,
+        `Topic ${this.topic} not present in metadata after ${this.maxWaitMs} ms.`,
       );
     await this.producer.start();
     this.#isStarted = true;

@@ -10,25 +10,25 @@ import { partitionLags } from '../../../client/lag';
 import { comparePartitions, type TopicPartition } from '../../../client/offsets';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
-import { chosenGroups, type GroupsGiven, printError } from './options';
+import { chosenGroups, type GroupsArgs, printError } from './options';
 
 export async function describeGroups(
   cluster: Cluster,
-  given: GroupsGiven,
+  options: GroupsArgs,
   terminal: Terminal,
 ): Promise<void> {
   const groups: GroupDescription[] = [];
-  for (const name of [...(await chosenGroups(cluster, given))].sort()) {
+  for (const name of [...(await chosenGroups(cluster, options))].sort()) {
     try {
       groups.push(await describeConsumerGroup(cluster, name));
     } catch (error) {
       throw wrapped(error);
     }
   }
-  const isVerbose = given.has('verbose');
+  const isVerbose = options.has('verbose');
   for (const group of groups) {
-    if (given.has('members')) await printMembers(group, isVerbose, terminal);
-    else if (given.has('state')) await printState(cluster, group, isVerbose, terminal);
+    if (options.has('members')) await printMembers(group, isVerbose, terminal);
+    else if (options.has('state')) await printState(cluster, group, isVerbose, terminal);
     else await printPositions(cluster, group, isVerbose, terminal);
   }
 }
@@ -44,8 +44,8 @@ async function tellState({ group, state }: GroupDescription, terminal: Terminal)
   return true;
 }
 
-const widest = (least: number, words: readonly string[]): number =>
-  Math.max(least, ...words.map(({ length }) => length));
+const widest = (least: number, args: readonly string[]): number =>
+  Math.max(least, ...args.map(({ length }) => length));
 
 const orDash = (value: string | number | null | undefined): string | number => value ?? '-';
 

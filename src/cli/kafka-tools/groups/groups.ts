@@ -14,7 +14,7 @@ import {
   consumerGroups,
   excludeScenarios,
   filterOf,
-  type GroupsGiven,
+  type GroupsArgs,
   type GroupsOption,
   groupOptions,
   printError,
@@ -27,22 +27,22 @@ const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'
 export const consumerGroupsTool: Tool = {
   about: 'This tool helps to list, describe, delete and manage the offsets of consumer groups.',
   options: groupOptions,
-  run: async (given: GroupsGiven, terminal) => {
-    if (!given.has('validate-regex')) require(given, 'bootstrap-server');
-    check(given, terminal);
-    if (actions.filter((action) => given.has(action)).length !== 1)
+  run: async (options: GroupsArgs, terminal) => {
+    if (!options.has('validate-regex')) require(options, 'bootstrap-server');
+    check(options, terminal);
+    if (actions.filter((action) => options.has(action)).length !== 1)
       throw new UsageError(
         `Command must include exactly one action: ${actions.map((action) => `--${action}`).join(', ')}`,
       );
-    if (given.has('validate-regex')) return validateRegex(given.text('validate-regex')!, terminal);
+    if (options.has('validate-regex')) return validateRegex(options.text('validate-regex')!, terminal);
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(given.text('command-config'));
-      const timeoutMs = given.whole('timeout', 64) ?? 30_000;
-      const servers = given.text('bootstrap-server')!;
+      const settings = await readSettings(options.text('command-config'));
+      const timeoutMs = options.whole('timeout', 64) ?? 30_000;
+      const servers = options.text('bootstrap-server')!;
       cluster = await adminOf(servers, settings);
-      await awaitGroups(cluster, given, terminal, timeoutMs);
-      await act(cluster, given, terminal);
+      await awaitGroups(cluster, options, terminal, timeoutMs);
+      await act(cluster, options, terminal);
     } catch (error) {
       if (error instanceof UsageError) throw error;
       await printError(terminal, `Executing consumer group command failed due to ${sentenceOf(error)}`);
@@ -58,14 +58,14 @@ export const consumerGroupsTool: Tool = {
 /** Kafka's tool tells by the action what it could not ask. */
 async function awaitGroups(
   cluster: Cluster,
-  given: GroupsGiven,
+  options: GroupsArgs,
   terminal: Terminal,
   timeoutMs: number,
 ): Promise<void> {
   try {
     await awaitAdmin(cluster, terminal, 'describeConsumerGroups(api=FIND_COORDINATOR)', timeoutMs);
   } catch (error) {
-    if (!given.has('list') && !given.has('all-groups')) throw wrapped(error);
+    if (!options.has('list') && !options.has('all-groups')) throw wrapped(error);
     const failure = 'org.apache.kafka.common.KafkaException: Failed to find brokers to send ListGroups';
     throw new JavaError('java.lang.RuntimeException', `java.util.concurrent.ExecutionException: ${failure}`);
   }
@@ -74,39 +74,39 @@ async function awaitGroups(
 const named = (...options: readonly GroupsOption[]): string =>
   options.map((option) => `[${option}]`).join(', ');
 
-function check(given: GroupsGiven, terminal: Terminal): void {
-  const hasGroups = given.has('group') || given.has('all-groups');
+function check(options: GroupsArgs, terminal: Terminal): void {
+  const hasGroups = options.has('group') || options.has('all-groups');
   for (const action of ['describe', 'delete', 'reset-offsets'] as const) {
-    if (action === 'reset-offsets' && given.has(action)) checkExecution(given, terminal);
-    if (given.has(action) && !hasGroups)
+    if (action === 'reset-offsets' && options.has(action)) checkExecution(options, terminal);
+    if (options.has(action) && !hasGroups)
       throw new UsageError(`Option [${action}] takes one of these options: ${named('group', 'all-groups')}`);
   }
-  if (given.has('describe')) {
-    const parts = (['members', 'offsets', 'state'] as const).filter((part) => given.has(part));
+  if (options.has('describe')) {
+    const parts = (['members', 'offsets', 'state'] as const).filter((part) => options.has(part));
     if (parts.length > 1)
       throw new UsageError(
         `Option [describe] takes at most one of these options: ${named('members', 'offsets', 'state')}`,
       );
-    if (given.text('state') !== null)
+    if (options.text('state') !== null)
       throw new UsageError('Option [describe] does not take a value for [state]');
   }
-  if (given.has('delete') && given.has('topic'))
+  if (options.has('delete') && options.has('topic'))
     throw new UsageError(
       'The consumer does not support topic-specific offset deletion from a consumer group.',
     );
-  if (given.has('delete-offsets') && !(given.has('group') && given.has('topic')))
+  if (options.has('delete-offsets') && !(options.has('group') && options.has('topic')))
     throw new UsageError(`Option [delete-offsets] takes the following options: ${named('group', 'topic')}`);
-  if (given.has('reset-offsets')) {
-    excludeScenarios(given);
+  if (options.has('reset-offsets')) {
+    excludeScenarios(options);
   }
-  exclude(given, 'group', 'all-groups', 'list');
-  exclude(given, 'topic', 'list', 'describe');
+  exclude(options, 'group', 'all-groups', 'list');
+  exclude(options, 'topic', 'list', 'describe');
 }
 
-function checkExecution(given: GroupsGiven, terminal: Terminal): void {
-  if (given.has('dry-run') && given.has('execute'))
+function checkExecution(options: GroupsArgs, terminal: Terminal): void {
+  if (options.has('dry-run') && options.has('execute'))
     throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
-  if (!given.has('dry-run') && !given.has('execute'))
+  if (!options.has('dry-run') && !options.has('execute'))
     terminal.tell('WARN: No action will be performed as the --execute option is missing.\n');
 }
 
@@ -120,12 +120,12 @@ async function validateRegex(pattern: string, terminal: Terminal): Promise<numbe
   return 0;
 }
 
-async function act(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
-  if (given.has('list')) await list(cluster, given, terminal);
-  else if (given.has('describe')) await describeGroups(cluster, given, terminal);
-  else if (given.has('delete')) await remove(cluster, given, terminal);
-  else if (given.has('reset-offsets')) await resetOffsets(cluster, given, terminal);
-  else await deletePositions(cluster, given.text('group')!, { words: given.texts('topic') }, terminal);
+async function act(cluster: Cluster, options: GroupsArgs, terminal: Terminal): Promise<void> {
+  if (options.has('list')) await list(cluster, options, terminal);
+  else if (options.has('describe')) await describeGroups(cluster, options, terminal);
+  else if (options.has('delete')) await remove(cluster, options, terminal);
+  else if (options.has('reset-offsets')) await resetOffsets(cluster, options, terminal);
+  else await deletePositions(cluster, options.text('group')!, { words: options.texts('topic') }, terminal);
 }
 
 const states: readonly string[] = [
@@ -141,15 +141,15 @@ const types: readonly string[] = ['Consumer', 'Classic'];
 
 const TYPES: Readonly<Record<string, string>> = { classic: 'Classic', consumer: 'Consumer' };
 
-async function list(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
-  const inStates = filterOf('state', given.text('state'), states);
-  const ofTypes = filterOf('types', given.text('type'), types);
+async function list(cluster: Cluster, options: GroupsArgs, terminal: Terminal): Promise<void> {
+  const inStates = filterOf('state', options.text('state'), states);
+  const ofTypes = filterOf('types', options.text('type'), types);
   const groups = (await consumerGroups(cluster)).map(({ group, state, type }) => ({
     GROUP: group,
     TYPE: TYPES[type] ?? 'Unknown',
     STATE: state,
   }));
-  if (!given.has('state') && !given.has('type')) {
+  if (!options.has('state') && !options.has('type')) {
     await terminal.print(groups.map(({ GROUP }) => `${GROUP}\n`).join(''));
     return;
   }
@@ -157,16 +157,16 @@ async function list(cluster: Cluster, given: GroupsGiven, terminal: Terminal): P
     ({ STATE, TYPE }) => (inStates?.has(STATE) ?? true) && (ofTypes?.has(TYPE) ?? true),
   );
   const columns = (['GROUP', 'TYPE', 'STATE'] as const).filter(
-    (column) => column === 'GROUP' || given.has(column === 'TYPE' ? 'type' : 'state'),
+    (column) => column === 'GROUP' || options.has(column === 'TYPE' ? 'type' : 'state'),
   );
   const widths = [Math.max(15, ...shown.map(({ GROUP }) => GROUP.length)) + 10, 20, 20];
   const rows = [columns, ...shown.map((group) => columns.map((column) => group[column]))];
   await terminal.print(rows.map((row) => `${padded(row, widths)}\n`).join(''));
 }
 
-async function remove(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+async function remove(cluster: Cluster, options: GroupsArgs, terminal: Terminal): Promise<void> {
   const results = [];
-  for (const group of await chosenGroups(cluster, given)) results.push(await deleteGroup(cluster, group));
+  for (const group of await chosenGroups(cluster, options)) results.push(await deleteGroup(cluster, group));
   const failed = results.filter(({ error }) => error !== null);
   const deleted = results
     .filter(({ error }) => error === null)

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../client/cluster';
 import { type ListedGroup, listGroups } from '../../../client/groups';
 import type { TopicPartition } from '../../../client/offsets';
-import { exclude, flag, type Given, optional, text, UsageError, whole } from '../shell/options';
+import { exclude, flag, optional, type ParsedOptions, text, UsageError, whole } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 
 export const scenarios = {
@@ -44,7 +44,7 @@ export const groupOptions = {
 } as const;
 
 /** What the plan of a reset depends on. */
-export type ScenarioGiven = Given<keyof typeof scenarios | 'group'>;
+export type ScenarioArgs = ParsedOptions<keyof typeof scenarios | 'group'>;
 
 /** In which order Kafka's tools look for a second one. */
 const scenarioOrder = [
@@ -59,13 +59,13 @@ const scenarioOrder = [
 ] as const;
 
 /** @throws UsageError  when several are given */
-export function excludeScenarios(given: ScenarioGiven): void {
-  const [first, second] = scenarioOrder.filter((one) => given.has(one));
-  if (second !== undefined) exclude(given, first!, second);
+export function excludeScenarios(options: ScenarioArgs): void {
+  const [first, second] = scenarioOrder.filter((one) => options.has(one));
+  if (second !== undefined) exclude(options, first!, second);
 }
 
 export type GroupsOption = keyof typeof groupOptions;
-export type GroupsGiven = Given<GroupsOption>;
+export type GroupsArgs = ParsedOptions<GroupsOption>;
 
 /** Only groups of consumers, of both protocols. */
 export async function consumerGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
@@ -78,8 +78,8 @@ export async function consumerGroups(cluster: Cluster): Promise<readonly ListedG
 
 const isConsumer = (protocol: string): boolean => protocol === 'consumer' || protocol === '';
 
-export async function chosenGroups(cluster: Cluster, given: GroupsGiven): Promise<readonly string[]> {
-  if (!given.has('all-groups')) return [...new Set(given.texts('group'))];
+export async function chosenGroups(cluster: Cluster, options: GroupsArgs): Promise<readonly string[]> {
+  if (!options.has('all-groups')) return [...new Set(options.texts('group'))];
   return (await consumerGroups(cluster)).map(({ group }) => group);
 }
 

@@ -1,7 +1,7 @@
 /** `--delete-offsets` of the tools for groups. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { deleteOffsets } from '../../../client/group-descriptions';
 import type { TopicPartition } from '../../../client/offsets';
 import { exceptionText, sentenceOf } from '../java/errors';
@@ -31,7 +31,7 @@ export async function deletePositions(
     if (topic!.errorCode === ErrorCode.NONE)
       partitions.push(...topic!.partitions.map(({ index }) => ({ topic: word, partition: index })));
     else
-      rows.push({ topic: word, partition: -1, error: new RefusedError(topic!.errorCode, `Topic ${word}`) });
+      rows.push({ topic: word, partition: -1, error: new ResponseError(topic!.errorCode, `Topic ${word}`) });
   }
   try {
     const results = await deleteOffsets(cluster, group, partitions);

@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups --reset-offsets`: plans new positions, shows or exports them, and sets them. */
 import { readFile } from 'node:fs/promises';
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { describeConsumerGroup } from '../../../client/group-descriptions';
 import { commitOffsets, committedOffsets } from '../../../client/groups';
 import {
@@ -18,10 +18,10 @@ import { UsageError } from '../shell/options';
 import { logLine, padded, type Terminal } from '../shell/terminal';
 import {
   chosenGroups,
-  type GroupsGiven,
+  type GroupsArgs,
   partitionsIn,
   printError,
-  type ScenarioGiven,
+  type ScenarioArgs,
   scenarios,
 } from './options';
 
@@ -29,14 +29,14 @@ export interface Move extends TopicPartition {
   readonly offset: number;
 }
 
-export async function resetOffsets(cluster: Cluster, given: GroupsGiven, terminal: Terminal): Promise<void> {
+export async function resetOffsets(cluster: Cluster, options: GroupsArgs, terminal: Terminal): Promise<void> {
   const plans: (readonly [string, readonly Move[]])[] = [];
-  for (const group of await chosenGroups(cluster, given)) {
+  for (const group of await chosenGroups(cluster, options)) {
     const state = await stateOf(cluster, group);
     if (state === 'Empty' || state === 'Dead') {
-      const partitions = await scopeOf(cluster, group, given);
-      const moves = await planOf(cluster, group, partitions, given, terminal);
-      if (given.has('execute')) await commitOffsets(cluster, group, moves);
+      const partitions = await scopeOf(cluster, group, options);
+      const moves = await planOf(cluster, group, partitions, options, terminal);
+      if (options.has('execute')) await commitOffsets(cluster, group, moves);
       plans.push([group, moves]);
       continue;
     }
@@ -46,7 +46,7 @@ export async function resetOffsets(cluster: Cluster, given: GroupsGiven, termina
     );
     plans.push([group, []]);
   }
-  await terminal.print(given.has('export') ? csvOf(plans, given) : tableOf(plans));
+  await terminal.print(options.has('export') ? csvOf(plans, options) : tableOf(plans));
 }
 
 /** A group that does not exist is made by its new positions. */
@@ -54,7 +54,7 @@ async function stateOf(cluster: Cluster, group: string): Promise<string> {
   try {
     return (await describeConsumerGroup(cluster, group)).state;
   } catch (error) {
-    if (error instanceof RefusedError && error.code === 'GROUP_ID_NOT_FOUND') return 'Dead';
+    if (error instanceof ResponseError && error.code === 'GROUP_ID_NOT_FOUND') return 'Dead';
     throw error;
   }
 }
@@ -72,8 +72,8 @@ export function tableOf(plans: Plans): string {
 }
 
 /** The group is left out where there is one. */
-export function csvOf(plans: Plans, given: ScenarioGiven): string {
-  const isSingle = given.texts('group').length === 1;
+export function csvOf(plans: Plans, options: ScenarioArgs): string {
+  const isSingle = options.texts('group').length === 1;
   const lines = plans.flatMap(([group, moves]) =>
     moves.map(({ offset, partition, topic }) =>
       [...(isSingle ? [] : [group]), topic, partition, offset].map(csvCell).join(','),
@@ -93,23 +93,23 @@ export async function planOf(
   cluster: Cluster,
   group: string,
   partitions: readonly TopicPartition[],
-  given: ScenarioGiven,
+  options: ScenarioArgs,
   terminal: Terminal,
   readPositions: (cluster: Cluster, group: string) => Promise<readonly Move[]> = committedOffsets,
 ): Promise<readonly Move[]> {
   const moves = (offsets: Offsets): readonly Move[] =>
     partitions.map((partition) => ({ ...partition, offset: offsets.get(partitionKey(partition))! }));
-  if (given.has('to-offset')) {
-    const offset = given.whole('to-offset', 64)!;
+  if (options.has('to-offset')) {
+    const offset = options.whole('to-offset', 64)!;
     return within(
       cluster,
       partitions.map((partition) => ({ ...partition, offset })),
       terminal,
     );
   }
-  if (given.has('to-earliest')) return moves(await startOffsets(cluster, partitions));
-  if (given.has('to-latest')) return moves(await endOffsets(cluster, partitions));
-  if (given.has('shift-by')) {
+  if (options.has('to-earliest')) return moves(await startOffsets(cluster, partitions));
+  if (options.has('to-latest')) return moves(await endOffsets(cluster, partitions));
+  if (options.has('shift-by')) {
     const current = byKey(await readPositions(cluster, group));
     const shifted = partitions.map((partition) => {
       const offset = current.get(partitionKey(partition));
@@ -117,17 +117,17 @@ export async function planOf(
         throw illegal(
           `Cannot shift offset for partition ${partition.topic}-${partition.partition} since there is no current committed offset`,
         );
-      return { ...partition, offset: offset + given.whole('shift-by', 64)! };
+      return { ...partition, offset: offset + options.whole('shift-by', 64)! };
     });
     return within(cluster, shifted, terminal);
   }
-  if (given.has('to-datetime') || given.has('by-duration')) {
-    const time = given.text('to-datetime');
-    const timestamp = time === null ? Date.now() - durationOf(given.text('by-duration')!) : timeOf(time);
+  if (options.has('to-datetime') || options.has('by-duration')) {
+    const time = options.text('to-datetime');
+    const timestamp = time === null ? Date.now() - durationOf(options.text('by-duration')!) : timeOf(time);
     return moves(await offsetsAt(cluster, partitions, timestamp, terminal));
   }
-  if (given.has('from-file')) return fromFile(cluster, group, given, terminal);
-  if (given.has('to-current')) {
+  if (options.has('from-file')) return fromFile(cluster, group, options, terminal);
+  if (options.has('to-current')) {
     const current = byKey(await readPositions(cluster, group));
     const without = partitions.filter((partition) => !current.has(partitionKey(partition)));
     return moves(new Map([...current, ...(await endOffsets(cluster, without))]));
@@ -144,12 +144,12 @@ const byKey = (positions: readonly Move[]): Offsets =>
 async function scopeOf(
   cluster: Cluster,
   group: string,
-  given: GroupsGiven,
+  options: GroupsArgs,
 ): Promise<readonly TopicPartition[]> {
-  if (given.has('all-topics'))
+  if (options.has('all-topics'))
     return (await committedOffsets(cluster, group)).map(({ partition, topic }) => ({ topic, partition }));
-  const words = given.texts('topic');
-  if (words.length === 0 && !given.has('from-file'))
+  const words = options.texts('topic');
+  if (words.length === 0 && !options.has('from-file'))
     throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.');
   return partitionsNamed(cluster, words);
 }
@@ -157,10 +157,10 @@ async function scopeOf(
 /** Of words such as `orders` and `orders:0,1`. */
 export async function partitionsNamed(
   cluster: Cluster,
-  words: readonly string[],
+  args: readonly string[],
 ): Promise<readonly TopicPartition[]> {
-  const partitions: TopicPartition[] = words.filter((word) => word.includes(':')).flatMap(partitionsIn);
-  for (const word of words.filter((one) => !one.includes(':'))) {
+  const partitions: TopicPartition[] = args.filter((word) => word.includes(':')).flatMap(partitionsIn);
+  for (const word of args.filter((one) => !one.includes(':'))) {
     const topic = await cluster.topic(word);
     partitions.push(...topic.partitions.map(({ index }) => ({ topic: word, partition: index })));
   }
@@ -179,8 +179,8 @@ async function within(
     const offset = Math.min(Math.max(move.offset, start), end);
     if (offset === move.offset) return move;
     const what = move.offset > end ? 'higher than latest' : 'lower than earliest';
-    const words = `New offset (${move.offset}) is ${what} offset for topic partition ${move.topic}-${move.partition}. Value will be set to ${offset}.`;
-    terminal.tell(logLine('WARN', words, 'org.apache.kafka.tools.GroupOffsetsResetter'));
+    const message = `New offset (${move.offset}) is ${what} offset for topic partition ${move.topic}-${move.partition}. Value will be set to ${offset}.`;
+    terminal.tell(logLine('WARN', message, 'org.apache.kafka.tools.GroupOffsetsResetter'));
     return { ...move, offset };
   });
 }
@@ -206,10 +206,10 @@ async function offsetsAt(
 async function fromFile(
   cluster: Cluster,
   group: string,
-  given: ScenarioGiven,
+  options: ScenarioArgs,
   terminal: Terminal,
 ): Promise<readonly Move[]> {
-  const file = given.text('from-file')!;
+  const file = options.text('from-file')!;
   const text = await readFile(file, 'utf8').catch(() => {
     throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
   });
@@ -217,7 +217,7 @@ async function fromFile(
     .split(/\r?\n/)
     .filter((line) => line.trim() !== '')
     .map((line) => line.split(',').map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')));
-  const isSingle = given.texts('group').length === 1;
+  const isSingle = options.texts('group').length === 1;
   const own = rows
     .map((row) => (row.length === 3 && isSingle ? [group, ...row] : row))
     .map(([name, topic, partition, offset, ...more]) => {

@@ -1,6 +1,6 @@
 /** Errors as Kafka's Java clients name them: scripts look for these names and sentences. */
 import { ErrorCode, errorName } from '../../../../protocol';
-import { AuthenticationError, BrokerConnectionError, RefusedError } from '../../../client/errors';
+import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../../client/errors';
 
 /** Exceptions whose names do not follow from that of the error. */
 const names: Readonly<Record<number, string>> = {
@@ -77,7 +77,7 @@ export const illegal = (message: string): JavaError =>
 
 /** The sentence alone, without the class. */
 export function sentenceOf(error: unknown): string {
-  if (error instanceof RefusedError) return error.words ?? sentences[error.errorCode] ?? error.message;
+  if (error instanceof ResponseError) return error.words ?? sentences[error.errorCode] ?? error.message;
   if (error instanceof AuthenticationError)
     return error.code === 'TLS' ? 'SSL handshake failed' : error.words;
   return error instanceof Error ? error.message : String(error);
@@ -86,7 +86,7 @@ export function sentenceOf(error: unknown): string {
 /** The class with its package. */
 export function exceptionOf(error: unknown): string {
   if (error instanceof JavaError) return error.exception;
-  if (error instanceof RefusedError) {
+  if (error instanceof ResponseError) {
     const own = errorName(error.errorCode)
       .split('_')
       .map((word) => word.slice(0, 1) + word.slice(1).toLowerCase())

@@ -7,7 +7,7 @@ import { illegal } from '../java/errors';
 import { dateFormatOf } from '../java/time';
 import { exitCodeOf, serverOptions } from '../shell/admin';
 import { readSettings } from '../shell/connect';
-import { flag, type Given, require, text, UsageError, whole } from '../shell/options';
+import { flag, type ParsedOptions, require, text, UsageError, whole } from '../shell/options';
 import { pairsOf } from '../shell/pairs';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -34,18 +34,18 @@ const options = {
   'print-metrics': flag("Print the totals and rates under the names of Java's metrics"),
 } as const;
 
-type PerfGiven = Given<keyof typeof options>;
+type PerfArgs = ParsedOptions<keyof typeof options>;
 
 export const consumerPerfTool: Tool = {
   about: 'This tool is used to verify the consumer performance.',
   options,
-  run: (given: PerfGiven, terminal) => {
-    require(given, 'bootstrap-server');
-    if (given.has('topic') === given.has('include'))
+  run: (options: PerfArgs, terminal) => {
+    require(options, 'bootstrap-server');
+    if (options.has('topic') === options.has('include'))
       throw new UsageError('Exactly one of the following arguments is required: [topic], [include]');
-    if (!given.has('num-records'))
+    if (!options.has('num-records'))
       throw new UsageError('Exactly one of the following arguments is required: [messages], [num-records]');
-    return exitCodeOf(terminal, () => run(given, terminal));
+    return exitCodeOf(terminal, () => run(options, terminal));
   },
 };
 
@@ -67,30 +67,30 @@ function columnsText(window: Consumed, total: Consumed): string {
   ].join(', ');
 }
 
-async function topicsOf(cluster: Cluster, given: PerfGiven): Promise<readonly string[]> {
-  if (given.has('topic')) return [(await cluster.topic(given.text('topic')!, true)).name];
-  const matches = patternOf(given.text('include'));
+async function topicsOf(cluster: Cluster, options: PerfArgs): Promise<readonly string[]> {
+  if (options.has('topic')) return [(await cluster.topic(options.text('topic')!, true)).name];
+  const matches = patternOf(options.text('include'));
   const { topics } = await cluster.describe(null);
   return topics.filter(({ isInternal, name }) => !isInternal && matches(name)).map(({ name }) => name);
 }
 
-async function run(given: PerfGiven, terminal: Terminal): Promise<void> {
-  const isDetailed = given.has('show-detailed-stats');
-  const dateText = dateFormatOf(given.text('date-format') ?? 'yyyy-MM-dd HH:mm:ss:SSS');
-  const count = given.whole('num-records', 64)!;
-  const idleMs = given.whole('timeout', 64) ?? 10_000;
-  const reportIntervalMs = given.whole('reporting-interval', 64) ?? 5_000;
-  const partitionSizeBytesMax = given.whole('fetch-size') ?? MEBIBYTE;
+async function run(options: PerfArgs, terminal: Terminal): Promise<void> {
+  const isDetailed = options.has('show-detailed-stats');
+  const dateText = dateFormatOf(options.text('date-format') ?? 'yyyy-MM-dd HH:mm:ss:SSS');
+  const count = options.whole('num-records', 64)!;
+  const idleMs = options.whole('timeout', 64) ?? 10_000;
+  const reportIntervalMs = options.whole('reporting-interval', 64) ?? 5_000;
+  const partitionSizeBytesMax = options.whole('fetch-size') ?? MEBIBYTE;
   if (reportIntervalMs <= 0) throw illegal('Reporting interval must be greater than 0.');
   if (partitionSizeBytesMax < 0) throw illegal('--fetch-size must not be negative.');
   const settings = new Map([
-    ...(await readSettings(given.text('command-config'))),
-    ...pairsOf(given.texts('command-property')),
-    ['bootstrap.servers', given.text('bootstrap-server')!],
+    ...(await readSettings(options.text('command-config'))),
+    ...pairsOf(options.texts('command-property')),
+    ['bootstrap.servers', options.text('bootstrap-server')!],
   ]);
   const isolation = choiceOf(settings, 'isolation.level', ['read_uncommitted', 'read_committed']);
   const commits = choiceOf(settings, 'enable.auto.commit', ['true', 'false']) === 'true';
-  if (!given.has('hide-header'))
+  if (!options.has('hide-header'))
     await terminal.print(`${isDetailed ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}\n`);
   const clientId = settings.get('client.id') ?? 'perf-consumer-client';
   const client = {
@@ -102,11 +102,11 @@ async function run(given: PerfGiven, terminal: Terminal): Promise<void> {
   };
   const total = await withPerfClient(client, terminal, async (cluster) =>
     consumeLoad(cluster, {
-      topics: await topicsOf(cluster, given),
+      topics: await topicsOf(cluster, options),
       count,
-      group: given.text('group') ?? `perf-consumer-${randomOctets(4).readUInt32BE()}`,
+      group: options.text('group') ?? `perf-consumer-${randomOctets(4).readUInt32BE()}`,
       commits,
-      from: given.has('from-latest') ? 'latest' : 'earliest',
+      from: options.has('from-latest') ? 'latest' : 'earliest',
       isolation,
       partitionSizeBytesMax,
       idleMs,
@@ -126,7 +126,7 @@ async function run(given: PerfGiven, terminal: Terminal): Promise<void> {
     await terminal.print(
       `${dateText(endMs - total.elapsedMs)}, ${dateText(endMs)}, ${columnsText(total, total)}\n`,
     );
-  if (given.has('print-metrics'))
+  if (options.has('print-metrics'))
     await terminal.print(
       metricsText('consumer-fetch-manager-metrics', clientId, {
         'bytes-consumed-rate': total.mebibytesPerSecond * MEBIBYTE,

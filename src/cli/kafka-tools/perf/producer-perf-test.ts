@@ -16,7 +16,7 @@ import { illegal, JavaError } from '../java/errors';
 import { exitCodeOf } from '../shell/admin';
 import { CONFIG_EXCEPTION, durationOf, readSettings, type Settings } from '../shell/connect';
 import { readText } from '../shell/input-files';
-import { flag, type Given, OptionError, several, text, whole } from '../shell/options';
+import { flag, OptionError, type ParsedOptions, several, text, whole } from '../shell/options';
 import { pairsOf } from '../shell/pairs';
 import { requireOneOf, type Subcommand } from '../shell/subcommands';
 import type { Terminal } from '../shell/terminal';
@@ -47,24 +47,24 @@ const options = {
   'random-seed': whole('number', 'The seed of random keys and values; default: 0'),
 } as const;
 
-type PerfGiven = Given<keyof typeof options>;
+type PerfArgs = ParsedOptions<keyof typeof options>;
 
 export const producerPerfTool: Subcommand = {
   about: 'This tool is used to verify the producer performance.',
   options,
   required: ['topic', 'num-records', 'throughput'],
   rejectsArguments: true,
-  run: (given: PerfGiven, terminal) => {
-    checkOptions(given);
-    return exitCodeOf(terminal, () => run(given, terminal));
+  run: (options: PerfArgs, terminal) => {
+    checkOptions(options);
+    return exitCodeOf(terminal, () => run(options, terminal));
   },
 };
 
-function checkOptions(given: PerfGiven): void {
+function checkOptions(options: PerfArgs): void {
   const fail = (isWrong: boolean, message: string): void => {
     if (isWrong) throw new OptionError(message);
   };
-  requireOneOf(given, 'record-size', 'payload-file', 'payload-monotonic');
+  requireOneOf(options, 'record-size', 'payload-file', 'payload-monotonic');
   for (const name of [
     'num-records',
     'record-size',
@@ -72,55 +72,55 @@ function checkOptions(given: PerfGiven): void {
     'reporting-interval',
     'record-key-range',
   ] as const)
-    fail((given.whole(name, 64) ?? 1) <= 0, `--${name} should be greater than zero.`);
+    fail((options.whole(name, 64) ?? 1) <= 0, `--${name} should be greater than zero.`);
   fail(
-    (given.whole('record-size') ?? 0) > VALUE_SIZE_BYTES_MAX,
+    (options.whole('record-size') ?? 0) > VALUE_SIZE_BYTES_MAX,
     `--record-size should be at most ${VALUE_SIZE_BYTES_MAX}.`,
   );
-  const throughput = given.text('throughput')!;
+  const throughput = options.text('throughput')!;
   fail(
     Number.isNaN(Number(throughput)),
     `argument --throughput: could not convert '${throughput}' to Double`,
   );
   fail(Number(throughput) === 0, '--throughput should be greater than zero, or -1 for no limit.');
   fail(
-    (given.whole('warmup-records', 64) ?? 0) >= given.whole('num-records', 64)!,
+    (options.whole('warmup-records', 64) ?? 0) >= options.whole('num-records', 64)!,
     'The value for --warmup-records must be strictly fewer than the number of records in the test, --num-records.',
   );
   fail(
-    !(['bootstrap-server', 'command-property', 'command-config'] as const).some((name) => given.has(name)),
+    !(['bootstrap-server', 'command-property', 'command-config'] as const).some((name) => options.has(name)),
     'At least one of --bootstrap-server, --command-property, --producer-props, --producer.config or --command-config must be specified.',
   );
   fail(
-    given.has('payload-delimiter') && !given.has('payload-file'),
+    options.has('payload-delimiter') && !options.has('payload-file'),
     '--payload-delimiter requires --payload-file.',
   );
-  const keys = given.text('key-distribution') ?? 'none';
+  const keys = options.text('key-distribution') ?? 'none';
   fail(
     !['none', 'range', 'random'].includes(keys),
     `argument --key-distribution: invalid choice: '${keys}' (choose from {none,range,random})`,
   );
   fail(
-    keys !== 'none' && !given.has('record-key-range'),
+    keys !== 'none' && !options.has('record-key-range'),
     "--record-key-range is required when --key-distribution is 'range' or 'random'.",
   );
   fail(
-    keys === 'none' && given.has('record-key-range'),
+    keys === 'none' && options.has('record-key-range'),
     "--key-distribution must be 'range' or 'random' when --record-key-range is specified.",
   );
 }
 
 async function valuesOf(
-  given: PerfGiven,
+  options: PerfArgs,
   random: RandomInt,
   terminal: Terminal,
 ): Promise<ProduceLoad['valueAt']> {
-  if (given.has('payload-monotonic')) return (index) => Buffer.from(String(index));
-  if (given.has('record-size'))
-    return randomLetters(given.whole('record-size')!, given.whole('num-records', 64)!, random);
-  const file = given.text('payload-file')!;
+  if (options.has('payload-monotonic')) return (index) => Buffer.from(String(index));
+  if (options.has('record-size'))
+    return randomLetters(options.whole('record-size')!, options.whole('num-records', 64)!, random);
+  const file = options.text('payload-file')!;
   await terminal.print(`Reading payloads from: ${resolve(file)}\n`);
-  const delimiter = given.text('payload-delimiter') ?? '\\n';
+  const delimiter = options.text('payload-delimiter') ?? '\\n';
   const texts = [...new JavaPattern(delimiter === '\\n' ? '\\r?\\n' : delimiter).split(await readText(file))];
   if (texts.at(-1) === '') texts.pop();
   if (texts[0] === '') texts.shift();
@@ -130,21 +130,21 @@ async function valuesOf(
   return () => values[random(values.length)]!;
 }
 
-function keysOf(given: PerfGiven, random: RandomInt): ProduceLoad['keyAt'] {
-  const range = given.whole('record-key-range');
+function keysOf(options: PerfArgs, random: RandomInt): ProduceLoad['keyAt'] {
+  const range = options.whole('record-key-range');
   if (range === null) return () => null;
-  const isRandom = given.text('key-distribution') === 'random';
+  const isRandom = options.text('key-distribution') === 'random';
   return (index) => Buffer.from(String(isRandom ? random(range) : index % range));
 }
 
-async function settingsOf(given: PerfGiven): Promise<Settings> {
-  const properties = given.texts('command-property');
+async function settingsOf(options: PerfArgs): Promise<Settings> {
+  const properties = options.texts('command-property');
   const invalid = properties.find((property) => !/^[^=]+=./s.test(property));
   if (invalid !== undefined) throw illegal(`Invalid property: ${invalid}`);
-  const settings = new Map([...(await readSettings(given.text('command-config'))), ...pairsOf(properties)]);
-  if (given.has('bootstrap-server')) settings.set('bootstrap.servers', given.text('bootstrap-server')!);
-  if (given.has('transactional-id')) settings.set('transactional.id', given.text('transactional-id')!);
-  if (given.has('transaction-duration-ms') && !settings.has('transactional.id'))
+  const settings = new Map([...(await readSettings(options.text('command-config'))), ...pairsOf(properties)]);
+  if (options.has('bootstrap-server')) settings.set('bootstrap.servers', options.text('bootstrap-server')!);
+  if (options.has('transactional-id')) settings.set('transactional.id', options.text('transactional-id')!);
+  if (options.has('transaction-duration-ms') && !settings.has('transactional.id'))
     settings.set('transactional.id', `performance-producer-${randomOctets(16).toString('base64url')}`);
   return settings;
 }
@@ -204,23 +204,23 @@ function summaryLine(
   );
 }
 
-async function run(given: PerfGiven, terminal: Terminal): Promise<void> {
-  const random = seededRandom(given.whole('random-seed', 64) ?? 0);
-  const valueAt = await valuesOf(given, random, terminal);
-  const settings = await settingsOf(given);
-  const throughput = Number(given.text('throughput'));
-  const warmupCount = Math.max(given.whole('warmup-records', 64) ?? 0, 0);
+async function run(options: PerfArgs, terminal: Terminal): Promise<void> {
+  const random = seededRandom(options.whole('random-seed', 64) ?? 0);
+  const valueAt = await valuesOf(options, random, terminal);
+  const settings = await settingsOf(options);
+  const throughput = Number(options.text('throughput'));
+  const warmupCount = Math.max(options.whole('warmup-records', 64) ?? 0, 0);
   let isSteady = false;
   const load: ProduceLoad = {
     ...tuningOf(settings),
-    topic: given.text('topic')!,
-    count: given.whole('num-records', 64)!,
+    topic: options.text('topic')!,
+    count: options.whole('num-records', 64)!,
     recordsPerSecond: throughput < 0 ? Number.POSITIVE_INFINITY : throughput,
-    keyAt: keysOf(given, random),
+    keyAt: keysOf(options, random),
     valueAt,
     warmupCount,
-    transactionMs: given.whole('transaction-duration-ms', 64) ?? 3_000,
-    reportIntervalMs: given.whole('reporting-interval', 64) ?? 5_000,
+    transactionMs: options.whole('transaction-duration-ms', 64) ?? 3_000,
+    reportIntervalMs: options.whole('reporting-interval', 64) ?? 5_000,
     report: (window, isSteadyNow) => {
       void terminal.print(`${isSteadyNow && !isSteady ? 'In steady state.\n' : ''}${windowLine(window)}`);
       isSteady = isSteadyNow;
@@ -240,7 +240,7 @@ async function run(given: PerfGiven, terminal: Terminal): Promise<void> {
     return produceLoad(cluster, { ...load, transaction });
   });
   await terminal.print(summaryLine(total) + (steady === null ? '' : summaryLine(steady, ' steady state')));
-  if (given.has('print-metrics'))
+  if (options.has('print-metrics'))
     await terminal.print(
       metricsText('producer-metrics', clientId, {
         'record-send-rate': total.recordsPerSecond,

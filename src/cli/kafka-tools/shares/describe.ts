@@ -5,7 +5,7 @@ import { comparePartitions } from '../../../client/offsets';
 import { sharePartitions } from '../../../client/share-groups';
 import { wrapped } from '../java/errors';
 import { padded, type Terminal } from '../shell/terminal';
-import { chosenGroups, type ShareGiven } from './options';
+import { chosenGroups, type ShareArgs } from './options';
 
 type Row = readonly (string | number)[];
 
@@ -24,19 +24,23 @@ export function tableOf(columns: Columns, rows: readonly Row[], isVerbose = fals
   return `${[heads, ...rows].map((row) => `\n${padded(row.filter(isShown), widths)}`).join('')}\n`;
 }
 
-export async function describeGroups(cluster: Cluster, given: ShareGiven, terminal: Terminal): Promise<void> {
-  const names = await chosenGroups(cluster, given);
+export async function describeGroups(
+  cluster: Cluster,
+  options: ShareArgs,
+  terminal: Terminal,
+): Promise<void> {
+  const names = await chosenGroups(cluster, options);
   const groups = await Promise.all(names.map((name) => describeShareGroup(cluster, name))).catch(
     (error: unknown) => {
       throw wrapped(error);
     },
   );
-  const isVerbose = given.has('verbose');
+  const isVerbose = options.has('verbose');
   for (const group of groups) {
-    if (group.state === 'Empty' && (given.has('members') || given.has('state')))
+    if (group.state === 'Empty' && (options.has('members') || options.has('state')))
       terminal.tell(`\nShare group '${group.group}' has no active members.\n`);
-    if (given.has('members')) await terminal.print(membersText(group, isVerbose));
-    else if (given.has('state')) await terminal.print(await stateText(cluster, group, isVerbose));
+    if (options.has('members')) await terminal.print(membersText(group, isVerbose));
+    else if (options.has('state')) await terminal.print(await stateText(cluster, group, isVerbose));
     else await terminal.print(await offsetsText(cluster, group.group, isVerbose));
   }
 }

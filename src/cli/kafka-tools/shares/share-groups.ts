@@ -1,6 +1,6 @@
 /** `kafka-share-groups`: groups whose members share partitions. */
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { deleteGroup } from '../../../client/groups';
 import {
   deleteShareOffsets,
@@ -12,28 +12,28 @@ import { filterOf, printError } from '../groups/options';
 import { csvOf, partitionsNamed, planOf, tableOf as planTable } from '../groups/reset';
 import { exceptionText, JavaError, sentenceOf, traceText } from '../java/errors';
 import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
-import { type Given, UsageError } from '../shell/options';
+import { type ParsedOptions, UsageError } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { describeGroups, tableOf } from './describe';
-import { checkOptions, chosenGroups, type ShareGiven, shareGroups, shareOptions } from './options';
+import { checkOptions, chosenGroups, type ShareArgs, shareGroups, shareOptions } from './options';
 
 export const shareGroupsTool: Tool = {
   about: 'This tool helps to list, describe, reset and delete share groups.',
   options: shareOptions,
-  run: async (given: ShareGiven, terminal) => {
-    checkOptions(given);
+  run: async (options: ShareArgs, terminal) => {
+    checkOptions(options);
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(given.text('command-config'));
-      cluster = await adminOf(given.text('bootstrap-server')!, settings);
-      const call = given.has('list') ? 'listGroups' : 'describeShareGroups(api=FIND_COORDINATOR)';
-      await awaitAdmin(cluster, terminal, call, given.whole('timeout', 64) ?? 30_000);
-      if (given.has('list')) await list(cluster, given, terminal);
-      else if (given.has('describe')) await describeGroups(cluster, given, terminal);
-      else if (given.has('delete')) await deleteGroups(cluster, given, terminal);
-      else if (given.has('reset-offsets')) await resetOffsets(cluster, given, terminal);
-      else await deleteOffsets(cluster, given, terminal);
+      const settings = await readSettings(options.text('command-config'));
+      cluster = await adminOf(options.text('bootstrap-server')!, settings);
+      const call = options.has('list') ? 'listGroups' : 'describeShareGroups(api=FIND_COORDINATOR)';
+      await awaitAdmin(cluster, terminal, call, options.whole('timeout', 64) ?? 30_000);
+      if (options.has('list')) await list(cluster, options, terminal);
+      else if (options.has('describe')) await describeGroups(cluster, options, terminal);
+      else if (options.has('delete')) await deleteGroups(cluster, options, terminal);
+      else if (options.has('reset-offsets')) await resetOffsets(cluster, options, terminal);
+      else await deleteOffsets(cluster, options, terminal);
     } catch (error) {
       if (error instanceof UsageError) throw error;
       await printError(terminal, `Executing share group command failed due to ${sentenceOf(error)}`);
@@ -46,12 +46,12 @@ export const shareGroupsTool: Tool = {
   },
 };
 
-async function list(cluster: Cluster, given: ShareGiven, terminal: Terminal): Promise<void> {
-  const inStates = filterOf('state', given.text('state'), ['Stable', 'Dead', 'Empty']);
+async function list(cluster: Cluster, options: ShareArgs, terminal: Terminal): Promise<void> {
+  const inStates = filterOf('state', options.text('state'), ['Stable', 'Dead', 'Empty']);
   const rows = (await shareGroups(cluster))
     .filter(({ state }) => inStates?.has(state) ?? true)
     .map(({ group, state }) => [group, state]);
-  if (given.has('state')) await terminal.print(tableOf({ GROUP: 15, STATE: 0 }, rows).trimStart());
+  if (options.has('state')) await terminal.print(tableOf({ GROUP: 15, STATE: 0 }, rows).trimStart());
   else await terminal.print(rows.map(([group]) => `${group}\n`).join(''));
 }
 
@@ -66,11 +66,11 @@ function whyKept(group: string, state: string | undefined): JavaError | null {
     : new JavaError(`${errors}.GroupNotEmptyException`, `Share group '${group}' is not EMPTY.`);
 }
 
-async function deleteGroups(cluster: Cluster, given: ShareGiven, terminal: Terminal): Promise<void> {
+async function deleteGroups(cluster: Cluster, options: ShareArgs, terminal: Terminal): Promise<void> {
   const states = await statesOf(cluster);
   const deleted: string[] = [];
   const failures: string[] = [];
-  for (const group of await chosenGroups(cluster, given)) {
+  for (const group of await chosenGroups(cluster, options)) {
     const error = whyKept(group, states.get(group)) ?? (await deleteGroup(cluster, group)).error;
     if (error === null) deleted.push(`'${group}'`);
     else failures.push(`* Group '${group}' could not be deleted due to: ${exceptionText(error)}`);
@@ -85,24 +85,24 @@ async function deleteGroups(cluster: Cluster, given: ShareGiven, terminal: Termi
 }
 
 /** A group that does not exist is made by its new positions. */
-async function resetOffsets(cluster: Cluster, given: ShareGiven, terminal: Terminal): Promise<void> {
-  const group = given.text('group')!;
+async function resetOffsets(cluster: Cluster, options: ShareArgs, terminal: Terminal): Promise<void> {
+  const group = options.text('group')!;
   if (((await statesOf(cluster)).get(group) ?? 'Empty') !== 'Empty')
     throw new UsageError(`Share group '${group}' is not empty.`);
-  const partitions = given.has('all-topics')
+  const partitions = options.has('all-topics')
     ? await sharePartitions(cluster, group)
-    : await partitionsNamed(cluster, given.texts('topic'));
-  const moves = await planOf(cluster, group, partitions, given as Given, terminal, shareOffsets);
-  if (given.has('execute')) await moveShareGroup(cluster, group, moves);
+    : await partitionsNamed(cluster, options.texts('topic'));
+  const moves = await planOf(cluster, group, partitions, options as ParsedOptions, terminal, shareOffsets);
+  if (options.has('execute')) await moveShareGroup(cluster, group, moves);
   const plans = [[group, moves]] as const;
-  await terminal.print(given.has('export') ? csvOf(plans, given as Given) : planTable(plans));
+  await terminal.print(options.has('export') ? csvOf(plans, options as ParsedOptions) : planTable(plans));
 }
 
-async function deleteOffsets(cluster: Cluster, given: ShareGiven, terminal: Terminal): Promise<void> {
-  const topics = [...new Set(given.texts('topic'))].sort();
-  const errors = await deleteShareOffsets(cluster, given.text('group')!, topics).catch(
+async function deleteOffsets(cluster: Cluster, options: ShareArgs, terminal: Terminal): Promise<void> {
+  const topics = [...new Set(options.texts('topic'))].sort();
+  const errors = await deleteShareOffsets(cluster, options.text('group')!, topics).catch(
     async (error: unknown) => {
-      if (!(error instanceof RefusedError)) throw error;
+      if (!(error instanceof ResponseError)) throw error;
       await printError(terminal, sentenceOf(error));
       return new Map(topics.map((topic) => [topic, error]));
     },

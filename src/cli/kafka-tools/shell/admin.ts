@@ -1,9 +1,9 @@
 /** The lifecycle of an admin tool: connects to brokers or controllers, runs, and reports errors as Java does. */
 import type { Cluster } from '../../../client/cluster';
-import { AuthenticationError, BrokerConnectionError, RefusedError } from '../../../client/errors';
+import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../../client/errors';
 import { JavaError, sentenceOf, TerseError, traceText, wrapped } from '../java/errors';
-import { adminOf, awaitAdmin, patienceOf, readSettings, type Settings } from './connect';
-import { type Given, OptionError, type OptionTable, text, UsageError } from './options';
+import { adminOf, awaitAdmin, maxWaitOf, readSettings, type Settings } from './connect';
+import { OptionError, type OptionTable, type ParsedOptions, text, UsageError } from './options';
 import { requireOneOf, type Subcommand } from './subcommands';
 import type { Terminal } from './terminal';
 
@@ -25,20 +25,20 @@ export const serverOrControllerOptions = {
  * @throws JavaError  Errors of requests are wrapped, as by a Java future.
  */
 export async function withAdmin<T>(
-  given: Given,
+  options: ParsedOptions,
   terminal: Terminal,
   call: string,
   work: (cluster: Cluster, settings: Settings) => Promise<T>,
 ): Promise<T> {
-  const settings = await readSettings(given.text('command-config'));
-  const controllers = given.text('bootstrap-controller');
+  const settings = await readSettings(options.text('command-config'));
+  const controllers = options.text('bootstrap-controller');
   const cluster = await adminOf(
-    controllers ?? given.text('bootstrap-server')!,
+    controllers ?? options.text('bootstrap-server')!,
     settings,
     controllers !== null,
   );
   try {
-    await awaitAdmin(cluster, terminal, call, patienceOf(settings));
+    await awaitAdmin(cluster, terminal, call, maxWaitOf(settings));
     return await work(cluster, settings);
   } catch (error) {
     throw isRequestError(error) ? wrapped(error) : error;
@@ -48,7 +48,7 @@ export async function withAdmin<T>(
 }
 
 export const isRequestError = (error: unknown): boolean =>
-  [RefusedError, BrokerConnectionError, AuthenticationError].some((type) => error instanceof type) ||
+  [ResponseError, BrokerConnectionError, AuthenticationError].some((type) => error instanceof type) ||
   (error instanceof JavaError && error.exception.endsWith('.TimeoutException'));
 
 const tellError = (error: unknown, terminal: Terminal): void =>
@@ -75,15 +75,15 @@ export const adminPart = (
   about: string,
   options: OptionTable,
   required: readonly string[],
-  work: (given: Given, terminal: Terminal) => Promise<unknown>,
+  work: (given: ParsedOptions, terminal: Terminal) => Promise<unknown>,
   report?: (error: unknown, terminal: Terminal) => unknown,
 ): Subcommand => ({
   about,
   options,
   required,
   rejectsArguments: true,
-  run: (given, terminal) => {
-    requireOneOf(given, 'bootstrap-server', 'bootstrap-controller');
-    return exitCodeOf(terminal, () => work(given, terminal), report);
+  run: (parsed, terminal) => {
+    requireOneOf(parsed, 'bootstrap-server', 'bootstrap-controller');
+    return exitCodeOf(terminal, () => work(parsed, terminal), report);
   },
 });

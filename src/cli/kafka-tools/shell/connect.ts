@@ -107,10 +107,10 @@ const RETRY_PAUSE_MS = 100;
 export async function awaitBroker(
   cluster: Cluster,
   terminal: Terminal,
-  patienceMs: number,
+  maxWaitMs: number,
   source: string,
 ): Promise<boolean> {
-  const deadlineMs = performance.now() + patienceMs;
+  const deadlineMs = performance.now() + maxWaitMs;
   const told = new Set<string>();
   for (;;) {
     try {
@@ -152,14 +152,14 @@ export async function awaitAdmin(
   cluster: Cluster,
   terminal: Terminal,
   call: string,
-  patienceMs: number,
+  maxWaitMs: number,
 ): Promise<void> {
-  if (await awaitBroker(cluster, terminal, patienceMs, ADMIN)) return;
+  if (await awaitBroker(cluster, terminal, maxWaitMs, ADMIN)) return;
   throw new JavaError(
     'org.apache.kafka.common.errors.TimeoutException',
     `Timed out waiting for a node assignment. Call: ${call}`,
   );
 }
 
-export const patienceOf = (settings: Settings): number =>
+export const maxWaitOf = (settings: Settings): number =>
   durationOf(settings, 'default.api.timeout.ms', 60_000);

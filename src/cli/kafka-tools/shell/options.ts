@@ -67,7 +67,7 @@ const common: OptionTable = {
   version: flag('Print the version of Kafka that this tool follows'),
 };
 
-export class Given<Name extends string = string> {
+export class ParsedOptions<Name extends string = string> {
   readonly #options: OptionTable;
   readonly #values = new Map<string, (string | null)[]>();
   readonly #order: (readonly [name: string, value: string | null])[] = [];
@@ -77,14 +77,14 @@ export class Given<Name extends string = string> {
   readonly others: readonly string[];
 
   /** @throws OptionError */
-  constructor(options: Readonly<Record<Name, Option>>, words: readonly string[]) {
+  constructor(options: Readonly<Record<Name, Option>>, args: readonly string[]) {
     this.#options = { ...options, ...common };
-    this.isEmpty = words.length === 0;
-    this.words = words;
+    this.isEmpty = args.length === 0;
+    this.words = args;
     const others: string[] = [];
     this.others = others;
-    for (let at = 0; at < words.length; at++) {
-      const word = words[at]!;
+    for (let at = 0; at < args.length; at++) {
+      const word = args[at]!;
       if (word === '--') break;
       if (!isOption(word)) {
         others.push(word);
@@ -97,17 +97,17 @@ export class Given<Name extends string = string> {
       let value = written;
       if (option.takes === 'nothing') value = null;
       else if (value === null && option.takes === 'optional') {
-        const next = words[at + 1];
-        if (next !== undefined && !isOption(next)) value = words[++at]!;
+        const next = args[at + 1];
+        if (next !== undefined && !isOption(next)) value = args[++at]!;
       } else if (value === null) {
-        if (at + 1 === words.length) throw new OptionError(`Option ${name} requires an argument`);
-        value = words[++at]!;
+        if (at + 1 === args.length) throw new OptionError(`Option ${name} requires an argument`);
+        value = args[++at]!;
       }
       const own = option.means ?? name;
       const values = this.#values.get(own) ?? [];
       values.push(value);
-      while (option.takes === 'several' && at + 1 < words.length && !isOption(words[at + 1]!))
-        values.push(words[++at]!);
+      while (option.takes === 'several' && at + 1 < args.length && !isOption(args[at + 1]!))
+        values.push(args[++at]!);
       this.#values.set(own, values);
       this.#order.push([own, value]);
     }
@@ -171,18 +171,18 @@ export class Given<Name extends string = string> {
 const isOption = (word: string): boolean => word.startsWith('-') && word !== '-';
 
 /** @throws UsageError  unless all are given */
-export function require<Name extends string>(given: Given<Name>, ...names: readonly Name[]): void {
+export function require<Name extends string>(options: ParsedOptions<Name>, ...names: readonly Name[]): void {
   for (const name of names)
-    if (!given.has(name)) throw new UsageError(`Missing required argument "[${name}]"`);
+    if (!options.has(name)) throw new UsageError(`Missing required argument "[${name}]"`);
 }
 
 /** @throws UsageError  when `used` is given together with one of `others` */
 export function exclude<Name extends string>(
-  given: Given<Name>,
+  options: ParsedOptions<Name>,
   used: Name,
   ...others: readonly Name[]
 ): void {
-  const other = given.has(used) ? others.find((name) => given.has(name)) : undefined;
+  const other = options.has(used) ? others.find((name) => options.has(name)) : undefined;
   if (other !== undefined) throw new UsageError(`Option "[${used}]" can't be used with option "[${other}]"`);
 }
 

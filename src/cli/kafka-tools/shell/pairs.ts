@@ -1,7 +1,7 @@
 /** `name=value` words, as `--command-property` and its like take them. */
-export function pairsOf(words: readonly string[]): ReadonlyMap<string, string> {
+export function pairsOf(args: readonly string[]): ReadonlyMap<string, string> {
   return new Map(
-    words.map((word) => {
+    args.map((word) => {
       const equals = word.indexOf('=');
       return equals < 0 ? [word, ''] : [word.slice(0, equals), word.slice(equals + 1)];
     }),

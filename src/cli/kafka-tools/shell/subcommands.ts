@@ -1,5 +1,5 @@
 /** Tools with the syntax of argparse: most have subcommands, as `kafka-storage format`, and one-letter options. */
-import { Given, OptionError, type OptionTable, usage } from './options';
+import { OptionError, type OptionTable, ParsedOptions, usage } from './options';
 import { ownTerminal, type Terminal } from './terminal';
 import { KAFKA_VERSION } from './tool';
 
@@ -9,7 +9,7 @@ export interface Subcommand {
   readonly required: readonly string[];
   /** Arguments that belong to no option are an error. */
   readonly rejectsArguments?: boolean;
-  readonly run: (given: Given, terminal: Terminal) => Promise<number>;
+  readonly run: (given: ParsedOptions, terminal: Terminal) => Promise<number>;
 }
 
 export interface ToolOfParts {
@@ -67,7 +67,7 @@ export async function runCommand(
     return 0;
   }
   try {
-    const given = new Given(options, args);
+    const given = new ParsedOptions(options, args);
     if (given.has('version')) {
       await terminal.print(`${KAFKA_VERSION}\n`);
       return 0;
@@ -85,8 +85,8 @@ export async function runCommand(
 }
 
 /** @throws OptionError  unless exactly one of the options is given */
-export function requireOneOf(given: Given, ...names: readonly string[]): void {
-  const [first, second] = names.filter((name) => given.has(name));
+export function requireOneOf(options: ParsedOptions, ...names: readonly string[]): void {
+  const [first, second] = names.filter((name) => options.has(name));
   if (first === undefined) throw new OptionError(`one of the arguments --${names.join(' --')} is required`);
   if (second !== undefined)
     throw new OptionError(`argument --${second}: not allowed with argument --${first}`);

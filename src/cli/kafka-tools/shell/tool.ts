@@ -1,5 +1,5 @@
 /** What all tools have in common: their options, their help, and how they end. */
-import { Given, OptionError, type OptionTable, UsageError, usage } from './options';
+import { OptionError, type OptionTable, ParsedOptions, UsageError, usage } from './options';
 import { ownTerminal, type Terminal } from './terminal';
 
 export interface Tool {
@@ -7,7 +7,7 @@ export interface Tool {
   readonly about: string;
   readonly options: OptionTable;
   /** Called with words that are options of this tool. Returns the exit code. */
-  readonly run: (given: Given, terminal: Terminal) => Promise<number>;
+  readonly run: (given: ParsedOptions, terminal: Terminal) => Promise<number>;
 }
 
 /** The version of Kafka that the tools follow. */
@@ -16,11 +16,11 @@ export const KAFKA_VERSION = '4.4.0';
 /** Runs a tool with its words and returns its exit code. */
 export async function runTool(
   { about, options, run }: Tool,
-  words: readonly string[],
+  args: readonly string[],
   terminal: Terminal = ownTerminal,
 ): Promise<number> {
   try {
-    const given = new Given(options, words);
+    const given = new ParsedOptions(options, args);
     if (given.isEmpty || given.has('help')) throw new UsageError(about);
     if (given.has('version')) {
       await terminal.print(`${KAFKA_VERSION}\n`);

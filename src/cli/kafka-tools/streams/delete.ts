@@ -11,7 +11,7 @@ import {
   described,
   describedInside,
   inputTopics,
-  type StreamsGiven,
+  type StreamsArgs,
   streamsGroups,
 } from './options';
 
@@ -44,12 +44,16 @@ export async function internalTopics(
 
 const quoted = (names: readonly string[]): string => `'${names.join("', '")}'`;
 
-export async function deleteGroups(cluster: Cluster, given: StreamsGiven, terminal: Terminal): Promise<void> {
+export async function deleteGroups(
+  cluster: Cluster,
+  options: StreamsArgs,
+  terminal: Terminal,
+): Promise<void> {
   const known = new Map((await streamsGroups(cluster)).map((group) => [group.group, group.state]));
   const failed = new Map<string, unknown>();
   const deleted: string[] = [];
   const topics = new Map<string, readonly string[]>();
-  for (const group of new Set(await chosenGroups(cluster, given))) {
+  for (const group of new Set(await chosenGroups(cluster, options))) {
     const state = known.get(group);
     if (state === undefined)
       failed.set(group, illegal(`Group '${group}' does not exist or is not a streams group.`));
@@ -62,7 +66,7 @@ export async function deleteGroups(cluster: Cluster, given: StreamsGiven, termin
         ),
       );
     else {
-      if (given.has('delete-all-internal-topics')) {
+      if (options.has('delete-all-internal-topics')) {
         const internal = await internalTopics(cluster, group, terminal);
         if (internal.length > 0) topics.set(group, internal);
       }

@@ -5,20 +5,20 @@ import { partitionLagsFromStart } from '../../../client/lag';
 import { partitionsOf, type StreamsDescription } from '../../../client/streams-groups';
 import { printError } from '../groups/options';
 import { padded, type Terminal } from '../shell/terminal';
-import { chosenGroups, described, type StreamsGiven } from './options';
+import { chosenGroups, described, type StreamsArgs } from './options';
 
 type Tasks = StreamsDescription['members'][number]['assignment'];
 
 export async function describeGroups(
   cluster: Cluster,
-  given: StreamsGiven,
+  options: StreamsArgs,
   terminal: Terminal,
 ): Promise<void> {
-  const isVerbose = given.has('verbose');
-  for (const name of await chosenGroups(cluster, given)) {
+  const isVerbose = options.has('verbose');
+  for (const name of await chosenGroups(cluster, options)) {
     const group = await described(cluster, name);
-    if (given.has('members')) await printMembers(group, isVerbose, terminal);
-    else if (given.has('state')) await printState(cluster, group, isVerbose, terminal);
+    if (options.has('members')) await printMembers(group, isVerbose, terminal);
+    else if (options.has('state')) await printState(cluster, group, isVerbose, terminal);
     else await printPositions(cluster, group, isVerbose, terminal);
   }
 }

@@ -4,7 +4,7 @@ import { type ListedGroup, listGroups } from '../../../client/groups';
 import { describeStreamsGroup, type StreamsDescription } from '../../../client/streams-groups';
 import { scenarios } from '../groups/options';
 import { illegal, wrapped } from '../java/errors';
-import { flag, type Given, optional, text, whole } from '../shell/options';
+import { flag, optional, type ParsedOptions, text, whole } from '../shell/options';
 
 export const streamsOptions = {
   'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
@@ -38,13 +38,13 @@ export const streamsOptions = {
 } as const;
 
 export type StreamsOption = keyof typeof streamsOptions;
-export type StreamsGiven = Given<StreamsOption>;
+export type StreamsArgs = ParsedOptions<StreamsOption>;
 
 export const streamsGroups = async (cluster: Cluster): Promise<readonly ListedGroup[]> =>
   (await listGroups(cluster)).filter(({ type }) => type === 'streams');
 
-export async function chosenGroups(cluster: Cluster, given: StreamsGiven): Promise<readonly string[]> {
-  if (!given.has('all-groups')) return given.texts('group');
+export async function chosenGroups(cluster: Cluster, options: StreamsArgs): Promise<readonly string[]> {
+  if (!options.has('all-groups')) return options.texts('group');
   return (await streamsGroups(cluster)).map(({ group }) => group);
 }
 

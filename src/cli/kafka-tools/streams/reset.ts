@@ -1,7 +1,7 @@
 /** `kafka-streams-groups --reset-offsets`: an application is to read its input again, or to leave some out. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
-import { RefusedError } from '../../../client/errors';
+import { ResponseError } from '../../../client/errors';
 import { commitOffsets, committedOffsets } from '../../../client/groups';
 import { partitionKey, type TopicPartition } from '../../../client/offsets';
 import { deleteTopics } from '../../../client/topics';
@@ -11,11 +11,15 @@ import { sentenceOf } from '../java/errors';
 import { UsageError } from '../shell/options';
 import { padded, type Terminal } from '../shell/terminal';
 import { inputPartitions, internalTopics } from './delete';
-import { chosenGroups, describedInside, type StreamsGiven } from './options';
+import { chosenGroups, describedInside, type StreamsArgs } from './options';
 
-export async function resetOffsets(cluster: Cluster, given: StreamsGiven, terminal: Terminal): Promise<void> {
+export async function resetOffsets(
+  cluster: Cluster,
+  options: StreamsArgs,
+  terminal: Terminal,
+): Promise<void> {
   const plans: (readonly [string, readonly Move[]])[] = [];
-  for (const group of await chosenGroups(cluster, given)) {
+  for (const group of await chosenGroups(cluster, options)) {
     const { groupState } = await describedInside(cluster, group);
     if (groupState !== 'Empty') {
       await printError(
@@ -25,14 +29,14 @@ export async function resetOffsets(cluster: Cluster, given: StreamsGiven, termin
       plans.push([group, []]);
       continue;
     }
-    const partitions = await scopeOf(cluster, group, given, terminal);
-    const moves = await planOf(cluster, group, partitions, given, terminal);
+    const partitions = await scopeOf(cluster, group, options, terminal);
+    const moves = await planOf(cluster, group, partitions, options, terminal);
     plans.push([group, moves]);
-    if (!given.has('execute')) continue;
+    if (!options.has('execute')) continue;
     await commitOffsets(cluster, group, moves);
-    await deleteInternal(cluster, group, given, terminal);
+    await deleteInternal(cluster, group, options, terminal);
   }
-  await terminal.print(given.has('export') ? csvOf(plans, given) : tableOf(plans));
+  await terminal.print(options.has('export') ? csvOf(plans, options) : tableOf(plans));
 }
 
 function tableOf(plans: Plans): string {
@@ -47,12 +51,12 @@ function tableOf(plans: Plans): string {
 async function scopeOf(
   cluster: Cluster,
   group: string,
-  given: StreamsGiven,
+  options: StreamsArgs,
   terminal: Terminal,
 ): Promise<readonly TopicPartition[]> {
-  if (given.has('all-input-topics')) return inputPartitions(cluster, group);
-  const words = given.texts('input-topic');
-  if (words.length === 0 && !given.has('from-file'))
+  if (options.has('all-input-topics')) return inputPartitions(cluster, group);
+  const words = options.texts('input-topic');
+  if (words.length === 0 && !options.has('from-file'))
     throw new UsageError('One of the reset scopes should be defined: --all-input-topics, --input-topic.');
   const partitions: TopicPartition[] = [];
   for (const word of words) {
@@ -71,16 +75,16 @@ async function scopeOf(
 async function deleteInternal(
   cluster: Cluster,
   group: string,
-  given: StreamsGiven,
+  options: StreamsArgs,
   terminal: Terminal,
 ): Promise<void> {
-  const topics = given.has('delete-all-internal-topics')
+  const topics = options.has('delete-all-internal-topics')
     ? await internalTopics(cluster, group, terminal)
-    : given.texts('delete-internal-topic');
+    : options.texts('delete-internal-topic');
   const failure = (await deleteTopics(cluster, topics)).find(({ error }) => error !== null)?.error;
   if (failure === undefined) return;
   const isMissing =
-    failure instanceof RefusedError && failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    failure instanceof ResponseError && failure.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const reason = isMissing ? 'because the topics do not exist.' : `due to ${sentenceOf(failure)}`;
   await printError(terminal, `Deleting internal topics for group '${group}' failed ${reason}`);
 }

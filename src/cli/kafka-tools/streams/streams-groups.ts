@@ -9,7 +9,7 @@ import { padded, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { deleteGroups, inputPartitions } from './delete';
 import { describeGroups } from './describe';
-import { type StreamsGiven, type StreamsOption, streamsGroups, streamsOptions } from './options';
+import { type StreamsArgs, type StreamsOption, streamsGroups, streamsOptions } from './options';
 import { resetOffsets } from './reset';
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
@@ -17,20 +17,20 @@ const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'
 export const streamsGroupsTool: Tool = {
   about: 'This tool helps to list, describe, delete and manage the offsets of streams groups.',
   options: streamsOptions,
-  run: async (given: StreamsGiven, terminal) => {
-    require(given, 'bootstrap-server');
-    check(given);
-    if (actions.filter((action) => given.has(action)).length !== 1)
+  run: async (options: StreamsArgs, terminal) => {
+    require(options, 'bootstrap-server');
+    check(options);
+    if (actions.filter((action) => options.has(action)).length !== 1)
       throw new UsageError(
         'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, or --delete-offsets.',
       );
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(given.text('command-config'));
-      cluster = await adminOf(given.text('bootstrap-server')!, settings);
-      const call = given.has('list') ? 'listGroups' : 'describeStreamsGroups(api=FIND_COORDINATOR)';
-      await awaitAdmin(cluster, terminal, call, given.whole('timeout', 64) ?? 30_000);
-      await act(cluster, given, terminal);
+      const settings = await readSettings(options.text('command-config'));
+      cluster = await adminOf(options.text('bootstrap-server')!, settings);
+      const call = options.has('list') ? 'listGroups' : 'describeStreamsGroups(api=FIND_COORDINATOR)';
+      await awaitAdmin(cluster, terminal, call, options.whole('timeout', 64) ?? 30_000);
+      await act(cluster, options, terminal);
       return 0;
     } catch (error) {
       if (error instanceof UsageError) throw error;
@@ -46,99 +46,99 @@ export const streamsGroupsTool: Tool = {
 const named = (...options: readonly StreamsOption[]): string =>
   options.map((option) => `[${option}]`).join(', ');
 
-function check(given: StreamsGiven): void {
-  const hasGroups = given.has('group') || given.has('all-groups');
+function check(options: StreamsArgs): void {
+  const hasGroups = options.has('group') || options.has('all-groups');
   const demandGroups = (action: StreamsOption): void => {
     if (!hasGroups)
       throw new UsageError(`Option [${action}] takes one of these options: ${named('all-groups', 'group')}`);
   };
-  if (given.has('describe')) {
+  if (options.has('describe')) {
     demandGroups('describe');
-    checkDescribe(given);
+    checkDescribe(options);
   }
-  if (given.has('delete')) {
+  if (options.has('delete')) {
     demandGroups('delete');
-    if (given.has('input-topic') || given.has('all-input-topics'))
+    if (options.has('input-topic') || options.has('all-input-topics'))
       throw new UsageError(
         'Kafka Streams does not support topic-specific offset deletion from a streams group.',
       );
   }
-  if (given.has('delete-offsets')) checkDeleteOffsets(given);
-  if (given.has('reset-offsets')) {
-    if (given.has('dry-run') === given.has('execute'))
+  if (options.has('delete-offsets')) checkDeleteOffsets(options);
+  if (options.has('reset-offsets')) {
+    if (options.has('dry-run') === options.has('execute'))
       throw new UsageError(
-        given.has('execute')
+        options.has('execute')
           ? 'Option [reset-offsets] only accepts one of [execute] and [dry-run]'
           : 'Option [reset-offsets] takes the option: [execute] or [dry-run]',
       );
     demandGroups('reset-offsets');
-    excludeScenarios(given);
+    excludeScenarios(options);
   }
-  checkInternalTopics(given);
-  if ((given.has('dry-run') || given.has('execute')) && !given.has('reset-offsets'))
+  checkInternalTopics(options);
+  if ((options.has('dry-run') || options.has('execute')) && !options.has('reset-offsets'))
     throw new UsageError('Only Option [reset-offsets] accepts [execute] or [dry-run]');
-  exclude(given, 'list', 'members', 'offsets');
-  exclude(given, 'group', 'all-groups', 'list');
-  exclude(given, 'input-topic', 'list', 'describe', 'delete');
+  exclude(options, 'list', 'members', 'offsets');
+  exclude(options, 'group', 'all-groups', 'list');
+  exclude(options, 'input-topic', 'list', 'describe', 'delete');
 }
 
-function checkDescribe(given: StreamsGiven): void {
-  const parts = (['members', 'offsets', 'state'] as const).filter((part) => given.has(part));
+function checkDescribe(options: StreamsArgs): void {
+  const parts = (['members', 'offsets', 'state'] as const).filter((part) => options.has(part));
   if (parts.length > 1)
     throw new UsageError(
       `Option [describe] takes at most one of these options: ${named('members', 'offsets', 'state', 'topology')}`,
     );
-  if (given.text('state') !== null)
+  if (options.text('state') !== null)
     throw new UsageError('Option [describe] does not take a value for [state]');
 }
 
-function checkDeleteOffsets(given: StreamsGiven): void {
-  if (!given.has('group') || !(given.has('input-topic') || given.has('all-input-topics')))
+function checkDeleteOffsets(options: StreamsArgs): void {
+  if (!options.has('group') || !(options.has('input-topic') || options.has('all-input-topics')))
     throw new UsageError(
       `Option [delete-offsets] takes the [group] and one of these options: ${named('all-input-topics', 'input-topic')}`,
     );
-  const groups = given.texts('group');
+  const groups = options.texts('group');
   if (groups.length > 1)
     throw new UsageError(
       `Option [delete-offsets] supports only one [group] at a time, but found: [${groups.join(', ')}]`,
     );
 }
 
-function checkInternalTopics(given: StreamsGiven): void {
-  const isReset = given.has('reset-offsets');
-  if (given.has('delete-all-internal-topics')) {
-    if (!isReset && !given.has('delete'))
+function checkInternalTopics(options: StreamsArgs): void {
+  const isReset = options.has('reset-offsets');
+  if (options.has('delete-all-internal-topics')) {
+    if (!isReset && !options.has('delete'))
       throw new UsageError(
         `Option [delete-all-internal-topics] takes one of these options: ${named('delete', 'reset-offsets')}`,
       );
-    if (isReset && !given.has('execute'))
+    if (isReset && !options.has('execute'))
       throw new UsageError(
         'Option [delete-all-internal-topics] takes [execute] when [reset-offsets] is used.',
       );
-  } else if (given.has('delete-internal-topic') && !(isReset && given.has('execute')))
+  } else if (options.has('delete-internal-topic') && !(isReset && options.has('execute')))
     throw new UsageError('Option [delete-internal-topic] takes [reset-offsets] when [execute] is used.');
 }
 
-async function act(cluster: Cluster, given: StreamsGiven, terminal: Terminal): Promise<void> {
-  if (given.has('list')) await list(cluster, given, terminal);
-  else if (given.has('describe')) await describeGroups(cluster, given, terminal);
-  else if (given.has('delete')) await deleteGroups(cluster, given, terminal);
-  else if (given.has('reset-offsets')) await resetOffsets(cluster, given, terminal);
+async function act(cluster: Cluster, options: StreamsArgs, terminal: Terminal): Promise<void> {
+  if (options.has('list')) await list(cluster, options, terminal);
+  else if (options.has('describe')) await describeGroups(cluster, options, terminal);
+  else if (options.has('delete')) await deleteGroups(cluster, options, terminal);
+  else if (options.has('reset-offsets')) await resetOffsets(cluster, options, terminal);
   else {
-    const group = given.text('group')!;
-    const chosen = given.has('all-input-topics')
+    const group = options.text('group')!;
+    const chosen = options.has('all-input-topics')
       ? { partitions: await inputPartitions(cluster, group), words: [] }
-      : { words: given.texts('input-topic') };
+      : { words: options.texts('input-topic') };
     await deletePositions(cluster, group, chosen, terminal);
   }
 }
 
 const states: readonly string[] = ['Empty', 'NotReady', 'Stable', 'Assigning', 'Reconciling', 'Dead'];
 
-async function list(cluster: Cluster, given: StreamsGiven, terminal: Terminal): Promise<void> {
-  const inStates = filterOf('state', given.text('state'), states);
+async function list(cluster: Cluster, options: StreamsArgs, terminal: Terminal): Promise<void> {
+  const inStates = filterOf('state', options.text('state'), states);
   const groups = await streamsGroups(cluster);
-  if (!given.has('state')) {
+  if (!options.has('state')) {
     await terminal.print(groups.map(({ group }) => `${group}\n`).join(''));
     return;
   }

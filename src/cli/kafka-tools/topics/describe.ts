@@ -11,7 +11,7 @@ import { type Config, DEFAULT_CONFIG, describeConfigs, ResourceType } from '../.
 import { check } from '../../../client/errors';
 import { JavaError } from '../java/errors';
 import type { Terminal } from '../shell/terminal';
-import { existing, type TopicsGiven } from './names';
+import { existing, type TopicsArgs } from './names';
 
 interface Move {
   readonly replicas: readonly number[];
@@ -29,27 +29,27 @@ const keyOf = (topic: string, partition: number): string => `${topic} ${partitio
 
 export async function describeTopics(
   cluster: Cluster,
-  given: TopicsGiven,
+  options: TopicsArgs,
   terminal: Terminal,
 ): Promise<void> {
-  const topics = await chosen(cluster, given);
+  const topics = await chosen(cluster, options);
   if (topics.length === 0) return;
   const resources = topics.map(({ name }) => ({ type: ResourceType.topic, name }));
   const [configs, moves, eligible] = await Promise.all([
     describeConfigs(cluster, resources),
     movesOf(cluster),
-    eligibleOf(cluster, topics, given.whole('partition-size-limit-per-response') ?? 2000),
+    eligibleOf(cluster, topics, options.whole('partition-size-limit-per-response') ?? 2000),
   ]);
   const { brokers } = await cluster.describe([]);
   const live = new Set(brokers.map(({ id }) => id));
-  const shows = partitionFilter(given, live);
+  const shows = partitionFilter(options, live);
   let text = '';
   for (const [at, topic] of topics.entries()) {
     const own = configs[at]!;
     const set = own.filter(({ source }) => source !== DEFAULT_CONFIG);
-    if (shows === null && (!given.has('topics-with-overrides') || set.length > 0))
+    if (shows === null && (!options.has('topics-with-overrides') || set.length > 0))
       text += headLine(topic, set, moves.get(keyOf(topic.name, 0)));
-    if (given.has('topics-with-overrides')) continue;
+    if (options.has('topics-with-overrides')) continue;
     const minInSync = Number(own.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1);
     for (const partition of topic.partitions) {
       const key = keyOf(topic.name, partition.index);
@@ -60,16 +60,16 @@ export async function describeTopics(
   await terminal.print(text);
 }
 
-async function chosen(cluster: Cluster, given: TopicsGiven): Promise<readonly Topic[]> {
-  const id = given.text('topic-id');
+async function chosen(cluster: Cluster, options: TopicsArgs): Promise<readonly Topic[]> {
+  const id = options.text('topic-id');
   if (id !== null && id !== 'AAAAAAAAAAAAAAAAAAAAAA') {
     const { topics } = await cluster.describe(null);
     const found = topics.filter((topic) => topic.id === id);
-    if (found.length === 0 && !given.has('if-exists'))
+    if (found.length === 0 && !options.has('if-exists'))
       throw new JavaError('java.lang.IllegalArgumentException', `TopicId '${id}' does not exist as expected`);
     return found;
   }
-  const names = await existing(cluster, given);
+  const names = await existing(cluster, options);
   if (names.length === 0) return [];
   const { topics } = await cluster.describe(names);
   for (const { errorCode, name } of topics) check(errorCode, `Topic ${name}`);
@@ -79,16 +79,16 @@ async function chosen(cluster: Cluster, given: TopicsGiven): Promise<readonly To
 type Shows = (partition: TopicPartition, minInSync: number, move: Move | undefined) => boolean;
 
 /** null: all partitions, with a line for each topic. */
-function partitionFilter(given: TopicsGiven, live: ReadonlySet<number>): Shows | null {
+function partitionFilter(options: TopicsArgs, live: ReadonlySet<number>): Shows | null {
   const filters: Shows[] = [];
   const hasLeader = ({ leaderId }: TopicPartition): boolean => leaderId >= 0;
-  if (given.has('under-replicated-partitions'))
+  if (options.has('under-replicated-partitions'))
     filters.push((partition, _, move) => factorOf(partition, move) > partition.inSyncReplicas.length);
-  if (given.has('unavailable-partitions'))
+  if (options.has('unavailable-partitions'))
     filters.push((partition) => !hasLeader(partition) || !live.has(partition.leaderId));
-  if (given.has('under-min-isr-partitions'))
+  if (options.has('under-min-isr-partitions'))
     filters.push((partition, least) => !hasLeader(partition) || partition.inSyncReplicas.length < least);
-  if (given.has('at-min-isr-partitions'))
+  if (options.has('at-min-isr-partitions'))
     filters.push((partition, least) => partition.inSyncReplicas.length === least);
   if (filters.length === 0) return null;
   return (...words) => filters.some((filter) => filter(...words));
@@ -164,18 +164,18 @@ async function eligibleOf(
   let cursor: ValueOf<typeof DescribeTopicPartitionsResponse>['nextCursor'] = null;
   do {
     const from = cursor?.topicName ?? '';
-    const answer: ValueOf<typeof DescribeTopicPartitionsResponse> = await connection.send(description, {
+    const response: ValueOf<typeof DescribeTopicPartitionsResponse> = await connection.send(description, {
       topics: topics.filter(({ name }) => name >= from).map(({ name }) => ({ name })),
       responsePartitionLimit: limit,
       cursor,
     });
-    for (const { name, partitions } of answer.topics)
+    for (const { name, partitions } of response.topics)
       for (const { eligibleLeaderReplicas, lastKnownElr, partitionIndex } of partitions)
         eligible.set(keyOf(name ?? '', partitionIndex), {
           now: eligibleLeaderReplicas ?? [],
           lastKnown: lastKnownElr ?? [],
         });
-    cursor = answer.nextCursor;
+    cursor = response.nextCursor;
   } while (cursor !== null);
   return eligible;
 }

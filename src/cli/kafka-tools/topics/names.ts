@@ -4,7 +4,7 @@ import type { Cluster } from '../../../client/cluster';
 import { UnsupportedPatternError } from '../../../text/regex/java-parser';
 import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
-import { flag, type Given, text, whole } from '../shell/options';
+import { flag, type ParsedOptions, text, whole } from '../shell/options';
 
 export const topicsOptions = {
   'bootstrap-server': text('host:port,...', 'REQUIRED: the brokers to connect to'),
@@ -38,14 +38,14 @@ export const topicsOptions = {
 } as const;
 
 export type TopicsOption = keyof typeof topicsOptions;
-export type TopicsGiven = Given<TopicsOption>;
+export type TopicsArgs = ParsedOptions<TopicsOption>;
 
 /** Topics that `--topic` names or matches; all without it. */
-export async function namesOf(cluster: Cluster, given: TopicsGiven): Promise<readonly string[]> {
+export async function namesOf(cluster: Cluster, options: TopicsArgs): Promise<readonly string[]> {
   const { topics } = await cluster.describe(null);
-  const matches = patternOf(given.text('topic'));
+  const matches = patternOf(options.text('topic'));
   return topics
-    .filter(({ isInternal, name }) => matches(name) && !(isInternal && given.has('exclude-internal')))
+    .filter(({ isInternal, name }) => matches(name) && !(isInternal && options.has('exclude-internal')))
     .map(({ name }) => name)
     .sort();
 }
@@ -68,10 +68,10 @@ export function patternOf(list: string | null): (name: string) => boolean {
 }
 
 /** @throws JavaError  if there is none, unless `--if-exists` is given */
-export async function existing(cluster: Cluster, given: TopicsGiven): Promise<readonly string[]> {
-  const names = await namesOf(cluster, given);
-  const topic = given.text('topic');
-  if (names.length === 0 && topic && !given.has('if-exists'))
+export async function existing(cluster: Cluster, options: TopicsArgs): Promise<readonly string[]> {
+  const names = await namesOf(cluster, options);
+  const topic = options.text('topic');
+  if (names.length === 0 && topic && !options.has('if-exists'))
     throw illegal(`Topic '${topic}' does not exist as expected`);
   return names;
 }

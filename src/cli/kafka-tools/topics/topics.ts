@@ -1,15 +1,15 @@
 /** `kafka-topics`: creates, lists, describes, alters and deletes topics. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
-import type { RefusedError } from '../../../client/errors';
+import type { ResponseError } from '../../../client/errors';
 import { createPartitions, createTopics, deleteTopics } from '../../../client/topics';
 import { illegal, JavaError, sentenceOf, traceText } from '../java/errors';
-import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, patienceOf, readSettings } from '../shell/connect';
+import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings } from '../shell/connect';
 import { exclude, require, UsageError } from '../shell/options';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { describeTopics } from './describe';
-import { existing, type TopicsOption as Name, namesOf, type TopicsGiven, topicsOptions } from './names';
+import { existing, type TopicsOption as Name, namesOf, type TopicsArgs, topicsOptions } from './names';
 
 const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const;
 
@@ -18,29 +18,29 @@ const SOURCE = 'org.apache.kafka.tools.TopicCommand';
 export const topicsTool: Tool = {
   about: 'This tool helps to create, delete, describe, or change a topic.',
   options: topicsOptions,
-  run: async (given: TopicsGiven, terminal) => {
-    if (actions.filter((action) => given.has(action)).length !== 1)
+  run: async (options: TopicsArgs, terminal) => {
+    if (actions.filter((action) => options.has(action)).length !== 1)
       throw new UsageError(
         'Command must include exactly one action: --list, --describe, --create, --alter or --delete',
       );
-    if (given.has('delete-config'))
+    if (options.has('delete-config'))
       terminal.tell('delete-config has no effect since Kafka 4.0: kafka-configs removes settings\n');
-    check(given, terminal);
-    const servers = given.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+    check(options, terminal);
+    const servers = options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
     let cluster: Cluster;
-    let patienceMs: number;
+    let maxWaitMs: number;
     try {
-      const settings = await readSettings(given.text('command-config'));
+      const settings = await readSettings(options.text('command-config'));
       cluster = await adminOf(servers, settings);
-      patienceMs = patienceOf(settings);
+      maxWaitMs = maxWaitOf(settings);
     } catch (error) {
       terminal.tell(`${sentenceOf(error)}\n${traceText(error)}`);
       return 1;
     }
     try {
-      const call = given.has('create') ? 'createTopics' : 'listTopics';
-      await awaitAdmin(cluster, terminal, call, patienceMs);
-      await act(cluster, given, terminal);
+      const call = options.has('create') ? 'createTopics' : 'listTopics';
+      await awaitAdmin(cluster, terminal, call, maxWaitMs);
+      await act(cluster, options, terminal);
       return 0;
     } catch (error) {
       await terminal.print(`Error while executing topic command : ${sentenceOf(error)}\n`);
@@ -52,31 +52,31 @@ export const topicsTool: Tool = {
   },
 };
 
-function check(given: TopicsGiven, terminal: Terminal): void {
-  if (!given.has('bootstrap-server') && !given.has('zookeeper'))
+function check(options: TopicsArgs, terminal: Terminal): void {
+  if (!options.has('bootstrap-server') && !options.has('zookeeper'))
     throw new UsageError('--bootstrap-server must be specified');
-  if (given.has('describe') && given.has('if-exists')) {
-    if (!given.has('topic') && !given.has('topic-id'))
+  if (options.has('describe') && options.has('if-exists')) {
+    if (!options.has('topic') && !options.has('topic-id'))
       throw new UsageError('--topic or --topic-id is required to describe a topic');
-    if (given.has('topic') && given.has('topic-id'))
+    if (options.has('topic') && options.has('topic-id'))
       terminal.tell('Only the topic id is used when both --topic and --topic-id are given\n');
   }
-  if (!given.has('list') && !given.has('describe')) require(given, 'topic');
-  if (given.has('alter')) {
-    if (given.has('config') && given.has('bootstrap-server'))
+  if (!options.has('list') && !options.has('describe')) require(options, 'topic');
+  if (options.has('alter')) {
+    if (options.has('config') && options.has('bootstrap-server'))
       throw new UsageError(
         'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]"' +
           ' (To alter topic configurations, the kafka-configs tool can be used.)',
       );
-    require(given, 'partitions');
+    require(options, 'partitions');
   }
   const only = (option: Name, ...allowed: readonly Name[]): void =>
-    exclude(given, option, ...actions.filter((action) => !allowed.includes(action)));
+    exclude(options, option, ...actions.filter((action) => !allowed.includes(action)));
   only('config', 'alter', 'create');
   only('partitions', 'alter', 'create');
   only('replication-factor', 'create');
   only('replica-assignment', 'alter', 'create');
-  if (given.has('create')) exclude(given, 'replica-assignment', 'partitions', 'replication-factor');
+  if (options.has('create')) exclude(options, 'replica-assignment', 'partitions', 'replication-factor');
   const reports: readonly Name[] = [
     'under-replicated-partitions',
     'under-min-isr-partitions',
@@ -85,7 +85,7 @@ function check(given: TopicsGiven, terminal: Terminal): void {
   ];
   for (const report of reports) {
     only(report, 'describe');
-    exclude(given, report, 'topics-with-overrides');
+    exclude(options, report, 'topics-with-overrides');
   }
   only('topics-with-overrides', 'describe');
   only('if-exists', 'alter', 'delete', 'describe');
@@ -93,27 +93,27 @@ function check(given: TopicsGiven, terminal: Terminal): void {
   only('exclude-internal', 'list', 'describe');
 }
 
-async function act(cluster: Cluster, given: TopicsGiven, terminal: Terminal): Promise<void> {
-  if (given.has('create')) await create(cluster, given, terminal);
-  else if (given.has('list')) await terminal.print(`${(await namesOf(cluster, given)).join('\n')}\n`);
-  else if (given.has('describe')) await describeTopics(cluster, given, terminal);
-  else if (given.has('alter')) await alter(cluster, given);
+async function act(cluster: Cluster, options: TopicsArgs, terminal: Terminal): Promise<void> {
+  if (options.has('create')) await create(cluster, options, terminal);
+  else if (options.has('list')) await terminal.print(`${(await namesOf(cluster, options)).join('\n')}\n`);
+  else if (options.has('describe')) await describeTopics(cluster, options, terminal);
+  else if (options.has('alter')) await alter(cluster, options);
   else {
-    const names = await existing(cluster, given);
+    const names = await existing(cluster, options);
     if (names.length > 0) refuseFirst(await deleteTopics(cluster, names));
   }
 }
 
-function refuseFirst(results: readonly { readonly error: RefusedError | null }[]): void {
+function refuseFirst(results: readonly { readonly error: ResponseError | null }[]): void {
   for (const { error } of results) if (error !== null) throw error;
 }
 
-async function create(cluster: Cluster, given: TopicsGiven, terminal: Terminal): Promise<void> {
-  const name = given.text('topic')!;
-  const partitions = given.whole('partitions');
-  const replicationFactor = given.whole('replication-factor');
-  const assignments = assignmentOf(given.text('replica-assignment'));
-  const configs = given.texts('config').map((word): readonly [string, string] => {
+async function create(cluster: Cluster, options: TopicsArgs, terminal: Terminal): Promise<void> {
+  const name = options.text('topic')!;
+  const partitions = options.whole('partitions');
+  const replicationFactor = options.whole('replication-factor');
+  const assignments = assignmentOf(options.text('replica-assignment'));
+  const configs = options.texts('config').map((word): readonly [string, string] => {
     const parts = word.split(/\s*=\s*/);
     if (parts.length !== 2)
       throw illegal(
@@ -141,15 +141,15 @@ async function create(cluster: Cluster, given: TopicsGiven, terminal: Terminal):
     ]),
   );
   const { error } = results[0]!;
-  if (error?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && given.has('if-not-exists')) return;
+  if (error?.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && options.has('if-not-exists')) return;
   if (error !== null) throw error;
   await terminal.print(`Created topic ${name}.\n`);
 }
 
 /** `0:1,1:2`: the brokers of each partition. @throws JavaError */
-function assignmentOf(words: string | null): readonly (readonly number[])[] {
-  if (!words) return [];
-  const partitions = words.split(',').map((brokers) =>
+function assignmentOf(message: string | null): readonly (readonly number[])[] {
+  if (!message) return [];
+  const partitions = message.split(',').map((brokers) =>
     brokers.split(':').map((word) => {
       if (!/^[+-]?\d+$/.test(word.trim()))
         throw new JavaError('java.lang.NumberFormatException', `For input string: "${word.trim()}"`);
@@ -172,10 +172,10 @@ function assignmentOf(words: string | null): readonly (readonly number[])[] {
   return partitions;
 }
 
-async function alter(cluster: Cluster, given: TopicsGiven): Promise<void> {
-  const total = given.whole('partitions')!;
-  const assignment = assignmentOf(given.text('replica-assignment'));
-  for (const name of await existing(cluster, given)) {
+async function alter(cluster: Cluster, options: TopicsArgs): Promise<void> {
+  const total = options.whole('partitions')!;
+  const assignment = assignmentOf(options.text('replica-assignment'));
+  for (const name of await existing(cluster, options)) {
     const { partitions } = await cluster.topic(name);
     const own = assignment.length === 0 ? null : assignment.slice(partitions.length);
     await createPartitions(cluster, name, total, own);

@@ -156,32 +156,32 @@ export class ClassicGroup implements Group {
   }
 
   /** An earlier waiting request of the same member gets REBALANCE_IN_PROGRESS. */
-  parkJoin(member: ClassicMember, answer: (joined: JoinedGroup) => void): void {
+  parkJoin(member: ClassicMember, respond: (joined: JoinedGroup) => void): void {
     if (member.parkedJoin !== null) {
-      this.answerJoin(member, joinError(member.memberId, ErrorCode.REBALANCE_IN_PROGRESS));
+      this.respondToJoin(member, joinError(member.memberId, ErrorCode.REBALANCE_IN_PROGRESS));
     }
-    member.parkedJoin = answer;
+    member.parkedJoin = respond;
     this.parkedJoinCount++;
   }
 
-  answerJoin(member: ClassicMember, joined: JoinedGroup): void {
-    const answer = member.parkedJoin;
-    if (answer === null) return;
+  respondToJoin(member: ClassicMember, joined: JoinedGroup): void {
+    const respond = member.parkedJoin;
+    if (respond === null) return;
     member.parkedJoin = null;
     this.parkedJoinCount--;
-    answer(joined);
+    respond(joined);
   }
 
-  parkSync(member: ClassicMember, answer: (synced: SyncedGroup) => void): void {
-    if (member.parkedSync !== null) this.answerSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
-    member.parkedSync = answer;
+  parkSync(member: ClassicMember, respond: (synced: SyncedGroup) => void): void {
+    if (member.parkedSync !== null) this.respondToSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS));
+    member.parkedSync = respond;
   }
 
-  answerSync(member: ClassicMember, synced: SyncedGroup): boolean {
-    const answer = member.parkedSync;
-    if (answer === null) return false;
+  respondToSync(member: ClassicMember, synced: SyncedGroup): boolean {
+    const respond = member.parkedSync;
+    if (respond === null) return false;
     member.parkedSync = null;
-    answer(synced);
+    respond(synced);
     return true;
   }
 
@@ -296,10 +296,10 @@ export class ClassicGroup implements Group {
     return [encodeGroupRecord('GroupMetadata', { group: this.groupId }, null)];
   }
 
-  answerWaiting(errorCode: ErrorCode): void {
+  respondToWaiting(errorCode: ErrorCode): void {
     for (const member of [...this.members.values()]) {
-      this.answerJoin(member, joinError(member.memberId, errorCode));
-      this.answerSync(member, syncError(errorCode));
+      this.respondToJoin(member, joinError(member.memberId, errorCode));
+      this.respondToSync(member, syncError(errorCode));
     }
   }
 

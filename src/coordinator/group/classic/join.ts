@@ -29,25 +29,25 @@ export function joinGroup(
   context: GroupContext,
   table: GroupTable,
   request: JoinGroup,
-  answer: Answer,
+  respond: Answer,
 ): Step {
   const { groupId, memberId } = request;
   const known = table.groups.get(groupId);
   const makesRoom = known?.isDisposable === true && (known.type === 'consumer' || known.type === 'streams');
   if (known !== undefined && known.type !== 'classic' && !makesRoom) {
-    answer(joinError('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+    respond(joinError('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
     return nothingToWrite;
   }
   if (known instanceof ClassicGroup) {
     if (!hasRoom(context, known, memberId)) {
-      return refuseForSize(context, known, memberId, answer);
+      return refuseForSize(context, known, memberId, respond);
     }
     return memberId === ''
-      ? joinAsNew(context, known, request, answer)
-      : joinAgain(context, known, request, answer);
+      ? joinAsNew(context, known, request, respond)
+      : joinAgain(context, known, request, respond);
   }
   if (memberId !== '') {
-    answer(joinError(memberId, ErrorCode.UNKNOWN_MEMBER_ID));
+    respond(joinError(memberId, ErrorCode.UNKNOWN_MEMBER_ID));
     return nothingToWrite;
   }
   const tombstones = known?.tombstones() ?? [];
@@ -59,7 +59,7 @@ export function joinGroup(
   let isEarly = true;
   const step = joinAsNew(context, group, request, (joined) => {
     if (isEarly) early = joined;
-    else answer(joined);
+    else respond(joined);
   });
   assert(step === nothingToWrite);
   isEarly = false;
@@ -67,9 +67,9 @@ export function joinGroup(
     records: [...tombstones, record],
     settled: (errorCode) => {
       if (errorCode === ErrorCode.NONE) {
-        if (early !== null) answer(early);
+        if (early !== null) respond(early);
       } else if (early !== null) {
-        answer(joinError('', coordinatorErrorOf(errorCode)));
+        respond(joinError('', coordinatorErrorOf(errorCode)));
       } else {
         withdraw(context, group, coordinatorErrorOf(errorCode));
       }
@@ -83,59 +83,59 @@ function withdraw(context: GroupContext, group: ClassicGroup, errorCode: ErrorCo
   for (const member of [...group.members.values()]) removeMember(context, group, member, errorCode);
 }
 
-function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGroup, answer: Answer): Step {
+function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Answer): Step {
   const { protocolType, protocols, groupInstanceId, clientId, requiresKnownMemberId } = request;
   if (!group.supports(protocolType, protocols)) {
-    answer(joinError('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
+    respond(joinError('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
     return nothingToWrite;
   }
   const memberId = `${groupInstanceId ?? clientId}-${randomUuid(context.random)}`;
   if (groupInstanceId !== null) {
     const known = group.staticMember(groupInstanceId);
     return known === undefined
-      ? addMember(context, group, request, memberId, answer)
-      : replaceStaticMember(context, group, known, request, memberId, answer);
+      ? addMember(context, group, request, memberId, respond)
+      : replaceStaticMember(context, group, known, request, memberId, respond);
   }
-  if (!requiresKnownMemberId) return addMember(context, group, request, memberId, answer);
+  if (!requiresKnownMemberId) return addMember(context, group, request, memberId, respond);
   const deadline = new Deadline(() => context.run(() => expirePending(context, group, memberId)));
   group.addPending(memberId, deadline);
   context.deadlines.set(deadline, request.sessionTimeoutMs);
-  answer(joinError(memberId, ErrorCode.MEMBER_ID_REQUIRED));
+  respond(joinError(memberId, ErrorCode.MEMBER_ID_REQUIRED));
   return nothingToWrite;
 }
 
-function joinAgain(context: GroupContext, group: ClassicGroup, request: JoinGroup, answer: Answer): Step {
+function joinAgain(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Answer): Step {
   const { memberId, groupInstanceId, protocolType, protocols } = request;
   const refuse = (errorCode: ErrorCode): Step => {
-    answer(joinError(memberId, errorCode));
+    respond(joinError(memberId, errorCode));
     return nothingToWrite;
   };
   if (!group.supports(protocolType, protocols)) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (group.isPending(memberId)) {
     // The id was assigned to a dynamic member, so a static member cannot have it.
     if (groupInstanceId !== null) return refuse(ErrorCode.UNKNOWN_SERVER_ERROR);
-    return addMember(context, group, request, memberId, answer);
+    return addMember(context, group, request, memberId, respond);
   }
   const wrong = group.checkMember(memberId, groupInstanceId);
   if (wrong !== ErrorCode.NONE) return refuse(wrong);
   const member = group.members.get(memberId)!;
   switch (group.state) {
     case 'PreparingRebalance':
-      return updateMember(context, group, member, request, answer);
+      return updateMember(context, group, member, request, respond);
     case 'CompletingRebalance':
       if (!sameProtocols(protocols, member.protocols)) break;
       // The member missed the response or sends its request again: the generation is unchanged.
-      answer(joinedGroup(group, memberId));
+      respond(joinedGroup(group, memberId));
       return nothingToWrite;
     case 'Stable':
       // A leader that joins again requests a new assignment: topics may have changed.
       if (group.isLeader(memberId) || !sameProtocols(protocols, member.protocols)) break;
-      answer(joinedGroup(group, memberId));
+      respond(joinedGroup(group, memberId));
       return nothingToWrite;
     default:
       return refuse(ErrorCode.UNKNOWN_MEMBER_ID);
   }
-  return updateMember(context, group, member, request, answer);
+  return updateMember(context, group, member, request, respond);
 }
 
 function hasRoom({ settings }: GroupContext, group: ClassicGroup, memberId: string): boolean {
@@ -155,11 +155,11 @@ function hasRoom({ settings }: GroupContext, group: ClassicGroup, memberId: stri
   }
 }
 
-function refuseForSize(context: GroupContext, group: ClassicGroup, memberId: string, answer: Answer): Step {
+function refuseForSize(context: GroupContext, group: ClassicGroup, memberId: string, respond: Answer): Step {
   const member = group.members.get(memberId);
   if (member !== undefined) removeMember(context, group, member);
   removePending(context, group, memberId);
-  answer(joinError('', ErrorCode.GROUP_MAX_SIZE_REACHED));
+  respond(joinError('', ErrorCode.GROUP_MAX_SIZE_REACHED));
   return completeJoinIfAllThere(context, group);
 }
 
@@ -175,7 +175,7 @@ function addMember(
   group: ClassicGroup,
   request: JoinGroup,
   memberId: string,
-  answer: Answer,
+  respond: Answer,
 ): Step {
   removePending(context, group, memberId);
   const { groupInstanceId, clientId, clientHost, protocolType, reason } = request;
@@ -187,7 +187,7 @@ function addMember(
   member.isNew = true;
   if (group.state === 'PreparingRebalance' && group.previousState === 'Empty') group.hasNewMember = true;
   group.add(member, protocolType);
-  group.parkJoin(member, answer);
+  group.parkJoin(member, respond);
   renewNewSession(context, group, member);
   return rebalanceOrComplete(context, group, `${memberId} joined${because(reason)}`);
 }
@@ -197,16 +197,16 @@ function updateMember(
   group: ClassicGroup,
   member: ClassicMember,
   request: JoinGroup,
-  answer: Answer,
+  respond: Answer,
 ): Step {
-  update(group, member, request, answer);
+  update(group, member, request, respond);
   return rebalanceOrComplete(context, group, `${member.memberId} joined again${because(request.reason)}`);
 }
 
-function update(group: ClassicGroup, member: ClassicMember, request: JoinGroup, answer: Answer): void {
+function update(group: ClassicGroup, member: ClassicMember, request: JoinGroup, respond: Answer): void {
   member.protocols = keptProtocols(request.protocols, member.protocols);
   Object.assign(member, timeoutsOf(request));
-  group.parkJoin(member, answer);
+  group.parkJoin(member, respond);
 }
 
 /**
@@ -219,16 +219,16 @@ function replaceStaticMember(
   old: ClassicMember,
   request: JoinGroup,
   memberId: string,
-  answer: Answer,
+  respond: Answer,
 ): Step {
   const leaderBefore = group.leaderId;
   if (old.session !== null) context.deadlines.cancel(old.session);
-  group.answerJoin(old, joinError(old.memberId, ErrorCode.FENCED_INSTANCE_ID));
-  group.answerSync(old, syncError(ErrorCode.FENCED_INSTANCE_ID));
+  group.respondToJoin(old, joinError(old.memberId, ErrorCode.FENCED_INSTANCE_ID));
+  group.respondToSync(old, syncError(ErrorCode.FENCED_INSTANCE_ID));
   const member = new ClassicMember({ ...identityOf(old), memberId }, old, old.protocols);
   member.assignment = old.assignment;
   group.replace(old, member);
-  update(group, member, request, answer);
+  update(group, member, request, respond);
   renewSession(context, group, member, old.sessionTimeoutMs);
   switch (group.state) {
     case 'Stable':
@@ -260,7 +260,7 @@ function keepReplaced(
         if (group.state !== 'Stable' || group.generationId !== generationId) return;
         const isLeader = group.isLeader(member.memberId);
         renewSession(context, group, member);
-        group.answerJoin(
+        group.respondToJoin(
           member,
           canSkipAssignment
             ? joinedGroup(group, member.memberId, { skipAssignment: isLeader })
@@ -269,7 +269,7 @@ function keepReplaced(
         return;
       }
       if (group.state === 'Dead' || group.members.get(member.memberId) !== member) return;
-      group.answerJoin(member, joinError('', coordinatorErrorOf(errorCode)));
+      group.respondToJoin(member, joinError('', coordinatorErrorOf(errorCode)));
       if (group.state !== 'Stable' || group.generationId !== generationId) return;
       if (member.session !== null) context.deadlines.cancel(member.session);
       group.replace(member, old);

@@ -30,8 +30,8 @@ export class ClassicMember implements GroupClient {
   isNew = false;
   /** Has not sent SyncGroup in this generation. */
   owesSync = false;
-  parkedJoin: ((answer: JoinedGroup) => void) | null = null;
-  parkedSync: ((answer: SyncedGroup) => void) | null = null;
+  parkedJoin: ((response: JoinedGroup) => void) | null = null;
+  parkedSync: ((response: SyncedGroup) => void) | null = null;
   /** End of its session; null while the group has no active coordinator here. */
   session: Deadline | null = null;
 

@@ -36,10 +36,10 @@ export function leaveGroup(
   request: LeaveGroup,
 ): Leaving {
   const left: string[] = [];
-  const members = request.members.map((asked) => {
-    const errorCode = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : leave(context, group, asked);
-    if (errorCode === ErrorCode.NONE) left.push(asked.memberId || asked.groupInstanceId!);
-    return { memberId: asked.memberId, groupInstanceId: asked.groupInstanceId, errorCode };
+  const members = request.members.map((requested) => {
+    const errorCode = group === undefined ? ErrorCode.UNKNOWN_MEMBER_ID : leave(context, group, requested);
+    if (errorCode === ErrorCode.NONE) left.push(requested.memberId || requested.groupInstanceId!);
+    return { memberId: requested.memberId, groupInstanceId: requested.groupInstanceId, errorCode };
   });
   const step = group === undefined || left.length === 0 ? nothingToWrite : afterLeaving(context, group, left);
   return { ...step, response: { errorCode: ErrorCode.NONE, members } };

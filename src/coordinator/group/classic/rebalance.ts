@@ -33,8 +33,8 @@ export function removeMember(
   errorCode: ErrorCode = ErrorCode.UNKNOWN_MEMBER_ID,
 ): void {
   if (member.session !== null) context.deadlines.cancel(member.session);
-  group.answerJoin(member, joinError('', errorCode));
-  group.answerSync(member, syncError(errorCode));
+  group.respondToJoin(member, joinError('', errorCode));
+  group.respondToSync(member, syncError(errorCode));
   group.remove(member);
 }
 
@@ -91,7 +91,7 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
   if (group.state === 'CompletingRebalance') {
     for (const member of group.members.values()) {
       member.assignment = EMPTY_ASSIGNMENT;
-      if (group.answerSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS))) {
+      if (group.respondToSync(member, syncError(ErrorCode.REBALANCE_IN_PROGRESS))) {
         renewSession(context, group, member);
       }
     }
@@ -161,7 +161,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   }
   setPhase(context, group, group.rebalanceTimeoutMs, () => endSyncPhase(context, group));
   for (const member of group.members.values()) {
-    if (member.parkedJoin !== null) group.answerJoin(member, joinedGroup(group, member.memberId));
+    if (member.parkedJoin !== null) group.respondToJoin(member, joinedGroup(group, member.memberId));
   }
   return nothingToWrite;
 }

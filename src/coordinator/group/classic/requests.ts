@@ -9,10 +9,10 @@ import { nothingToWrite, type Step } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupShard } from '../shard';
 import type { ParkedRequest } from '../types';
-import type { ClassicMembersElsewhere } from './elsewhere';
 import { ClassicGroup, joinError, syncError } from './group';
 import { joinGroup } from './join';
 import { describeGroup, heartbeat, leaveGroup } from './membership';
+import type { MigratingClassicMembers } from './migrating-members';
 import { syncGroup } from './sync';
 import type {
   ClassicGroups,
@@ -30,14 +30,14 @@ const nothingToCancel: ParkedRequest = { cancel() {} };
 
 export class LocalClassicGroups implements ClassicGroups {
   readonly #all: GroupOperations;
-  readonly #elsewhere: ClassicMembersElsewhere;
+  readonly #elsewhere: MigratingClassicMembers;
 
-  constructor(all: GroupOperations, elsewhere: ClassicMembersElsewhere) {
+  constructor(all: GroupOperations, elsewhere: MigratingClassicMembers) {
     this.#all = all;
     this.#elsewhere = elsewhere;
   }
 
-  join(request: JoinGroup, done: (answer: JoinedGroup) => void): ParkedRequest {
+  join(request: JoinGroup, done: (response: JoinedGroup) => void): ParkedRequest {
     const { groupId, memberId, sessionTimeoutMs } = request;
     const { sessionTimeoutMsMin, sessionTimeoutMsMax } = this.#all.settings;
     const runtime = this.#all.runtimeOf(groupId);
@@ -68,7 +68,7 @@ export class LocalClassicGroups implements ClassicGroups {
     return parked;
   }
 
-  sync(request: SyncGroup, done: (answer: SyncedGroup) => void): ParkedRequest {
+  sync(request: SyncGroup, done: (response: SyncedGroup) => void): ParkedRequest {
     const { groupId } = request;
     const runtime = this.#all.runtimeOf(groupId);
     if (this.#all.isStopping || groupId === '' || runtime === undefined) {
@@ -112,7 +112,7 @@ export class LocalClassicGroups implements ClassicGroups {
     });
   }
 
-  leave(request: LeaveGroup, done: (answer: LeftGroup) => void): void {
+  leave(request: LeaveGroup, done: (response: LeftGroup) => void): void {
     const { groupId } = request;
     const refuse = (errorCode: ErrorCode): void =>
       done({ errorCode: coordinatorErrorOf(errorCode), members: [] });
@@ -177,8 +177,8 @@ export class LocalClassicGroups implements ClassicGroups {
   }
 }
 
-function reject<Answer>(parked: Parked<Answer>, answer: Answer): Step {
-  parked.answer(answer);
+function reject<Answer>(parked: Parked<Answer>, respond: Answer): Step {
+  parked.answer(respond);
   return nothingToWrite;
 }
 
@@ -192,15 +192,15 @@ const nothing = (): Outcome<null> => ({ ...nothingToWrite, response: null });
 
 /** A response that is dropped if the client disconnects before. */
 class Parked<Answer> implements ParkedRequest {
-  readonly #done: (answer: Answer) => void;
+  readonly #done: (response: Answer) => void;
   #isCancelled = false;
 
-  constructor(done: (answer: Answer) => void) {
+  constructor(done: (response: Answer) => void) {
     this.#done = done;
   }
 
-  readonly answer = (answer: Answer): void => {
-    if (!this.#isCancelled) this.#done(answer);
+  readonly answer = (respond: Answer): void => {
+    if (!this.#isCancelled) this.#done(respond);
   };
 
   cancel(): void {

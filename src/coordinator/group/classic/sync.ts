@@ -13,20 +13,20 @@ export function syncGroup(
   context: GroupContext,
   group: ClassicGroup | undefined,
   request: SyncGroup,
-  answer: (synced: SyncedGroup) => void,
+  respond: (synced: SyncedGroup) => void,
 ): Step {
   const wrong = check(group, request);
   if (group === undefined || wrong !== ErrorCode.NONE) {
-    answer(syncError(wrong));
+    respond(syncError(wrong));
     return nothingToWrite;
   }
   const member = group.members.get(request.memberId)!;
   member.owesSync = false;
   if (group.state === 'Stable') {
-    answer(synced(group, member));
+    respond(synced(group, member));
     return nothingToWrite;
   }
-  group.parkSync(member, answer);
+  group.parkSync(member, respond);
   return group.isLeader(member.memberId) ? assign(context, group, request) : nothingToWrite;
 }
 
@@ -42,8 +42,8 @@ function check(group: ClassicGroup | undefined, request: SyncGroup): ErrorCode {
   return group.state === 'PreparingRebalance' ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-function differs(asked: string | null, actual: string | null): boolean {
-  return asked !== null && actual !== null && asked !== actual;
+function differs(requested: string | null, actual: string | null): boolean {
+  return requested !== null && actual !== null && requested !== actual;
 }
 
 /** Members get their assignments only when they are committed. */
@@ -79,13 +79,13 @@ function makeStable(
     member.assignment = assignments.get(member.memberId) ?? EMPTY_ASSIGNMENT;
   }
   for (const member of [...group.members.values()]) {
-    if (group.answerSync(member, synced(group, member))) renewSession(context, group, member);
+    if (group.respondToSync(member, synced(group, member))) renewSession(context, group, member);
   }
 }
 
 function refuseAll(context: GroupContext, group: ClassicGroup, errorCode: ErrorCode): void {
   for (const member of [...group.members.values()]) {
-    if (group.answerSync(member, syncError(errorCode))) renewSession(context, group, member);
+    if (group.respondToSync(member, syncError(errorCode))) renewSession(context, group, member);
   }
 }
 

@@ -117,11 +117,11 @@ export interface DescribedGroup {
 /** Every call answers exactly once through `done`: see `CommonGroups`. */
 export interface ClassicGroups {
   /** Waits until all members have joined, up to the rebalance timeout. */
-  join(request: JoinGroup, done: (answer: JoinedGroup) => void): ParkedRequest;
+  join(request: JoinGroup, done: (response: JoinedGroup) => void): ParkedRequest;
   /** Waits for the leader's assignment. */
-  sync(request: SyncGroup, done: (answer: SyncedGroup) => void): ParkedRequest;
+  sync(request: SyncGroup, done: (response: SyncedGroup) => void): ParkedRequest;
   heartbeat(request: GroupHeartbeat, done: (errorCode: ErrorCode) => void): void;
-  leave(request: LeaveGroup, done: (answer: LeftGroup) => void): void;
+  leave(request: LeaveGroup, done: (response: LeftGroup) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
   describe(groupIds: readonly string[], done: (groups: readonly DescribedGroup[]) => void): void;
 }

@@ -9,9 +9,9 @@ import {
 import { randomUuid, uuidToBase64 } from '../../../metadata/topic-id';
 import type { MetadataImage } from '../../../metadata/types';
 import { coordinatorErrorOf } from '../../errors';
-import type { ClassicMembersElsewhere } from '../classic/elsewhere';
 import { joinError, syncError } from '../classic/group';
 import { commonProtocols, keptProtocols } from '../classic/member';
+import type { MigratingClassicMembers } from '../classic/migrating-members';
 import type {
   GroupHeartbeat,
   JoinedGroup,
@@ -35,7 +35,7 @@ import { timeouts } from './timeouts';
 
 const PROTOCOL_TYPE = 'consumer';
 
-export const classicMembers: ClassicMembersElsewhere = {
+export const classicMembers: MigratingClassicMembers = {
   /** An empty group becomes a classic one instead. */
   serves: (group) => group instanceof ConsumerGroup && group.memberCount > 0,
   join,
@@ -47,12 +47,12 @@ export const classicMembers: ClassicMembersElsewhere = {
 const groupOf = ({ groups }: GroupTable, groupId: string): ConsumerGroup =>
   groups.get(groupId) as ConsumerGroup;
 
-function join(table: GroupTable, request: JoinGroup, answer: (joined: JoinedGroup) => void): Step {
+function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGroup) => void): Step {
   const { context } = table;
   const { groupId, groupInstanceId, protocols } = request;
   const group = groupOf(table, groupId);
   const refuse = (errorCode: ErrorCode, memberId = ''): Step => {
-    answer(joinError(memberId, errorCode));
+    respond(joinError(memberId, errorCode));
     return nothingToWrite;
   };
   const isNew = request.memberId === '';
@@ -91,7 +91,7 @@ function join(table: GroupTable, request: JoinGroup, answer: (joined: JoinedGrou
       ? downgradeRecords(table, group, leaving, member)
       : [...entered.records, ...advanced.records],
     settled: (errorCode) =>
-      answer(errorCode === ErrorCode.NONE ? joined : joinError('', coordinatorErrorOf(errorCode))),
+      respond(errorCode === ErrorCode.NONE ? joined : joinError('', coordinatorErrorOf(errorCode))),
     replayed: () => {
       if (isDowngrade) {
         startClassic(table, groupId);
@@ -197,12 +197,12 @@ function limitJoin(
   timeouts.expireAfter(table, group, memberId, 'join', rebalanceTimeoutMs, 'it did not join again');
 }
 
-function sync(table: GroupTable, request: SyncGroup, answer: (synced: SyncedGroup) => void): Step {
+function sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGroup) => void): Step {
   const { context } = table;
   const group = groupOf(table, request.groupId);
   const member = classicMember(group, request);
   const refuse = (errorCode: ErrorCode): Step => {
-    answer(syncError(errorCode));
+    respond(syncError(errorCode));
     return nothingToWrite;
   };
   if (typeof member === 'number') return refuse(member);
@@ -222,7 +222,7 @@ function sync(table: GroupTable, request: SyncGroup, answer: (synced: SyncedGrou
   return {
     records: [],
     settled: (errorCode) =>
-      answer(
+      respond(
         errorCode === ErrorCode.NONE
           ? { errorCode, protocolType, protocolName, assignment }
           : syncError(coordinatorErrorOf(errorCode)),

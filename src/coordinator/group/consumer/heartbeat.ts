@@ -19,20 +19,20 @@ import { upgraded } from './migrate';
 import { matchPatterns } from './patterns';
 import { currentRecord, memberTombstones, profileRecord, targetRecord } from './records';
 import { timeouts } from './timeouts';
-import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from './types';
+import type { ConsumerHeartbeat, ConsumerHeartbeatResponse } from './types';
 
 export function heartbeat(
   table: GroupTable,
   request: ConsumerHeartbeat,
   nowMs: number,
-): Change<ConsumerHeartbeatAnswer> | Refusal {
+): Change<ConsumerHeartbeatResponse> | Refusal {
   return (
     checkHeartbeat(table.context, request) ??
     (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
   );
 }
 
-function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<ConsumerHeartbeatAnswer> | Refusal {
+function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<ConsumerHeartbeatResponse> | Refusal {
   const { groupId, memberEpoch, memberId } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof ConsumerGroup)) return unknownGroup(groupId);
@@ -41,15 +41,20 @@ function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<Consumer
   const { logger } = table.context;
   const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' for a while' : '';
   logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
-  const answer = { errorCode: ErrorCode.NONE, errorMessage: null, heartbeatIntervalMs: 0, assignment: null };
-  return { ...left, response: { ...answer, memberId, memberEpoch } };
+  const response = {
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    heartbeatIntervalMs: 0,
+    assignment: null,
+  };
+  return { ...left, response: { ...response, memberId, memberEpoch } };
 }
 
 function stay(
   table: GroupTable,
   request: ConsumerHeartbeat,
   nowMs: number,
-): Change<ConsumerHeartbeatAnswer> | Refusal {
+): Change<ConsumerHeartbeatResponse> | Refusal {
   const { context } = table;
   const { groupId, memberEpoch } = request;
   const found = groupFor(table, request);
@@ -120,7 +125,7 @@ function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat
   if (upgrade instanceof Refusal) return upgrade;
   table.context.logger.info(`Group ${groupId} becomes a consumer group.`);
   // Its members learn of the rebalance when they ask again.
-  group.answerWaiting(ErrorCode.REBALANCE_IN_PROGRESS);
+  group.respondToWaiting(ErrorCode.REBALANCE_IN_PROGRESS);
   return { ...upgrade, isUpgrade: true };
 }
 

@@ -16,18 +16,18 @@ export interface ReconcileTarget {
 }
 
 /** Returns the same member if it cannot move now. */
-export function reconcile(member: ConsumerMember, aim: ReconcileTarget): ConsumerMember {
+export function reconcile(member: ConsumerMember, target: ReconcileTarget): ConsumerMember {
   switch (member.state) {
     case 'stable':
-      if (member.memberEpoch !== aim.epoch) return next(member, aim, member.memberEpoch);
-      return aim.hasSubscriptionChanged ? withoutOtherTopics(member, aim) : member;
+      if (member.memberEpoch !== target.epoch) return next(member, target, member.memberEpoch);
+      return target.hasSubscriptionChanged ? withoutOtherTopics(member, target) : member;
     case 'unrevoked':
-      if (!ownsAny(aim, member.revoking)) return next(member, aim, member.memberEpoch);
-      return aim.hasSubscriptionChanged ? withoutOtherTopics(member, aim) : member;
+      if (!ownsAny(target, member.revoking)) return next(member, target, member.memberEpoch);
+      return target.hasSubscriptionChanged ? withoutOtherTopics(member, target) : member;
     case 'unreleased':
-      return next(member, aim, member.memberEpoch);
+      return next(member, target, member.memberEpoch);
     case 'unknown':
-      return next(member, aim, aim.epoch);
+      return next(member, target, target.epoch);
   }
 }
 
@@ -41,47 +41,48 @@ function ownsAny({ owned }: ReconcileTarget, revoking: Owned): boolean {
 }
 
 /** Takes topics away to which the member no longer subscribes. */
-function withoutOtherTopics(member: ConsumerMember, aim: ReconcileTarget): ConsumerMember {
-  const others = [...member.assigned].filter(([topicId]) => !aim.topicIds.has(topicId));
+function withoutOtherTopics(member: ConsumerMember, target: ReconcileTarget): ConsumerMember {
+  const others = [...member.assigned].filter(([topicId]) => !target.topicIds.has(topicId));
   if (others.length === 0) return member;
-  const assigned = new Map([...member.assigned].filter(([topicId]) => aim.topicIds.has(topicId)));
+  const assigned = new Map([...member.assigned].filter(([topicId]) => target.topicIds.has(topicId)));
   const revoking = new Map(member.revoking);
   for (const [topicId, partitions] of others) {
     revoking.set(topicId, new Map([...(revoking.get(topicId) ?? []), ...partitions]));
   }
   const sameEpoch = withEpoch(member, member.memberEpoch);
-  return ownsAny(aim, revoking)
+  return ownsAny(target, revoking)
     ? { ...member, ...sameEpoch, state: 'unrevoked', assigned, revoking }
     : { ...member, ...sameEpoch, assigned };
 }
 
 /** @param epoch  The member's while it still has partitions to give up. */
-function next(member: ConsumerMember, aim: ReconcileTarget, epoch: number): ConsumerMember {
+function next(member: ConsumerMember, reconcileTarget: ReconcileTarget, epoch: number): ConsumerMember {
   const kept = new Map<string, Map<number, number>>();
   const revoking = new Map<string, Map<number, number>>();
   for (const [topicId, partitions] of member.assigned) {
-    const target = new Set(aim.topicIds.has(topicId) ? aim.target.get(topicId) : []);
+    const target = new Set(reconcileTarget.topicIds.has(topicId) ? reconcileTarget.target.get(topicId) : []);
     for (const [partition, since] of partitions) {
       add(target.has(partition) ? kept : revoking, topicId, partition, since);
     }
   }
-  if (revoking.size > 0 && ownsAny(aim, revoking)) {
+  if (revoking.size > 0 && ownsAny(reconcileTarget, revoking)) {
     return { ...member, ...withEpoch(member, epoch), state: 'unrevoked', assigned: kept, revoking };
   }
   let isAnyTaken = false;
-  for (const [topicId, partitions] of aim.target) {
-    if (!aim.topicIds.has(topicId)) continue;
+  for (const [topicId, partitions] of reconcileTarget.target) {
+    if (!reconcileTarget.topicIds.has(topicId)) continue;
     for (const partition of partitions) {
       if (member.assigned.get(topicId)?.has(partition) === true) continue;
       // What the member has just given up may be for it again.
-      const isFree = aim.isFree(topicId, partition) || member.revoking.get(topicId)?.has(partition) === true;
-      if (isFree) add(kept, topicId, partition, aim.epoch);
+      const isFree =
+        reconcileTarget.isFree(topicId, partition) || member.revoking.get(topicId)?.has(partition) === true;
+      if (isFree) add(kept, topicId, partition, reconcileTarget.epoch);
       else isAnyTaken = true;
     }
   }
   return {
     ...member,
-    ...withEpoch(member, aim.epoch),
+    ...withEpoch(member, reconcileTarget.epoch),
     state: isAnyTaken ? 'unreleased' : 'stable',
     assigned: kept,
     revoking: OWNS_NOTHING,

@@ -28,7 +28,7 @@ export interface ConsumerHeartbeat extends GroupClient {
   seesTopic(name: string): boolean;
 }
 
-export interface ConsumerHeartbeatAnswer {
+export interface ConsumerHeartbeatResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   /** null on error. */
@@ -70,7 +70,7 @@ export interface DescribedConsumer {
 
 /** Every call answers exactly once through `done`: see `CommonGroups`. */
 export interface ConsumerGroups {
-  heartbeat(request: ConsumerHeartbeat, done: (answer: ConsumerHeartbeatAnswer) => void): void;
+  heartbeat(request: ConsumerHeartbeat, done: (response: ConsumerHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
   describe(groupIds: readonly string[], done: (groups: readonly DescribedConsumerGroup[]) => void): void;
 }

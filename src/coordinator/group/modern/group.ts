@@ -117,7 +117,7 @@ export abstract class ModernGroup<Member extends ModernMember = ModernMember, Ta
   }
 
   /** These protocols never park a request. */
-  answerWaiting(): void {}
+  respondToWaiting(): void {}
 
   stop(context: GroupContext): void {
     this.deadlines.clear(context);

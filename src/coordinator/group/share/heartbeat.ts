@@ -20,7 +20,7 @@ import { currentRecord, epochRecord, profileRecord, topicsRecord } from './recor
 import { isAnyUnassigned, newTargets } from './target';
 import { timeouts } from './timeouts';
 import { joined, notBegun } from './topics';
-import type { ShareHeartbeat, ShareHeartbeatAnswer } from './types';
+import type { ShareHeartbeat, ShareHeartbeatResponse } from './types';
 
 /** States in `__share_group_state` that are to begin. */
 export interface StatesToBegin {
@@ -34,7 +34,7 @@ export interface StatesToBegin {
 }
 
 export interface HeartbeatResult {
-  readonly answer: ShareHeartbeatAnswer;
+  readonly answer: ShareHeartbeatResponse;
   /** null: none. */
   readonly toBegin: StatesToBegin | null;
 }

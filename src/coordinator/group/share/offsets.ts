@@ -1,7 +1,7 @@
 /** Changes of the offsets of a share group: what is asked of its states, and what the group then knows of them. */
 import { ErrorCode, errorOf, zeroUuid } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
-import type { SharePlace } from '../../share-state/types';
+import type { SharePartitionId } from '../../share-state/types';
 import type { Assignment } from '../assignors/assignment';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
@@ -9,7 +9,7 @@ import { Refusal } from '../modern/refusal';
 import { ShareGroup } from './group';
 import { unknownGroup } from './heartbeat';
 import { epochRecord, topicsRecord } from './records';
-import type { AskedState } from './states';
+import type { RequestedState } from './states';
 import { type GroupTopics, joined, type TopicState, without } from './topics';
 import type { AlteredShareOffsets, AlterShareOffsets } from './types';
 
@@ -49,7 +49,7 @@ export function begun(table: GroupTable, groupId: string, places: Assignment): C
 }
 
 export interface Alteration {
-  readonly places: readonly AskedState<'initialize'>[];
+  readonly places: readonly RequestedState<'initialize'>[];
   readonly answer: AlteredShareOffsets;
 }
 
@@ -63,7 +63,7 @@ export function alterOffsets(
   const refusal = isEmpty(group);
   if (refusal !== null) return unchanged(refusal);
   const { topicsByName } = table.context.image();
-  const places: AskedState<'initialize'>[] = [];
+  const places: RequestedState<'initialize'>[] = [];
   const initializing = new Map<string, TopicState>();
   const answered = topics.map(({ partitions, topicName }) => {
     const topic = topicsByName.get(topicName);
@@ -100,7 +100,7 @@ export function alterOffsets(
 
 export interface Deletion {
   /** States to delete. */
-  readonly places: readonly SharePlace[];
+  readonly places: readonly SharePartitionId[];
   /** By name: the topic, or null if the group has no offsets in it. */
   readonly topicIds: ReadonlyMap<string, string | null>;
 }
@@ -110,9 +110,9 @@ function placesIn(
   { groupId, topics }: ShareGroup,
   image: MetadataImage,
   isWanted: (topicId: string) => boolean,
-): readonly SharePlace[] {
+): readonly SharePartitionId[] {
   const all = joined(topics.initialized, topics.initializing);
-  const places: SharePlace[] = [];
+  const places: SharePartitionId[] = [];
   for (const topicId of new Set([...all.keys(), ...topics.deleting.keys()])) {
     if (!isWanted(topicId)) continue;
     // A deletion that was not finished is tried again, for the whole topic.
@@ -177,7 +177,7 @@ export function offsetsDeleted(
 export function beginDeletion(
   table: GroupTable,
   groupId: string,
-): Change<readonly SharePlace[] | ErrorCode | null> {
+): Change<readonly SharePartitionId[] | ErrorCode | null> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(null);
   const errorCode = group.checkDeletion();

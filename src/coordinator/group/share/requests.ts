@@ -30,7 +30,7 @@ import type {
   DescribeShareOffsets,
   ShareGroups,
   ShareHeartbeat,
-  ShareHeartbeatAnswer,
+  ShareHeartbeatResponse,
 } from './types';
 
 /** In Kafka's words, which its tool prints. */
@@ -70,7 +70,7 @@ export class LocalShareGroups implements ShareGroups {
   }
 
   /** States begin beside the answer: the member gets their partitions with a later one. */
-  heartbeat(request: ShareHeartbeat, done: (answer: ShareHeartbeatAnswer) => void): void {
+  heartbeat(request: ShareHeartbeat, done: (response: ShareHeartbeatResponse) => void): void {
     this.#requests.heartbeat(request, ({ answer, toBegin }) => {
       done(answer);
       if (toBegin !== null) this.#begin(toBegin);
@@ -78,7 +78,7 @@ export class LocalShareGroups implements ShareGroups {
   }
 
   #begin({ groupId, places, stateEpoch }: StatesToBegin): void {
-    const asked = places
+    const requested = places
       .slice(0, Math.ceil(BEGIN_ID_LENGTH_MAX / groupId.length))
       .map(({ partition, startOffset, topicId }) => ({
         groupId,
@@ -86,8 +86,8 @@ export class LocalShareGroups implements ShareGroups {
         partition,
         asked: { stateEpoch, startOffset, keepsBegun: true },
       }));
-    askAll(this.#states, 'initialize', asked, (answers) => {
-      const found = succeeded(asked, answers);
+    askAll(this.#states, 'initialize', requested, (responses) => {
+      const found = succeeded(requested, responses);
       this.#change(groupId, (shard) => begun(shard, groupId, found));
     });
   }
@@ -102,7 +102,7 @@ export class LocalShareGroups implements ShareGroups {
     this.#requests.describe(groupIds, done);
   }
 
-  describeOffsets(request: DescribeShareOffsets, done: (answer: DescribedShareOffsets) => void): void {
+  describeOffsets(request: DescribeShareOffsets, done: (response: DescribedShareOffsets) => void): void {
     const { groupId, topics } = request;
     this.#all.operate(
       groupId,
@@ -110,7 +110,7 @@ export class LocalShareGroups implements ShareGroups {
         const { topicsById, topicsByName } = context.image();
         const group = groups.get(groupId);
         const initialized = group instanceof ShareGroup ? [...group.topics.initialized] : [];
-        const asked =
+        const requested =
           topics?.map(({ partitions, topicName }) => ({
             topicName,
             partitions,
@@ -120,9 +120,9 @@ export class LocalShareGroups implements ShareGroups {
             const topicName = topicsById.get(topicId)?.name;
             return topicName === undefined ? [] : [{ topicName, partitions, topicId }];
           });
-        return { records: [], response: asked };
+        return { records: [], response: requested };
       },
-      (asked) => this.#summarize(groupId, asked, done),
+      (requested) => this.#summarize(groupId, requested, done),
       (errorCode) => done(failed(coordinatorErrorOf(errorCode))),
     );
   }
@@ -134,20 +134,20 @@ export class LocalShareGroups implements ShareGroups {
       readonly topicId: string;
       readonly partitions: readonly number[];
     }[],
-    done: (answer: DescribedShareOffsets) => void,
+    done: (response: DescribedShareOffsets) => void,
   ): void {
     const places = topics
       .filter(({ topicId }) => topicId !== zeroUuid)
       .flatMap(({ partitions, topicId }) =>
         partitions.map((partition) => ({ groupId, topicId, partition, asked: null })),
       );
-    askAll(this.#states, 'summarize', places, (answers) => {
+    askAll(this.#states, 'summarize', places, (responses) => {
       let next = 0;
       const described = topics.map(({ partitions, topicId, topicName }) => ({
         topicName,
         topicId,
         partitions: partitions.map((partitionIndex) => {
-          const found = topicId === zeroUuid ? null : answers[next++]!.found;
+          const found = topicId === zeroUuid ? null : responses[next++]!.found;
           return {
             partitionIndex,
             errorCode: ErrorCode.NONE,
@@ -162,7 +162,7 @@ export class LocalShareGroups implements ShareGroups {
     });
   }
 
-  alterOffsets(request: AlterShareOffsets, done: (answer: AlteredShareOffsets) => void): void {
+  alterOffsets(request: AlterShareOffsets, done: (response: AlteredShareOffsets) => void): void {
     const { groupId } = request;
     if (groupId === '') {
       done(failed(ErrorCode.INVALID_GROUP_ID));
@@ -182,13 +182,13 @@ export class LocalShareGroups implements ShareGroups {
   #restart(
     groupId: string,
     { answer, places: named }: Alteration,
-    done: (answer: AlteredShareOffsets) => void,
+    done: (response: AlteredShareOffsets) => void,
   ): void {
     // Of a partition that is named several times, only the last offset is written.
     const places = [...new Map(named.map((place) => [keyOf(place), place])).values()];
-    askAll(this.#states, 'initialize', places, (answers) => {
-      const answerOf = new Map(places.map((place, at) => [keyOf(place), answers[at]!]));
-      const found = succeeded(places, answers);
+    askAll(this.#states, 'initialize', places, (responses) => {
+      const answerOf = new Map(places.map((place, at) => [keyOf(place), responses[at]!]));
+      const found = succeeded(places, responses);
       if (found.size > 0) this.#change(groupId, (shard) => begun(shard, groupId, found));
       let next = 0;
       const topics = answer.topics.map((topic) => ({
@@ -205,7 +205,7 @@ export class LocalShareGroups implements ShareGroups {
 
   deleteOffsets(
     { groupId, topicNames }: { readonly groupId: string; readonly topicNames: readonly string[] },
-    done: (answer: DeletedShareOffsets) => void,
+    done: (response: DeletedShareOffsets) => void,
   ): void {
     if (groupId === '') {
       done(failed(ErrorCode.INVALID_GROUP_ID));
@@ -225,12 +225,12 @@ export class LocalShareGroups implements ShareGroups {
   #deleteStates(
     groupId: string,
     { places, topicIds }: Deletion,
-    done: (answer: DeletedShareOffsets) => void,
+    done: (response: DeletedShareOffsets) => void,
   ): void {
-    const asked = places.map((place) => ({ ...place, asked: null }));
-    askAll(this.#states, 'delete', asked, (answers) => {
+    const requested = places.map((place) => ({ ...place, asked: null }));
+    askAll(this.#states, 'delete', requested, (responses) => {
       const errors = new Map<string, ErrorCode>();
-      for (const [at, { errorCode }] of answers.entries())
+      for (const [at, { errorCode }] of responses.entries())
         if (errorCode !== ErrorCode.NONE) errors.set(places[at]!.topicId, errorCode);
       const gone = new Set([...topicIds.values()].filter((id) => id !== null && !errors.has(id)) as string[]);
       const topics = [...topicIds].map(([topicName, topicId]) => {
@@ -259,9 +259,9 @@ export class LocalShareGroups implements ShareGroups {
           done(places ?? ErrorCode.NONE);
           return;
         }
-        const asked = places.map((place) => ({ ...place, asked: null }));
-        askAll(this.#states, 'delete', asked, (answers) => {
-          const failure = answers.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+        const requested = places.map((place) => ({ ...place, asked: null }));
+        askAll(this.#states, 'delete', requested, (responses) => {
+          const failure = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
           done(failure?.errorCode ?? ErrorCode.NONE);
         });
       },

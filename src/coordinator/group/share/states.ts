@@ -1,10 +1,16 @@
 /** Asks for the states of several share partitions at once. */
 import { ErrorCode } from '../../../../protocol';
 import { inOrder } from '../../in-order';
-import type { SharePlace, ShareStates, StateAnswer, StateCall, StateCalls } from '../../share-state/types';
+import type {
+  SharePartitionId,
+  ShareStates,
+  StateCall,
+  StateCalls,
+  StateResult,
+} from '../../share-state/types';
 import type { Assignment } from '../assignors/assignment';
 
-export interface AskedState<Call extends StateCall> extends SharePlace {
+export interface RequestedState<Call extends StateCall> extends SharePartitionId {
   readonly asked: StateCalls[Call]['asked'];
 }
 
@@ -12,25 +18,25 @@ export interface AskedState<Call extends StateCall> extends SharePlace {
 export function askAll<Call extends StateCall>(
   states: ShareStates,
   call: Call,
-  places: readonly AskedState<Call>[],
-  done: (answers: readonly StateAnswer<Call>[]) => void,
+  places: readonly RequestedState<Call>[],
+  done: (responses: readonly StateResult<Call>[]) => void,
 ): void {
   inOrder(
     places,
-    ({ asked, groupId, partition, topicId }, answered: (answer: StateAnswer<Call>) => void) =>
-      states.ask(call, { groupId, topicId, partition }, asked, answered),
+    ({ asked, groupId, partition, topicId }, onResponse: (response: StateResult<Call>) => void) =>
+      states.ask(call, { groupId, topicId, partition }, asked, onResponse),
     done,
   );
 }
 
 /** The places whose answers are no errors, by topic. */
 export function succeeded(
-  places: readonly SharePlace[],
-  answers: readonly StateAnswer<StateCall>[],
+  places: readonly SharePartitionId[],
+  responses: readonly StateResult<StateCall>[],
 ): Assignment {
   const topics = new Map<string, number[]>();
   for (const [at, { partition, topicId }] of places.entries()) {
-    if (answers[at]!.errorCode !== ErrorCode.NONE) continue;
+    if (responses[at]!.errorCode !== ErrorCode.NONE) continue;
     topics.set(topicId, [...(topics.get(topicId) ?? []), partition]);
   }
   return topics;

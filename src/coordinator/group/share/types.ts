@@ -13,7 +13,7 @@ export interface ShareHeartbeat extends GroupClient {
   readonly subscribedTopicNames: readonly string[] | null;
 }
 
-export interface ShareHeartbeatAnswer {
+export interface ShareHeartbeatResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   /** null on error. */
@@ -98,15 +98,15 @@ export interface DeletedShareOffsets extends GroupResult {
 
 /** Every call answers exactly once through `done`: see `CommonGroups`. */
 export interface ShareGroups {
-  heartbeat(request: ShareHeartbeat, done: (answer: ShareHeartbeatAnswer) => void): void;
+  heartbeat(request: ShareHeartbeat, done: (response: ShareHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
   describe(groupIds: readonly string[], done: (groups: readonly DescribedShareGroup[]) => void): void;
-  describeOffsets(request: DescribeShareOffsets, done: (answer: DescribedShareOffsets) => void): void;
+  describeOffsets(request: DescribeShareOffsets, done: (response: DescribedShareOffsets) => void): void;
   /** Only of a group without members, which is created if it does not exist. */
-  alterOffsets(request: AlterShareOffsets, done: (answer: AlteredShareOffsets) => void): void;
+  alterOffsets(request: AlterShareOffsets, done: (response: AlteredShareOffsets) => void): void;
   /** Only of a group without members. */
   deleteOffsets(
     request: { readonly groupId: string; readonly topicNames: readonly string[] },
-    done: (answer: DeletedShareOffsets) => void,
+    done: (response: DeletedShareOffsets) => void,
   ): void;
 }

@@ -156,13 +156,15 @@ function changedBy(member: StreamsMember, request: StreamsHeartbeat): StreamsMem
 }
 
 /** The first member decides; others may have an older topology, and no newer or other one. */
-function topologyFor({ groupId, topology }: StreamsGroup, asked: Topology | null): Topology | Refusal {
+function topologyFor({ groupId, topology }: StreamsGroup, requested: Topology | null): Topology | Refusal {
   if (topology === null) {
     return (
-      asked ?? new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no topology: join it again.`)
+      requested ??
+      new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no topology: join it again.`)
     );
   }
-  if (asked === null || topology.epoch > asked.epoch || sameTopology(topology, asked)) return topology;
+  if (requested === null || topology.epoch > requested.epoch || sameTopology(topology, requested))
+    return topology;
   return new Refusal(
     ErrorCode.INVALID_REQUEST,
     `Group ${groupId} has another topology, which cannot be changed.`,

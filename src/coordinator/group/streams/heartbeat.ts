@@ -8,17 +8,17 @@ import { isFull, knownMember } from '../modern/members';
 import { Refusal } from '../modern/refusal';
 import { groupSetting } from '../modern/settings';
 import { type Advanced, advance } from './advance';
-import { answerTo } from './answer';
 import { checkHeartbeat } from './check';
 import { StreamsGroup } from './group';
 import { leave } from './leave';
 import { newMember, type StreamsMember } from './member';
 import { currentRecord, memberTombstones, profileRecord, targetRecord } from './records';
+import { answerTo } from './response';
 import { hasTask, type OwnedTasks, type Role } from './tasks';
 import { delayInitialRebalance, isInitialRebalanceDelayed, timeouts } from './timeouts';
-import type { StreamsHeartbeat, StreamsHeartbeatAnswer, TaskIds } from './types';
+import type { StreamsHeartbeat, StreamsHeartbeatResponse, TaskIds } from './types';
 
-const nothingAnswered: StreamsHeartbeatAnswer = {
+const nothingAnswered: StreamsHeartbeatResponse = {
   errorCode: ErrorCode.NONE,
   errorMessage: null,
   memberId: '',
@@ -36,7 +36,7 @@ const nothingAnswered: StreamsHeartbeatAnswer = {
 export const heartbeatError = (
   errorCode: ErrorCode,
   errorMessage: string | null,
-): StreamsHeartbeatAnswer => ({
+): StreamsHeartbeatResponse => ({
   ...nothingAnswered,
   errorCode,
   errorMessage,
@@ -46,14 +46,14 @@ export function heartbeat(
   table: GroupTable,
   request: StreamsHeartbeat,
   nowMs: number,
-): Change<StreamsHeartbeatAnswer> | Refusal {
+): Change<StreamsHeartbeatResponse> | Refusal {
   return (
     checkHeartbeat(request) ??
     (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
   );
 }
 
-function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHeartbeatAnswer> | Refusal {
+function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHeartbeatResponse> | Refusal {
   const { groupId, memberEpoch, memberId, shutdownApplication } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof StreamsGroup)) return unknownGroup(groupId);
@@ -75,7 +75,7 @@ function stay(
   table: GroupTable,
   request: StreamsHeartbeat,
   nowMs: number,
-): Change<StreamsHeartbeatAnswer> | Refusal {
+): Change<StreamsHeartbeatResponse> | Refusal {
   const { context } = table;
   const { groupId, memberId } = request;
   const isJoining = request.memberEpoch === 0;

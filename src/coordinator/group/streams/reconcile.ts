@@ -33,16 +33,16 @@ export interface ReconcileTarget {
 }
 
 /** Returns the same member if it cannot move now. */
-export function reconcile(member: StreamsMember, aim: ReconcileTarget): StreamsMember {
+export function reconcile(member: StreamsMember, target: ReconcileTarget): StreamsMember {
   switch (member.state) {
     case 'stable':
-      return member.memberEpoch === aim.epoch ? member : next(member, aim, member.memberEpoch);
+      return member.memberEpoch === target.epoch ? member : next(member, target, member.memberEpoch);
     case 'unrevoked':
-      return hasAny(aim, member.revoking) ? member : next(member, aim, member.memberEpoch + 1);
+      return hasAny(target, member.revoking) ? member : next(member, target, member.memberEpoch + 1);
     case 'unreleased':
-      return next(member, aim, member.memberEpoch);
+      return next(member, target, member.memberEpoch);
     case 'unknown':
-      return next(member, aim, aim.epoch);
+      return next(member, target, target.epoch);
   }
 }
 
@@ -63,13 +63,13 @@ interface Moves {
 }
 
 /** @param epoch  The member's while it still has tasks to give up. */
-function next(member: StreamsMember, aim: ReconcileTarget, epoch: number): StreamsMember {
+function next(member: StreamsMember, reconcileTarget: ReconcileTarget, epoch: number): StreamsMember {
   const { assigned } = member;
-  const isTaken = takenIn(member, aim);
+  const isTaken = takenIn(member, reconcileTarget);
   let isAnyTaken = false;
   const moves = byRole((role): Moves => {
     const parts = { kept: new TaskDraft(), leaving: new TaskDraft(), coming: new TaskDraft() };
-    const target = aim.target[role];
+    const target = reconcileTarget.target[role];
     const wanted = setsOf(target);
     eachTask(assigned[role], (subtopologyId, partition, since) => {
       const isWanted = wanted.get(subtopologyId)?.has(partition) === true;
@@ -79,13 +79,13 @@ function next(member: StreamsMember, aim: ReconcileTarget, epoch: number): Strea
       for (const partition of partitions) {
         if (parts.kept.has(subtopologyId, partition)) continue;
         if (isTaken[role](subtopologyId, partition)) isAnyTaken = true;
-        else parts.coming.add(subtopologyId, partition, role === 'active' ? aim.epoch : 0);
+        else parts.coming.add(subtopologyId, partition, role === 'active' ? reconcileTarget.epoch : 0);
       }
     }
     return parts;
   });
   changeRoles(assigned, moves);
-  const isRevoking = keepUntilActive(assigned, aim, moves);
+  const isRevoking = keepUntilActive(assigned, reconcileTarget, moves);
   if (isRevoking) {
     return {
       ...member,
@@ -102,7 +102,7 @@ function next(member: StreamsMember, aim: ReconcileTarget, epoch: number): Strea
   }
   return {
     ...member,
-    memberEpoch: aim.epoch,
+    memberEpoch: reconcileTarget.epoch,
     previousEpoch: member.memberEpoch,
     state: isAnyTaken ? 'unreleased' : 'stable',
     assigned: byRole((role) => moves[role].kept.done()),
@@ -162,10 +162,10 @@ function changeRoles(assigned: OwnedTasks, { standby, warmup }: Readonly<Record<
  */
 function keepUntilActive(
   assigned: OwnedTasks,
-  aim: ReconcileTarget,
+  target: ReconcileTarget,
   moves: Readonly<Record<Role, Moves>>,
 ): boolean {
-  const active = setsOf(aim.target.active);
+  const active = setsOf(target.target.active);
   const copies = (visit: (role: 'standby' | 'warmup', subtopologyId: string, partition: number) => void) => {
     for (const role of ['standby', 'warmup'] as const) {
       eachTask(assigned[role], (subtopologyId, partition) => {
@@ -176,7 +176,7 @@ function keepUntilActive(
   };
   copies((role, subtopologyId, partition) => moves[role].leaving.remove(subtopologyId, partition));
   const leaving = byRole((role) => moves[role].leaving.done());
-  const isRevoking = roles.some((role) => leaving[role].size > 0) && hasAny(aim, leaving);
+  const isRevoking = roles.some((role) => leaving[role].size > 0) && hasAny(target, leaving);
   copies((role, subtopologyId, partition) => {
     const runsNow = !isRevoking && moves.active.coming.has(subtopologyId, partition);
     if (!runsNow) moves[role].kept.add(subtopologyId, partition);

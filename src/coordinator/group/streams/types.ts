@@ -94,7 +94,7 @@ export interface EndpointPartitions {
   readonly standbyPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 }
 
-export interface StreamsHeartbeatAnswer {
+export interface StreamsHeartbeatResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   /** Empty on error. */
@@ -160,7 +160,7 @@ export interface DescribedStreamsMember extends GroupClient {
 
 /** Every call answers exactly once through `done`: see `CommonGroups`. */
 export interface StreamsGroups {
-  heartbeat(request: StreamsHeartbeat, done: (answer: StreamsHeartbeatAnswer) => void): void;
+  heartbeat(request: StreamsHeartbeat, done: (response: StreamsHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
   describe(groupIds: readonly string[], done: (groups: readonly DescribedStreamsGroup[]) => void): void;
 }

@@ -45,7 +45,7 @@ test('the next controller goes on with a drain, and new partitions avoid the bro
     validateOnly: false,
     timeoutMs: 5_000,
   };
-  await cluster.until(new Promise((fulfil) => cluster.metadata.createPartitions(request, fulfil)));
+  await cluster.until(new Promise((resolve) => cluster.metadata.createPartitions(request, resolve)));
   expect(nodeIds.map((id) => countOn(cluster, id))).toEqual([10, 10, 0, 10]);
   expect(await cluster.read()).toBe('a');
 });

@@ -3,7 +3,7 @@ import { ErrorCode } from '../../../../protocol';
 import { deserializerOf } from '../../../../src/cli/kafka-tools/java/deserializers';
 import { exceptionText } from '../../../../src/cli/kafka-tools/java/errors';
 import { dateFormatOf, durationOf, timeOf } from '../../../../src/cli/kafka-tools/java/time';
-import { RefusedError } from '../../../../src/client/errors';
+import { ResponseError } from '../../../../src/client/errors';
 
 test.each([
   ['2020-01-01T00:00:00.000', '2020-01-01T00:00:00.000Z'],
@@ -56,9 +56,9 @@ test.each([
 });
 
 test('an error has the name of its class, and what the broker says', () => {
-  const refused = new RefusedError(ErrorCode.TOPIC_ALREADY_EXISTS, 'Topic t', 'It exists.');
+  const refused = new ResponseError(ErrorCode.TOPIC_ALREADY_EXISTS, 'Topic t', 'It exists.');
   expect(exceptionText(refused)).toBe('org.apache.kafka.common.errors.TopicExistsException: It exists.');
-  const bare = new RefusedError(ErrorCode.GROUP_ID_NOT_FOUND, 'Group g');
+  const bare = new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, 'Group g');
   expect(exceptionText(bare)).toBe(
     'org.apache.kafka.common.errors.GroupIdNotFoundException: The group id does not exist.',
   );

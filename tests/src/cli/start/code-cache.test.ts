@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadKept, loadToKeep } from '../../../../src/cli/start/code-cache';
+import { loadCached, loadToKeep } from '../../../../src/cli/start/code-cache';
 
 let directory: string;
 let path: string;
@@ -15,21 +15,21 @@ test('a program runs from its kept code, until its source changes', () => {
   const source = (value: number): string =>
     `const { basename } = require('node:path');\nmodule.exports = { value: ${value}, name: basename(__filename) };\n`;
   writeFileSync(path, source(1));
-  expect(loadKept(path)).toBeNull();
+  expect(loadCached(path)).toBeNull();
   const program = loadToKeep(path);
   expect(program.exports).toEqual({ value: 1, name: 'program.js' });
   program.keep();
-  expect(loadKept(path)).toEqual({ value: 1, name: 'program.js' });
+  expect(loadCached(path)).toEqual({ value: 1, name: 'program.js' });
   // As long as before, which is all that V8 looks at.
   writeFileSync(path, source(2));
-  expect(loadKept(path)).toBeNull();
+  expect(loadCached(path)).toBeNull();
   expect(existsSync(`${path}.code.new`)).toBe(false);
 });
 
 test('errors name the lines of the file', () => {
   writeFileSync(path, '\n\nexports.fail = () => {\n  throw new Error("no");\n};\n');
   loadToKeep(path).keep();
-  const { fail } = loadKept(path) as { readonly fail: () => never };
+  const { fail } = loadCached(path) as { readonly fail: () => never };
   let stack = '';
   try {
     fail();

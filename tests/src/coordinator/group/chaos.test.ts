@@ -12,11 +12,11 @@ import { type Client, GroupWorld, subscription } from './group-world';
 const REBALANCE_MS = 8_000;
 const SESSION_MS = 6_000;
 /** Time for an initial delay, a rebalance and the wait for SyncGroup, with a margin for the disk. */
-const ANSWER_MS_MAX = 2 * REBALANCE_MS + 2_000;
+const RESPONSE_MS_MAX = 2 * REBALANCE_MS + 2_000;
 
 interface Request {
   readonly name: string;
-  readonly askedMs: number;
+  readonly requestedMs: number;
   answers: number;
   isCancelled: boolean;
 }
@@ -66,7 +66,7 @@ class Chaos {
       this.checkAnswered();
     }
     this.world.freeDisk();
-    this.world.partitions.pass(ANSWER_MS_MAX + SESSION_MS + REBALANCE_MS);
+    this.world.partitions.pass(RESPONSE_MS_MAX + SESSION_MS + REBALANCE_MS);
     this.checkAnswered();
     expect(this.open).toEqual([]);
     this.checkOffsets();
@@ -273,7 +273,7 @@ class Chaos {
   }
 
   ask(name: string): Request {
-    const request = { name, askedMs: this.nowMs, answers: 0, isCancelled: false };
+    const request = { name, requestedMs: this.nowMs, answers: 0, isCancelled: false };
     this.open.push(request);
     return request;
   }
@@ -287,9 +287,9 @@ class Chaos {
   }
 
   checkAnswered(): void {
-    const late = this.nowMs - ANSWER_MS_MAX;
+    const late = this.nowMs - RESPONSE_MS_MAX;
     this.open = this.open.filter((request) => {
-      const { name, answers, isCancelled, askedMs } = request;
+      const { name, answers, isCancelled, requestedMs } = request;
       if (isCancelled) {
         expect(`${name}: ${answers} answers after it was cancelled`).toBe(
           `${name}: 0 answers after it was cancelled`,
@@ -297,7 +297,7 @@ class Chaos {
         return false;
       }
       if (answers > 1) throw new Error(`${name} was answered ${answers} times`);
-      if (answers === 0 && askedMs < late) throw new Error(`${name} at ${askedMs} has no answer`);
+      if (answers === 0 && requestedMs < late) throw new Error(`${name} at ${requestedMs} has no answer`);
       return answers === 0;
     });
   }

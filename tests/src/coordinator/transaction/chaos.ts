@@ -29,7 +29,7 @@ import {
 const ID_COUNT = 3;
 const TIMEOUT_MS = 3_000;
 /** Time after which a client gives up on a response. */
-const PATIENCE_MS = 700;
+const MAX_WAIT_MS = 700;
 /** Time until every abandoned transaction is aborted. */
 const QUIET_MS = 3 * TIMEOUT_MS + 5_000;
 
@@ -106,7 +106,7 @@ export class TransactionChaos {
     if (!this.#random.chance(0.2)) return;
     const updates = [{ name: 'transaction.version', level: 0, upgradeType: 'safe-downgrade' as const }];
     const request = { updates, validateOnly: false, timeoutMs: 5_000 };
-    await this.#world.until(new Promise((fulfil) => this.#world.metadata.updateFeatures(request, fulfil)));
+    await this.#world.until(new Promise((resolve) => this.#world.metadata.updateFeatures(request, resolve)));
   }
 
   /** A new instance takes over the id at any time. */
@@ -165,7 +165,7 @@ export class TransactionChaos {
     const isLate = call.mayBeLate === 'surely' || (call.mayBeLate && random.chance(0.04));
     const delayMs = isLate ? random.below(4_000) : random.exponential(0.5);
     scheduler.after(delayMs, this.#clients, () => this.#deliver(call, answered));
-    scheduler.after(PATIENCE_MS, this.#clients, () => answered(null));
+    scheduler.after(MAX_WAIT_MS, this.#clients, () => answered(null));
   }
 
   #deliver(call: Call & { kind: 'request' }, answered: (answer: unknown) => void): void {

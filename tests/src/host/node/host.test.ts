@@ -70,11 +70,11 @@ const eachTurnUntil = (description: string, isDone: () => boolean) =>
 // Clients resolve `localhost` to either family, and would be refused at an address that is left out.
 test('a listener binds every address of its host', async () => {
   const listening = (name: string): Promise<Listener> =>
-    new Promise((fulfil, reject) => {
+    new Promise((resolve, reject) => {
       host.network.listen(
         { host: name, port: 0 },
         () => null,
-        (error, bound) => (bound === null ? reject(error) : fulfil(bound)),
+        (error, bound) => (bound === null ? reject(error) : resolve(bound)),
       );
     });
   const listener = await listening('localhost');
@@ -83,9 +83,9 @@ test('a listener binds every address of its host', async () => {
   expect(addresses.length).toBeGreaterThan(0);
   const reached = addresses.map(
     (address) =>
-      new Promise<string>((fulfil) => {
-        const socket = connect(listener.port, address, () => fulfil('reached'));
-        socket.on('error', (error: NodeJS.ErrnoException) => fulfil(error.code!));
+      new Promise<string>((resolve) => {
+        const socket = connect(listener.port, address, () => resolve('reached'));
+        socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code!));
         opened.push(() => socket.destroy());
       }),
   );

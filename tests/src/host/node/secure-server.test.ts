@@ -57,16 +57,16 @@ async function echo(
 
 /** Sends `text`, and returns what comes back, or the code of the error. */
 function exchange(port: number, text: string, options: ConnectionOptions = {}): Promise<string> {
-  return new Promise((fulfil) => {
+  return new Promise((resolve) => {
     const socket: TLSSocket = connect({ host: '127.0.0.1', port, ca: authority, ...options });
     opened.push(() => socket.destroy());
     let received = '';
     socket.on('data', (chunk) => {
       received += chunk.toString();
-      if (received.length === text.length) fulfil(received);
+      if (received.length === text.length) resolve(received);
     });
-    socket.on('error', (error: NodeJS.ErrnoException) => fulfil(error.code ?? error.message));
-    socket.on('close', () => fulfil('closed'));
+    socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
+    socket.on('close', () => resolve('closed'));
     socket.write(text);
   });
 }
@@ -113,7 +113,7 @@ test('new certificates count for new connections, and old connections stay', asy
   listener.replaceTls({ ...settings, own: next });
   expect(await exchange(listener.port, 'hello', { ca: certificateText('other/ca') })).toBe('hello');
   expect(await exchange(listener.port, 'hello')).toBe('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
-  const answer = new Promise<string>((fulfil) => before.once('data', (chunk) => fulfil(chunk.toString())));
+  const answer = new Promise<string>((resolve) => before.once('data', (chunk) => resolve(chunk.toString())));
   before.write('still there');
   expect(await answer).toBe('still there');
 });
@@ -157,15 +157,15 @@ test('where TLS is optional, the first byte of a client tells whether it has it'
 test('a client checks authority and name of the server, and shows its own certificate', async () => {
   const { listener, streams } = await echo({ ...settings, clientCertificates: 'required' });
   const dial = (host: string, tls: TlsSettings): Promise<string> =>
-    new Promise((fulfil) => {
+    new Promise((resolve) => {
       const memory = Buffer.alloc(100);
       const handler = {
         readBuffer: () => memory,
-        onData: (sizeBytes: number) => fulfil(memory.toString('latin1', 0, sizeBytes)),
+        onData: (sizeBytes: number) => resolve(memory.toString('latin1', 0, sizeBytes)),
         onClose() {},
       };
       network.connect({ host, port: listener.port, timeoutMs: 60_000, tls }, handler, (error, stream) => {
-        if (stream === null) return fulfil((error as NodeJS.ErrnoException).code!);
+        if (stream === null) return resolve((error as NodeJS.ErrnoException).code!);
         opened.push(() => stream.destroy());
         stream.write([Buffer.from('hello')], () => {});
       });

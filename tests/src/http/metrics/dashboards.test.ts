@@ -71,7 +71,7 @@ test('what one producer and one consumer did', () => {
     connections: sum('kafka_server_socketservermetrics_connections', { client_software_name: 'kafkajs' }),
     lag: sum('kafka_consumergroup_lag', { consumergroup: 'readers' }),
     requestsWaiting: sum('kafka_network_requestchannel_requestqueuesize'),
-    answersWaiting: sum('kafka_network_requestchannel_responsequeuesize'),
+    responsesWaiting: sum('kafka_network_requestchannel_responsequeuesize'),
   }).toEqual({
     fetches: 1,
     ofConsumers: 1,
@@ -81,6 +81,6 @@ test('what one producer and one consumer did', () => {
     connections: 1,
     lag: 2,
     requestsWaiting: 0,
-    answersWaiting: 0,
+    responsesWaiting: 0,
   });
 });

@@ -1,4 +1,4 @@
-import { noSeeds, readSeeds, readTopicWords, type Seeds } from '../../../../src/launch/seed/seeds';
+import { noSeeds, readSeeds, readTopicSpecs, type Seeds } from '../../../../src/launch/seed/seeds';
 
 function read(...lines: readonly string[]): Seeds {
   const seeds = noSeeds();
@@ -78,7 +78,7 @@ test('broken lines are named with file, line and field', () => {
 test('topics of a variable', () => {
   const topicsIn = (text: string, separators = ','): readonly unknown[] => {
     const seeds = noSeeds();
-    readTopicWords(seeds, 'KAFKA_CREATE_TOPICS', text, separators);
+    readTopicSpecs(seeds, 'KAFKA_CREATE_TOPICS', text, separators);
     return [...seeds.topics.values()].map(({ configs, name, partitions, replicationFactor }) => [
       name,
       partitions,

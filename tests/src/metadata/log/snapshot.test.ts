@@ -50,7 +50,7 @@ test('a broker that joins after a snapshot has the whole state', async () => {
       configs: [],
     };
     const request = { topics: [topic], validateOnly: false, isAutomatic: false, timeoutMs: 10_000 };
-    await cluster.until(new Promise((fulfil) => metadata.createTopics(request, fulfil)));
+    await cluster.until(new Promise((resolve) => metadata.createTopics(request, resolve)));
   }
   expect(startOf({ broker: cluster.broker(1) })).toBeGreaterThan(0);
   await cluster.until(cluster.launch(4));

@@ -7,7 +7,7 @@ import {
   stampBatch,
 } from '../../../../protocol/batch/batch';
 import { buildBatch, buildEndMarker } from '../../../../protocol/batch/record-build';
-import type { BatchFacts } from '../../../../src/partition/producers/producer-entry';
+import type { BatchInfo } from '../../../../src/partition/producers/producer-entry';
 import { factsOf } from '../../../../src/partition/producers/producer-entry';
 import {
   decodeProducerExpiry,
@@ -152,7 +152,7 @@ test('truncation undoes the appended view, batch by batch', () => {
   log.append(data({ id: 2, sequence: 0 }));
   expect(log.state.hasOpenTransaction(1)).toBe(true);
   const next = (sequence: number, id = 1) =>
-    log.state.check(factsOf(data({ id, sequence }), 0) as BatchFacts).kind;
+    log.state.check(factsOf(data({ id, sequence }), 0) as BatchInfo).kind;
 
   log.state.truncate(3);
   expect(log.state.hasOpenTransaction(1)).toBe(false);
@@ -228,12 +228,12 @@ test('expiry forgets idle producers without an open transaction, and truncation 
   expect([log.state.hasExpired(99), log.state.hasExpired(100)]).toEqual([false, true]);
   log.state.appendExpiry(4, decodeProducerExpiry(encodeProducerExpiry(150)));
   const producers = () => [...log.state.describe()].map((one) => one.producerId);
-  const next = (id: number) => log.state.check(factsOf(data({ id, sequence: 77 }), 0) as BatchFacts).kind;
+  const next = (id: number) => log.state.check(factsOf(data({ id, sequence: 77 }), 0) as BatchInfo).kind;
   expect([next(1), next(2)]).toEqual(['append', 'refused']);
   log.state.truncate(4);
   expect(next(1)).toBe('refused');
   log.state.appendExpiry(4, 150);
-  log.state.append(5, factsOf(data({ id: 1, sequence: 40 }), 0) as BatchFacts);
+  log.state.append(5, factsOf(data({ id: 1, sequence: 40 }), 0) as BatchInfo);
   expect(producers()).toEqual([1, 2, 3]);
   log.state.applyTo(4);
   expect(producers()).toEqual([2, 3]);
@@ -315,7 +315,7 @@ test('after any appends, commits, truncations and expiries the state equals a re
               isTransactional: state.hasOpenTransaction(id) || below(2) === 0,
             });
         stampBatch(batch, 0, offset, 0);
-        const facts = factsOf(batch, 0) as BatchFacts;
+        const facts = factsOf(batch, 0) as BatchInfo;
         expect(maxTimestampOf(batch, 0)).toBe(isMarker ? 1000 : step);
         if (!isMarker) sequences.set(id, sequence + 1);
         log.push({ index, offset, act: (to) => to.append(index, facts) });
@@ -341,7 +341,7 @@ test('after any appends, commits, truncations and expiries the state equals a re
       }
       expect(state.encode().equals(replayed.encode())).toBe(true);
       for (let id = 0; id < 4; id++) {
-        const probe = factsOf(data({ id, sequence: sequences.get(id) ?? 0 }), 0) as BatchFacts;
+        const probe = factsOf(data({ id, sequence: sequences.get(id) ?? 0 }), 0) as BatchInfo;
         expect(state.check(probe)).toEqual(replayed.check(probe));
         expect(state.hasOpenTransaction(id)).toBe(replayed.hasOpenTransaction(id));
       }

@@ -19,7 +19,7 @@ function made(
 
 const user = (name: string): Principal => ({ type: 'User', name });
 const mayRead = (authorizer: Authorizer | null, principal: Principal): boolean =>
-  authorizer!.rightsOf({ principal, remoteAddress: '::1', request: 'Fetch' }).may(READ, TOPIC, 'orders');
+  authorizer!.permissionsOf({ principal, remoteAddress: '::1', request: 'Fetch' }).may(READ, TOPIC, 'orders');
 
 test('super users and the broker itself may do everything, others what a rule allows', () => {
   const lines: string[] = [];
@@ -43,7 +43,7 @@ test('rights that are kept allow nothing else, and end with their rule', () => {
   const [WRITE, GROUP] = [4, 3];
   const only = (text: string) => new Map([['one', { ...ruleOf(text), patternType: 3 }]]);
   let rules = only('allow alice read topic orders');
-  const { may } = made({}, [], () => rules)!.rightsOf({
+  const { may } = made({}, [], () => rules)!.permissionsOf({
     principal: user('alice'),
     remoteAddress: '::1',
     request: 'Fetch',

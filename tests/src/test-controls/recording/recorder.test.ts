@@ -6,7 +6,7 @@ import { lineLogger } from '../../../support/fixtures';
 function record(apiKey: number, bodies: readonly object[], lengthMax?: number) {
   const log: string[] = [];
   const recorder = new Recorder(() => 0, lengthMax);
-  const handler: Handler = { apiKey, handle: () => ({ response: {} }), refuse: () => ({}) };
+  const handler: Handler = { apiKey, handle: () => ({ response: {} }), errorResponse: () => ({}) };
   const context = { broker: { nodeId: 1, logger: lineLogger(log) }, connection: {}, header: {} };
   recorder.start();
   for (const body of bodies) recorder.handler(handler).handle(body, context as unknown as RequestContext);

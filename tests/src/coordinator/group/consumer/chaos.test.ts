@@ -10,7 +10,7 @@ import {
   encodeConsumerProtocolSubscription,
 } from '../../../../../protocol';
 import type { JoinedGroup, SyncedGroup } from '../../../../../src/coordinator/group/classic/types';
-import type { ConsumerHeartbeatAnswer } from '../../../../../src/coordinator/group/consumer/types';
+import type { ConsumerHeartbeatResponse } from '../../../../../src/coordinator/group/consumer/types';
 import { SeededRandom } from '../../../../sim/random';
 import { ConsumerWorld, topicIdOf } from './consumer-world';
 
@@ -139,7 +139,7 @@ class NewConsumer extends Consumer {
     });
   }
 
-  #learn({ assignment, errorCode, memberEpoch }: ConsumerHeartbeatAnswer): void {
+  #learn({ assignment, errorCode, memberEpoch }: ConsumerHeartbeatResponse): void {
     this.isFull = errorCode !== ErrorCode.NONE;
     if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       this.own([]);

@@ -8,7 +8,7 @@ import { LocalGroupCoordinator } from '../../../../../src/coordinator/group/all/
 import type { Assignment } from '../../../../../src/coordinator/group/assignors/assignment';
 import type {
   ConsumerHeartbeat,
-  ConsumerHeartbeatAnswer,
+  ConsumerHeartbeatResponse,
 } from '../../../../../src/coordinator/group/consumer/types';
 import type { CommitOffsets, CommittedOffsets } from '../../../../../src/coordinator/group/types';
 import type { ShareStates } from '../../../../../src/coordinator/share-state/types';
@@ -113,7 +113,7 @@ export class ConsumerWorld {
 
   heartbeat(
     request: Partial<ConsumerHeartbeat> & Pick<ConsumerHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: ConsumerHeartbeatAnswer) => void,
+    done: (answer: ConsumerHeartbeatResponse) => void,
   ): void {
     this.coordinator.consumer.heartbeat(
       {

@@ -20,7 +20,7 @@ import { join } from 'node:path';
 import { ErrorCode, encodeConsumerProtocolSubscription } from '../../../../../protocol';
 import type { JoinedGroup, LeftGroup, SyncedGroup } from '../../../../../src/coordinator/group/classic/types';
 import type {
-  ConsumerHeartbeatAnswer,
+  ConsumerHeartbeatResponse,
   DescribedConsumerGroup,
 } from '../../../../../src/coordinator/group/consumer/types';
 import type { CommittedOffsets } from '../../../../../src/coordinator/group/types';
@@ -98,7 +98,7 @@ class Transcript {
     const isJoining = member.epoch === 0;
     const names = options.get('names') ?? (isJoining && !options.has('pattern') ? 't' : undefined);
     const has = options.get('has') ?? (member.isNew && member.epoch > 0 ? member.partitions : undefined);
-    const answer = this.world.ask<ConsumerHeartbeatAnswer>((done) =>
+    const answer = this.world.ask<ConsumerHeartbeatResponse>((done) =>
       this.world.heartbeat(
         {
           memberId,

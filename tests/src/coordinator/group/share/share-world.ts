@@ -1,7 +1,10 @@
 /** A coordinator over one real partition on a simulated disk, with members that share partitions. */
 import { decodeGroupRecord } from '../../../../../protocol';
 import { defaultBrokerConfig } from '../../../../../src/config/broker-config';
-import type { ShareHeartbeat, ShareHeartbeatAnswer } from '../../../../../src/coordinator/group/share/types';
+import type {
+  ShareHeartbeat,
+  ShareHeartbeatResponse,
+} from '../../../../../src/coordinator/group/share/types';
 import { LocalShareStates } from '../../../../../src/coordinator/share-state/states';
 import type { ShareStates } from '../../../../../src/coordinator/share-state/types';
 import type { Host } from '../../../../../src/host/host';
@@ -24,7 +27,7 @@ export class ShareGroupWorld extends ConsumerWorld {
 
   beat(
     request: Partial<ShareHeartbeat> & Pick<ShareHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: ShareHeartbeatAnswer) => void,
+    done: (answer: ShareHeartbeatResponse) => void,
   ): void {
     const client = { clientId: request.memberId, clientHost: '/127.0.0.1' };
     const asked = { groupId: 'g', rackId: null, subscribedTopicNames: null };

@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { ErrorCode } from '../../../../../protocol';
 import type {
   DescribedShareGroup,
-  ShareHeartbeatAnswer,
+  ShareHeartbeatResponse,
 } from '../../../../../src/coordinator/group/share/types';
 import type { DeletedGroup } from '../../../../../src/coordinator/group/types';
 import { type Command, testTranscripts } from '../../../../support/datadriven';
@@ -77,7 +77,7 @@ class Transcript {
   }
 
   #ask(memberId: string, asked: number, subscribedTopicNames: readonly string[] | null): readonly string[] {
-    const answer = this.world.ask<ShareHeartbeatAnswer>((done) =>
+    const answer = this.world.ask<ShareHeartbeatResponse>((done) =>
       this.world.beat({ memberId, memberEpoch: asked, subscribedTopicNames }, done),
     );
     const { assignment, errorCode, errorMessage, memberEpoch } = answer;

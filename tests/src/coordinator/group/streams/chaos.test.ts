@@ -11,7 +11,7 @@ import {
   roles,
   type TargetTasks,
 } from '../../../../../src/coordinator/group/streams/tasks';
-import type { StreamsHeartbeatAnswer } from '../../../../../src/coordinator/group/streams/types';
+import type { StreamsHeartbeatResponse } from '../../../../../src/coordinator/group/streams/types';
 import { SeededRandom } from '../../../../sim/random';
 import { StreamsWorld, topologies } from './streams-world';
 
@@ -111,7 +111,7 @@ class Thread {
     );
   }
 
-  #learn({ errorCode, memberEpoch, tasks }: StreamsHeartbeatAnswer): void {
+  #learn({ errorCode, memberEpoch, tasks }: StreamsHeartbeatResponse): void {
     this.isFull = errorCode !== ErrorCode.NONE;
     if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       this.#have(NO_TASKS);

@@ -4,7 +4,7 @@ import type { Assignment } from '../../../../../src/coordinator/group/assignors/
 import type { TargetTasks } from '../../../../../src/coordinator/group/streams/tasks';
 import type {
   StreamsHeartbeat,
-  StreamsHeartbeatAnswer,
+  StreamsHeartbeatResponse,
   Topology,
 } from '../../../../../src/coordinator/group/streams/types';
 import { ConsumerWorld } from '../consumer/consumer-world';
@@ -86,7 +86,7 @@ export class StreamsWorld extends ConsumerWorld {
 
   beat(
     request: Partial<StreamsHeartbeat> & Pick<StreamsHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: StreamsHeartbeatAnswer) => void,
+    done: (answer: StreamsHeartbeatResponse) => void,
   ): void {
     const isJoining = request.memberEpoch === 0;
     this.coordinator.streams.heartbeat(

@@ -22,7 +22,7 @@ import { NO_TASKS, type TargetTasks } from '../../../../../src/coordinator/group
 import {
   type DescribedStreamsGroup,
   type EndpointPartitions,
-  type StreamsHeartbeatAnswer,
+  type StreamsHeartbeatResponse,
   StreamsStatus,
 } from '../../../../../src/coordinator/group/streams/types';
 import type {
@@ -148,7 +148,7 @@ class Transcript {
 
   #ask(memberId: string, request: Asked): readonly string[] {
     const member = this.#member(memberId);
-    const answer = this.world.ask<StreamsHeartbeatAnswer>((done) =>
+    const answer = this.world.ask<StreamsHeartbeatResponse>((done) =>
       this.world.beat(
         {
           memberId,

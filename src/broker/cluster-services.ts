@@ -1,0 +1,317 @@
+/** The part of a broker that deals with the other brokers of its cluster, once it has metadata. */
+import type { ReplicaId } from '../../raft';
+import type { BrokerConfig } from '../config/broker-config';
+import type { Host, Timer } from '../host/host';
+import type { BrokerRegistration } from '../metadata/controller/brokers';
+import type { ClusterImage } from '../metadata/image';
+import type { LeaderNotice, LeaderTable } from '../metadata/leaders';
+import type { BrokerMetadata, Transfer } from '../metadata/log/metadata';
+import { MetadataLink } from '../metadata/log/peers';
+import { BrokerSessions } from '../metadata/log/sessions';
+import { METADATA_TOPIC_ID } from '../metadata/topic-names';
+import type { QuorumImage } from '../metadata/types';
+import type { PartitionRegistry } from '../partition/hosted/partitions';
+import { ANY_INCARNATION } from '../partition/raft/target';
+import type { PartitionReplica } from '../partition/replica/partition';
+import type { Partition } from '../partition/types';
+import type { BrokerCounters } from '../telemetry/counters';
+import type { Logger } from '../telemetry/logger';
+import type { BrokerCluster } from './cluster';
+import type { HostedTopics } from './hosted-topics';
+import { Balancer } from './moves/balancer';
+import { FreeSpace } from './moves/free-space';
+import { Leaderships } from './moves/leaderships';
+import { returnPermits } from './moves/permit-return';
+import { ReassignmentReporter } from './moves/reassignment-reporter';
+import { Throttle } from './moves/throttle';
+import { Transfers } from './moves/transfers';
+
+export interface ClusterServicesOptions {
+  readonly cluster: BrokerCluster;
+  readonly host: Pick<Host, 'disk' | 'endOfTurn' | 'monotonic'>;
+  readonly config: BrokerConfig;
+  readonly logger: Logger;
+  readonly registry: PartitionRegistry;
+  readonly leaders: LeaderTable;
+  readonly metadata: () => BrokerMetadata;
+  readonly isController: () => boolean;
+  readonly topics: HostedTopics;
+  /** State of the metadata log, if this broker leads it. */
+  readonly quorum: () => QuorumImage | null;
+  readonly counters: BrokerCounters;
+  /** The first voters of the metadata log. */
+  readonly firstVoters: readonly ReplicaId[];
+  /** See `ControllerContext`. */
+  readonly configuredVoterIds: readonly number[];
+  /** See `BrokerOptions`. */
+  readonly replicasPerTurn: number | undefined;
+}
+
+/** A founding broker that has not registered by then must have died since. */
+const FOUNDERS_WAIT_MS_MAX = 500;
+
+/** Part of the second that a stop may take, for each of its two steps here. */
+const FAREWELL_MS_MAX = 250;
+
+export class ClusterServices {
+  readonly link: MetadataLink;
+  readonly reassignmentReporter: ReassignmentReporter;
+  readonly throttle: Throttle;
+  readonly freeSpace: FreeSpace;
+  readonly balancer: Balancer;
+  readonly #options: ClusterServicesOptions;
+  readonly #sessions: BrokerSessions;
+  readonly #transfers: Transfers;
+  readonly #leaderships: Leaderships;
+  /** Partitions whose leadership is announced at the end of the turn. */
+  readonly #changed = new Set<Partition>();
+  #registration: BrokerRegistration | null = null;
+  #isRegistering = false;
+  #nodes: ClusterImage['nodes'] | null = null;
+  #voterIds: ClusterImage['voterIds'] = null;
+  /** See `whenFounded`. */
+  #founded: (() => void) | null = null;
+  #foundersTimeout: Timer | null = null;
+
+  constructor(options: ClusterServicesOptions) {
+    const { cluster, config, host, isController, leaders, metadata, registry } = options;
+    const peers = cluster.links;
+    this.#options = options;
+    this.#sessions = new BrokerSessions({
+      peers,
+      clock: host.monotonic,
+      sessionTimeoutMs: config.int('broker.session.timeout.ms'),
+      isController,
+      brokers: () => metadata().image.brokers,
+      fence: (brokerId, incarnation) =>
+        metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, () => {}),
+    });
+    const isBalanced = config.bool('auto.leader.rebalance.enable');
+    this.#transfers = new Transfers(host.monotonic);
+    this.#leaderships = new Leaderships({
+      nodeId: config.nodeId,
+      registry,
+      transfers: this.#transfers,
+      clock: host.monotonic,
+      balanceIntervalMs: isBalanced ? 1000 * config.int('leader.imbalance.check.interval.seconds') : null,
+    });
+    this.reassignmentReporter = new ReassignmentReporter({
+      nodeId: config.nodeId,
+      host,
+      registry,
+      metadata,
+      transfers: this.#transfers,
+      remove: (replica) => options.topics.remove(replica),
+      reportsMax: options.replicasPerTurn,
+    });
+    this.throttle = new Throttle({ config, clock: host.monotonic, registry, metadata });
+    this.freeSpace = new FreeSpace({
+      host,
+      peers,
+      logger: options.logger,
+      registry,
+      metadata,
+      next: (key, nodeId, read) => this.throttle.take(key, nodeId, read),
+    });
+    this.balancer = new Balancer({
+      freeSpace: this.freeSpace,
+      config,
+      clock: host.monotonic,
+      logger: options.logger,
+      peers,
+      registry,
+      metadata,
+      isController,
+      awayMs: (nodeId) => this.#sessions.awayMs(nodeId),
+    });
+    this.link = new MetadataLink({
+      peers,
+      metadata,
+      leaders,
+      transfer: (request, done) => this.transfer(request, done),
+      quorum: options.quorum,
+      epochIfLost: (partition) => options.topics.epochIfLost(partition),
+      leadersPerMessage: options.replicasPerTurn,
+    });
+    cluster.listen({
+      onPeerUp: (peer) => {
+        this.link.onPeerUp(peer);
+        // This broker may have been removed meanwhile: then the metadata log is not sent to it.
+        this.#registerAgain();
+      },
+      // A replica that was to take over may be gone with it.
+      onPeerDown: () => this.#lookAtOwnLeaders(),
+    });
+    cluster.listen(this.#sessions);
+  }
+
+  /** See `BrokerSessions`. */
+  isGone(nodeId: number): boolean {
+    return this.#sessions.isGone(nodeId);
+  }
+
+  /** Announces what this broker leads, or leads no longer, to all others, which do the same. */
+  onLeadershipChanged(partition: PartitionReplica): void {
+    this.#transfers.noteLeadership(partition);
+    if (partition.topicId === METADATA_TOPIC_ID) return;
+    this.reassignmentReporter.note(partition);
+    if (this.#changed.size === 0) this.#options.host.endOfTurn(() => this.#tellChanged());
+    this.#changed.add(partition);
+  }
+
+  /** For a partition that this broker leads. `done` when the other replica leads, or will not. */
+  transfer({ topicId, index, nodeId, timeoutMs }: Transfer, done: (isMoved: boolean) => void): void {
+    const replica = this.#options.registry.get(topicId, index);
+    if (replica === undefined) done(false);
+    else this.#transfers.move(replica, nodeId, timeoutMs, done);
+  }
+
+  /** See `MemberOwner`. The leader of the metadata log has the newest metadata once it has replayed that log. */
+  confirmTarget(partition: PartitionReplica, done: (isConfirmed: boolean) => void): void {
+    if (partition.topicId === METADATA_TOPIC_ID) done(this.#options.isController());
+    else this.reassignmentReporter.confirmTarget(partition, done);
+  }
+
+  onController(): void {
+    this.#options.registry.get(METADATA_TOPIC_ID, 0)!.mark();
+    this.#sessions.onController();
+    this.balancer.hurry();
+  }
+
+  onImage(image: ClusterImage): void {
+    this.link.onImage(image.endOffset);
+    if (image.nodes === this.#nodes && image.voterIds === this.#voterIds) return;
+    for (const nodeId of this.#nodes?.keys() ?? [])
+      if (!image.nodes.has(nodeId)) this.#options.cluster.part(nodeId);
+    if (image.nodes.size !== this.#nodes?.size) this.balancer.hurry();
+    this.#nodes = image.nodes;
+    this.#voterIds = image.voterIds;
+    if (this.#isFounded) this.#founded?.();
+    this.#options.cluster.meet(image.nodes.values());
+    this.#retargetMetadata(image);
+    this.#options.topics.retargetAll();
+    // This broker was fenced for its silence although it lives.
+    if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.#registerAgain();
+  }
+
+  /**
+   * Ends when all founding brokers are registered, shortly after the foundation. A topic created earlier
+   * would get fewer replicas than asked for, permanently.
+   */
+  async whenFounded(): Promise<void> {
+    if (this.#isFounded) return;
+    await new Promise<void>((resolve) => {
+      this.#founded = resolve;
+      this.#foundersTimeout = this.#options.host.monotonic.after(FOUNDERS_WAIT_MS_MAX, resolve);
+    });
+    this.#foundersTimeout?.cancel();
+  }
+
+  get #isFounded(): boolean {
+    return this.#options.firstVoters.every(({ nodeId }) => this.#nodes?.has(nodeId) === true);
+  }
+
+  /** From now on this broker registers again when it is fenced. */
+  registered(registration: BrokerRegistration): void {
+    this.#registration = registration;
+  }
+
+  /**
+   * Transfers the leaderships of this broker and fences it, so that the others need
+   * not wait for its session to end.
+   */
+  async leave(): Promise<void> {
+    const own = this.#registration;
+    this.#registration = null;
+    if (own === null) return;
+    const { cluster, host, logger, metadata } = this.#options;
+    const { reassignmentReporter } = this;
+    reassignmentReporter.beginLeaving();
+    await new Promise<void>((resolve) =>
+      returnPermits(
+        { clock: host.monotonic, peers: cluster.links, logger, metadata: metadata(), reassignmentReporter },
+        resolve,
+      ),
+    );
+    reassignmentReporter.close();
+    await new Promise<void>((resolve) => this.#leaderships.handOver(FAREWELL_MS_MAX, resolve));
+    await new Promise<void>((resolve) => {
+      const { id: brokerId, incarnation } = own;
+      this.#options.metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, resolve);
+    });
+  }
+
+  close(): void {
+    this.#foundersTimeout?.cancel();
+    this.#sessions.close();
+    this.reassignmentReporter.close();
+    this.freeSpace.close();
+    this.throttle.close();
+    this.balancer.close();
+    this.#leaderships.close();
+    this.#transfers.close();
+  }
+
+  /** The voters vote as soon as they have registered; all other nodes are learners. */
+  #retargetMetadata(image: ClusterImage): void {
+    const { configuredVoterIds, firstVoters, registry } = this.#options;
+    const voterIds = image.voterIds ?? configuredVoterIds;
+    const voters = voterIds.flatMap((nodeId) => {
+      const registered = image.nodes.get(nodeId);
+      if (registered !== undefined) return [{ nodeId, incarnation: registered.incarnation }];
+      const hasVoted = image.voterIds !== null || firstVoters.some((first) => first.nodeId === nodeId);
+      return hasVoted ? [{ nodeId, incarnation: ANY_INCARNATION }] : [];
+    });
+    const learners = [...image.nodes.values()]
+      .filter(({ id }) => !voterIds.includes(id))
+      .map(({ id, incarnation }) => ({ nodeId: id, incarnation }));
+    registry.setTarget(METADATA_TOPIC_ID, 0, voters, learners);
+  }
+
+  /** Writes no record if nothing has changed. */
+  #registerAgain(): void {
+    if (this.#registration === null || this.#isRegistering) return;
+    this.#isRegistering = true;
+    this.#options.metadata().register(this.#registration, () => {
+      this.#isRegistering = false;
+    });
+  }
+
+  #lookAtOwnLeaders(): void {
+    const { config, leaders, registry } = this.#options;
+    for (const { topicId, index } of leaders.ledBy(config.nodeId)) {
+      const replica = registry.get(topicId, index);
+      if (replica !== undefined && !replica.isLeader) this.onLeadershipChanged(replica);
+    }
+  }
+
+  /** null if others need not be told anything. */
+  #noticeOf(partition: Partition): LeaderNotice | null {
+    const { topicId, index, leaderId, leaderEpoch, inSyncReplicas } = partition;
+    if (partition.isLeader) {
+      return partition.isReady ? { topicId, index, leaderId, leaderEpoch, inSyncReplicas } : null;
+    }
+    // A known successor announces itself, and until then clients are better off with the old leader than with none.
+    if (leaderId >= 0 || partition.isHandingOver) return null;
+    const { config, leaders } = this.#options;
+    const told = leaders.get(topicId, index);
+    return told?.leaderId === config.nodeId ? { topicId, index, ...told, leaderId: -1 } : null;
+  }
+
+  #tellChanged(): void {
+    const { counters, leaders } = this.#options;
+    const notices: LeaderNotice[] = [];
+    for (const partition of this.#changed) {
+      const notice = this.#noticeOf(partition);
+      if (notice === null) continue;
+      const { topicId, index, inSyncReplicas } = notice;
+      const before = leaders.get(topicId, index)?.inSyncReplicas ?? inSyncReplicas;
+      if (inSyncReplicas.length < before.length) counters.inSyncShrinks++;
+      if (inSyncReplicas.length > before.length) counters.inSyncExpansions++;
+      notices.push(notice);
+    }
+    this.#changed.clear();
+    leaders.note(notices);
+    this.link.tellLeaders(notices, null);
+  }
+}

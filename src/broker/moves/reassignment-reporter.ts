@@ -1,0 +1,213 @@
+/**
+ * Reports to the controller what the Raft groups of this broker have reached or need, and carries out its answers
+ * (docs/decisions/0019-replicas-move.md, 0020-two-replicas.md).
+ */
+import { ErrorCode } from '../../../protocol';
+import type { Host, Timer } from '../../host/host';
+import type { ReplicaReport } from '../../metadata/controller/reassignments';
+import { servesMoves } from '../../metadata/features';
+import type { BrokerMetadata } from '../../metadata/log/metadata';
+import { AS_CREATED, hostsOf, isSettled, targetOf } from '../../metadata/transitions';
+import type { PartitionImage } from '../../metadata/types';
+import type { PartitionRegistry } from '../../partition/hosted/partitions';
+import { proposeLogStart } from '../../partition/replica/commands';
+import type { PartitionReplica } from '../../partition/replica/partition';
+import { RequestBatcher } from './request-batcher';
+import type { Transfers } from './transfers';
+
+export interface ReassignmentReporterOptions {
+  readonly nodeId: number;
+  readonly host: Pick<Host, 'endOfTurn' | 'monotonic'>;
+  readonly registry: Pick<PartitionRegistry, 'get'>;
+  readonly metadata: () => BrokerMetadata;
+  readonly transfers: Transfers;
+  /** Closes a replica that has moved away, and deletes its log. */
+  readonly remove: (replica: PartitionReplica) => void;
+  /** Limit on reports in one request. Default: 500. */
+  readonly reportsMax?: number | undefined;
+}
+
+/** Events bring most looks about; this repeats what has failed. */
+const LOOK_MS = 250;
+const RESPONSE_MS = 2_000;
+
+export class ReassignmentReporter {
+  readonly #options: ReassignmentReporterOptions;
+  /** Replicas that move, or may be stranded. */
+  readonly #watched = new Set<PartitionReplica>();
+  readonly #due = new Set<PartitionReplica>();
+  /** Replicas with a step in progress. */
+  readonly #busy = new Set<PartitionReplica>();
+  readonly #reports: RequestBatcher<ReplicaReport>;
+  readonly #catchUps: RequestBatcher<null>;
+  #timer: Timer | null = null;
+  #permitRequests = 0;
+  #isLeaving = false;
+  #isClosed = false;
+
+  constructor(options: ReassignmentReporterOptions) {
+    const { host, metadata, reportsMax = 500 } = options;
+    this.#options = options;
+    this.#reports = new RequestBatcher(host, reportsMax, (reports, done) =>
+      metadata().report(reports, RESPONSE_MS, () => done(true)),
+    );
+    this.#catchUps = new RequestBatcher(host, Number.POSITIVE_INFINITY, (_all, done) =>
+      metadata().catchUp(RESPONSE_MS, done),
+    );
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#reports.close();
+    this.#catchUps.close();
+  }
+
+  /** This broker is about to stop, and requests no more permits. */
+  beginLeaving(): void {
+    this.#isLeaving = true;
+  }
+
+  /** A request for a permit is in flight. */
+  get isReporting(): boolean {
+    return this.#permitRequests > 0;
+  }
+
+  /** The partitions whose permit this broker holds. */
+  get permitted(): readonly PartitionImage[] {
+    return [...new Set([...this.#watched, ...this.#due])]
+      .flatMap((replica) => this.#imageOf(replica) ?? [])
+      .filter(({ transition }) => transition?.permit?.nodeId === this.#options.nodeId);
+  }
+
+  /** The metadata or the leadership of this replica has changed. */
+  note(replica: PartitionReplica): void {
+    if (this.#isClosed) return;
+    if (this.#due.size === 0) this.#options.host.endOfTurn(() => this.#lookAtDue());
+    this.#due.add(replica);
+  }
+
+  /** See `MemberOwner.confirmTarget`. */
+  confirmTarget(replica: PartitionReplica, done: (isConfirmed: boolean) => void): void {
+    this.#catchUps.add(null, (isNewest) => {
+      if (!isNewest) return done(false);
+      proveLeadership(replica, (isProven) => {
+        done(isProven);
+        if (isProven) replica.mark();
+      });
+    });
+    this.note(replica);
+  }
+
+  #lookAtDue(): void {
+    if (this.#isClosed) return;
+    const due = [...this.#due];
+    this.#due.clear();
+    for (const replica of due) {
+      if (this.#look(replica)) this.#watched.add(replica);
+      else this.#watched.delete(replica);
+    }
+    if (this.#watched.size === 0) return;
+    this.#timer ??= this.#options.host.monotonic.after(LOOK_MS, () => {
+      this.#timer = null;
+      for (const replica of this.#watched) this.note(replica);
+    });
+  }
+
+  #imageOf(replica: PartitionReplica): PartitionImage | undefined {
+    const { metadata, registry } = this.#options;
+    const { topicId, index } = replica;
+    if (registry.get(topicId, index) !== replica) return undefined;
+    return metadata().image.topicsById.get(topicId)?.partitions[index];
+  }
+
+  /** Returns whether the replica needs another look without an event. */
+  #look(replica: PartitionReplica): boolean {
+    const { metadata, nodeId } = this.#options;
+    const partition = this.#imageOf(replica);
+    if (partition === undefined) return false;
+    if (!hostsOf(partition).includes(nodeId)) {
+      this.#step(replica, (over) => this.#retire(replica, over));
+      return true;
+    }
+    const { member } = replica.membership;
+    const isOpen = !isSettled(partition) || (partition.replicas.length === 2 && replica.leaderId < 0);
+    if (member === null) return isOpen;
+    const { epoch, permit } = partition.transition ?? AS_CREATED;
+    const { isStranded, term } = member.node;
+    if (permit?.nodeId === nodeId && term <= permit.term) {
+      member.usePermit(permit.term);
+    } else if (
+      isStranded &&
+      !this.#isLeaving &&
+      (permit === null || permit.nodeId === nodeId) &&
+      servesMoves(metadata().image.features)
+    ) {
+      const { topicId, index } = replica;
+      this.#step(replica, (over) => {
+        this.#permitRequests++;
+        this.#reports.add({ kind: 'stranded', topicId, index, epoch, nodeId, term }, () => {
+          this.#permitRequests--;
+          over();
+        });
+      });
+    } else if (replica.isReady && !isSettled(partition)) {
+      this.#step(replica, (over) => this.#lead(replica, partition, over));
+    }
+    // An idle leader whose confirmation has failed asks again in its next turn.
+    if (member.awaitsConfirmation) replica.mark();
+    return isOpen || member.awaitsConfirmation;
+  }
+
+  #step(replica: PartitionReplica, run: (over: () => void) => void): void {
+    if (this.#busy.has(replica)) return;
+    this.#busy.add(replica);
+    run(() => this.#busy.delete(replica));
+  }
+
+  #lead(replica: PartitionReplica, partition: PartitionImage, over: () => void): void {
+    const { nodeId, transfers } = this.#options;
+    const target = targetOf(partition);
+    // A leader that Raft removes fails the batches in flight; one that hands over finishes them first.
+    const successor = target.includes(nodeId)
+      ? undefined
+      : target.find((id) => replica.inSyncReplicas.includes(id));
+    if (successor !== undefined) return transfers.move(replica, successor, RESPONSE_MS, over);
+    const at = replica.membership.member!.targetReachedAt;
+    if (at === null) return over();
+    const { topicId, index } = replica;
+    const { epoch } = partition.transition!;
+    // Any later leader is elected after this epoch was committed, and learns of it before it changes members.
+    proveLeadership(replica, (isProven) => {
+      if (!isProven || replica.leaderEpoch !== at.term) return over();
+      this.#reports.add({ kind: 'settled', topicId, index, epoch, at }, over);
+    });
+  }
+
+  /** A newer move, of which this broker has not heard, may have made the replica a voter again. */
+  #retire(replica: PartitionReplica, over: () => void): void {
+    const { host, metadata, nodeId, remove } = this.#options;
+    const requestedMs = host.monotonic.nowMs();
+    this.#catchUps.add(null, (isNewest) => {
+      over();
+      const partition = this.#imageOf(replica);
+      if (!isNewest || partition === undefined || hostsOf(partition).includes(nodeId)) return;
+      // Without a leader, this may be the last copy.
+      if (metadata().leadership(replica.topicId, replica.index).leaderId < 0) return;
+      if (replica.membership.member?.hasHeardLeaderSince(requestedMs) !== true) remove(replica);
+    });
+  }
+}
+
+/** An only copy commits an entry instead of asking others: that also syncs what write caching has held back. */
+function proveLeadership(replica: PartitionReplica, done: (isProven: boolean) => void): void {
+  if (!replica.isReady) return done(false);
+  const { membership } = replica;
+  // With a higher factor nothing is cached, and min.insync.replicas may refuse the entry.
+  if (!membership.isOnlyCopy || membership.replicationFactor > 1) return membership.confirmLeadership(done);
+  const awaited = {
+    timeoutMs: RESPONSE_MS,
+    done: (errorCode: ErrorCode) => done(errorCode === ErrorCode.NONE),
+  };
+  if (proposeLogStart(replica, replica.startOffset, awaited) !== ErrorCode.NONE) done(false);
+}

@@ -1,0 +1,129 @@
+/**
+ * The ends of partitions that this broker has no replica of, as their leaders say them: the lag of a group is
+ * known only where its offsets and these come together.
+ */
+import type { Peers } from '../cluster/types';
+import type { Metadata } from '../metadata/types';
+import type { Partitions } from '../partition/types';
+
+export interface RemoteEndsOptions {
+  readonly peers: Pick<Peers, 'ask' | 'onRequest'>;
+  readonly partitions: Pick<Partitions, 'get'>;
+  readonly metadata: () => Pick<Metadata, 'leadership'>;
+}
+
+const TOPIC = 'high-watermarks';
+/** A scrape does not wait longer for a broker that does not answer. */
+const TIMEOUT_MS = 500;
+
+/** A partition that was not looked up before so many refreshes is asked for no more. */
+const IDLE_REFRESHES_MAX = 10;
+
+/** `[topic id, partition]` */
+export type Name = readonly [string, number];
+
+/** The high watermark if this broker leads the partition, else -1. */
+export function endHere(partitions: Pick<Partitions, 'get'>, [topicId, index]: Name): number {
+  const partition = partitions.get(topicId, index);
+  return partition?.isLeader === true ? partition.highWatermark : -1;
+}
+
+interface RemoteEnd {
+  readonly name: Name;
+  /** High watermark, -1 if it is not known. */
+  end: number;
+  /** Since it was looked up. */
+  refreshes: number;
+}
+
+export class RemoteHighWatermarks {
+  readonly #options: RemoteEndsOptions;
+  readonly #ends = new Map<string, RemoteEnd>();
+
+  constructor(options: RemoteEndsOptions) {
+    this.#options = options;
+    options.peers.onRequest(TOPIC, (_from, body, respond) => {
+      const names = JSON.parse(body.toString()) as readonly Name[];
+      respond(Buffer.from(JSON.stringify(names.map((name) => endHere(options.partitions, name)))));
+    });
+  }
+
+  /** The high watermarks now, in the order of `names`; -1 where no leader answers. */
+  ask(names: readonly Name[], done: (ends: readonly number[]) => void): void {
+    const { metadata, partitions } = this.#options;
+    const ends = names.map((name) => endHere(partitions, name));
+    const byLeader = new Map<number, number[]>();
+    for (const [at, name] of names.entries()) {
+      const { leaderId } = metadata().leadership(...name);
+      if (ends[at] === -1 && leaderId >= 0) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), at]);
+    }
+    let missing = 1;
+    const onResponse = (): void => {
+      if (--missing === 0) done(ends);
+    };
+    for (const [leaderId, places] of byLeader) {
+      missing++;
+      this.#askOne(
+        leaderId,
+        places.map((at) => names[at]!),
+        (found) => {
+          for (const [index, at] of places.entries()) ends[at] = found[index] ?? -1;
+          onResponse();
+        },
+      );
+    }
+    onResponse();
+  }
+
+  #askOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
+    const body = Buffer.from(JSON.stringify(names));
+    this.#options.peers.ask(leaderId, TOPIC, body, TIMEOUT_MS, (_error, response) =>
+      done(response === null ? [] : (JSON.parse(response.toString()) as readonly number[])),
+    );
+  }
+
+  /** The high watermark at the last refresh; -1 if it is not known. The next refresh asks for it. */
+  get(topicId: string, index: number): number {
+    const key = `${topicId} ${index}`;
+    const known = this.#ends.get(key);
+    if (known === undefined) this.#ends.set(key, { name: [topicId, index], end: -1, refreshes: 0 });
+    else known.refreshes = 0;
+    return known?.end ?? -1;
+  }
+
+  /** Asks the leaders. `done` when all have answered, or cannot. */
+  refresh(done: () => void): void {
+    const { metadata } = this.#options;
+    const byLeader = new Map<number, RemoteEnd[]>();
+    for (const [key, remote] of this.#ends) {
+      if (++remote.refreshes > IDLE_REFRESHES_MAX) {
+        this.#ends.delete(key);
+        continue;
+      }
+      const { leaderId } = metadata().leadership(...remote.name);
+      const ofLeader = byLeader.get(leaderId);
+      if (ofLeader === undefined) byLeader.set(leaderId, [remote]);
+      else ofLeader.push(remote);
+    }
+    let missing = 1;
+    const onResponse = (): void => {
+      missing--;
+      if (missing === 0) done();
+    };
+    for (const [leaderId, remotes] of byLeader) {
+      missing++;
+      const take = (ends: readonly number[]): void => {
+        for (const [at, remote] of remotes.entries()) remote.end = ends[at] ?? -1;
+        onResponse();
+      };
+      if (leaderId < 0) take([]);
+      else
+        this.#askOne(
+          leaderId,
+          remotes.map(({ name }) => name),
+          take,
+        );
+    }
+    onResponse();
+  }
+}

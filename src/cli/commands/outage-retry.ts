@@ -1,0 +1,56 @@
+/** Waits for brokers that were lost, as at a restart, or cannot answer yet, for commands that go on for long. */
+import { pause } from '../../client/cluster';
+import { BrokerConnectionError, ResponseError } from '../../client/errors';
+import { tell } from './output';
+
+const PAUSE_MS = 250;
+
+export class OutageRetry {
+  readonly #limitMs: number;
+  #lostAtMs: number | null = null;
+  /** One partition may refuse for long while others go on. */
+  readonly #toldRefusals = new Set<string>();
+
+  /** @param limitMs  An outage that is longer than this ends the command. */
+  constructor(limitMs: number) {
+    this.#limitMs = limitMs;
+  }
+
+  /** The last attempt failed. */
+  get isWaiting(): boolean {
+    return this.#lostAtMs !== null;
+  }
+
+  /** The brokers are back. Work that takes long says so itself. */
+  found(): void {
+    this.#lostAtMs = null;
+  }
+
+  /** null: the brokers are away, try again. @throws  all other errors */
+  async attempt<T>(work: () => Promise<T>): Promise<T | null> {
+    try {
+      const result = await work();
+      this.found();
+      return result;
+    } catch (error) {
+      if (!isLoss(error) && !isRetriable(error)) throw error;
+      const nowMs = performance.now();
+      if (this.#lostAtMs === null && !this.#toldRefusals.has(error.message))
+        tell(`pyralog: ${error.message}; waiting for it\n`);
+      if (isRetriable(error)) this.#toldRefusals.add(error.message);
+      this.#lostAtMs ??= nowMs;
+      if (nowMs - this.#lostAtMs >= this.#limitMs) throw error;
+      await pause(PAUSE_MS);
+      return null;
+    }
+  }
+}
+
+function isLoss(error: unknown): error is BrokerConnectionError {
+  return error instanceof BrokerConnectionError && error.code !== 'UNSUPPORTED';
+}
+
+/** A broker that has just started may not know all leaders and coordinators yet. */
+function isRetriable(error: unknown): error is ResponseError {
+  return error instanceof ResponseError && error.isRetriable && error.code !== 'UNKNOWN_TOPIC_OR_PARTITION';
+}

@@ -1,0 +1,97 @@
+/** How a command reaches a broker that wants TLS or a login. */
+import { readFileSync } from 'node:fs';
+import type { Argv } from 'yargs';
+import type { ClientSecurity } from '../../client/security';
+import { ArgumentError } from './output';
+import { passwordIn, typedPassword } from './passwords';
+
+export interface SecurityArguments {
+  readonly commandConfig: string | undefined;
+  readonly tls: boolean | undefined;
+  readonly ca: string | undefined;
+  readonly cert: string | undefined;
+  readonly sasl: string | undefined;
+  readonly saslMechanism: string | undefined;
+  readonly saslPasswordFile: string | undefined;
+}
+
+/** A properties file for commands without `--command-config`. */
+const CONFIG_VARIABLE = 'PYRALOG_COMMAND_CONFIG';
+/** The password of the user of `--sasl`. */
+const PASSWORD_VARIABLE = 'PYRALOG_PASSWORD';
+
+const STRONGEST = 'SCRAM-SHA-512';
+
+export function withSecurityOptions<T>(command: Argv<T>): Argv<T & SecurityArguments> {
+  return command
+    .option('command-config', {
+      type: 'string',
+      describe: "Client properties file, as for Kafka's tools",
+      defaultDescription: `$${CONFIG_VARIABLE}`,
+    })
+    .option('tls', { type: 'boolean', describe: 'Connect with TLS' })
+    .option('ca', {
+      type: 'string',
+      describe: 'Connect with TLS and trust this CA: a PEM, PKCS12 or JKS file',
+    })
+    .option('cert', {
+      type: 'string',
+      describe: 'Connect with TLS and present this client key and certificate: a PEM file',
+    })
+    .option('sasl', { type: 'string', describe: 'Authenticate with SASL as this user' })
+    .option('sasl-mechanism', {
+      choices: ['PLAIN', 'SCRAM-SHA-256', STRONGEST],
+      describe: 'SASL mechanism',
+      defaultDescription: STRONGEST,
+    })
+    .option('sasl-password-file', {
+      type: 'string',
+      describe: 'Read the SASL password from this file',
+      defaultDescription: `$${PASSWORD_VARIABLE}, or a prompt`,
+    }) as Argv<unknown> as Argv<T & SecurityArguments>;
+}
+
+/** @throws ArgumentError, ClientSecurityError */
+export async function protectionOf(argv: SecurityArguments): Promise<ClientSecurity> {
+  const settings = new Map(await settingsIn(argv.commandConfig ?? process.env[CONFIG_VARIABLE]));
+  const protocol = settings.get('security.protocol') ?? 'PLAINTEXT';
+  const { ca, cert, sasl: user, saslMechanism: mechanism, saslPasswordFile: file } = argv;
+  if (user === undefined && (mechanism ?? file) !== undefined)
+    throw new ArgumentError(
+      `--sasl-${mechanism === undefined ? 'password-file' : 'mechanism'} needs --sasl USER`,
+    );
+  const hasTls = argv.tls ?? (ca !== undefined || cert !== undefined || /SSL$/i.test(protocol));
+  const logsIn = user !== undefined || /^SASL/i.test(protocol);
+  // One that is wrong is named in the error.
+  if (/^(?:SASL_)?(?:PLAINTEXT|SSL)$/i.test(protocol))
+    settings.set('security.protocol', `${logsIn ? 'SASL_' : ''}${hasTls ? 'SSL' : 'PLAINTEXT'}`);
+  if (ca !== undefined) settings.set('ssl.truststore.location', ca);
+  if (cert !== undefined) settings.set('ssl.keystore.location', cert);
+  if (user !== undefined) settings.set('sasl.mechanism', mechanism ?? STRONGEST);
+  const { clientSecurity } = await import('../../client/security');
+  return clientSecurity(
+    settings,
+    null,
+    user === undefined ? null : { user, password: await passwordOf(user, file) },
+  );
+}
+
+async function settingsIn(path: string | undefined): Promise<ReadonlyMap<string, string>> {
+  if (!path) return new Map();
+  const { readProperties } = await import('../../config/properties');
+  try {
+    return readProperties(readFileSync(path)).values;
+  } catch (error) {
+    throw new ArgumentError(`--command-config ${path}: ${(error as Error).message}`);
+  }
+}
+
+async function passwordOf(user: string, file: string | undefined): Promise<string> {
+  if (file !== undefined) return passwordIn('--sasl-password-file', file);
+  const password = process.env[PASSWORD_VARIABLE];
+  if (password) return password;
+  if (process.stdin.isTTY === true) return typedPassword(`Password of ${user}: `, process.stdin);
+  throw new ArgumentError(
+    `--sasl ${user} needs a password: in --sasl-password-file or $${PASSWORD_VARIABLE}`,
+  );
+}

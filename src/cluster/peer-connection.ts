@@ -1,0 +1,606 @@
+/**
+ * The contact with one other node: one link in each direction.
+ *
+ * It is complete when both links are open and each side has sent on its own link that it hears the other's.
+ * Each side sends that first, so everything that arrives after `onPeerUp` belongs to this contact; messages
+ * outside of a complete contact belong to an older one and are dropped.
+ */
+import { addressText } from '../../protocol';
+import type { LogKey } from '../../storage';
+import type { BrokerConfig } from '../config/broker-config';
+import type { Host, Network, Stream, StreamHandler, Timer } from '../host/host';
+import type { LinkTraffic } from '../telemetry/counters';
+import type { Logger } from '../telemetry/logger';
+import { AcceptedLink, type AcceptedLinkEvents } from './accepted-link';
+import { DialledLink } from './dialled-link';
+import type { Hello, HelloResponse } from './hello';
+import { FrameKind } from './link-frames';
+import { OfferedLink } from './offered-link';
+import { type Address, type AddressSource, isSameAddress, PeerAddress } from './peer-address';
+import { PeerRequests, type ResponseCallback } from './peer-requests';
+import { RecordRoute, type RecordTarget } from './record-route';
+import { type OwnStalls, SilenceLimit, type SilenceSettings } from './silence-limit';
+import type { PeerIdentity, PeerListener, PeerState, RaftMessage, RecordTraffic } from './types';
+
+export interface PeerConnectionLimits extends SilenceSettings {
+  readonly unsentSizeBytesMax: number;
+  readonly frameSizeBytesMax: number;
+}
+
+/** Limit for an append without its first entry, which may be as large as a request. */
+const APPEND_SIZE_BYTES_MAX = 64 * 1024 * 1024;
+/** Applies only to the default limit: an operator who sets one expects it to stay within a small factor. */
+const SILENCE_CEILING_MS = 5_000;
+
+export function peerConnectionLimits(config: BrokerConfig): PeerConnectionLimits {
+  return {
+    heartbeatIntervalMs: config.int('cluster.heartbeat.interval.ms'),
+    silenceMsMax: config.int('cluster.silence.limit.ms'),
+    ...(config.isSet('cluster.silence.limit.ms') ? {} : { silenceCeilingMs: SILENCE_CEILING_MS }),
+    unsentSizeBytesMax: config.int('cluster.unsent.bytes'),
+    frameSizeBytesMax: config.requestSizeBytesMax + APPEND_SIZE_BYTES_MAX,
+  };
+}
+
+/** Shared by all contacts of one node. */
+export interface PeerConnectionContext {
+  readonly self: PeerIdentity;
+  readonly host: Host;
+  readonly logger: Logger;
+  readonly limits: PeerConnectionLimits;
+  readonly listener: PeerListener;
+  readonly traffic: LinkTraffic;
+  readonly ownStalls: OwnStalls;
+  /** See `PeerLinksOptions`. */
+  readonly hasCredentials: boolean;
+  readonly records: RecordTraffic | null;
+  hello(link: number): Hello;
+  /** See `PeerLinks.accept`. */
+  accept(stream: Stream, hello: Buffer): StreamHandler;
+  /** null: the link is accepted. */
+  whyRefused(hello: Hello): string | null;
+  onTold(from: PeerIdentity, topic: string, body: Buffer): void;
+  /** False: no part of this broker answers questions of this topic. */
+  onRequest(from: PeerIdentity, topic: string, body: Buffer, respond: (body: Buffer) => void): boolean;
+}
+
+/** Between attempts to dial. Milliseconds. */
+const retryMs = {
+  first: 50,
+  /** A node that returns with an empty disk must be dialled before it founds a cluster of its own. */
+  last: 100,
+  /** After a refusal or a failed handshake. */
+  lastObstructed: 1_000,
+} as const;
+const DIAL_TIMEOUT_MS_MIN = 500;
+
+export class PeerConnection implements PeerState, AcceptedLinkEvents {
+  readonly nodeId: number;
+  readonly #context: PeerConnectionContext;
+  readonly #questions: PeerRequests;
+  /**
+   * Silence is counted in heartbeats of this node, so that time in which its own event
+   * loop was blocked does not count.
+   */
+  readonly #silenceLimit: SilenceLimit;
+  readonly #address = new PeerAddress();
+  /** null: every link may carry records. */
+  readonly #route: RecordRoute | null;
+  /** Records were dropped on the current link, so the contact must start again before any is sent. */
+  #hasWithheld = false;
+  #offer: OfferedLink | null = null;
+  #identity: PeerIdentity | null = null;
+  #out: DialledLink | null = null;
+  #in: AcceptedLink | null = null;
+  #linkLast = 0;
+  #remoteAddress = '';
+  #silentTicks: number;
+  /** Given up for silence, not for a closed process. */
+  #isPresumedGone = false;
+  /** Another node has given it up, and nothing has arrived from it since. */
+  #isDoubted = false;
+  #dialTicks = 0;
+  /** Both links are open, and each side hears the other. */
+  #isComplete = false;
+  /** `onPeerUp` was called more recently than `onPeerDown`. */
+  #isUp = false;
+  /** Its address refuses connections: the process is gone. */
+  #isRefused = false;
+  #failures = 0;
+  /** Something listens at its address, and the last attempt failed there. */
+  #isObstructed = false;
+  #retry: Timer | null = null;
+  /** The last obstacle that was logged, so that each is logged once. */
+  #obstacle: string | null = null;
+  #routeObstacle: string | null = null;
+  #isClosed = false;
+
+  constructor(nodeId: number, context: PeerConnectionContext) {
+    this.nodeId = nodeId;
+    this.#context = context;
+    this.#questions = new PeerRequests(context.host, nodeId);
+    const { heartbeatIntervalMs } = context.limits;
+    this.#silenceLimit = new SilenceLimit(context.limits, context.ownStalls);
+    this.#silentTicks = this.#silenceLimit.ticksMax;
+    this.#route =
+      context.records === null
+        ? null
+        : new RecordRoute({
+            tickMs: heartbeatIntervalMs,
+            trustedHost: () => this.#address.trustedHost,
+            dial: (address, timeoutMs) => this.#newLink({ ...address, timeoutMs }),
+            onUnreachable: (reasons) => this.#noteUnreachable(reasons),
+          });
+  }
+
+  /** Only for a contact that `isMet`. */
+  get identity(): PeerIdentity {
+    return this.#identity!;
+  }
+
+  get isMet(): boolean {
+    return this.#identity !== null;
+  }
+
+  get remoteAddress(): string {
+    return this.#remoteAddress;
+  }
+
+  get isHeard(): boolean {
+    return this.#silentTicks < this.#ticksMax;
+  }
+
+  /**
+   * The extra ticks allow for our own misjudgement; they lapse when another node finds the peer silent too.
+   */
+  get #ticksMax(): number {
+    return this.#isDoubted ? this.#silenceLimit.ticksMin : this.#silenceLimit.ticksMax;
+  }
+
+  /** See `Peers.slowdown`. */
+  get slowdown(): number {
+    return this.isHeard ? this.#silenceLimit.slowdown : 1;
+  }
+
+  get hearsUs(): boolean {
+    return this.#isUp;
+  }
+
+  get unsentSizeBytes(): number {
+    return this.#out?.unsentSizeBytes ?? 0;
+  }
+
+  get withholdsRecords(): boolean {
+    const route = this.#route;
+    return route !== null && route.target !== 'any-link' && this.#out?.address.isInterBroker !== true;
+  }
+
+  /** The contact is about to start again at the inter-broker listener. */
+  get isMoving(): boolean {
+    if (!Array.isArray(this.#route?.target) || !this.isHeard || this.#routeObstacle !== null) return false;
+    return this.withholdsRecords || !this.#isComplete;
+  }
+
+  /** The peer should open a connection for this node's link, because this node may have no address to dial. */
+  get wantsOffer(): boolean {
+    if (this.#out?.state === 'open' || this.#address.isConfigured) return false;
+    return this.#context.hasCredentials || this.#in?.hello.port === 0;
+  }
+
+  setRecordTarget(target: RecordTarget): void {
+    this.#route?.setTarget(target);
+    if (this.#hasWithheld && !this.withholdsRecords) this.#out?.break(null);
+  }
+
+  setAddress(address: Address, source: AddressSource): void {
+    const before = this.#address.current;
+    this.#address.learn(address, source);
+    if (!isSameAddress(before, this.#address.current)) this.#dialAgain();
+  }
+
+  // Sending.
+
+  /** The link to send on, or null while the contact is not complete. */
+  #open(): DialledLink | null {
+    return this.#isComplete ? this.#out : null;
+  }
+
+  send(key: LogKey, message: RaftMessage): void {
+    if (message.to.incarnation !== this.#identity?.incarnation) return;
+    if (this.withholdsRecords && this.#context.records!.includesLog(key))
+      this.#hasWithheld ||= this.#isComplete;
+    else this.#open()?.message(key, message);
+  }
+
+  /** False: it was not sent. */
+  #sendBody(kind: number, id: number, topic: string, body: Buffer): boolean {
+    if (!this.withholdsRecords || !this.#context.records!.includesBody(topic, body))
+      return this.#open()?.body(kind, id, topic, body) ?? false;
+    this.#hasWithheld ||= this.#isComplete && kind === FrameKind.told;
+    return false;
+  }
+
+  tell(topic: string, body: Buffer): void {
+    this.#sendBody(FrameKind.told, 0, topic, body);
+  }
+
+  ask(topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
+    const send = (id: number): boolean => this.#sendBody(FrameKind.question, id, topic, body);
+    this.#questions.ask(topic, timeoutMs, send, done);
+  }
+
+  whenRoom(sizeBytesMax: number, run: () => void): void {
+    const link = this.#open();
+    if (link === null) this.#context.host.endOfTurn(run);
+    else link.whenRoom(sizeBytesMax, run);
+  }
+
+  helloAgain(): void {
+    if (this.#in !== null) this.onHelloAgain(this.#in, this.#in.hello);
+    const link = this.#out;
+    if (link?.state !== 'open') return;
+    link.body(FrameKind.hello, 0, '', Buffer.from(JSON.stringify(this.#context.hello(link.number))));
+  }
+
+  // Receiving.
+
+  onHeard(sizeBytes = 0): void {
+    this.#context.traffic.bytesIn += sizeBytes;
+    if (this.#isPresumedGone) this.#silenceLimit.misjudged(this.#silentTicks);
+    else if (this.isHeard) this.#silenceLimit.heard(this.#silentTicks, this.#context.host.monotonic.nowMs());
+    this.#isPresumedGone = this.#isDoubted = false;
+    this.#silentTicks = 0;
+  }
+
+  /** See `Peers.doubt`. */
+  doubt(): void {
+    // A message that has just arrived proves that the process lives.
+    if (this.#isDoubted || !this.#isUp || this.#silentTicks <= 1) return;
+    this.#context.host.endOfTurn(() => {
+      if (this.#isDoubted || !this.#isUp || this.#silentTicks <= 1) return;
+      this.#isDoubted = true;
+      if (!this.isHeard) this.#giveUp();
+    });
+  }
+
+  onHeartbeat(): void {
+    if (this.#out !== null && this.#in?.heard === this.#out.number) this.#complete();
+  }
+
+  onFarewell(): void {
+    this.#lose('it does not hear this broker');
+  }
+
+  onMessage(key: LogKey, message: RaftMessage): void {
+    if (this.#isComplete) this.#context.listener.onMessage(key, message);
+  }
+
+  onBody(kind: number, id: number, topic: string, body: Buffer): void {
+    if (!this.#isComplete) return;
+    if (kind === FrameKind.answer) this.#questions.answered(id, body);
+    else if (kind === FrameKind.noAnswer) this.#questions.notAnswered(id, topic);
+    else if (kind === FrameKind.told) this.#context.onTold(this.identity, topic, body);
+    else {
+      // An answer belongs to the contact in which the question came: it is dropped when that has ended.
+      const link = this.#out!;
+      const hasResponse = this.#context.onRequest(this.identity, topic, body, (response) => {
+        if (link === this.#open()) link.body(FrameKind.answer, id, topic, response);
+      });
+      if (!hasResponse) link.body(FrameKind.noAnswer, id, topic, Buffer.alloc(0));
+    }
+  }
+
+  onHelloAgain(link: AcceptedLink, hello: Hello): void {
+    if (this.#context.whyRefused(hello) !== null) link.onClose(null);
+  }
+
+  // Links.
+
+  /** Another living process has this node id, so `other` is misconfigured, or runs on a copy of its disk. */
+  isTakenFrom(other: PeerIdentity): boolean {
+    return this.#in !== null && this.isHeard && this.identity.bootId !== other.bootId;
+  }
+
+  /** Takes a link whose hello has no conflict; null when the same process has opened a newer link. */
+  accept(stream: Stream, hello: Hello): StreamHandler | null {
+    const { self, limits } = this.#context;
+    const before = this.#in?.hello;
+    if (before?.bootId === hello.bootId && before.link >= hello.link) return null;
+    this.#meet(hello, null);
+    this.#in?.close();
+    this.onHeard();
+    this.#remoteAddress = stream.remoteAddress;
+    this.#in = new AcceptedLink(stream, hello, self, limits.frameSizeBytesMax, this);
+    this.#break();
+    const address = { host: hello.host === '' ? stream.remoteAddress : hello.host, port: hello.port };
+    // A hello may name any address, so none of them gets this node's credentials.
+    if (!this.#context.hasCredentials && hello.port > 0) this.setAddress(address, 'announced');
+    // The process lives, so an earlier obstacle to dialling may be gone.
+    if (this.#out === null || (this.#out.state === 'dialling' && this.#dialTicks > 0)) this.#dialAgain();
+    this.#sendHeartbeat();
+    return this.#in;
+  }
+
+  /** Uses a connection that the peer has opened as this node's link; null if it is not needed. */
+  takeOffer(stream: Stream, hello: Hello): StreamHandler | null {
+    if (!this.wantsOffer || hello.bootId !== this.#in?.hello.bootId) return null;
+    this.#out?.close();
+    this.#dialTicks = 0;
+    const at = { host: stream.remoteAddress, port: stream.remotePort, timeoutMs: 0 };
+    this.#out = this.#newLink(at, (_at, _handler, done) => done(null, stream));
+    return this.#out;
+  }
+
+  onLinkClosed(link: AcceptedLink, error: Error | null): void {
+    if (link !== this.#in) return;
+    this.#in = null;
+    if (isFault(error)) this.#noteObstacle(`The link from ${this.#name} broke: ${error.message}`);
+    this.#break();
+    if (this.#isRefused) this.#lose('nobody listens there any more');
+  }
+
+  #dialAgain(): void {
+    if (this.#out?.state === 'open') return;
+    this.#out?.close();
+    this.#retry?.cancel();
+    this.#retry = null;
+    this.#failures = 0;
+    this.#dial();
+  }
+
+  #dial(): void {
+    const address = this.#address.next(this.#in !== null);
+    if (address === null || this.#isClosed) return;
+    this.#dialTicks = 0;
+    this.#out = this.#newLink({ ...address, timeoutMs: this.#dialTimeoutMs });
+  }
+
+  get #dialTicksMax(): number {
+    const { host, limits } = this.#context;
+    const configured = Math.ceil(
+      Math.max(DIAL_TIMEOUT_MS_MIN, 2 * limits.silenceMsMax) / limits.heartbeatIntervalMs,
+    );
+    return Math.max(configured, this.#silenceLimit.predictedTicks(host.monotonic.nowMs()));
+  }
+
+  get #dialTimeoutMs(): number {
+    return this.#dialTicksMax * this.#context.limits.heartbeatIntervalMs;
+  }
+
+  #newLink(at: Address & { readonly timeoutMs: number }, connect?: Network['connect']): DialledLink {
+    const { host, limits } = this.#context;
+    return new DialledLink({
+      host,
+      at,
+      ...(connect === undefined ? {} : { connect }),
+      hello: this.#context.hello(++this.#linkLast),
+      unsentSizeBytesMax: limits.unsentSizeBytesMax,
+      traffic: this.#context.traffic,
+      onResponse: (link, response) => this.#onResponse(link, response),
+      onClosed: (link, error) => this.#onDialledClosed(link, error),
+    });
+  }
+
+  #onResponse(link: DialledLink, response: HelloResponse): void {
+    const obstacle = this.#obstacleIn(response);
+    if (link === this.#route?.attempt) {
+      if (obstacle !== null) return this.#route.fail(response.refused ?? 'another broker listens there');
+      this.#out?.close();
+      this.#out = this.#route.stop();
+      this.#break();
+    }
+    if (obstacle !== null) {
+      this.#noteObstacle(obstacle);
+      link.close();
+      this.#onDialledClosed(link, null);
+      return;
+    }
+    this.#meet(response as PeerIdentity, link);
+    this.#address.reached();
+    this.#isRefused = this.#hasWithheld = false;
+    this.onHeard();
+    if (link.address.isInterBroker === true) this.#noteMoved(link);
+    else this.#route?.start();
+    if (response.refused === null && response.wantsOffer === true) this.#makeOffer(link.address);
+    this.#sendHeartbeat();
+    this.onHeartbeat();
+  }
+
+  #makeOffer(address: Address): void {
+    const { accept, hello, host } = this.#context;
+    this.#offer?.withdraw();
+    this.#offer = new OfferedLink({
+      connect: (at, handler, done) => host.network.connect(at, handler, done),
+      at: { ...address, timeoutMs: this.#dialTimeoutMs },
+      hello: hello(0),
+      accept,
+    });
+  }
+
+  #obstacleIn(response: HelloResponse): string | null {
+    if (response.refused !== null) return `Refused by ${this.#name}: ${response.refused}`;
+    if (response.nodeId !== this.nodeId) return `At the address of ${this.#name} is node ${response.nodeId}`;
+    return this.isTakenFrom(response)
+      ? `At the address of ${this.#name} is another broker with this id than in contact`
+      : null;
+  }
+
+  #onDialledClosed(link: DialledLink, error: Error | null): void {
+    if (link === this.#route?.attempt) return this.#route.fail(error?.message ?? 'the connection was closed');
+    if (link !== this.#out) return;
+    this.#out = null;
+    this.#isObstructed = !isAbsence(error) && this.#dialTicks <= this.#dialTicksMax;
+    const attempt = this.#route?.stop();
+    if (attempt?.state === 'greeting') {
+      // The peer closes the old link as soon as it accepts the new one.
+      this.#out = attempt;
+      this.#dialTicks = 0;
+      this.#break();
+      return;
+    }
+    attempt?.close();
+    this.#isRefused = (error as { code?: string } | null)?.code === 'ECONNREFUSED';
+    if (!this.#isRefused && isFault(error))
+      this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
+    this.#break();
+    // While the process still has a link to this node it lives, even if it refuses new connections.
+    if (this.#isRefused && this.#in === null) this.#lose('nobody listens there any more');
+    // Without an address, nothing can prove that it lives; if it does, it dials again.
+    if (this.#address.current === null) this.#lose('it closed the connection');
+    this.#dialLater();
+  }
+
+  /**
+   * The first attempt is immediate: a broken link may leave the process alive, and a
+   * refused connection proves it dead.
+   */
+  #dialLater(): void {
+    if (this.#isClosed || this.#retry !== null || this.#out !== null) return;
+    if (this.#failures++ === 0) {
+      this.#dial();
+      return;
+    }
+    const { monotonic, random } = this.#context.host;
+    const delayMsMax = this.#isObstructed ? retryMs.lastObstructed : retryMs.last;
+    const delayMs = Math.min(delayMsMax, retryMs.first * 2 ** (this.#failures - 2));
+    this.#retry = monotonic.after(delayMs / 2 + random.below(delayMs / 2), () => {
+      this.#retry = null;
+      if (this.#out === null) this.#dial();
+    });
+  }
+
+  /** Tells the peer which of its links this node hears: first on a new link, then with every heartbeat. */
+  #sendHeartbeat(): void {
+    this.#out?.heartbeat(this.#route?.isDeferring === true ? 0 : (this.#in?.hello.link ?? 0));
+  }
+
+  // State.
+
+  /** Called once in each heartbeat interval. */
+  tick(nowMs: number): void {
+    if (this.isHeard) this.#silenceLimit.tick(this.#silentTicks, nowMs);
+    this.#silentTicks++;
+    this.#route?.tick();
+    if (this.#out !== null && this.#out.state !== 'open' && ++this.#dialTicks > this.#dialTicksMax) {
+      this.#out.close();
+      this.#onDialledClosed(this.#out, null);
+    }
+    if (this.#silentTicks === this.#ticksMax) this.#giveUp();
+    else this.#sendHeartbeat();
+  }
+
+  #giveUp(): void {
+    this.#isPresumedGone = this.#isUp;
+    this.#lose(`silent for ${(this.#silentTicks - 1) * this.#context.limits.heartbeatIntervalMs} ms`);
+  }
+
+  /** Records the identity; a new boot id means that another process has replaced the known one. */
+  #meet({ nodeId, incarnation, bootId }: PeerIdentity, link: DialledLink | null): void {
+    if (this.#identity?.bootId === bootId) return;
+    if (this.#identity !== null) this.#lose('another process took its place', link);
+    this.#isPresumedGone = false;
+    this.#silenceLimit.restart();
+    this.#identity = { nodeId, incarnation, bootId };
+  }
+
+  #complete(): void {
+    if (this.#isComplete || this.#out?.state !== 'open' || this.#route?.isDeferring === true) return;
+    // The heartbeats of the deferral have not told the peer that it is heard.
+    if (this.#route !== null) this.#sendHeartbeat();
+    this.#isComplete = true;
+    this.#failures = 0;
+    this.#obstacle = null;
+    if (!this.#isUp) this.#context.logger.info(`In contact with ${this.#name}`);
+    this.#isUp = true;
+    this.#context.listener.onPeerUp(this.identity);
+  }
+
+  /** Messages in flight are lost; the process may still live. */
+  #break(): void {
+    if (!this.#isComplete) return;
+    this.#isComplete = false;
+    this.#questions.lose();
+  }
+
+  /** Treats the process as gone. `kept` is the link to its successor. */
+  #lose(reason: string, kept: DialledLink | null = null): void {
+    this.#silentTicks = Math.max(this.#silentTicks, this.#ticksMax);
+    this.#in?.close();
+    this.#in = null;
+    const link = this.#out;
+    // A link that is still being opened may reach the next process.
+    if (link !== null && link !== kept && link.state === 'open') {
+      link.sayFarewell();
+      this.#route?.stop()?.close();
+      this.#out = null;
+      this.#dialLater();
+    }
+    this.#break();
+    if (!this.#isUp) return;
+    this.#isUp = false;
+    this.#context.logger.warn(`Lost ${this.#name}: ${reason}`);
+    this.#context.listener.onPeerDown(this.identity);
+  }
+
+  /** See `PeerRequests.abandon`. */
+  abandonRequests(): void {
+    this.#questions.abandon();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#retry?.cancel();
+    this.#offer?.withdraw();
+    this.#route?.stop()?.close();
+    this.#out?.finish();
+    this.#out = null;
+    this.#in?.close();
+    this.#in = null;
+    this.#isComplete = false;
+  }
+
+  get #name(): string {
+    const { current } = this.#address;
+    const at = current === null ? '' : ` (${addressText(current)})`;
+    return `node ${this.nodeId}${at}`;
+  }
+
+  #noteUnreachable(reasons: string): void {
+    if (reasons === this.#routeObstacle) return;
+    this.#routeObstacle = reasons;
+    this.#context.logger.error(
+      `No records are replicated to node ${this.nodeId}: cannot open a link to its inter-broker listener (${reasons}). Check advertised.listeners, the certificates and the credentials of that listener.`,
+    );
+  }
+
+  #noteMoved({ address }: DialledLink): void {
+    this.#routeObstacle = null;
+    this.#context.logger.info(
+      `The link to node ${this.nodeId} uses its inter-broker listener (${addressText(address)})`,
+    );
+  }
+
+  #noteObstacle(message: string): void {
+    if (message === this.#obstacle) return;
+    this.#obstacle = message;
+    this.#context.logger.warn(message);
+  }
+}
+
+const ABSENCE_CODES: readonly unknown[] = [
+  'ECONNREFUSED',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+];
+
+/** No process is at the address. */
+const isAbsence = (error: Error | null): boolean =>
+  ABSENCE_CODES.includes((error as { code?: string } | null)?.code);
+
+/** True for errors worth logging: all but a connection that ended. */
+function isFault(error: Error | null): error is Error {
+  const code = (error as { code?: string } | null)?.code ?? '';
+  return error !== null && code !== 'ECONNRESET' && code !== 'EPIPE';
+}

@@ -1,0 +1,73 @@
+/** Questions to one node that have no answer yet. */
+import type { Host, Timer } from '../host/host';
+import { PeerRequestError } from './types';
+
+export type ResponseCallback = (error: PeerRequestError | null, response: Buffer | null) => void;
+
+interface Pending {
+  readonly topic: string;
+  readonly done: ResponseCallback;
+  readonly late: Timer;
+}
+
+export class PeerRequests {
+  readonly #host: Host;
+  readonly #nodeId: number;
+  readonly #pending = new Map<number, Pending>();
+  #idLast = 0;
+
+  constructor(host: Host, nodeId: number) {
+    this.#host = host;
+    this.#nodeId = nodeId;
+  }
+
+  /** `send` gets the number of the question and returns whether it was sent. */
+  ask(topic: string, timeoutMs: number, send: (id: number) => boolean, done: ResponseCallback): void {
+    const id = ++this.#idLast;
+    if (!send(id)) {
+      this.#host.endOfTurn(() => done(this.#error('NOT_SENT', topic, 'there is no contact'), null));
+      return;
+    }
+    const late = this.#host.monotonic.after(timeoutMs, () =>
+      this.#settle(id, this.#error('TIMED_OUT', topic, `no answer within ${timeoutMs} ms`), null),
+    );
+    this.#pending.set(id, { topic, done, late });
+  }
+
+  answered(id: number, response: Buffer): void {
+    this.#settle(id, null, response);
+  }
+
+  notAnswered(id: number, topic: string): void {
+    this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not know such questions', true), null);
+  }
+
+  /** The contact broke: it is unknown whether the questions arrived. */
+  lose(): void {
+    for (const [id, { topic }] of [...this.#pending])
+      this.#settle(id, this.#error('LOST', topic, 'the contact broke before the answer'), null);
+  }
+
+  /** This node stops: no callback follows, and no timer keeps the process alive. */
+  abandon(): void {
+    for (const { late } of this.#pending.values()) late.cancel();
+    this.#pending.clear();
+  }
+
+  #settle(id: number, error: PeerRequestError | null, response: Buffer | null): void {
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return;
+    this.#pending.delete(id);
+    pending.late.cancel();
+    pending.done(error, response);
+  }
+
+  #error(
+    code: PeerRequestError['code'],
+    topic: string,
+    reason: string,
+    isUnsupported = false,
+  ): PeerRequestError {
+    return new PeerRequestError(code, `Question ${topic} to node ${this.#nodeId}: ${reason}`, isUnsupported);
+  }
+}

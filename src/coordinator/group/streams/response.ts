@@ -1,0 +1,89 @@
+/** What the member of a heartbeat is told. */
+import { ErrorCode } from '../../../../protocol';
+import type { GroupContext } from '../context';
+import { partitionsOf } from '../modern/owned';
+import { groupSetting } from '../modern/settings';
+import type { Advanced } from './advance';
+import { endpointsOf } from './endpoints';
+import type { StreamsGroup } from './group';
+import { type StreamsMember, sameEndpoint } from './member';
+import { missingTags } from './target';
+import { byRole, sameOwnedTasks } from './tasks';
+import {
+  type StatusDetail,
+  type StreamsHeartbeat,
+  type StreamsHeartbeatResponse,
+  StreamsStatus,
+} from './types';
+
+export function answerTo(
+  context: GroupContext,
+  group: StreamsGroup,
+  request: StreamsHeartbeat,
+  before: {
+    readonly member: StreamsMember;
+    readonly replacedId: string | null;
+    /** Does the group exist already? As in Kafka, its epoch of endpoints is 0 until then. */
+    readonly isStored: boolean;
+  },
+  advanced: Advanced,
+): { readonly response: StreamsHeartbeatResponse; readonly endpointsEpoch: number } {
+  const { config } = context;
+  const { groupId } = group;
+  const { configured, member } = advanced;
+  const haveTasksChanged = !sameOwnedTasks(before.member.assigned, member.assigned);
+  const hasEndpointMoved =
+    !sameEndpoint(before.member.userEndpoint, member.userEndpoint) ||
+    (haveTasksChanged && member.userEndpoint !== null);
+  const newEpoch = group.softState.endpointsEpoch + (hasEndpointMoved ? 1 : 0);
+  const endpointsEpoch = before.isStored ? newEpoch : 0;
+  const others = [...group.members.values()].filter(
+    ({ memberId }) => memberId !== member.memberId && memberId !== before.replacedId,
+  );
+  return {
+    endpointsEpoch,
+    response: {
+      errorCode: ErrorCode.NONE,
+      errorMessage: null,
+      memberId: member.memberId,
+      memberEpoch: member.memberEpoch,
+      heartbeatIntervalMs: groupSetting(context, groupId, 'streams.heartbeat.interval.ms'),
+      taskOffsetIntervalMs: config.int('group.streams.task.offset.interval.ms'),
+      acceptableRecoveryLag: config.int('group.streams.acceptable.recovery.lag'),
+      status: [...advanced.status, ...statusOf(group, request, advanced)],
+      tasks:
+        request.memberEpoch === 0 || haveTasksChanged
+          ? byRole((role) => partitionsOf(member.assigned[role]))
+          : null,
+      endpointInformationEpoch: endpointsEpoch,
+      endpoints:
+        newEpoch === request.endpointInformationEpoch
+          ? null
+          : endpointsOf([...others, member], configured.topology, context.image()),
+      missingTopics: configured.topology.missingTopics,
+    },
+  };
+}
+
+function statusOf(
+  { softState }: StreamsGroup,
+  { knowsTags, memberId, shutdownApplication }: StreamsHeartbeat,
+  { configs, member }: Advanced,
+): readonly StatusDetail[] {
+  const status: StatusDetail[] = [];
+  const stoppedBy = softState.stoppedBy ?? (shutdownApplication ? memberId : null);
+  if (stoppedBy !== null) {
+    status.push({
+      statusCode: StreamsStatus.shutdownApplication,
+      statusDetail: `Streams group member ${stoppedBy} encountered a fatal error and requested a shutdown for the entire application.`,
+    });
+  }
+  const missing = knowsTags ? missingTags(member, configs) : [];
+  if (missing.length > 0) {
+    status.push({
+      statusCode: StreamsStatus.missingClientTags,
+      statusDetail: `Missing required client tags for rack-aware standby assignment: [${missing.join(', ')}]. Configure them via 'client.tag.<tagKey>' in your Streams config.`,
+    });
+  }
+  return status;
+}

@@ -1,0 +1,50 @@
+/** Counts the error codes in answers, at all places where the schema of an API has them. */
+import type { Api, Fields } from '../../protocol';
+import type { BrokerCounters } from '../telemetry/counters';
+
+/** A field that is an error code, or leads to some. */
+interface Place {
+  readonly name: string;
+  /** null for an error code. */
+  readonly within: readonly Place[] | null;
+}
+
+type Shape = Extract<Fields[string], { readonly shape: unknown }>['shape'];
+
+/** Returns what counts the errors in an answer. The places of each API are found once. */
+export function errorCounter(counters: BrokerCounters): (api: Api, response: unknown) => void {
+  const placesByApi: (readonly Place[] | undefined)[] = [];
+  return ({ key, response }, result) => {
+    placesByApi[key] ??= placesOf(response.fields);
+    visit(placesByApi[key], result as Record<string, unknown>, key, counters);
+  };
+}
+
+function visit(
+  places: readonly Place[],
+  value: Readonly<Record<string, unknown>>,
+  apiKey: number,
+  counters: BrokerCounters,
+): void {
+  for (const { name, within } of places) {
+    const found = value[name];
+    if (found === undefined || found === null || found === 0) continue;
+    if (within === null) counters.refused(apiKey, found as number);
+    else if (!Array.isArray(found)) visit(within, found as Record<string, unknown>, apiKey, counters);
+    else for (const element of found) visit(within, element, apiKey, counters);
+  }
+}
+
+function placesOf(fields: Fields): readonly Place[] {
+  return Object.entries(fields).flatMap(([name, field]): Place[] => {
+    if (/errorCode$/i.test(name)) return [{ name, within: null }];
+    const within = placesWithin('shape' in field ? field.shape : field.type.shape);
+    return within.length === 0 ? [] : [{ name, within }];
+  });
+}
+
+function placesWithin(shape: Shape): readonly Place[] {
+  if (shape.kind === 'struct') return placesOf(shape.fields);
+  if (shape.kind === 'array') return placesWithin(shape.element.shape);
+  return shape.kind === 'nullable' ? placesWithin(shape.of.shape) : [];
+}

@@ -1,0 +1,95 @@
+/** What a test can say over HTTP and on the command line. Data only: the command line loads no broker for it. */
+
+/** `lines`: in a file on the command line, one JSON value in each line. */
+export type Kind = 'text' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines';
+
+export interface Value {
+  readonly kind: Kind;
+  readonly describe: string;
+}
+
+export interface TestCommand {
+  readonly describe: string;
+  /** Value that may stand alone after the word on a command line; in brackets if it may be left out. */
+  readonly first?: string;
+  readonly values: Readonly<Record<string, Value>>;
+}
+
+const value = (kind: Kind, describe: string): Value => ({ kind, describe });
+
+const duration = value('text', 'Milliseconds, or a duration such as 30s, 2h, 7d');
+const state = value('text', 'Name of the snapshot');
+const topic = value('text', 'Topic');
+
+const ruleValues: Readonly<Record<string, Value>> = {
+  api: value('texts', 'Kafka API names, such as Produce; by default every API'),
+  topic: value('text', 'Only requests for this topic'),
+  partition: value('number', 'Only requests for this partition'),
+  group: value('text', 'Only requests of this group'),
+  transaction: value('text', 'Only requests of this transactional id'),
+  clientId: value('text', 'Only requests with this client id'),
+  connection: value('number', 'Only requests on this connection'),
+  node: value('number', 'Only on this broker'),
+  disk: value('text', 'Disk fault: full, failing or slow'),
+  link: value('numbers', 'Network fault between these two brokers of this process'),
+  error: value(
+    'text',
+    'Respond with this error, such as NOT_LEADER_OR_FOLLOWER, without handling the request',
+  ),
+  close: value('flag', 'Close the connection without handling the request'),
+  silence: value('flag', 'Drop the request without a response'),
+  loseAnswer: value('flag', 'Handle the request, then close the connection instead of responding'),
+  delay: value('text', 'Wait before handling the request: milliseconds, or a duration such as 2s'),
+  throttle: value('text', 'Set this throttle time in the response'),
+  skip: value('number', 'Let this many matching requests through first'),
+  times: value('number', 'Expire after affecting this many requests'),
+  probability: value('number', 'Affect requests with this probability, from 0 to 1'),
+  seed: value('number', 'Random seed, to make --probability repeatable'),
+};
+
+export const words: Readonly<Record<string, TestCommand>> = {
+  time: { describe: 'Show the time of the broker', values: {} },
+  advance: {
+    describe: 'Advance the clock, and run everything that becomes due',
+    first: 'duration',
+    values: { duration },
+  },
+  freeze: { describe: 'Stop the clock', values: {} },
+  resume: { describe: 'Restart the clock', values: {} },
+  'apply-retention': {
+    describe: 'Apply retention now',
+    first: '[topic]',
+    values: { topic },
+  },
+  compact: { describe: 'Compact a topic now', first: 'topic', values: { topic } },
+  fault: { describe: 'Inject a fault', values: ruleValues },
+  faults: { describe: 'List the injected faults and their counters', values: {} },
+  'remove-fault': {
+    describe: 'Remove one fault, or all',
+    first: '[id]',
+    values: { id: value('number', 'The id that `fault` returned') },
+  },
+  snapshot: { describe: 'Save a snapshot of the data', first: 'name', values: { name: state } },
+  snapshots: { describe: 'List the snapshots', values: {} },
+  restore: { describe: 'Restore a snapshot', first: 'name', values: { name: state } },
+  record: { describe: 'Start recording client requests', values: {} },
+  recorded: { describe: 'Stop recording, and print the recording', values: {} },
+  replay: {
+    describe: 'Send recorded requests again',
+    first: 'recording',
+    values: {
+      recording: value('lines', 'What `recorded` has printed'),
+      timed: value('flag', 'Keep the original timing instead of sending requests as fast as possible'),
+    },
+  },
+  explain: {
+    describe: 'Explain the state of a group, a topic or a transaction, or the disk usage',
+    values: {
+      group: value('text', 'Members, membership changes and lag of this group'),
+      topic: value('text', 'Uncommitted, retained and rejected records of this topic'),
+      transaction: value('text', 'State of this transactional id, and the partitions that it blocks'),
+      disk: value('flag', 'Disk usage by topic'),
+    },
+  },
+  reset: { describe: 'Delete all data and faults, and return to real time', values: {} },
+};

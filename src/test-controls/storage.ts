@@ -1,0 +1,159 @@
+/** Where the brokers of a test keep their data, and the states of it that the test saved. */
+import { constants } from 'node:fs';
+import { copyFile, link, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isStoreName, type MemoryDisk } from '../../storage';
+import type { RunningBroker } from '../broker/broker';
+
+export interface Place {
+  names(): Promise<readonly string[]>;
+  /** Saves what there is now, while nothing writes. Replaces a state with the same name. */
+  save(name: string): Promise<void>;
+  /** Exchanges the data while no broker uses it. null: there is none, as before the first start. */
+  put(name: string | null): Promise<void>;
+}
+
+/** The brokers of this process, which can start again on other data. */
+export interface TestWorld {
+  readonly brokers: readonly RunningBroker[];
+  /** One for each broker. */
+  readonly places: readonly Place[];
+  /**
+   * Stops all, waits for `change`, and starts them on the same ports.
+   *
+   * @param needsSeeds  A state that was saved has its seeds, or lost them on purpose.
+   */
+  restart(change: () => Promise<void>, needsSeeds: boolean): Promise<void>;
+}
+
+/** States and data share the memory of what is the same in both. */
+export class MemoryStorage implements Place {
+  readonly #newDisk: () => MemoryDisk;
+  readonly #states = new Map<string, MemoryDisk>();
+  /** A disk with the seeds alone, once there was one. */
+  #seeded: MemoryDisk | null = null;
+  #disk: MemoryDisk;
+
+  constructor(newDisk: () => MemoryDisk) {
+    this.#newDisk = newDisk;
+    this.#disk = newDisk();
+  }
+
+  get disk(): MemoryDisk {
+    return this.#disk;
+  }
+
+  async names(): Promise<readonly string[]> {
+    return [...this.#states.keys()];
+  }
+
+  async save(name: string): Promise<void> {
+    this.#states.set(name, this.#disk.copy());
+  }
+
+  /** Without a name: the seeds that were kept, or an empty disk. */
+  async put(name: string | null): Promise<void> {
+    const state = name === null ? this.#seeded : this.#states.get(name)!;
+    this.#disk = state?.copy() ?? this.#newDisk();
+  }
+
+  get hasSeeds(): boolean {
+    return this.#seeded !== null;
+  }
+
+  /** The disk has the seeds and nothing else. */
+  keepSeeds(): void {
+    this.#seeded = this.#disk.copy();
+  }
+}
+
+const STATES = 'states';
+const LOGS = 'logs';
+/** Not worth saving: space that is allocated again, and unfinished files. */
+const transient = /^(reserve|spare-.*|.*\.new)$/;
+const logDirectory = /^[\w-]{22,36}-\d+$/;
+const segmentFile = /^(\d{10})\.(?:data|rows)$/;
+
+/**
+ * States are kept inside the data directory, so that they move with it. The directory may also hold files of the user,
+ * which are neither copied nor removed.
+ */
+export class DirectoryStorage implements Place {
+  constructor(readonly directory: string) {}
+
+  async names(): Promise<readonly string[]> {
+    const states = join(this.directory, STATES);
+    const names = (await namesIn(states)).filter((name) => !name.startsWith('.'));
+    const contents = await Promise.all(names.map((name) => namesIn(join(states, name))));
+    return names.filter((_, index) => contents[index]!.includes('identity'));
+  }
+
+  async save(name: string): Promise<void> {
+    const unfinished = join(this.directory, STATES, '.new');
+    const finished = join(this.directory, STATES, name);
+    await rm(unfinished, { recursive: true, force: true });
+    await copyData(this.directory, unfinished);
+    if ((await this.names()).includes(name)) await rm(finished, { recursive: true });
+    // Fails if the user has other files under that name.
+    await rename(unfinished, finished);
+  }
+
+  async put(name: string | null): Promise<void> {
+    const { directory } = this;
+    const { files, logs } = await ownFiles(directory);
+    for (const file of files) await rm(join(directory, file), { force: true });
+    for (const [log, segments] of logs) {
+      for (const segment of segments) await rm(join(directory, log, segment), { force: true });
+      // Stays if the user has put a file there.
+      await rmdir(join(directory, log)).catch(() => {});
+    }
+    if (name !== null) await copyData(join(directory, STATES, name), directory);
+  }
+}
+
+/** Empty if the path is not a directory. */
+const namesIn = (path: string): Promise<readonly string[]> =>
+  readdir(path).catch((error: NodeJS.ErrnoException) =>
+    error.code === 'ENOENT' || error.code === 'ENOTDIR' ? [] : Promise.reject(error),
+  );
+
+/** The broker's files at the top of the directory, and the segment files of each log directory. */
+async function ownFiles(directory: string) {
+  const files = (await namesIn(directory)).filter(
+    (name) => name === 'meta.properties' || (isStoreName(name) && name !== LOGS && name !== 'lock'),
+  );
+  const logs = new Map<string, readonly string[]>();
+  for (const name of await namesIn(join(directory, LOGS))) {
+    if (!logDirectory.test(name)) continue;
+    const names = await namesIn(join(directory, LOGS, name));
+    logs.set(
+      join(LOGS, name),
+      names.filter((file) => segmentFile.test(file)),
+    );
+  }
+  return { files, logs };
+}
+
+/**
+ * The files of all segments but the newest are hard-linked instead of copied: a log never changes what it
+ * has written there, see docs/storage-format.md.
+ */
+async function copyData(from: string, to: string): Promise<void> {
+  const copy = (path: string): Promise<void> =>
+    copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
+  const { files, logs } = await ownFiles(from);
+  await mkdir(join(to, LOGS), { recursive: true });
+  for (const file of files) if (!transient.test(file)) await copy(file);
+  for (const [log, segments] of logs) {
+    await mkdir(join(to, log), { recursive: true });
+    const newest = segments.map(generationOf).reduce(larger, '');
+    for (const segment of segments) {
+      const path = join(log, segment);
+      await (generationOf(segment) === newest ? copy(path) : link(join(from, path), join(to, path)));
+    }
+  }
+}
+
+const generationOf = (segment: string): string => segmentFile.exec(segment)![1]!;
+
+const larger = (one: string, other: string): string => (one > other ? one : other);

@@ -1,0 +1,23 @@
+import { DiskHealth, failureNotice } from '../../../src/broker/disk-health';
+import { DiskError } from '../../../storage';
+
+const error = (code: 'ENOSPC' | 'EIO') => new DiskError(code, 'write', 'journal');
+
+test('a full disk can recover, a failed one ends the start or stop that waits for it', async () => {
+  const trouble = new DiskHealth();
+  let fullCount = 0;
+  trouble.listen(() => fullCount++);
+  expect([trouble.words, trouble.isFull]).toEqual([null, false]);
+  trouble.failed(error('ENOSPC'));
+  expect([trouble.isFull, fullCount]).toEqual([true, 1]);
+  expect(trouble.words).toMatch(/takes no appends/);
+  trouble.healed();
+  expect([trouble.words, trouble.isFull]).toEqual([null, false]);
+  trouble.failed(error('EIO'));
+  await expect(trouble.lost).rejects.toMatchObject({ code: 'EIO' });
+  expect([trouble.isFull, fullCount]).toEqual([false, 1]);
+});
+
+test('the message for the operator names effect and remedy', () => {
+  expect(failureNotice(null, error('EIO'))).toMatch(/^The disk failed: .*Mend the disk and restart\.$/);
+});

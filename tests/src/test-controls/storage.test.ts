@@ -1,0 +1,39 @@
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { Broker } from '../../../src/embedded';
+import { DirectoryStorage } from '../../../src/test-controls/storage';
+
+const FOREIGN = [
+  'journal-notes.md',
+  'logs/2024-01/app.log',
+  'logs/server.log',
+  'notes/a.new',
+  'states/ohio/a',
+];
+
+test("saving and clearing a directory touch all of the broker's files and none of the user's", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'pyralog-places-'));
+  try {
+    for (const name of FOREIGN) {
+      mkdirSync(dirname(join(directory, name)), { recursive: true });
+      writeFileSync(join(directory, name), 'mine');
+    }
+    const config = { 'journal.file.bytes': 1_048_576 };
+    const broker = await Broker.start({ storage: { directory }, config, seed: [{ topic: 't', value: 'v' }] });
+    await broker.stop();
+    const place = new DirectoryStorage(directory);
+    await place.save('saved');
+    expect(await place.names()).toEqual(['saved']);
+    expect(existsSync(join(directory, 'states/saved/notes'))).toBe(false);
+    await expect(place.save('ohio')).rejects.toMatchObject({ code: expect.any(String) });
+    await place.put(null);
+    const left = (readdirSync(directory, { recursive: true }) as string[])
+      .filter((name) => statSync(join(directory, name)).isFile())
+      .map((name) => name.replaceAll('\\', '/'))
+      .filter((name) => !/^states\/(saved|\.new)\//.test(name));
+    expect(left.sort()).toEqual(FOREIGN);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
