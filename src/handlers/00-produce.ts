@@ -21,8 +21,8 @@ type PartitionResponse = Response['responses'][number]['partitionResponses'][num
 const internalClientId = '__admin_client';
 const empty = Buffer.alloc(0);
 /**
- * The shortest timeout of an append. Kafka answers after its own write even if the timeout is 0; here a sync
- * comes first, and after a timeout the client would send its records again.
+ * Minimum append timeout. Kafka responds after its local write even if the timeout is 0; here an fsync comes
+ * first, and after a timeout the client would resend its records.
  */
 const timeoutMsMin = 1_000;
 
@@ -30,7 +30,7 @@ const timeoutMsMin = 1_000;
  * Produce: v3-13 (advertised from 0).
  *
  * Behaviour: each partition takes one record batch per request. Requests that a producer pipelines are
- * appended in order. With acks 0 there is no answer, and the connection is closed if a partition fails. The
+ * appended in order. With acks 0 there is no response, and the connection is closed if a partition fails. The
  * first batch of a transaction in a partition waits until the transaction coordinator confirms it (KIP-890),
  * and so do later requests on the connection. They also wait for a batch that is too large to be validated at
  * once.
@@ -109,7 +109,7 @@ class Produce {
    * Starts at 1 for the loop itself, so that an append that completes at once does not finish the request.
    */
   #pending = 1;
-  /** Batches without a place in their log: later requests on the connection wait for them. */
+  /** Batches not yet ordered in their log: later requests on the connection wait for them. */
   #unorderedCount = 0;
   #resolveOrdered: (() => void) | null = null;
   #hasFailed = false;
@@ -223,7 +223,7 @@ class Produce {
     const response: PartitionResponse = {
       index,
       errorCode,
-      // As in Kafka, only refused records come with a message.
+      // As in Kafka, only rejected records come with a message.
       errorMessage: recordErrors.length > 0 ? errorMessage : null,
       baseOffset,
       logAppendTimeMs,

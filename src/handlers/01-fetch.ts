@@ -49,7 +49,7 @@ interface Part {
 export const fetch: Handler<FetchRequest, Response> = {
   apiKey: 1,
   handle(request, context) {
-    // Kafka answers an unknown isolation level with this error too.
+    // Kafka returns the same error for an unknown isolation level.
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1) {
       return { response: fetch.errorResponse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
     }
@@ -181,7 +181,7 @@ class Fetch {
     }
   }
 
-  /** Asked again with each request of a session. An id that no topic has needs no right. */
+  /** Checked again on each request of a session. An unknown topic id needs no permission. */
   #mayRead(name: string): boolean {
     const { permissions } = this.#context;
     if (this.#isFollower) return permissions.may(Operation.clusterAction, Resource.cluster, CLUSTER_NAME);
@@ -220,7 +220,7 @@ class Fetch {
     return { response, cancelled, sent };
   }
 
-  /** Asked before the first read, because data below min_bytes would be read in vain. */
+  /** Checked before the first read, because data below min_bytes would be read in vain. */
   #hasTooLittle(): boolean {
     // With min_bytes 1 there is no such data.
     if (this.#request.maxWaitMs <= 0 || this.#sizeBytesMin <= 1) return false;
@@ -377,7 +377,10 @@ class Fetch {
       : Math.floor(quotas.fetch.mostAtOnce(client, host.monotonic.nowMs()));
   }
 
-  /** Above its quota a client gets nothing and waits. As in Kafka, what it did not get does not count. */
+  /**
+   * A client over its quota gets an empty response and is throttled. As in Kafka, the withheld bytes are not
+   * charged.
+   */
   #throttled(): Response | null {
     const { host, quotas } = this.#context.broker;
     const client = quotaClient(this.#context);

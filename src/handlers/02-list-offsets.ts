@@ -30,14 +30,14 @@ const specialSince: Readonly<Record<number, number>> = {
 /**
  * ListOffsets: v1-11.
  *
- * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader answers
+ * Behaviour: finds offsets by record, not by batch, and supports all special timestamps. A new leader returns
  * OFFSET_NOT_AVAILABLE until its first commit. A partition that is named twice gets INVALID_REQUEST.
  * Versions: v2 isolation; v4 leader epoch; v5 OFFSET_NOT_AVAILABLE; v7, v8, v9, v11 new special timestamps.
  */
 export const listOffsets: Handler<ListOffsetsRequest, Response> = {
   apiKey: 2,
   handle(request, context) {
-    // Kafka answers an unknown isolation level with this error too.
+    // Kafka returns the same error for an unknown isolation level.
     if (request.isolationLevel !== 0 && request.isolationLevel !== 1) {
       return { response: listOffsets.errorResponse(request, ErrorCode.UNKNOWN_SERVER_ERROR, context) };
     }

@@ -17,18 +17,16 @@ type Response = InputOf<typeof MetadataResponse>;
 type TopicResponse = Response['topics'][number];
 type Asked = NonNullable<MetadataRequest['topics']>[number];
 
-/**
- * How long the answer waits for a topic that the request creates. The topic is created even if this runs out.
- */
+/** How long the response waits for a topic that the request creates. The topic is created even if this runs out. */
 const autoCreateTimeoutMs = 5_000;
 
 /**
  * Metadata: v0-13.
  *
  * Behaviour: null topics (v0: an empty list) ask for all topics. A missing topic that may be created is ready
- * before the answer (docs/differences.md). Every broker names itself as the controller, because each accepts
- * admin requests. Only brokers that have the client's listener are returned.
- * Versions: v0 leaves out replicas that are not there, with REPLICA_NOT_AVAILABLE; v1 racks, controller; v4
+ * before the response (docs/differences.md). Every broker names itself as the controller, because each
+ * accepts admin requests. Only brokers that have the client's listener are returned.
+ * Versions: v0 leaves out replicas that are unavailable, with REPLICA_NOT_AVAILABLE; v1 racks, controller; v4
  * auto-creation flag; v5 offline replicas; v7 leader epochs; v8 operations; v10 topic ids; v12 queries by id.
  */
 export const metadata: Handler<MetadataRequest, Response> = {

@@ -17,9 +17,9 @@ type Asked = OffsetCommitRequest['topics'][number];
  * OffsetCommit: v2-10.
  *
  * Behaviour: stores offsets for a group member, or for a consumer without membership while the group is
- * empty. Each partition succeeds or fails by itself; an unknown one gets UNKNOWN_TOPIC_OR_PARTITION. The
- * answer comes when the offsets are stored, so that a later OffsetFetch on the connection returns them. An
- * offset of a deleted topic, which its leader epoch shows, is not stored for a new topic of that name.
+ * empty. Each partition succeeds or fails independently; an unknown one gets UNKNOWN_TOPIC_OR_PARTITION. The
+ * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
+ * An offset of a deleted topic, which its leader epoch shows, is not stored for a new topic of that name.
  * Versions: v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */

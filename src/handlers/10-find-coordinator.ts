@@ -38,8 +38,8 @@ interface Found {
 /**
  * FindCoordinator: v0-6.
  *
- * Behaviour: returns the leader of the partition that stores the group, the transactional id, or what a share group
- * has done with a partition. The first request creates the internal topic and is answered when that is ready
+ * Behaviour: returns the leader of the partition that stores the group, the transactional id, or the state of
+ * a share partition. The first request creates the internal topic and is answered when that is ready
  * (docs/differences.md).
  * Versions: v1 key types and messages; v4 several keys, each with its own result; v6 share partitions.
  */
@@ -84,11 +84,10 @@ function coordinatorOf(key: string, topicName: string, { broker, connection }: R
   const { metadata } = broker;
   const topic = metadata.image.topicsByName.get(topicName);
   const partition = keptIn(topicName, key, broker);
-  if (topic === undefined || partition === null) return unavailable(`${topicName} is not there yet.`);
+  if (topic === undefined || partition === null) return unavailable(`${topicName} does not exist yet.`);
   const { leaderId } = metadata.leadership(topic.id, partition);
   const endpoint = leaderId < 0 ? null : broker.advertisedEndpoint(leaderId, connection);
-  if (endpoint === null)
-    return unavailable(`Partition ${topicName}-${partition} has no leader within reach.`);
+  if (endpoint === null) return unavailable(`Partition ${topicName}-${partition} has no reachable leader.`);
   return { errorCode: ErrorCode.NONE, errorMessage: '', nodeId: leaderId, ...endpoint };
 }
 

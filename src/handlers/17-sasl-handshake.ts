@@ -11,10 +11,11 @@ type Response = InputOf<typeof SaslHandshakeResponse>;
 /**
  * SaslHandshake: v0-1.
  *
- * Behaviour: chooses a mechanism, for the first time or to authenticate again (KIP-368), at most once a second.
- * The answer to an unknown one names those that are enabled, and the connection closes. On a listener without
- * SASL each request gets ILLEGAL_SASL_STATE, so that a client with a password fails at once, with the reason.
- * Versions: after v0 tokens are sent without the header of a request, after v1 by SaslAuthenticate.
+ * Behaviour: selects a mechanism, for authentication or re-authentication (KIP-368), at most once a second.
+ * The response to an unknown one lists the enabled mechanisms, and the connection closes. On a listener
+ * without SASL each request gets ILLEGAL_SASL_STATE, so that a client with a password fails at once, with the
+ * reason.
+ * Versions: after v0 tokens are sent without a request header, after v1 by SaslAuthenticate.
  */
 export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
   apiKey: 17,

@@ -17,11 +17,11 @@ const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 /**
  * ApiVersions: v0-5.
  *
- * Behaviour: lists exactly the APIs that this broker serves. A request above v5 gets UNSUPPORTED_VERSION in a
- * v0 answer that lists only ApiVersions, so that the client can retry with a lower version. A malformed
+ * Behaviour: lists exactly the APIs that this broker supports. A request above v5 gets UNSUPPORTED_VERSION in
+ * a v0 response that lists only ApiVersions, so that the client can retry with a lower version. A malformed
  * client software name or version is INVALID_REQUEST.
  * Versions: v3 flexible (except the response header), features; v4 also features whose lowest level is 0; v5
- * the cluster and the broker that the client means: REBOOTSTRAP_REQUIRED if this is another one (KIP-1242),
+ * the cluster and the broker that the client expects: REBOOTSTRAP_REQUIRED if this is another one (KIP-1242),
  * INVALID_REQUEST if only one of the two is named.
  */
 export const apiVersions: Handler<ApiVersionsRequest, Response> = {
@@ -70,7 +70,7 @@ export const apiVersions: Handler<ApiVersionsRequest, Response> = {
   errorResponse: (_request, errorCode) => ({ errorCode, apiKeys: [] }),
 };
 
-/** The order in which features got their levels says nothing. */
+/** Sorted, because the order in which features were finalized is irrelevant. */
 const byName = <Feature extends { readonly name: string }>(features: readonly Feature[]): Feature[] =>
   [...features].sort((one, other) => (one.name < other.name ? -1 : 1));
 
@@ -86,7 +86,7 @@ export function unsupportedApiVersions(release: Release | null): Response {
   return { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: advertised(apiVersions.apiKey, release) };
 }
 
-/** [] if the release does not have this API, or in other versions only. */
+/** Empty if the release lacks this API or has no version in common with this broker. */
 function advertised(apiKey: number, release: Release | null): Response['apiKeys'] {
   const [lowest, highest] = apiByKey(apiKey)!.advertised;
   const range: VersionRange | null = release === null ? [lowest, highest] : release.rangeOf(apiKey);

@@ -13,10 +13,10 @@ type Asked = CreateTopicsRequest['topics'][number];
 /**
  * CreateTopics: v2-7.
  *
- * Behaviour: each topic succeeds or fails by itself; a name that appears twice is INVALID_REQUEST. The answer
- * comes when the partitions have leaders, so that clients can use the topic at once.
+ * Behaviour: each topic succeeds or fails independently; a name that appears twice is INVALID_REQUEST. The
+ * response is sent once the partitions have leaders, so that clients can use the topic at once.
  * Versions: v4 counts of -1; v5 numPartitions, replicationFactor and every effective config; v6
- * THROTTLING_QUOTA_EXCEEDED (before, a client above its quota is served and then waits); v7 topic id.
+ * THROTTLING_QUOTA_EXCEEDED (before, a client above its quota succeeds and is then throttled); v7 topic id.
  */
 export const createTopics: Handler<CreateTopicsRequest, Response> = {
   apiKey: 19,

@@ -20,7 +20,7 @@ type Broker = Pick<BrokerServices, 'metadata' | 'transactions'>;
  * AddPartitionsToTxn: v0-5.
  *
  * Behaviour: adds all partitions or none: if one does not exist, the others get OPERATION_NOT_ATTEMPTED.
- * Waits briefly for the markers of the previous transaction, then answers CONCURRENT_TRANSACTIONS.
+ * Waits briefly for the markers of the previous transaction, then returns CONCURRENT_TRANSACTIONS.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before); v4 several transactions, and verification
  * only, both for requests between brokers (KIP-890).
  */

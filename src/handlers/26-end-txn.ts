@@ -8,7 +8,7 @@ type Response = InputOf<typeof EndTxnResponse>;
 /**
  * EndTxn: v0-5.
  *
- * Behaviour: answers when the decision is stored; the markers are written afterwards. Retrying the same
+ * Behaviour: responds once the decision is stored; the markers are written afterwards. Retrying the same
  * decision succeeds, the opposite one gets INVALID_TXN_STATE.
  * Versions: v2 PRODUCER_FENCED (INVALID_PRODUCER_EPOCH before); v5 returns the producer id and epoch for the
  * next transaction, and accepts an abort of an empty one (KIP-890).

@@ -9,7 +9,7 @@ type Resource = Response['resources'][number];
 /**
  * DescribeAcls: v1-3.
  *
- * Behaviour: lists the rules that match the filter, by resource. Without an authorizer each request gets
+ * Behaviour: lists the ACLs that match the filter, by resource. Without an authorizer each request gets
  * SECURITY_DISABLED.
  * Versions: encoding only.
  */

@@ -12,8 +12,8 @@ type Asked = CreateAclsRequest['creations'][number];
 /**
  * CreateAcls: v1-3.
  *
- * Behaviour: adds rules; each succeeds or fails by itself, and one that exists is no error. Without an authorizer
- * each rule gets SECURITY_DISABLED.
+ * Behaviour: creates ACLs; each succeeds or fails independently, and an existing ACL is not an error. Without
+ * an authorizer each ACL gets SECURITY_DISABLED.
  * Versions: encoding only.
  */
 export const createAcls: Handler<CreateAclsRequest, Response> = {

@@ -9,8 +9,8 @@ type Response = InputOf<typeof DeleteAclsResponse>;
 /**
  * DeleteAcls: v1-3.
  *
- * Behaviour: removes the rules that match each filter, and returns them. Without an authorizer each filter gets
- * SECURITY_DISABLED.
+ * Behaviour: removes the ACLs that match each filter, and returns them. Without an authorizer each filter
+ * gets SECURITY_DISABLED.
  * Versions: encoding only.
  */
 export const deleteAcls: Handler<DeleteAclsRequest, Response> = {

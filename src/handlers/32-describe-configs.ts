@@ -66,7 +66,7 @@ interface Source {
   readonly withDocumentation: boolean;
   readonly ofBroker: readonly ConfigEntry[];
   describeTopic(overrides: ReadonlyMap<string, string>): readonly ConfigEntry[];
-  /** A few bytes ask for hundreds of entries: without a limit one request could use up the memory. */
+  /** A few request bytes can produce hundreds of entries: without a limit, one request could exhaust memory. */
   entriesLeft: number;
 }
 
@@ -83,7 +83,7 @@ function describe(resource: Resource, request: DescribeConfigsRequest, source: S
     return failed(
       resource,
       ErrorCode.INVALID_REQUEST,
-      'This is too much for one request (max.describe.configs.entries): ask for fewer resources at a time.',
+      'The response would exceed max.describe.configs.entries: describe fewer resources per request.',
     );
   }
   const wanted =
@@ -135,7 +135,7 @@ function notThisBroker(resource: Resource, nodeId: number): Result | null {
   return failed(
     resource,
     ErrorCode.INVALID_REQUEST,
-    `A broker is asked for its settings itself, by its id: '${resourceName}' is not that of this broker, ${nodeId}.`,
+    `A broker describes only its own configs: expected broker id ${nodeId}, but received '${resourceName}'.`,
   );
 }
 

@@ -13,17 +13,22 @@ type Response = InputOf<typeof SaslAuthenticateResponse>;
 /**
  * SaslAuthenticate: v0-2.
  *
- * Behaviour: takes one token of the exchange that SaslHandshake has begun. A failure is answered after
- * `connection.failed.authentication.delay.ms`, with a text that does not tell whether the user exists, and the
- * connection closes. Without an exchange the answer is ILLEGAL_SASL_STATE.
- * Versions: v1 how long the session lasts.
+ * Behaviour: processes one token of the exchange started by SaslHandshake. A failure is answered after
+ * `connection.failed.authentication.delay.ms`, with a message that does not reveal whether the user exists,
+ * and the connection closes. Without an exchange the response is ILLEGAL_SASL_STATE.
+ * Versions: v1 session lifetime.
  */
 export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
   apiKey: 36,
   handle({ authBytes }, { broker, connection }) {
     const { sasl } = connection.session;
     if (sasl?.isExchanging !== true)
-      return { response: refused(ErrorCode.ILLEGAL_SASL_STATE, 'No authentication has begun.') };
+      return {
+        response: refused(
+          ErrorCode.ILLEGAL_SASL_STATE,
+          'SaslAuthenticate requires a preceding SaslHandshake.',
+        ),
+      };
     const responseOf = (reply: TokenResponse): Response | Promise<Response> => {
       const { errorCode, errorMessage, failure, lifetimeMs, token } = reply;
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };

@@ -16,8 +16,8 @@ type Response = InputOf<typeof CreateDelegationTokenResponse>;
 /**
  * CreateDelegationToken: v1-3.
  *
- * Behaviour: the answer has the only copy of the password of the token. Needs a client that has proven who it is, and not
- * with a token; for another owner also the right CreateTokens to that user.
+ * Behaviour: the response contains the token's password (HMAC). The client must be authenticated, and not
+ * with a token. Creating a token for another owner also requires the CreateTokens permission on that user.
  * Versions: v2 flexible; v3 another owner (KIP-373).
  */
 export const createDelegationToken: Handler<CreateDelegationTokenRequest, Response> = {

@@ -13,8 +13,8 @@ type Response = InputOf<typeof RenewDelegationTokenResponse>;
 /**
  * RenewDelegationToken: v1-2.
  *
- * Behaviour: puts off the end of a token, at most to `delegation.token.max.lifetime.ms` after it was made. Its owner and its
- * renewers may do that, until it is over.
+ * Behaviour: extends a token's expiry time, up to `delegation.token.max.lifetime.ms` after its creation. Its
+ * owner and its renewers may renew it until it expires.
  * Versions: encoding only.
  */
 export const renewDelegationToken: Handler<RenewDelegationTokenRequest, Response> = {

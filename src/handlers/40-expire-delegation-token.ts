@@ -14,8 +14,8 @@ type Response = InputOf<typeof ExpireDelegationTokenResponse>;
 /**
  * ExpireDelegationToken: v1-2.
  *
- * Behaviour: sets the end of a token, and removes it at once if the period is negative. Its owner and its renewers may do
- * that. Sessions that began with the token end when it was to end before.
+ * Behaviour: sets a token's expiry time, and removes it at once if the period is negative. Its owner and its
+ * renewers may do that. Sessions already authenticated with the token keep the previous expiry time.
  * Versions: encoding only.
  */
 export const expireDelegationToken: Handler<ExpireDelegationTokenRequest, Response> = {

@@ -14,9 +14,10 @@ type Response = InputOf<typeof DescribeDelegationTokenResponse>;
 /**
  * DescribeDelegationToken: v1-3.
  *
- * Behaviour: lists tokens with their passwords: those that the client owns, requested or may renew, and others with the permission
- * Describe on the token or DescribeTokens on its owner. null asks for all owners, an empty list for none.
- * Versions: v2 flexible; v3 who asked for the token (KIP-373).
+ * Behaviour: lists tokens with their passwords: those that the client owns, requested or may renew, and
+ * others with the permission Describe on the token or DescribeTokens on its owner. null asks for all owners,
+ * an empty list for none.
+ * Versions: v2 flexible; v3 token requester (KIP-373).
  */
 export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Response> = {
   apiKey: 41,

@@ -9,7 +9,7 @@ type Response = InputOf<typeof DeleteGroupsResponse>;
  *
  * Behaviour: deletes groups without members, and their offsets. Others get NON_EMPTY_GROUP or
  * GROUP_ID_NOT_FOUND. A group that is named twice has one result.
- * Versions: v3 a message for each group, which is always null: the codes say everything.
+ * Versions: v3 a message for each group, which is always null: the error codes are sufficient.
  */
 export const deleteGroups: Handler<DeleteGroupsRequest, Response> = {
   apiKey: 42,

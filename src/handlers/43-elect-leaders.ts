@@ -94,7 +94,7 @@ async function electOne(
   const nodeId = topic.partitions[index]!.replicas[0]!;
   const name = `${topic.name}-${index}`;
   if (electionType === preferred ? leaderId === nodeId : leaderId >= 0)
-    return result(index, ErrorCode.ELECTION_NOT_NEEDED, `${name} has the leader that it should have.`);
+    return result(index, ErrorCode.ELECTION_NOT_NEEDED, `${name} does not need an election.`);
   if (electionType === unclean) {
     const { errorCode, errorMessage } = await delayed<Result>((respond) => {
       broker.metadata.electUnclean({ topicId: topic.id, index, timeoutMs }, respond(asIs));
@@ -108,7 +108,7 @@ async function electOne(
   });
   if (errorCode === ErrorCode.NONE) return result(index, errorCode, null);
   const isLate = errorCode === ErrorCode.REQUEST_TIMED_OUT;
-  return result(index, errorCode, isLate ? `The election of ${name} takes longer.` : noneAble);
+  return result(index, errorCode, isLate ? `The election of ${name} has not completed yet.` : noneAble);
 }
 
 const result = (partitionId: number, errorCode: ErrorCode, errorMessage: string | null): PartitionResult => ({

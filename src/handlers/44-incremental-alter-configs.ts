@@ -20,9 +20,9 @@ const operations: readonly ConfigOperation[] = ['set', 'delete', 'append', 'subt
 /**
  * IncrementalAlterConfigs: v0-1.
  *
- * Behaviour: sets, deletes, appends to and subtracts from single settings. Each resource succeeds or fails by
- * itself, with all its changes. Changes take effect at once, without a restart. Log levels are kept until the
- * broker stops.
+ * Behaviour: sets, deletes, appends to and subtracts from single settings. Each resource succeeds or fails
+ * independently, with all its changes. Changes take effect at once, without a restart. Log levels are kept
+ * until the broker stops.
  * Versions: v1 flexible.
  */
 export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Response> = {

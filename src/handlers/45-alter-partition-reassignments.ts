@@ -13,8 +13,8 @@ type Response = InputOf<typeof AlterPartitionReassignmentsResponse>;
 /**
  * AlterPartitionReassignments: v0-1.
  *
- * Behaviour: answers when the move is recorded; the replicas follow. A new assignment replaces a move in progress,
- * and replicas null calls it off.
+ * Behaviour: responds once the reassignment is recorded; the replicas move afterwards. A new assignment
+ * replaces one in progress, and null replicas cancel it.
  * Versions: v1 whether the number of replicas may change.
  */
 export const alterPartitionReassignments: Handler<AlterPartitionReassignmentsRequest, Response> = {

@@ -11,7 +11,7 @@ type Response = InputOf<typeof OffsetDeleteResponse>;
  *
  * Behaviour: deletes offsets of topics that no member subscribes to; the others get
  * GROUP_SUBSCRIBED_TO_TOPIC. If the broker cannot read the subscriptions, the group must be empty
- * (NON_EMPTY_GROUP). An answer with a group error lists no topics.
+ * (NON_EMPTY_GROUP). A response with a group error lists no topics.
  */
 export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
   apiKey: 47,

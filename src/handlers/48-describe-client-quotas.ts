@@ -16,8 +16,9 @@ const Match = { exact: 0, default: 1, specified: 2 } as const;
 /**
  * DescribeClientQuotas: v0-1.
  *
- * Behaviour: lists the quotas of entities that have all the types and names of the filter; `strict` leaves out those
- * with more types. A filter for addresses goes with no other, and a type stands once.
+ * Behaviour: lists the quotas of entities that have all the types and names of the filter; `strict` leaves
+ * out those with more types. A filter for addresses cannot be combined with other types, and each type may
+ * appear only once.
  * Versions: encoding only.
  */
 export const describeClientQuotas: Handler<DescribeClientQuotasRequest, Response> = {
@@ -41,7 +42,7 @@ export const describeClientQuotas: Handler<DescribeClientQuotasRequest, Response
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, entries: null }),
 };
 
-/** The order of a Java HashMap with these keys, which grows at the fourth. Tests of applications compare it. */
+/** Iteration order of a Java HashMap with these keys, which resizes at the fourth. Application tests depend on it. */
 const ORDER: readonly string[] = [
   'consumer_byte_rate',
   'controller_mutation_rate',
@@ -75,9 +76,9 @@ function problemOf(components: readonly Component[]): ApiError | null {
     if (matchType < Match.exact || matchType > Match.specified)
       return invalid(`Unknown match type ${matchType}`);
     if (matchType === Match.exact && match === null)
-      return invalid('The filter asks for one name, and does not say which.');
+      return invalid('The filter requests an exact match, but has no name.');
     if (matchType !== Match.exact && match !== null)
-      return invalid(`The filter has the name ${match}, and does not ask for one name.`);
+      return invalid(`The filter has the name ${match}, but does not request an exact match.`);
   }
   if (!types.has('ip') || types.size === 1) return null;
   return invalid('A filter for addresses cannot be combined with one for users or client ids.');

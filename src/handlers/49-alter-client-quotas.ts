@@ -16,8 +16,8 @@ type Asked = AlterClientQuotasRequest['entries'][number];
 /**
  * AlterClientQuotas: v0-1.
  *
- * Behaviour: sets and removes quotas of users, client ids, both together, or addresses; null stands for all without a
- * quota of their own. Each entity succeeds or fails as a whole. The host of an address must be known.
+ * Behaviour: sets and removes quotas of users, client ids, both together, or addresses; a null name sets the
+ * default quota. Each entity succeeds or fails as a whole. A host name must be resolvable.
  * Versions: encoding only.
  */
 export const alterClientQuotas: Handler<AlterClientQuotasRequest, Response> = {

@@ -13,8 +13,9 @@ type Result = Response['results'][number];
 /**
  * DescribeUserScramCredentials: v0.
  *
- * Behaviour: null or an empty list asks for all users. Says which mechanisms a user has a password for, never
- * anything of the password. A name that stands twice is DUPLICATE_RESOURCE, an unknown one RESOURCE_NOT_FOUND.
+ * Behaviour: null or an empty list asks for all users. Returns the mechanisms for which a user has
+ * credentials, never the credentials themselves. A name that appears twice is DUPLICATE_RESOURCE, an unknown
+ * one RESOURCE_NOT_FOUND.
  */
 export const describeUserScramCredentials: Handler<DescribeUserScramCredentialsRequest, Response> = {
   apiKey: 50,
@@ -31,7 +32,7 @@ export const describeUserScramCredentials: Handler<DescribeUserScramCredentialsR
   errorResponse: (_request, errorCode) => ({
     errorCode,
     errorMessage: null,
-    // Kafka names a user without a name.
+    // Kafka returns one result with an empty user name.
     results: [{ user: '', errorCode, errorMessage: null, credentialInfos: [] }],
   }),
 };

@@ -11,8 +11,9 @@ type Response = InputOf<typeof AlterUserScramCredentialsResponse>;
 /**
  * AlterUserScramCredentials: v0.
  *
- * Behaviour: sets and deletes passwords for SCRAM; the client sends them salted and hashed. Each user succeeds
- * or fails by itself, and a user that stands twice is DUPLICATE_RESOURCE. Iterations are from 4096 to 16384.
+ * Behaviour: sets and deletes SCRAM credentials; the client sends passwords salted and hashed. Each user
+ * succeeds or fails independently, and a user that appears twice is DUPLICATE_RESOURCE. Iterations are from
+ * 4096 to 16384.
  */
 export const alterUserScramCredentials: Handler<AlterUserScramCredentialsRequest, Response> = {
   apiKey: 51,

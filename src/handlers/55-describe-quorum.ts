@@ -43,7 +43,7 @@ export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: '', topics: [], nodes: [] }),
 };
 
-const NO_LEADER = 'The leader of the metadata log is not known, or does not answer.';
+const NO_LEADER = 'The leader of the metadata log is unknown or does not respond.';
 
 function asksForMetadata({ topics }: DescribeQuorumRequest): boolean {
   const [topic] = topics;
@@ -82,7 +82,7 @@ function describe(quorum: QuorumImage, context: RequestContext): Response {
     replicaId: nodeId,
     replicaDirectoryId: incarnation || (metadata.image.brokers.get(nodeId)?.incarnation ?? zeroUuid),
     logEndOffset: endOffset,
-    // Followers do not fetch, the leader sends them the log: contact takes the place of the last fetch.
+    // Followers do not fetch, because the leader pushes the log. A live connection counts as a current fetch.
     lastFetchTimestamp: isConnected ? nowMs : -1,
     lastCaughtUpTimestamp: isConnected && endOffset >= highWatermark ? nowMs : -1,
   }));

@@ -17,11 +17,11 @@ type Response = InputOf<typeof ConsumerGroupHeartbeatResponse>;
 /**
  * ConsumerGroupHeartbeat: v0-1.
  *
- * Behaviour: a member joins with the epoch 0 and leaves with -1, or -2 for a while as a static member. The broker
- * assigns the partitions, with `uniform` or `range`, and moves each member towards its assignment: a partition is
- * given to a member when the one before has reported that it no longer has it. The answer has the assignment where
- * it has changed.
- * Versions: v1 subscription to a regular expression, as RE2 takes it; members choose their ids.
+ * Behaviour: a member joins with epoch 0 and leaves with -1, or -2 temporarily as a static member. The broker
+ * assigns the partitions, with `uniform` or `range`, and moves each member towards its target assignment: a
+ * partition is given to a member once its previous owner has confirmed the revocation. The response includes
+ * the assignment if it has changed.
+ * Versions: v1 subscription to a regular expression, in RE2 syntax; members choose their ids.
  */
 export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Response> = {
   apiKey: 68,
@@ -48,7 +48,7 @@ export const consumerGroupHeartbeat: Handler<ConsumerGroupHeartbeatRequest, Resp
       canLackMemberId: header.apiVersion === 0,
       seesTopic: (name: string) => permissions.sees(Operation.describe, Resource.topic, name),
     };
-    // Most heartbeats write nothing, and are answered within the call.
+    // Most heartbeats write nothing and complete synchronously.
     let response: Response | undefined;
     let take = (result: ConsumerHeartbeatResponse): void => {
       response = responseOf(result);

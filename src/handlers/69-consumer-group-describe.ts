@@ -20,9 +20,9 @@ const CONSUMER_MEMBER = 1;
 /**
  * ConsumerGroupDescribe: v0-1.
  *
- * Behaviour: describes groups of the consumer protocol, each member with what it has and what it is to have. Other
- * groups get GROUP_ID_NOT_FOUND; clients then ask with DescribeGroups.
- * Versions: v1 the protocol that each member speaks.
+ * Behaviour: describes groups of the consumer protocol, with the current and target assignment of each
+ * member. Other groups get GROUP_ID_NOT_FOUND; clients then fall back to DescribeGroups.
+ * Versions: v1 the protocol that each member uses.
  */
 export const consumerGroupDescribe: Handler<ConsumerGroupDescribeRequest, Response> = {
   apiKey: 69,
@@ -75,7 +75,7 @@ function memberOf(member: DescribedConsumer, image: MetadataImage): GroupRespons
   };
 }
 
-/** Without topics that have been deleted since. */
+/** Omits topics that have since been deleted. */
 function named(assignment: Assignment, { topicsById }: MetadataImage) {
   const topicPartitions: { topicId: string; topicName: string; partitions: number[] }[] = [];
   for (const [topicId, partitions] of assignment) {

@@ -23,9 +23,10 @@ const acceptedCompressionTypes: readonly number[] = [
 /**
  * GetTelemetrySubscriptions: v0.
  *
- * Behaviour: tells a client which metrics it is to report and how often, by the client metrics subscriptions
- * that match it, and gives it an id. A client that asks again before its interval is over gets
- * THROTTLING_QUOTA_EXCEEDED, unless a subscription has changed. Values are to be totals, not differences.
+ * Behaviour: tells a client which metrics to report and how often, based on the client metrics subscriptions
+ * that match it, and assigns it an instance id. A client that asks again before its interval is over gets
+ * THROTTLING_QUOTA_EXCEEDED, unless a subscription has changed. Metrics are requested as cumulative values,
+ * not deltas.
  */
 export const getTelemetrySubscriptions: Handler<GetTelemetrySubscriptionsRequest, Response> = {
   apiKey: 71,

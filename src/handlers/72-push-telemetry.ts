@@ -48,7 +48,7 @@ export const pushTelemetry: Handler<PushTelemetryRequest, Response> = {
     };
     return {
       response: delayed((respond) => {
-        // The codec takes the memory; the frame is only lent.
+        // Copied, because the codec takes ownership of its input and the frame is only borrowed.
         const own = Buffer.from(metrics);
         host.codecs.decompress(
           compressionType as CompressionCode,

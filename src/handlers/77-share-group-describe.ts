@@ -60,7 +60,7 @@ function responseOf(
       ...member,
       subscribedTopicNames: [...member.subscribedTopicNames],
       assignment: {
-        // Without topics that have been deleted since.
+        // Omits topics that have since been deleted.
         topicPartitions: [...member.assignment].flatMap(([topicId, partitions]) => {
           const topicName = topicsById.get(topicId)?.name;
           return topicName === undefined ? [] : [{ topicId, topicName, partitions: [...partitions] }];

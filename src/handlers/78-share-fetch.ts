@@ -27,16 +27,17 @@ import {
 type Response = InputOf<typeof ShareFetchResponse>;
 type PartitionResponse = Response['responses'][number]['partitions'][number];
 
-/** No more records than asked for, even if that parts a record batch. */
+/** Acquire mode that never exceeds the requested record count, even if that splits a batch. */
 const RECORD_LIMIT = 1;
 
 /**
  * ShareFetch: v1-2.
  *
- * Behaviour: a member gets records that no other one of its group holds, and holds them for
- * `share.record.lock.duration.ms`. It first settles those of earlier responses. Partitions are remembered in a share
- * session, which is opened with the epoch 0 and closed with -1, or with its connection. Waits until min_bytes are
- * available, or max_wait is over. Records count towards `consumer_byte_rate`; a member above it acquires none.
+ * Behaviour: a member acquires records that no other member of its group holds, and locks them for
+ * `share.record.lock.duration.ms`. Acknowledgements of earlier records are applied first. Partitions are
+ * remembered in a share session, which is opened with epoch 0 and closed with -1, or with its connection.
+ * Waits until min_bytes are available, or max_wait is over. Records count towards `consumer_byte_rate`; a
+ * member above it acquires none.
  * Versions: v2 strict record limits (KIP-1206); renewal (KIP-1222).
  */
 export const shareFetch: Handler<ShareFetchRequest, Response> = {
@@ -62,7 +63,7 @@ const refused = (
   nodeEndpoints: [],
 });
 
-/** Who renews gets no records. */
+/** A renewal must not fetch records. */
 function whatIsNotZero({ maxBytes, maxRecords, maxWaitMs, minBytes }: ShareFetchRequest): string | null {
   const wrong = Object.entries({ maxBytes, minBytes, maxRecords, maxWaitMs }).filter(
     ([, value]) => value !== 0,
@@ -144,7 +145,7 @@ class ShareFetching {
     return sessions.open(this.#member, requested, this.#context.connection.id);
   }
 
-  /** So that the members for whom there is no place do not ask again at once. */
+  /** Delays the error, so that members that cannot get a session do not retry in a tight loop. */
   #refuseLater(errorCode: ErrorCode): Handled<Response> {
     const { maxWaitMs } = this.#request;
     let cancelled: (() => void) | undefined;

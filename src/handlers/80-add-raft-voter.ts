@@ -7,10 +7,10 @@ type Response = InputOf<typeof AddRaftVoterResponse>;
 /**
  * AddRaftVoter: v0-1.
  *
- * Behaviour: gives a vote on the metadata log to a node that follows it, a broker too, and answers when it votes.
- * The node is reached at the address of its registration. The list that results takes the place of
+ * Behaviour: promotes an observer of the metadata log, which may be a broker, to a voter, and responds once
+ * it is one. The node is reached at its registered address. The resulting voter set overrides
  * `controller.quorum.voters`.
- * Versions: v1 may ask for an earlier answer, and gets the same.
+ * Versions: v1 can request an earlier response, which has no effect here.
  */
 export const addRaftVoter: Handler<AddRaftVoterRequest, Response> = {
   apiKey: 80,

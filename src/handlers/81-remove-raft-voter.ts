@@ -2,7 +2,7 @@ import type { InputOf, RemoveRaftVoterRequest, RemoveRaftVoterResponse } from '.
 import type { Handler } from './handler';
 import { changeVoter } from './voters';
 
-/** The request has no timeout; Kafka's clients wait as long. */
+/** The request has no timeout field; this matches the timeout of Kafka's clients. */
 const TIMEOUT_MS = 30_000;
 
 type Response = InputOf<typeof RemoveRaftVoterResponse>;
@@ -10,8 +10,8 @@ type Response = InputOf<typeof RemoveRaftVoterResponse>;
 /**
  * RemoveRaftVoter: v0.
  *
- * Behaviour: the node goes on to follow the metadata log without a vote. Refused if no majority of the remaining
- * voters is alive.
+ * Behaviour: the node keeps replicating the metadata log as an observer. Rejected if no majority of the
+ * remaining voters is alive.
  */
 export const removeRaftVoter: Handler<RemoveRaftVoterRequest, Response> = {
   apiKey: 81,

@@ -6,7 +6,7 @@ type Asked = InitializeShareGroupStateRequest['topics'][number]['partitions'][nu
 /**
  * InitializeShareGroupState: v0.
  *
- * Behaviour: begins the state of share partitions anew, where this broker keeps them.
+ * Behaviour: resets the state of share partitions that this broker coordinates.
  */
 export const initializeShareGroupState = stateHandler(
   83,

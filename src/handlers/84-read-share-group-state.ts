@@ -6,8 +6,8 @@ type Asked = ReadShareGroupStateRequest['topics'][number]['partitions'][number];
 /**
  * ReadShareGroupState: v0.
  *
- * Behaviour: returns what share groups have done with partitions. The epoch of the leader that asks keeps earlier leaders
- * from changing it.
+ * Behaviour: returns the state of share partitions. The leader epoch in the request fences writes from
+ * earlier leaders.
  */
 export const readShareGroupState = stateHandler(
   84,

@@ -6,8 +6,8 @@ type Asked = WriteShareGroupStateRequest['topics'][number]['partitions'][number]
 /**
  * WriteShareGroupState: v0-1.
  *
- * Behaviour: adds to what a share group has done with partitions.
- * Versions: v1 how many records behind the start need no delivery (KIP-1226).
+ * Behaviour: updates the state of share partitions.
+ * Versions: v1 number of records past the start offset whose delivery is complete (KIP-1226).
  */
 export const writeShareGroupState = stateHandler(
   85,

@@ -3,7 +3,7 @@ import { stateHandler } from './share-states';
 /**
  * DeleteShareGroupState: v0.
  *
- * Behaviour: forgets what a share group has done with partitions.
+ * Behaviour: deletes the state of share partitions.
  */
 export const deleteShareGroupState = stateHandler(
   86,

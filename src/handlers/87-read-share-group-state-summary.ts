@@ -3,8 +3,8 @@ import { stateHandler } from './share-states';
 /**
  * ReadShareGroupStateSummary: v0-1.
  *
- * Behaviour: tells where partitions begin for a share group.
- * Versions: v1 how many records behind the start need no delivery (KIP-1226).
+ * Behaviour: returns the start offsets of share partitions.
+ * Versions: v1 number of records past the start offset whose delivery is complete (KIP-1226).
  */
 export const readShareGroupStateSummary = stateHandler(
   87,

@@ -22,12 +22,12 @@ type TaskOffsets = StreamsGroupHeartbeatRequest['taskOffsets'];
 /**
  * StreamsGroupHeartbeat: v0-1.
  *
- * Behaviour: a member joins with the epoch 0 and the topology of its application, and leaves with -1, or -2 for a while
- * as a static member. The broker creates the topics that the application needs for itself, assigns the tasks, and moves
- * each member towards its assignment. The answer has the tasks and the endpoints of other members where they have
- * changed, and says why a group has to wait.
- * Versions: v1 says which tags of clients are missing; recovery lag of 64 bits. No description of a topology is asked
- * for: only a plug-in of Kafka would store it.
+ * Behaviour: a member joins with epoch 0 and the topology of its application, and leaves with -1, or -2
+ * temporarily as a static member. The broker creates the application's internal topics, assigns the tasks,
+ * and moves each member towards its target assignment. The response includes the tasks and the endpoints of
+ * other members if they have changed, and says why a group has to wait.
+ * Versions: v1 reports missing client tags; 64-bit recovery lag. The broker never requests a topology
+ * description: only a Kafka plugin would store it.
  */
 export const streamsGroupHeartbeat: Handler<StreamsGroupHeartbeatRequest, Response> = {
   apiKey: 88,

@@ -15,15 +15,16 @@ import type { Handler, RequestContext } from './handler';
 type Response = InputOf<typeof StreamsGroupDescribeResponse>;
 type GroupResponse = Response['groups'][number];
 
-/** Status of a topology description: no plug-in of Kafka has stored one. */
+/** Topology description status: none is stored, which would take a Kafka plugin. */
 const NOT_STORED = 1;
 
 /**
  * StreamsGroupDescribe: v0-1.
  *
- * Behaviour: describes streams groups: their topology, and each member with the tasks that it has and is to have. Other
+ * Behaviour: describes streams groups: their topology, and the current and target tasks of each member. Other
  * groups get GROUP_ID_NOT_FOUND.
- * Versions: v1 the assignor, and whether there is a description of the topology, which is never the case here.
+ * Versions: v1 the assignor, and whether there is a description of the topology, which is never the case
+ * here.
  */
 export const streamsGroupDescribe: Handler<StreamsGroupDescribeRequest, Response> = {
   apiKey: 89,

@@ -17,8 +17,9 @@ type GroupResponse = Response['groups'][number];
 /**
  * DescribeShareGroupOffsets: v0-1.
  *
- * Behaviour: tells where each partition begins for a share group. Without topics, all that the group has begun to read.
- * Versions: v1 the lag: records that still need a delivery.
+ * Behaviour: returns a share group's start offset for each partition. Null topics select all that the group
+ * has started to read.
+ * Versions: v1 the lag: records that still await delivery.
  */
 export const describeShareGroupOffsets: Handler<DescribeShareGroupOffsetsRequest, Response> = {
   apiKey: 90,

@@ -15,8 +15,8 @@ type Response = InputOf<typeof AlterShareGroupOffsetsResponse>;
 /**
  * AlterShareGroupOffsets: v0.
  *
- * Behaviour: moves the start of partitions for a share group without members, and forgets what it has done behind it. The
- * group is created if it does not exist.
+ * Behaviour: sets the start offsets of an empty share group and discards the delivery state of those
+ * partitions. The group is created if it does not exist.
  */
 export const alterShareGroupOffsets: Handler<AlterShareGroupOffsetsRequest, Response> = {
   apiKey: 91,

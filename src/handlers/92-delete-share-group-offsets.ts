@@ -14,7 +14,8 @@ type Response = InputOf<typeof DeleteShareGroupOffsetsResponse>;
 /**
  * DeleteShareGroupOffsets: v0.
  *
- * Behaviour: a share group without members forgets topics, and begins anew if it reads them again.
+ * Behaviour: deletes an empty share group's state for the given topics. The group starts over if it reads
+ * them again.
  */
 export const deleteShareGroupOffsets: Handler<DeleteShareGroupOffsetsRequest, Response> = {
   apiKey: 92,

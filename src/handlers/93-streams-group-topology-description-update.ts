@@ -13,8 +13,8 @@ const NO_PLUGIN = 'The broker has no streams group topology description plugin c
 /**
  * StreamsGroupTopologyDescriptionUpdate: v0.
  *
- * Behaviour: the same as of a Kafka without `group.streams.topology.description.plugin.class`: UNSUPPORTED_VERSION. No
- * member sends it, because no heartbeat asks for a description.
+ * Behaviour: the same as Kafka without `group.streams.topology.description.plugin.class`:
+ * UNSUPPORTED_VERSION. No member sends it, because no heartbeat asks for a description.
  */
 export const streamsGroupTopologyDescriptionUpdate: Handler<
   StreamsGroupTopologyDescriptionUpdateRequest,

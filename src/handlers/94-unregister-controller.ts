@@ -7,7 +7,8 @@ type Response = InputOf<typeof UnregisterControllerResponse>;
 /**
  * UnregisterController: v0.
  *
- * Behaviour: forgets a node with `process.roles=controller`. One that votes or is alive gets INVALID_REQUEST.
+ * Behaviour: unregisters a node with `process.roles=controller`. A node that is a voter or is alive gets
+ * INVALID_REQUEST.
  */
 export const unregisterController: Handler<UnregisterControllerRequest, Response> = {
   apiKey: 94,

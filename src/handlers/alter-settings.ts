@@ -1,4 +1,4 @@
-/** What AlterConfigs and IncrementalAlterConfigs have in common. */
+/** Shared by AlterConfigs and IncrementalAlterConfigs. */
 
 import { ErrorCode } from '../../protocol';
 import { withDynamicSettings } from '../config/broker-config';

@@ -1,4 +1,4 @@
-/** The operations that answers show, as a set of AclOperation bits (KIP-430). */
+/** The authorized operations in responses, as a set of AclOperation bits (KIP-430). */
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { operationBits } from '../security/authorizer/permissions';
 import type { RequestContext } from './handler';
@@ -9,7 +9,7 @@ export const topicOperations = ({ permissions }: RequestContext, name: string): 
 export const groupOperations = ({ permissions }: RequestContext, groupId: string): number =>
   operationBits(permissions, Resource.group, groupId);
 
-/** A client that may not see the cluster gets none, also if it may do something with it. */
+/** A client that may not describe the cluster gets none, even if it has other cluster permissions. */
 export const clusterOperations = ({ permissions }: RequestContext): number =>
   permissions.sees(Operation.describe, Resource.cluster, CLUSTER_NAME)
     ? operationBits(permissions, Resource.cluster, CLUSTER_NAME)

@@ -84,15 +84,15 @@ function checkChange({ name, configOperation, value }: Change, levels: LogLevels
     return wrong(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   }
   if (configOperation > DELETE) {
-    return wrong(ErrorCode.INVALID_REQUEST, 'A level is no list: it can be set and deleted.');
+    return wrong(ErrorCode.INVALID_REQUEST, 'A log level is not a list: only SET and DELETE are supported.');
   }
   if (configOperation === SET && value === null) {
-    return wrong(ErrorCode.INVALID_REQUEST, `A value is missing, null is none: ${name}`);
+    return wrong(ErrorCode.INVALID_REQUEST, `Null value not supported for: ${name}`);
   }
   if (!levels.has(name)) return wrong(ErrorCode.INVALID_CONFIG, `There is no logger '${name}'.`);
   if (configOperation === DELETE) {
     return name === ROOT_LOGGER
-      ? wrong(ErrorCode.INVALID_REQUEST, 'The root logger needs a level: others follow it.')
+      ? wrong(ErrorCode.INVALID_REQUEST, 'The level of the root logger cannot be deleted.')
       : null;
   }
   if ((logLevels as readonly (string | null)[]).includes(value)) return null;

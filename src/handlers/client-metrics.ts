@@ -1,4 +1,4 @@
-/** The client of a telemetry request, and what is asked of it. */
+/** Identifies the client of a telemetry request and the metrics requested from it. */
 
 import { ResourceType } from '../config/config-entry';
 import type { ReportingClient, Wanted } from '../telemetry/client-metrics/client-metrics';

@@ -10,7 +10,7 @@ export function groupClient({ header, connection }: RequestContext): GroupClient
 }
 
 /**
- * Are groups of this kind served? An operator can turn them off with the level of their feature, or with
+ * Whether this group type is enabled. An operator can disable it with its feature level, or with
  * `group.coordinator.rebalance.protocols`.
  */
 export function isKindServed(
@@ -18,7 +18,7 @@ export function isKindServed(
   kind: GroupType,
   feature: string,
 ): boolean {
-  // No name of a kind is part of another, so the list need not be split for each heartbeat.
+  // No protocol name is a substring of another, so the list need not be split on each heartbeat.
   const protocols = config.value('group.coordinator.rebalance.protocols')!;
   return protocols.includes(kind) && (metadata.image.features.get(feature) ?? 0) > 0;
 }
@@ -29,7 +29,7 @@ interface RequestedTopic {
 
 /**
  * A topic of a request, and which of its partitions exist. Looked up once, because topics may change before
- * the answer.
+ * the response.
  */
 export interface SortedTopic<Asked extends RequestedTopic> {
   readonly asked: Asked;
@@ -79,9 +79,9 @@ export function offsetsToCommit(sorted: readonly SortedTopic<RequestedOffsets>[]
 }
 
 /**
- * A client that has not heard yet that its topic was deleted and created again commits its position in the
- * old one. The epochs of the new topic are higher. It may have been sent to the start of the new one, with
- * the epoch that it had.
+ * A client that does not know yet that its topic was deleted and recreated commits its position in the old
+ * topic. The new topic has higher leader epochs. The client may also have been reset to the start of the new
+ * topic while keeping its old epoch.
  */
 function isOfDeletedTopic(
   { epochFloor }: PartitionImage,

@@ -53,7 +53,7 @@ export interface BrokerServices {
   };
   readonly groups: GroupCoordinator;
   readonly transactions: TransactionCoordinator;
-  /** Those that this broker keeps. */
+  /** The share partition states that this broker coordinates. */
   readonly shareStates: ShareStates;
   readonly shares: SharePartitions;
   readonly fetchSessions: FetchSessions;
@@ -71,7 +71,7 @@ export interface BrokerServices {
    * partition, in order.
    */
   joinTransaction(request: JoinTransaction, done: (errorCodes: readonly ErrorCode[]) => void): void;
-  /** High watermarks of partitions, wherever their leaders are; -1 where none answers. */
+  /** High watermarks of partitions, wherever their leaders are; -1 if the leader does not respond. */
   endOffsets(
     partitions: readonly (readonly [topicId: string, index: number])[],
     done: (offsets: readonly number[]) => void,
@@ -102,10 +102,10 @@ export interface RequestContext {
 
 /**
  * The result of `handle`.
- * `response`: null sends no answer (acks 0), `'close'` closes the connection (acks 0 that failed).
+ * `response`: null sends no response (acks 0), `'close'` closes the connection (acks 0 that failed).
  * `ordered`: the connection starts its next request when this settles; by default when `response` does.
- * `cancelled`: called once if the connection closes before the response is ready, to stop waiting for it. `response`
- * must still settle, since that releases the request's memory.
+ * `cancelled`: called once if the connection closes before the response is ready, to stop waiting for it.
+ * `response` must still settle, since that releases the request's memory.
  * `sent`: called once when the response is written or the connection is closed, to release read buffers.
  * `closes`: the connection closes after the response.
  */

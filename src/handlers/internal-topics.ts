@@ -38,7 +38,7 @@ export function whenInternalTopic(name: string, broker: BrokerServices, done: ()
     ([result]) => {
       if (result !== undefined && result.errorCode !== ErrorCode.NONE) {
         broker.logger.warn(
-          `${name} could not be created, and what it keeps has no coordinator: ${result.errorMessage}`,
+          `${name} could not be created, so its coordinator is unavailable: ${result.errorMessage}`,
         );
       }
       done();

@@ -3,7 +3,7 @@ import type { QuotaClient } from '../quotas/limits';
 import { thisBroker } from '../security/principal';
 import type { RequestContext } from './handler';
 
-/** Whose quotas a request uses; null: the broker's own requests are free. */
+/** The identity that a request's quotas are charged to; null for the broker's own requests, which are exempt. */
 export function quotaClient({ connection, header }: RequestContext): QuotaClient | null {
   const { principal } = connection.session;
   return principal === thisBroker ? null : { user: principal.name, clientId: header.clientId ?? '' };
@@ -15,6 +15,6 @@ export function mutationOrigin(context: RequestContext, strictSince = 0): Mutati
   return client === null ? undefined : { ...client, isStrict: context.header.apiVersion >= strictSince };
 }
 
-/** Of the results of one request. */
+/** The longest throttle time among the results of one request. */
 export const longestWaitMs = (results: readonly { readonly throttleTimeMs?: number }[]): number =>
   results.reduce((longest, { throttleTimeMs = 0 }) => Math.max(longest, throttleTimeMs), 0);

@@ -1,6 +1,7 @@
 /**
- * What older releases of Kafka serve, for `as.version`: a client then meets the versions and features of that
- * release, and behaves as it does there. Taken from the API keys of kafka-clients 2.8.2, 3.9.1, 4.1.1 and 4.3.1.
+ * The API versions of older Kafka releases, for `as.version`: a client then sees the versions and features of
+ * that release, and behaves as it does there. Taken from the API keys of kafka-clients 2.8.2, 3.9.1, 4.1.1
+ * and 4.3.1.
  */
 
 export type VersionRange = readonly [lowest: number, highest: number];
@@ -76,7 +77,7 @@ const releases: ReadonlyMap<
 
 export const releaseNames: readonly string[] = [...releases.keys()];
 
-/** null for null, which stands for the release that this broker is like. */
+/** Returns null for null, which means the Kafka release that this broker matches by default. */
 export function releaseOf(name: string | null): Release | null {
   if (name === null) return null;
   const { features, keys } = releases.get(name)!;

@@ -5,8 +5,8 @@ type Topics = ProduceRequest['topicData'];
 type Data = Topics[number]['partitionData'][number];
 
 /**
- * As in Kafka, the records that come last count for a partition, which is answered once. Requests of usual clients
- * are returned as they are.
+ * As in Kafka, the last entry for a partition wins, and the partition gets one result. Requests without
+ * duplicates are returned unchanged.
  */
 export function withoutRepeats(topics: Topics): Topics {
   if (!haveRepeats(topics)) return topics;
@@ -20,7 +20,7 @@ export function withoutRepeats(topics: Topics): Topics {
   return [...merged.values()].map(({ topic, last }) => ({ ...topic, partitionData: [...last.values()] }));
 }
 
-/** Most requests have their partitions in order, which is seen without a set. */
+/** Most requests list partitions in ascending order, which can be checked without a set. */
 function haveRepeats(topics: Topics): boolean {
   for (const { partitionData } of topics) {
     for (let at = 1; at < partitionData.length; at++) {

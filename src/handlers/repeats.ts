@@ -1,6 +1,6 @@
 /**
- * Bounds the responses of read-only APIs that, as in Kafka, describe a resource as often as the request names it.
- * Otherwise a few bytes for each repetition would buy a copy of a whole group.
+ * Bounds the responses of read-only APIs that, as in Kafka, describe a resource as often as the request names
+ * it. Otherwise a few bytes for each repetition would make the broker copy a whole group.
  */
 import {
   type DescribeConfigsRequest,
@@ -80,7 +80,7 @@ export const distinctOffsets: Deduplicate<OffsetFetchRequest> = (request) => {
   const { distinct, repeats } = distinctGroups(request.groups, (topics) =>
     distinctTopics(topics, 'partitionIndexes', ({ name, topicId }) => `${topicId} ${name}`),
   );
-  // A wrong member must not make the sample smaller than the response to a right one.
+  // An invalid member id must not make the sample smaller than the response for a valid one.
   const groups = distinct.map((group) => ({ ...group, memberId: null, memberEpoch: -1 }));
   return {
     distinct: { ...request, topics: legacy?.distinct ?? null, groups },

@@ -10,13 +10,13 @@ import { leaderEndpoints } from './topics';
 
 export const NOT_SERVED = `Share groups are off: the level of ${SHARE_VERSION} must be at least 1.`;
 
-/** As in Kafka, `group.coordinator.rebalance.protocols` has no say in it. */
+/** As in Kafka, `group.coordinator.rebalance.protocols` does not affect this. */
 export const areSharesServed = ({ broker }: RequestContext): boolean =>
   (broker.metadata.image.features.get(SHARE_VERSION) ?? 0) > 0;
 
 const MEMBER_ID_LENGTH_MAX = 36;
 
-/** What a request on a session must have; null if it has it. */
+/** The error message for a share session request with an invalid group or member id; null if both are valid. */
 export function whatIsMissing(groupId: string | null, memberId: string | null): string | null {
   if (groupId === null) return 'Invalid group id in the request.';
   return isMemberId(memberId) ? null : 'Invalid member id in the request.';
@@ -117,7 +117,7 @@ function areInOrder(batches: readonly AcknowledgedBatch[], canRenew: boolean, is
 const isMoved = (errorCode: number): boolean =>
   errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
 
-/** Results of partitions, by topic as answers have them. */
+/** Groups partition results by topic, as in responses. */
 export function byTopic<Result>(
   results: readonly (TopicPartitionId & { readonly answer: Result })[],
 ): { topicId: string; partitions: Result[] }[] {
@@ -130,7 +130,7 @@ export function byTopic<Result>(
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 
-/** From these errors a client learns who leads the partition now. */
+/** These errors include the partition's current leader. */
 export function leaderOf(
   { partition, topicId }: TopicPartitionId,
   errorCode: number,

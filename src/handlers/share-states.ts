@@ -1,4 +1,4 @@
-/** The requests with which brokers of Kafka ask each other for the states of share partitions have one form. */
+/** Shared by the inter-broker APIs for share partition state, which all have the same shape. */
 
 import { ErrorCode, errorOf } from '../../protocol';
 import { inOrder } from '../coordinator/in-order';

@@ -1,4 +1,4 @@
-/** Topics that a streams application needs for itself: the broker creates them on behalf of the member. */
+/** Internal topics of a streams application, which the broker creates on behalf of the member. */
 
 import { ErrorCode, errorOf } from '../../protocol';
 import {

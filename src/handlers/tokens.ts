@@ -1,4 +1,4 @@
-/** Who may ask for delegation tokens, and how principals are written in them. */
+/** Who may make delegation token requests, and how principals are encoded in them. */
 
 import { ErrorCode } from '../../protocol';
 import { anonymous, type Principal, principalText } from '../security/principal';
@@ -25,7 +25,7 @@ export const requesterOf = ({ connection }: RequestContext): string =>
 export const mayRenew = ({ owner, renewers }: DelegationToken, principal: string): boolean =>
   owner === principal || renewers.includes(principal);
 
-/** A client has to prove who it is, and with more than a token. */
+/** The client must be authenticated, and not with a delegation token. */
 export function tokenProblem({ connection }: RequestContext): ErrorCode {
   const { securityProtocol, session } = connection;
   const principal: Principal = session.principal;
@@ -33,7 +33,7 @@ export function tokenProblem({ connection }: RequestContext): ErrorCode {
   return isKnown ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
 }
 
-/** Gives a token another end. */
+/** Changes a token's expiry time. */
 export const changedToken = (
   { broker }: RequestContext,
   token: DelegationToken,

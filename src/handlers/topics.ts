@@ -33,8 +33,9 @@ export interface Endpoint {
 }
 
 /**
- * Brokers that have the connection's listener, by node id; offline ones only with `includeFenced`. This broker
- * is always among them: while it stops it is fenced, and a client that hears of no broker has none left to ask later.
+ * Brokers that have the connection's listener, by node id; offline ones only with `includeFenced`. This
+ * broker is always among them: it is fenced during shutdown, and a client that receives an empty broker list
+ * has no broker left to query.
  */
 export function reachableBrokers(context: RequestContext, includeFenced = false): Endpoint[] {
   const endpoints: Endpoint[] = [];
@@ -47,7 +48,7 @@ export function reachableBrokers(context: RequestContext, includeFenced = false)
   return endpoints.sort((a, b) => a.broker.id - b.broker.id);
 }
 
-/** Endpoints of the leaders that a NOT_LEADER_OR_FOLLOWER answer names (KIP-951). */
+/** Endpoints of the leaders that a NOT_LEADER_OR_FOLLOWER response names (KIP-951). */
 export function leaderEndpoints(
   context: RequestContext,
   leaderIds: ReadonlySet<number>,

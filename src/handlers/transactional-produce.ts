@@ -104,7 +104,7 @@ function producerError(
 ): Pick<JoinedPartition, 'errorCode' | 'errorMessage'> {
   const retryLater = (): ReturnType<typeof producerError> => ({
     errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
-    errorMessage: `The coordinator of the transaction cannot be asked now: ${errorName(errorCode)}.`,
+    errorMessage: `The transaction coordinator is unavailable: ${errorName(errorCode)}.`,
   });
   switch (errorCode) {
     case ErrorCode.INVALID_TXN_STATE:

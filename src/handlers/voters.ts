@@ -1,4 +1,4 @@
-/** What the requests about the voters of the metadata log have in common. */
+/** Shared by the handlers for metadata quorum voters. */
 
 import { ErrorCode, hostForClient, type RemoveRaftVoterRequest, zeroUuid } from '../../protocol';
 import { type BrokerAddress, PEER_LISTENER } from '../config/quorum';
@@ -7,12 +7,12 @@ import type { Result, VoterChange } from '../metadata/types';
 import { asIs, delayed } from './delayed';
 import type { RequestContext } from './handler';
 
-/** A listener of clients may have the same name. */
+/** A client listener may have the same name. */
 export const isAtController = ({ broker, connection }: RequestContext): boolean =>
   connection.listenerName === PEER_LISTENER &&
   broker.config.listeners.every(({ name }) => name !== PEER_LISTENER);
 
-/** Where a tool at one controller's listener reaches that of a node; null if the node has none. */
+/** The controller listener address of a node, for a tool connected to a controller listener; null if it has none. */
 export function controllerAddress(
   nodeId: number,
   { broker, connection }: RequestContext,
@@ -35,7 +35,7 @@ export async function changeVoter(
       `The request is for cluster ${clusterId}, and this is ${own}.`,
     );
   if (voterId < 0 || voterDirectoryId === zeroUuid)
-    return refused(ErrorCode.INVALID_REQUEST, 'A voter is named by its node id and the id of its directory.');
+    return refused(ErrorCode.INVALID_REQUEST, 'A voter must be identified by its node id and directory id.');
   return delayed((respond) =>
     metadata.changeVoter({ ...change, nodeId: voterId, incarnation: voterDirectoryId }, respond(asIs)),
   );

@@ -1,4 +1,4 @@
-/** Rights of members of the consumer protocol, and of clients that look at their groups. */
+/** Authorization of the consumer group protocol APIs. */
 import {
   type ConsumerGroupDescribeResponse,
   type ConsumerGroupHeartbeatRequest,
@@ -13,7 +13,7 @@ type Described = InputOf<typeof ConsumerGroupDescribeResponse>;
 
 const { describe, read } = Operation;
 
-/** One topic that the member may not see is enough to refuse its subscription. */
+/** The subscription is rejected if the member may not describe one of its topics. */
 export const toSubscribe = asking(
   ({ subscribedTopicNames }: ConsumerGroupHeartbeatRequest, context) =>
     (subscribedTopicNames ?? [])

@@ -1,4 +1,4 @@
-/** Requests with a list, in which each item needs a right of its own. */
+/** Authorization of requests with a list of items that are authorized individually. */
 import { ErrorCode } from '../../../protocol';
 import type { RequestContext } from '../handler';
 import { changed, type Guard, judged, type RequiredPermission } from './guard';
@@ -6,12 +6,11 @@ import { changed, type Guard, judged, type RequiredPermission } from './guard';
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * The handler sees only the items that the client has a right to. The others get the error that the handler gives to a
- * failed request.
+ * The handler sees only the authorized items. The others get the handler's error response.
  *
- * @param list     Field of the request with the items.
- * @param responses  Field of the response with their answers.
- * @param requiredPermissionOf   Gets the request once, and then each item.
+ * @param list  Request field with the items.
+ * @param responses  Response field with their results.
+ * @param requiredPermissionOf  Called once with the request; its result is called for each item.
  */
 export function each<Item, Request = unknown>(
   list: string,
@@ -31,7 +30,7 @@ export function each<Item, Request = unknown>(
         .map((code) => handler.errorResponse(only(code), code, context));
       if (!codes.includes(ErrorCode.NONE)) return { response: joined(refused, responses) };
       return changed(handler.handle(only(ErrorCode.NONE), context), (response) =>
-        // An error of the whole request has no answers to items.
+        // A response with a top-level error has no per-item results.
         (response.errorCode ?? ErrorCode.NONE) === ErrorCode.NONE
           ? joined([response, ...refused], responses)
           : response,

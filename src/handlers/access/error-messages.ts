@@ -1,4 +1,4 @@
-/** Texts beside the codes of refusals, for the APIs where Kafka has them. */
+/** Error messages for authorization failures, in the APIs where Kafka sends them. */
 import { ErrorCode, errorOf } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
 import type { Handler } from '../handler';
@@ -21,7 +21,7 @@ function worded(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
   const fields = Object.fromEntries(Object.entries(value).map(([name, each]) => [name, worded(each)]));
   const { errorCode, errorMessage, resourceType } = fields;
-  // Of settings of brokers Kafka tells the code alone.
+  // For broker configs, Kafka returns only the error code.
   if (resourceType === ResourceType.broker) return fields;
   const isSilent =
     typeof errorCode === 'number' && errorCode !== ErrorCode.NONE && (errorMessage ?? null) === null;

@@ -1,18 +1,18 @@
-/** How the rights of a client are asked for before a handler runs. */
+/** Guards check a client's permissions before a handler runs. */
 import { ErrorCode } from '../../../protocol';
 import { CLUSTER_NAME, Resource } from '../../security/authorizer/actions';
 import type { Handled, Handler, RequestContext } from '../handler';
 
-/** Returns a handler that asks first. */
+/** Wraps a handler in an authorization check. */
 export type Guard<Request = unknown, Response = unknown> = {
-  // A method, so that guards of different requests stand in one table, as handlers do.
+  // Declared as a method, so that guards of different request types fit in one table, as handlers do.
   guard(handler: Handler<Request, Response>): Handler<Request, Response>;
 }['guard'];
 
-/** A right that a request needs; null: none. */
+/** The permission that a request requires; null if none. */
 export type RequiredPermission = readonly [operation: number, resourceType: number, name: string] | null;
 
-/** Kafka's error for a right that is missing. */
+/** Kafka's authorization error for each resource type. */
 const refusals: Readonly<Record<number, ErrorCode>> = {
   [Resource.topic]: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   [Resource.group]: ErrorCode.GROUP_AUTHORIZATION_FAILED,
@@ -23,7 +23,7 @@ const refusals: Readonly<Record<number, ErrorCode>> = {
 export const judged = ({ permissions }: RequestContext, required: RequiredPermission): ErrorCode =>
   required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
 
-/** @param judge  The reason to refuse the request as a whole, or NONE. */
+/** @param judge  Returns the error that rejects the whole request, or NONE. */
 export const asking =
   <Request>(judge: (request: Request, context: RequestContext) => ErrorCode): Guard<Request> =>
   (handler) => ({
@@ -35,7 +35,7 @@ export const asking =
     },
   });
 
-/** The request as a whole needs a right. */
+/** Requires one permission for the whole request. */
 export const whole = <Request>(
   requiredPermissionOf: (request: Request) => RequiredPermission,
 ): Guard<Request> => asking((request, context) => judged(context, requiredPermissionOf(request)));
@@ -53,7 +53,7 @@ export const onTransaction = (operation: number): Guard =>
     transactionalId,
   ]);
 
-/** All have to agree; the first is asked first. */
+/** Combines guards: all must pass, and they run in order. */
 export const all =
   (...guards: readonly Guard[]): Guard =>
   (handler) =>

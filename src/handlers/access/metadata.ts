@@ -1,4 +1,4 @@
-/** Rights to see topics, and to create those that are missing. */
+/** Authorization of Metadata: describing topics and auto-creating missing ones. */
 import {
   ErrorCode,
   type InputOf,
@@ -15,7 +15,7 @@ type Asked = NonNullable<MetadataRequest['topics']>[number];
 
 const { create, describe } = Operation;
 
-/** Topics that the client may not see are left out of a list of all, and refused if it names them. */
+/** Topics that the client may not describe are omitted when it lists all, and rejected when it names them. */
 export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
   ...handler,
   handle(request, context) {
@@ -49,7 +49,7 @@ function isAllowed({ name, topicId }: Asked, request: MetadataRequest, context: 
   const { broker, permissions } = context;
   const { topicsById, topicsByName } = broker.metadata.image;
   const known = topicId === zeroUuid ? name : topicsById.get(topicId)?.name;
-  // An id that no topic has tells nothing.
+  // An unknown topic id reveals nothing.
   if (known === undefined || known === null) return true;
   if (!permissions.may(describe, Resource.topic, known)) return false;
   const isMissing = !topicsByName.has(known);

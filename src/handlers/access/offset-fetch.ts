@@ -1,4 +1,4 @@
-/** Rights to see the offsets of a group: to the group, and to each topic. */
+/** Authorization of OffsetFetch, on the group and on each topic. */
 import {
   ErrorCode,
   type InputOf,
@@ -35,7 +35,7 @@ const ofGroups: Guard = (handler) => {
 };
 
 interface Split {
-  /** null: all, of which those that the client may see are answered. */
+  /** null: all topics; the response is filtered to those that the client may describe. */
   readonly allowed: RequestedTopics;
   readonly refused: GroupResponse['topics'];
 }

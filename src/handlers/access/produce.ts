@@ -1,4 +1,4 @@
-/** Rights to write: to the topics, and to the transactional id of a transaction. */
+/** Authorization of Produce, on the topics and on the transactional id. */
 import type { ProduceRequest } from '../../../protocol';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { transactionalBatches } from '../transactional-produce';
@@ -8,7 +8,7 @@ import { topicPermission } from './topic-need';
 
 const { write } = Operation;
 
-/** Without an answer (acks 0) the client learns of a refusal by the end of its connection. */
+/** With acks 0 there is no response, so a denial is signalled by closing the connection. */
 const toldByClosing: Guard<ProduceRequest> = (handler) => ({
   ...handler,
   handle: (request, context) =>

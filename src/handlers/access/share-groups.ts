@@ -1,4 +1,4 @@
-/** Rights of members of share groups, and of clients that look at them and at their offsets. */
+/** Authorization of the share group APIs, including those for offsets. */
 import {
   type AlterShareGroupOffsetsRequest,
   type DescribeShareGroupOffsetsRequest,
@@ -21,7 +21,7 @@ const { describe, read } = Operation;
 
 export const shareGroupHeartbeatGuard = all(onGroup(read), toSubscribe);
 
-/** The handlers ask for the topics, which a session may know from an earlier request. */
+/** The handlers authorize the topics, because a session may hold topics from earlier requests. */
 export const shareSessionGuard = whole(({ groupId }: { readonly groupId: string | null }) =>
   groupId === null ? null : [read, Resource.group, groupId],
 );
@@ -51,7 +51,7 @@ const topicRefusal = {
 
 const refused = { startOffset: -1, leaderEpoch: 0, lag: -1, ...topicRefusal };
 
-/** Topics that the client may not see are left out of a list of all, and refused if it names them. */
+/** Topics that the client may not describe are omitted when it lists all, and rejected when it names them. */
 const withoutHiddenOffsets: Guard<DescribeShareGroupOffsetsRequest, Offsets> = (handler) => ({
   ...handler,
   handle(request, context) {
@@ -82,7 +82,7 @@ export const shareOffsetsGuard = all(
   ]),
 );
 
-/** A topic that the client may not read is refused alone, and without its id, which would show that it exists. */
+/** A topic that the client may not read fails individually, and without its id, which would reveal that it exists. */
 function toChangeTopics<Topic extends { readonly topicName: string }>(
   refusalOf: (topic: Topic) => object,
 ): Guard {

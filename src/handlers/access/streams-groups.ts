@@ -1,4 +1,4 @@
-/** Rights of members of streams groups, and of clients that look at them. */
+/** Authorization of the streams group APIs. */
 import {
   ErrorCode,
   type InputOf,
@@ -26,7 +26,7 @@ const topicsOf = (
   ...subtopology.stateChangelogTopics.map(({ name }) => name),
 ];
 
-/** One topic that the member may not see is enough to refuse its topology. */
+/** The topology is rejected if the member may not describe one of its topics. */
 const toRun = asking(
   ({ topology }: StreamsGroupHeartbeatRequest, context) =>
     (topology?.subtopologies ?? [])

@@ -1,6 +1,6 @@
 /**
- * Which rights each API needs, as in Kafka. Beside the handlers of Fetch and of lists of topics, which find out first
- * what they are about, this is the only place that asks. An API without a row is refused.
+ * The permissions that each API requires, as in Kafka. All checks are here, except in handlers that must
+ * first resolve their resources (Fetch and topic listings). An API without an entry is denied.
  */
 import {
   ErrorCode,
@@ -46,7 +46,7 @@ import { addPartitionsGuard, describeTransactionsGuard, initProducerIdGuard } fr
 
 const { alter, alterConfigs, clusterAction, describe, describeConfigs, read, write } = Operation;
 
-/** Needs no right, or the handler asks. */
+/** Requires no permission, or the handler checks it. */
 const open: Guard = (handler) => handler;
 
 const eachGroup = (list: string, responses: string, operation: number): Guard =>
@@ -103,7 +103,7 @@ interface Configured {
   readonly resourceType: number;
 }
 
-/** The settings of brokers, of their loggers and of subscriptions to metrics are those of the cluster. */
+/** Configs of brokers, broker loggers and client metrics subscriptions are authorized on the cluster resource. */
 const eachConfig = (responses: string, operation: number): Guard =>
   each('resources', responses, () => ({ resourceName, resourceType }: Configured) => {
     if (resourceType === ResourceType.topic) return [operation, Resource.topic, resourceName];
@@ -111,7 +111,7 @@ const eachConfig = (responses: string, operation: number): Guard =>
     return [operation, Resource.cluster, CLUSTER_NAME];
   });
 
-/** Refuses a topic by the codes of its partitions, where the handler refuses the whole request. */
+/** Reports a denied topic in its partitions' error codes, whereas the handler would fail the whole request. */
 const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
   ...handler,
   errorResponse: ({ topics }, errorCode) => ({
@@ -123,7 +123,7 @@ const byPartition: Guard<OffsetDeleteRequest> = (handler) => ({
   }),
 });
 
-/** A group that may not be changed refuses the request, a topic only its own partitions. */
+/** A denied group fails the whole request; a denied topic fails only its own partitions. */
 const offsetDelete: Guard = (handler) => {
   const ofTopics = each(
     'topics',
@@ -215,6 +215,6 @@ export const guards: Readonly<Record<number, Guard>> = {
   93: onGroup(read),
 };
 
-/** An API without a row needs the right to do everything with the cluster. */
+/** An API without an entry requires the All permission on the cluster. */
 export const guarded = (handlers: readonly Handler[]): readonly Handler[] =>
   handlers.map((handler) => (guards[handler.apiKey] ?? onCluster(Operation.all))(inWords(handler)));

@@ -3,7 +3,7 @@ import type { RequestContext } from '../handler';
 import { findTopic, type TopicReference } from '../topics';
 import type { RequiredPermission } from './guard';
 
-/** An id that no topic has needs no right: ids tell nothing, and the handler says that it is unknown. */
+/** An unknown topic id needs no permission: it reveals nothing, and the handler reports it as unknown. */
 export const topicPermission =
   (operation: number) =>
   (_request: unknown, context: RequestContext) =>

@@ -1,4 +1,4 @@
-/** Rights to create and delete topics. */
+/** Authorization of topic creation and deletion. */
 import {
   type CreateTopicsRequest,
   type CreateTopicsResponse,
@@ -23,12 +23,12 @@ const mayCreate = each('topics', 'topics', ({ topics }: CreateTopicsRequest, { p
   const isForAll = permissions.sees(create, Resource.cluster, CLUSTER_NAME);
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
-  // A name that stands twice is refused in any case, with another error.
+  // A duplicate name is rejected anyway, with a different error.
   return ({ name }: CreateTopicsRequest['topics'][number]) =>
     isForAll || counts.get(name) !== 1 ? null : [create, Resource.topic, name];
 });
 
-/** The settings of the new topic are shown only to those who may see them. */
+/** The configs of the new topic are returned only to clients that may describe them. */
 const withoutConfigs = answering((response: Created, { permissions }) => ({
   ...response,
   topics: response.topics.map((topic) => {
@@ -83,7 +83,7 @@ export const deleteTopicsGuard: Guard<DeleteTopicsRequest, Deleted> = (handler) 
 function refusalOf({ name, topicId }: Named, { broker, permissions }: RequestContext): Named | null {
   const { topicsById, topicsByName } = broker.metadata.image;
   const isById = topicId !== zeroUuid;
-  // Both or neither: the handler refuses the topic.
+  // Both or neither: the handler rejects the topic.
   if ((name !== null) === isById) return null;
   const known = name ?? topicsById.get(topicId)?.name;
   if (known === undefined) return null;

@@ -1,4 +1,4 @@
-/** Rights to take part in transactions, and to see them. */
+/** Authorization of the transaction APIs. */
 import {
   type AddPartitionsToTxnRequest,
   type AddPartitionsToTxnResponse,
@@ -15,7 +15,7 @@ import { all, answering, asking, type Guard, judged } from './guard';
 
 const { clusterAction, describe, idempotentWrite, write } = Operation;
 
-/** Who may write to any topic may do so idempotently. */
+/** Write permission on any topic also allows idempotent writes. */
 export const initProducerIdGuard = asking(({ transactionalId }: InitProducerIdRequest, context) => {
   if (transactionalId !== null) return judged(context, [write, Resource.transactionalId, transactionalId]);
   return context.permissions.mayAny(write, Resource.topic)
@@ -26,7 +26,7 @@ export const initProducerIdGuard = asking(({ transactionalId }: InitProducerIdRe
 type Added = InputOf<typeof AddPartitionsToTxnResponse>;
 type TopicResults = NonNullable<Added['resultsByTopicV3AndBelow']>;
 
-/** Brokers send version 4 and later. One refused topic is enough to add none. */
+/** Only brokers send version 4 and later. If one topic is denied, no partition is added. */
 export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (handler) => ({
   ...handler,
   handle(request, context) {

@@ -11,7 +11,7 @@ export type RequestedPartition = Pick<
   'partition' | 'partitionMaxBytes' | 'currentLeaderEpoch' | 'lastFetchedEpoch'
 >;
 
-/** A partition of a session: the last request for it, and the last answer. */
+/** A partition of a session: the last request for it, and the last response. */
 export class SessionPartition {
   previous: SessionPartition | null = null;
   next: SessionPartition | null = null;
@@ -22,7 +22,7 @@ export class SessionPartition {
   partitionMaxBytes = 0;
   currentLeaderEpoch = -1;
   lastFetchedEpoch = -1;
-  /** The values that the client knows; -1: it must be told again. */
+  /** The values last sent to the client; -1 forces a resend. */
   highWatermark = -1;
   logStartOffset = -1;
 
@@ -37,7 +37,7 @@ export class SessionPartition {
     return this.#topic;
   }
 
-  /** The broker knows a topic with this id. */
+  /** Records the name that the topic id resolved to. */
   foundAs(topic: string): void {
     this.#topic = topic;
   }
@@ -50,7 +50,7 @@ export class SessionPartition {
   }
 }
 
-/** A partition of a full fetch, with its answer. */
+/** A partition of a full fetch, with its response. */
 export interface PartitionResult {
   readonly topic: string;
   readonly topicId: string;
@@ -60,7 +60,7 @@ export interface PartitionResult {
   readonly logStartOffset: number;
 }
 
-/** The fields that decide whether the client has to be told. */
+/** The fields that decide whether the partition is included in an incremental response. */
 export type SessionResponse = Pick<
   FetchOutcome,
   'errorCode' | 'highWatermark' | 'logStartOffset' | 'sizeBytes' | 'divergingEpoch'
@@ -164,7 +164,7 @@ export class FetchSession {
     return partition;
   }
 
-  /** Adds a partition of a full fetch, with its answer. */
+  /** Adds a partition of a full fetch, with its response. */
   note(response: PartitionResult): void {
     const partition = this.put(response.topic, response.topicId, response.asked, response.offset);
     partition.highWatermark = response.highWatermark;
@@ -182,9 +182,9 @@ export class FetchSession {
   }
 
   /**
-   * Notes the answer, and returns whether it has anything new for the client. A partition with data moves to
-   * the end of the order, so that partitions that always have data do not starve the others. An error is
-   * always told, and so is its end.
+   * Records the response, and returns whether it has anything new for the client. A partition with data moves
+   * to the end of the order, so that partitions that always have data do not starve the others. An error is
+   * always reported, and so is the recovery from it.
    */
   tell(partition: SessionPartition, response: SessionResponse): boolean {
     const isNews =

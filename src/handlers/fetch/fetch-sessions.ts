@@ -1,6 +1,6 @@
 /**
  * Fetch sessions (KIP-227): the broker remembers which partitions a consumer reads, and where. Requests then
- * name only what changed, and answers only what is new. Time comes as an argument.
+ * name only what changed, and responses only what is new. The time is passed as an argument.
  *
  * Two settings limit the memory: the number of sessions and of partitions. A client without a session is told
  * id 0, and names all its partitions in every request.
@@ -20,7 +20,7 @@ import {
 /** The id for a client without a session. */
 export const NO_SESSION_ID = 0;
 
-/** Of a partition in a session, with its topic's name. */
+/** Estimated memory of one session partition, including its topic name. */
 const PARTITION_BYTES = 400;
 const HEAP_SHARE = 0.05;
 /** Longer names belong to no topic, and would make a partition cost up to 64 KiB. */
@@ -52,14 +52,14 @@ export type SessionRequest = Pick<
 
 /** How a fetch is to be served. */
 export type FetchPlan =
-  /** The answer has only this code, because the partitions are not known. */
+  /** The response has only this code, because the partitions are not known. */
   | { readonly kind: 'refused'; readonly errorCode: ErrorCode }
   /** Serves the partitions of the request, without a session. */
   | { readonly kind: 'sessionless' }
-  /** Serves the partitions of the request, and creates a session for the answer. */
+  /** Serves the partitions of the request, and creates a session for the response. */
   | { readonly kind: 'full' }
   /**
-   * Serves the partitions of the session, in its order. The answer is valid only if the epoch is still
+   * Serves the partitions of the session, in its order. The response is valid only if the epoch is still
    * `nextEpoch` then.
    */
   | { readonly kind: 'incremental'; readonly session: FetchSession; readonly nextEpoch: number };
@@ -97,7 +97,7 @@ export class FetchSessions {
     return this.#partitionCount;
   }
 
-  /** The number of sessions that were removed for another one since the start. */
+  /** Sessions evicted since startup. */
   get evictionCount(): number {
     return this.#evictionCount;
   }
@@ -132,9 +132,9 @@ export class FetchSessions {
   }
 
   /**
-   * Creates a session for the answer to a full fetch. Returns `NO_SESSION_ID` when there is no room.
-   * `isPrivileged`: followers evict consumers. If a partition is there twice, the last one counts, in the
-   * place of the first.
+   * Creates a session for the response to a full fetch. Returns `NO_SESSION_ID` when there is no room.
+   * `isPrivileged`: followers evict consumers. If a partition appears twice, the last entry wins, at the
+   * position of the first.
    */
   create(
     responses: Iterable<PartitionResult>,

@@ -20,7 +20,7 @@ test('without SASL every version is told that nothing has begun', async () => {
     });
     expect(answer).toMatchObject({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
-      errorMessage: 'No authentication has begun.',
+      errorMessage: 'SaslAuthenticate requires a preceding SaslHandshake.',
     });
     expect(answer.authBytes).toHaveLength(0);
   }

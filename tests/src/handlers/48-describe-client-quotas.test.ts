@@ -63,8 +63,8 @@ test('a filter that means nothing is refused', async () => {
     '42 Entity type user cannot appear more than once in the filter.',
     '35 Unsupported entity type planet',
     '42 Unknown match type 3',
-    '42 The filter asks for one name, and does not say which.',
-    '42 The filter has the name ann, and does not ask for one name.',
+    '42 The filter requests an exact match, but has no name.',
+    '42 The filter has the name ann, but does not request an exact match.',
     '42 A filter for addresses cannot be combined with one for users or client ids.',
   ]);
 });
