@@ -30,8 +30,8 @@ export class AdminListenError extends Error {
 export const portOf = (server: Server): number => (server.address() as { readonly port: number }).port;
 
 /**
- * Opens a server at each address of the host, all with the same port: `localhost` may have one for IPv4 and one for IPv6.
- * An address that this machine lacks is left out if it has another one.
+ * Opens a server on each address of the host, all with the same port: `localhost` may have one for IPv4 and
+ * one for IPv6. An address that this machine lacks is skipped if another one can be bound.
  *
  * @throws AdminListenError
  */

@@ -18,7 +18,10 @@ export async function runTestCommand(
   try {
     args = text.trim() === '' ? {} : JSON.parse(text);
   } catch (error) {
-    return jsonError({ status: 400, message: `the body is no JSON: ${(error as Error).message}` });
+    return jsonError({
+      status: 400,
+      message: `the request body is not valid JSON: ${(error as Error).message}`,
+    });
   }
   try {
     return jsonResponse(200, await endpoint.run(command, args));

@@ -1,4 +1,4 @@
-/** Partitions that take no writes or have one copy, with the reasons of `pyralog cluster status`. */
+/** Partitions that reject writes or have a single copy, with the reasons that `pyralog cluster status` shows. */
 import type { RunningBroker } from '../../broker/broker';
 import { type Family, type Sample, single } from './exposition';
 
@@ -8,7 +8,8 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   const counts = { 'no-writes': 0, 'one-copy': 0, degraded: 0 };
   function* samples(): Generator<Sample | null> {
     for (const problem of availability.problems()) {
-      // From one broker, so that sums are right: the leader, else the controller. Without either, from all.
+      // Reported by one broker, so that sums are correct: the leader, else the controller. Without either, by
+      // all.
       const reporter = problem === null || problem.leaderId < 0 ? metadata.controllerId : problem.leaderId;
       if (problem === null || (reporter >= 0 && !brokers.some(({ nodeId }) => nodeId === reporter))) {
         yield null;
@@ -21,7 +22,7 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   }
   yield {
     name: 'pyralog_partition_problem',
-    help: '1 for each partition that takes no writes, has one copy or has a faulty replica, with the reason',
+    help: '1 for each partition that rejects writes, has a single copy or has a faulty replica, with the reason',
     type: 'gauge',
     samples: samples(),
   };
@@ -29,13 +30,13 @@ export function* availabilityFamilies(brokers: readonly RunningBroker[]): Genera
   yield single(
     'pyralog_unwritable_partitions',
     'gauge',
-    'Partitions that take no writes',
+    'Partitions that reject writes',
     counts['no-writes'],
   );
   yield single(
     'pyralog_single_copy_partitions',
     'gauge',
-    'Partitions that take writes with one copy, in a cluster of several brokers',
+    'Partitions that accept writes with a single copy, in a multi-broker cluster',
     counts['one-copy'],
   );
 }

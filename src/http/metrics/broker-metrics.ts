@@ -3,7 +3,7 @@ import type { RunningBroker } from '../../broker/broker';
 import { type Family, single } from './exposition';
 import { SPELLINGS } from './spellings';
 
-/** Of Kafka's BrokerState. */
+/** Values of Kafka's BrokerState. */
 const STARTING = 1;
 const RUNNING = 3;
 const SHUTTING_DOWN = 7;
@@ -17,7 +17,7 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
   yield single(
     'kafka_log_logmanager_offlinelogdirectorycount',
     'gauge',
-    '1 while the disk takes no appends',
+    '1 while writes to the disk fail',
     notReadyReason === null || isStopping ? 0 : 1,
   );
   const unclean = 'Partitions that were restarted empty by a request to this broker';
@@ -30,7 +30,7 @@ export function* brokerFamilies(broker: RunningBroker | null): Generator<Family>
       elections,
     );
   }
-  // Dashboards and alerts have a panel for what cannot happen here, which says that all is well.
-  const errors = 'Always 0: a broker that does not understand its metadata does not serve';
+  // This cannot happen here, but dashboards and alerts expect the metric and need a healthy value.
+  const errors = 'Always 0: a broker that cannot apply its metadata does not serve clients';
   yield single('kafka_controller_kafkacontroller_metadataerrorcount', 'gauge', errors, 0);
 }

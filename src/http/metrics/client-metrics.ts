@@ -1,4 +1,4 @@
-/** What clients report of themselves, under names that begin with `kafka_client_`. */
+/** Metrics that clients push, exposed with the prefix `kafka_client_`. */
 import type { BrokerServices } from '../../handlers/handler';
 import {
   type ClientSeries,
@@ -30,7 +30,7 @@ export function* clientMetricFamilies(
       else family.push([client, series]);
     }
   }
-  const help = 'Telemetry reports of which a part was dropped because of a size limit';
+  const help = 'Telemetry reports partly dropped because of a size limit';
   yield single('pyralog_telemetry_truncated_reports_total', 'counter', help, truncatedCount);
   for (const [name, reported] of families) {
     const type = reported[0]![1].kind === 'sum' ? 'counter' : 'gauge';

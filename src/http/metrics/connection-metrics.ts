@@ -1,4 +1,4 @@
-/** Metrics of the connections of clients, and of the fetch sessions that the broker remembers for them. */
+/** Metrics of client connections and their fetch sessions. */
 import type { BrokerServices } from '../../handlers/handler';
 import type { BrokerCounters } from '../../telemetry/counters';
 import { type Family, type Labels, type Sample, single } from './exposition';
@@ -7,7 +7,7 @@ export function* connectionFamilies({ counters, fetchSessions, host }: BrokerSer
   const { connectionsClosed, connectionsOpened, connectionsRefused } = counters;
   const name = 'kafka_server_socket_server_metrics_connection_';
   const open = connectionsOpened - connectionsClosed;
-  yield single(`${name}count`, 'gauge', 'Open connections of clients', open);
+  yield single(`${name}count`, 'gauge', 'Open client connections', open);
   yield single(`${name}creation_total`, 'counter', 'Connections accepted', connectionsOpened);
   yield single(`${name}close_total`, 'counter', 'Connections closed', connectionsClosed);
   yield single(`${name}refused_total`, 'counter', 'Connections refused by a limit', connectionsRefused);
@@ -15,14 +15,14 @@ export function* connectionFamilies({ counters, fetchSessions, host }: BrokerSer
   const { evictionCount, partitionCount, sessionCount } = fetchSessions;
   const cache = 'kafka_server_fetchsessioncache_';
   yield single(`${cache}numincrementalfetchsessions`, 'gauge', 'Fetch sessions', sessionCount);
-  const cached = 'Partitions that fetch sessions remember';
+  const cached = 'Partitions cached in fetch sessions';
   yield single(`${cache}numincrementalfetchpartitionscached`, 'gauge', cached, partitionCount);
-  const evicted = 'Fetch sessions that made room for others';
+  const evicted = 'Fetch sessions evicted';
   yield single(`${cache}incrementalfetchsessionevictions_total`, 'counter', evicted, evictionCount);
   yield single(`${cache}incrementalfetchsessionevictionspersec`, 'untyped', evicted, evictionCount);
 }
 
-/** As Confluent's monitoring stacks name them. Kafka counts by thread too; here all are served by one. */
+/** Named as in Confluent's monitoring stacks. Kafka also counts per thread; here there is only one. */
 function* listenerFamilies(counters: BrokerCounters, nowMs: number): Generator<Family> {
   const name = 'kafka_server_socketservermetrics_connection';
   const listeners = [...counters.listeners];
@@ -43,13 +43,9 @@ function* listenerFamilies(counters: BrokerCounters, nowMs: number): Generator<F
       labels: labels(listener),
       value: counters.rates.take(`${field} ${listener}`, counts[field], nowMs),
     }));
-  yield family(
-    '_creation_rate',
-    'Connections accepted in a second, since the last scrape',
-    ratesOf('opened'),
-  );
-  yield family('_close_rate', 'Connections closed in a second, since the last scrape', ratesOf('closed'));
-  yield family('s', 'Open connections, by the software that the client names', softwareSamples(counters));
+  yield family('_creation_rate', 'Connections accepted per second since the last scrape', ratesOf('opened'));
+  yield family('_close_rate', 'Connections closed per second since the last scrape', ratesOf('closed'));
+  yield family('s', 'Open connections, by client software name and version', softwareSamples(counters));
 }
 
 function* softwareSamples({ connections }: BrokerCounters): Generator<Sample | null> {

@@ -7,7 +7,7 @@ export const EXPOSITION_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8
 export type Labels = Readonly<Record<string, string | number>>;
 
 export interface Sample {
-  /** Or the text that `labelText` made of them, where many metrics have the same labels. */
+  /** May be text preformatted by `labelText`, for labels that many metrics share. */
   readonly labels?: Labels | string | undefined;
   readonly value: number;
 }
@@ -18,13 +18,13 @@ export interface Family {
   /** `untyped` as the JMX exporter writes it for counters whose names do not end in `_total`. */
   readonly type: 'gauge' | 'counter' | 'untyped';
   /**
-   * Iterated once; may be long. null stands for something that was looked at and has no sample, so that a long search
-   * is split into pieces too.
+   * Iterated once; may be long. null marks an item that was visited but has no sample, so that a long scan is
+   * split into pieces too.
    */
   readonly samples: Iterable<Sample | null>;
 }
 
-/** Samples, or things looked at. One piece takes about a third of a millisecond. */
+/** Includes visited items without a sample. One piece takes about a third of a millisecond. */
 const SAMPLES_PER_PIECE = 500;
 
 /**
@@ -53,7 +53,7 @@ export function* expositionOf(
   if (piece !== '') yield piece;
 }
 
-/** Labels as they stand in a sample; '' for none. */
+/** Formats labels for a sample line; '' for none. */
 export function labelText(labels: Labels): string {
   let text = '';
   for (const name in labels) text += `${text === '' ? '{' : ','}${name}="${escapeLabel(labels[name]!)}"`;

@@ -1,6 +1,6 @@
 /**
- * Bytes between the brokers of the cluster. They exchange everything on the same connections, above all the
- * records of replicated partitions and those of the metadata log, so Kafka's counters of either are the same here.
+ * Bytes exchanged between brokers. All traffic shares the same connections, including replicated records and
+ * the metadata log, so Kafka's separate counters for the two have the same value here.
  */
 import type { LinkTraffic } from '../../telemetry/counters';
 import { type Family, single } from './exposition';

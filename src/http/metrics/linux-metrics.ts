@@ -1,4 +1,4 @@
-/** What Linux says of the process. Other systems have none of these metrics. */
+/** Process metrics that only Linux provides. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { type Family, single } from './exposition';
 
@@ -17,7 +17,8 @@ export function* linuxFamilies(): Generator<Family> {
 
 function openDescriptors(): number | null {
   try {
-    // From Linux 6.2 on the folder's size is the number; before that it is 0, and counting takes longer.
+    // Since Linux 6.2 the directory's size is the descriptor count; before that it is 0, and the entries must
+    // be listed.
     return statSync('/proc/self/fd').size || readdirSync('/proc/self/fd').length;
   } catch {
     return null;

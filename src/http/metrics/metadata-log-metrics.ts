@@ -1,10 +1,10 @@
-/** The metadata log of the cluster as this broker has it, under the names of Kafka's raft-metrics. */
+/** This broker's view of the metadata log, under the names of Kafka's raft-metrics. */
 import type { BrokerServices } from '../../handlers/handler';
 import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import type { Partition } from '../../partition/types';
 import { type Family, single } from './exposition';
 
-/** With the rules of Strimzi, and with those of the JMX exporter's own example and of Confluent. */
+/** The prefix from Strimzi's rules, and the one from the JMX exporter's example rules and Confluent's. */
 const PREFIXES: readonly string[] = ['kafka_server_raftmetrics_', 'kafka_server_raft_metrics_'];
 
 export function* metadataLogFamilies({
@@ -20,10 +20,10 @@ export function* metadataLogFamilies({
   const gauges: readonly (readonly [name: string, help: string, value: number])[] = [
     ['current_leader', 'Node id of the controller, -1 while there is none', log.leaderId],
     ['current_epoch', 'Epoch of the controller', log.leaderEpoch],
-    ['high_watermark', 'Next offset after what is committed of the metadata log', log.highWatermark],
+    ['high_watermark', 'High watermark of the metadata log', log.highWatermark],
     ['log_end_offset', 'Next offset of the metadata log', log.endOffset],
-    ['append_records_rate', 'Records that the controller appended in a second', log.isLeader ? appended : 0],
-    ['fetch_records_rate', 'Records that came from the controller in a second', log.isLeader ? 0 : appended],
+    ['append_records_rate', 'Records appended per second by the controller', log.isLeader ? appended : 0],
+    ['fetch_records_rate', 'Records received per second from the controller', log.isLeader ? 0 : appended],
   ];
   const commits = counters.metadataCommits.takeRecentMs();
   for (const prefix of PREFIXES) {
@@ -34,13 +34,14 @@ export function* metadataLogFamilies({
     ] as const) {
       yield {
         name: `${prefix}commit_latency_${name}`,
-        help: 'Milliseconds until the latest decisions of this controller were committed',
+        help: 'Commit latency of recent metadata changes on this controller, in ms',
         type: 'gauge',
         samples: value === undefined ? [] : [{ value }],
       };
     }
   }
-  const help = '1 for what this broker is to the metadata log: leader, follower, observer or unattached';
+  const help =
+    '1 for the role of this broker in the metadata quorum: leader, follower, observer or unattached';
   yield {
     name: 'kafka_server_raftmetrics_current_state',
     help,

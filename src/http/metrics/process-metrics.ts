@@ -50,16 +50,11 @@ export class ProcessWatch {
     yield single(
       'kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total',
       'counter',
-      'Nanoseconds in which the event loop had nothing to do',
+      'Nanoseconds in which the event loop was idle',
       Math.round(utilization.idle * 1e6),
     );
     for (const name of IDLE_NAMES) {
-      yield single(
-        name,
-        'gauge',
-        'Share of time in which the event loop had nothing to do, 0 to 1',
-        1 - busy,
-      );
+      yield single(name, 'gauge', 'Share of time in which the event loop was idle, 0 to 1', 1 - busy);
     }
     yield {
       name: 'nodejs_gc_duration_seconds_sum',
@@ -124,10 +119,15 @@ function* memoryAndCpu(): Generator<Family> {
   yield single('process_cpu_system_seconds_total', 'counter', 'CPU time in system mode', system / 1e6);
   const startedSeconds = performance.timeOrigin / 1000;
   yield single('process_start_time_seconds', 'gauge', 'Start of the process, as a Unix time', startedSeconds);
-  yield single('nodejs_heap_size_total_bytes', 'gauge', 'Heap of JavaScript', heapTotal);
-  yield single('nodejs_heap_size_used_bytes', 'gauge', 'Heap of JavaScript in use', heapUsed);
+  yield single('nodejs_heap_size_total_bytes', 'gauge', 'JavaScript heap', heapTotal);
+  yield single('nodejs_heap_size_used_bytes', 'gauge', 'JavaScript heap in use', heapUsed);
   yield single('nodejs_external_memory_bytes', 'gauge', 'Memory outside the heap', external);
-  yield single('nodejs_array_buffers_bytes', 'gauge', 'Of that, buffers', arrayBuffers);
+  yield single(
+    'nodejs_array_buffers_bytes',
+    'gauge',
+    'Memory of buffers, included in the external memory',
+    arrayBuffers,
+  );
   yield {
     name: 'nodejs_version_info',
     help: 'Version of Node',

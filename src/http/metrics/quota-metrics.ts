@@ -1,4 +1,4 @@
-/** What clients with quotas use of them, as the JMX exporter names it. */
+/** Quota usage of clients, with the JMX exporter's names. */
 import type { BrokerServices } from '../../handlers/handler';
 import type { Meter, Meters } from '../../quotas/meters';
 import { type Family, labelText, type Sample } from './exposition';
@@ -7,9 +7,9 @@ const MUTATIONS = 'kafka_server_controllermutation_';
 
 /** [name, help, quotas] */
 const rates = [
-  ['produce_byte_rate', 'Bytes that a client sends in a second', 'produce'],
-  ['fetch_byte_rate', 'Bytes that a client reads in a second', 'fetch'],
-  ['request_request_time', 'Percent of a processor that the requests of a client take', 'request'],
+  ['produce_byte_rate', 'Bytes produced per second by a client', 'produce'],
+  ['fetch_byte_rate', 'Bytes fetched per second by a client', 'fetch'],
+  ['request_request_time', 'Percentage of one CPU used by the requests of a client', 'request'],
 ] as const;
 
 export function* quotaFamilies({ host, quotas }: BrokerServices): Generator<Family> {
@@ -20,13 +20,13 @@ export function* quotaFamilies({ host, quotas }: BrokerServices): Generator<Fami
     yield waits(`kafka_server_${kind}_throttle_time`, meters);
   }
   const { meters } = quotas.mutations;
-  const help = 'New or deleted partitions that a client has left; below 0 it waits';
+  const help = 'Partition creations and deletions left in the quota of a client; throttled below 0';
   yield family(`${MUTATIONS}tokens`, help, meters, ({ gauge, limit }) => gauge.left(limit, nowMs));
   yield waits(`${MUTATIONS}throttle_time`, meters);
 }
 
 const waits = (name: string, meters: Meters<unknown>): Family =>
-  family(name, 'Mean wait of a client above its quota since the last scrape, in ms', meters, (meter) =>
+  family(name, 'Mean throttle time of a client since the last scrape, in ms', meters, (meter) =>
     meter.waits.takeMeanMs(),
   );
 

@@ -17,7 +17,7 @@ export function* replicaFamilies(services: BrokerServices, survey: Survey): Gene
   }
   const sums = counts.map(() => 0);
   for (const [at, [name, help]] of counts.entries()) {
-    // The first one counts for all: the others are made after its samples were taken.
+    // The first family computes all sums; the others are created after its samples have been consumed.
     const samples = at === 0 ? countAll(survey, sums) : [{ value: sums[at]! }];
     yield { name, help, type: 'gauge', samples };
   }
@@ -27,13 +27,13 @@ export function* replicaFamilies(services: BrokerServices, survey: Survey): Gene
     yield single(
       `${name}shrinks${suffix}`,
       type,
-      'Times that a partition led here lost a replica in sync',
+      'ISR shrinks of partitions led by this broker',
       inSyncShrinks,
     );
     yield single(
       `${name}expands${suffix}`,
       type,
-      'Times that a partition led here won a replica in sync',
+      'ISR expansions of partitions led by this broker',
       inSyncExpansions,
     );
   }
@@ -53,13 +53,13 @@ function* controllerFamilies({ metadata, nodeId }: BrokerServices, { topics }: S
   const isController = metadata.controllerId === nodeId;
   const gauge = (name: string, help: string, value: number): Family =>
     single(`kafka_controller_kafkacontroller_${name}`, 'gauge', help, value);
-  yield gauge('activecontrollercount', '1 where the controller is', isController ? 1 : 0);
+  yield gauge('activecontrollercount', '1 on the active controller', isController ? 1 : 0);
   yield gauge('activebrokercount', 'Brokers that are not fenced', brokers.length - fenced);
   yield gauge('fencedbrokercount', 'Brokers that are fenced', fenced);
   yield gauge('globaltopiccount', 'Topics of the cluster', topics.length);
 }
 
-/** Kafka's followers say 0 of what only a leader knows. */
+/** As in Kafka, followers report 0 for values that only the leader knows. */
 const ifLed = (partition: SurveyedPartition, value: number): number | null =>
   partition.here === null ? null : partition.here.isLeader ? value : 0;
 
@@ -76,22 +76,22 @@ const gauges: readonly (readonly [...Name, value: (partition: SurveyedPartition)
   ['kafka_log_log_logendoffset', 'Next offset of the log', ({ here }) => here?.endOffset ?? null],
   [
     'kafka_cluster_partition_replicascount',
-    'Number of replicas; 0 where this broker follows',
+    'Number of replicas; 0 on followers',
     (partition) => ifLed(partition, partition.replicaCount),
   ],
   [
     'kafka_cluster_partition_underreplicated',
-    '1 if it is led here and a replica is not in sync',
+    '1 on the leader if the partition is under-replicated',
     (partition) => ifLed(partition, Number(isUnderReplicated(partition))),
   ],
   [
     'kafka_cluster_partition_underminisr',
-    '1 if it is led here and fewer replicas than min.insync.replicas are in sync',
+    '1 on the leader if the ISR is smaller than min.insync.replicas',
     (partition) => ifLed(partition, Number(isUnderMinInSync(partition))),
   ],
   [
     'kafka_cluster_partition_atminisr',
-    '1 if it is led here and just as many replicas as min.insync.replicas are in sync',
+    '1 on the leader if the ISR size equals min.insync.replicas',
     (partition) => ifLed(partition, Number(isAtMinInSync(partition))),
   ],
 ];
@@ -105,17 +105,17 @@ const counts: readonly (readonly [...Name, isCounted: (partition: SurveyedPartit
   ],
   [
     'kafka_server_replicamanager_underreplicatedpartitions',
-    'Partitions led here of which a replica is not in sync',
+    'Under-replicated partitions led by this broker',
     isUnderReplicated,
   ],
   [
     'kafka_server_replicamanager_underminisrpartitioncount',
-    'Partitions led here of which fewer replicas than min.insync.replicas are in sync',
+    'Partitions led by this broker whose ISR is smaller than min.insync.replicas',
     isUnderMinInSync,
   ],
   [
     'kafka_server_replicamanager_atminisrpartitioncount',
-    'Partitions led here of which just as many replicas as min.insync.replicas are in sync',
+    'Partitions led by this broker whose ISR size equals min.insync.replicas',
     isAtMinInSync,
   ],
   [
@@ -125,7 +125,7 @@ const counts: readonly (readonly [...Name, isCounted: (partition: SurveyedPartit
   ],
   [
     'kafka_controller_kafkacontroller_preferredreplicaimbalancecount',
-    'Partitions that the first of their replicas does not lead',
+    'Partitions not led by their preferred replica',
     ({ isLedByPreferred }) => !isLedByPreferred,
   ],
   ['kafka_controller_kafkacontroller_globalpartitioncount', 'Partitions of the cluster', () => true],

@@ -14,16 +14,16 @@ const stages: readonly (readonly [name: string, help: string, stage: keyof Reque
   ['totaltimems', 'from the arrival of a request to its answer', 'total'],
   ['requestqueuetimems', 'behind earlier requests of the connection', 'queue'],
   ['localtimems', 'in the handler', 'local'],
-  ['remotetimems', 'of waiting for the disk, other brokers, group members or records', 'remote'],
-  ['responsequeuetimems', 'behind the answers to earlier requests of the connection', 'answerQueue'],
-  ['responsesendtimems', 'until the socket had taken the answer', 'send'],
+  ['remotetimems', 'waiting for the disk, other brokers, group members or records', 'remote'],
+  ['responsequeuetimems', 'behind the responses to earlier requests of the connection', 'answerQueue'],
+  ['responsesendtimems', 'until the socket accepted the response', 'send'],
 ];
 
 export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
-  const help = 'Requests that a handler saw, by API';
+  const help = 'Requests handled, by API';
   yield { name: `${PREFIX}requests_total`, help, type: 'counter', samples: requestSamples(counters) };
   yield { name: `${PREFIX}requestspersec`, help, type: 'untyped', samples: requestSamples(counters) };
-  const errors = 'Error codes in answers, by API';
+  const errors = 'Error codes in responses, by API';
   yield { name: `${PREFIX}errors_total`, help: errors, type: 'counter', samples: errorSamples(counters) };
   yield { name: `${PREFIX}errorspersec`, help: errors, type: 'untyped', samples: errorSamples(counters) };
   for (const [name, what, stage] of stages) {
@@ -37,23 +37,23 @@ export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
   }
   yield {
     name: `${PREFIX}totaltimems_count`,
-    help: 'Requests answered, by API',
+    help: 'Requests completed, by API',
     type: 'counter',
     samples: answeredSamples(counters),
   };
   const channel = 'kafka_network_requestchannel_';
   const { responsesWaiting, requestsWaiting } = counters;
-  const waiting = 'Requests that wait for an earlier one of their connection, or for memory';
+  const waiting = 'Requests waiting for an earlier request on their connection, or for memory';
   yield single(`${channel}requestqueuesize`, 'gauge', waiting, requestsWaiting);
-  const ready = 'Answers that wait for those to earlier requests';
+  const ready = 'Responses waiting for the responses to earlier requests';
   yield single(`${channel}responsequeuesize`, 'gauge', ready, responsesWaiting);
 }
 
 const FETCH_KEY = 1;
 
 /**
- * Kafka counts each Fetch twice: under its name, and apart for consumers and followers. Here followers send
- * none, they are sent what is new.
+ * Kafka counts each Fetch twice: under its own name, and separately for consumers and followers. Followers
+ * send no fetches here, because leaders push to them.
  */
 const namesOf = (apiKey: number): readonly string[] =>
   apiKey === FETCH_KEY ? ['Fetch', 'FetchConsumer'] : [apiByKey(apiKey)?.name ?? String(apiKey)];
@@ -83,7 +83,7 @@ function* quantileSamples(
     for (const request of namesOf(key)) {
       for (const [at, value] of values.entries())
         yield { labels: { request, quantile: QUANTILE_LABELS[at]! }, value };
-      // The first release wrote the median so.
+      // Kept for compatibility: the first release labelled the median this way.
       if (stage === 'total' && values.length > 0)
         yield { labels: { request, quantile: '0.5' }, value: values[0]! };
     }

@@ -1,8 +1,8 @@
 import type { Family } from './exposition';
 
 /**
- * What becomes of a meter of Kafka such as `MessagesInPerSec`: with the JMX exporter's own rules and those of
- * Strimzi, with those of Confluent's monitoring stacks, and with Strimzi's metrics reporter.
+ * The names under which a Kafka meter such as `MessagesInPerSec` is exported: by the JMX exporter's own rules
+ * and Strimzi's, by Confluent's monitoring stacks, and by Strimzi's metrics reporter.
  */
 export const SPELLINGS: readonly (readonly [suffix: string, type: Family['type']])[] = [
   ['_total', 'counter'],

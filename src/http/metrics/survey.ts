@@ -1,6 +1,6 @@
 /**
- * One look at all topics and partitions, which the metrics of a scrape share: it costs more than to write the numbers
- * down, and most of them are needed under several names.
+ * One pass over all topics and partitions, shared by the metrics of a scrape: collecting the values costs
+ * more than storing them, and most are needed under several names.
  */
 import { integerValue } from '../../config/keys';
 import type { BrokerServices } from '../../handlers/handler';
@@ -12,9 +12,9 @@ import { labelText } from './exposition';
 export interface SurveyedTopic {
   readonly labels: string;
   readonly partitionCount: number;
-  /** See `SurveyedPartition.isToldHere`; that of partition 0. */
+  /** `SurveyedPartition.isToldHere` of partition 0. */
   readonly isToldHere: boolean;
-  /** Of the replicas on this broker; null where there are none. */
+  /** Traffic of the replicas on this broker; null if there are none. */
   readonly traffic: PartitionTraffic | null;
 }
 
@@ -28,8 +28,8 @@ export interface SurveyedPartition {
   /** `min.insync.replicas`, but never more than there are replicas. */
   readonly minInSyncCount: number;
   /**
-   * Each fact about a partition comes from one broker of the cluster, so that sums over brokers are right: from its
-   * leader, or from the controller while it has none.
+   * Whether this broker reports the partition. Only one broker does, so that sums over brokers are correct:
+   * the leader, or the controller while there is no leader.
    */
   readonly isToldHere: boolean;
   readonly here: SurveyedReplica | null;
@@ -47,7 +47,7 @@ export interface SurveyedReplica {
 export class Survey {
   readonly topics: SurveyedTopic[] = [];
   readonly partitions: SurveyedPartition[] = [];
-  /** Of the broker: never less than at the last scrape. */
+  /** Broker totals; they never decrease between scrapes. */
   readonly traffic: PartitionTraffic;
   readonly #services: BrokerServices;
 
@@ -126,8 +126,8 @@ const replicaInfo = ({
 }: Partition): SurveyedReplica => ({ isLeader, startOffset, endOffset, highWatermark, sizeBytes });
 
 /**
- * In one go: a topic that is deleted during a longer look would be missing, or counted twice, and a counter
- * that shrinks looks like a restart. 10,000 partitions take less than a millisecond.
+ * Computed synchronously: a topic deleted during a longer pass would be missed or counted twice, and a
+ * counter that decreases looks like a restart. 10,000 partitions take less than a millisecond.
  */
 function trafficOfBroker({ counters, partitions }: BrokerServices): PartitionTraffic {
   const sum = new PartitionTraffic();

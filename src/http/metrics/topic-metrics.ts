@@ -1,6 +1,6 @@
 /**
  * Metrics of the cluster, its topics and partitions, with the names of kafka_exporter. With several brokers
- * in this process each tells its part.
+ * in this process each reports its own share.
  */
 import { addressText } from '../../../protocol';
 import type { BrokerServices } from '../../handlers/handler';
@@ -51,7 +51,7 @@ function* clusterFamilies({ metadata }: BrokerServices): Generator<Family> {
 }
 
 function* topicSamples(survey: Survey): Generator<Sample | null> {
-  // The look is part of the first long list of samples, because only these are made in pieces.
+  // The survey runs as part of the first long sample list, because only sample lists are produced in pieces.
   yield* survey.look();
   for (const { isToldHere, labels, partitionCount } of survey.topics) {
     yield isToldHere ? { labels, value: partitionCount } : null;
@@ -89,17 +89,17 @@ const gauges: readonly ToldGauge[] = [
   ),
   [
     'kafka_topic_partition_current_offset',
-    'Next offset that a consumer will find, the high watermark; of partitions led here',
+    'High watermark, for partitions led by this broker',
     ({ here }) => (here?.isLeader === true ? here.highWatermark : null),
   ],
   [
     'kafka_topic_partition_oldest_offset',
-    'Oldest offset; of partitions led here',
+    'Oldest offset, for partitions led by this broker',
     ({ here }) => (here?.isLeader === true ? here.startOffset : null),
   ],
   told(
     'kafka_topic_partition_leader_is_preferred',
-    '1 if the leader is the first of the replicas',
+    '1 if the leader is the preferred replica',
     ({ isLedByPreferred }) => (isLedByPreferred ? 1 : 0),
   ),
   told('kafka_topic_partition_replicas', 'Number of replicas', ({ replicaCount }) => replicaCount),

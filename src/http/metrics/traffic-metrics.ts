@@ -1,8 +1,7 @@
 /**
- * Traffic by topic. Under the names that end in `_total` there is also a series of all topics together,
- * without the label
- * `topic`: so Kafka's MBeans are, and dashboards select `topic=""` or `topic!=""`. Those that read the other
- * names do not, and would count everything twice.
+ * Traffic by topic. As in Kafka's MBeans, names that end in `_total` also have an all-topics series without
+ * the `topic` label, and dashboards select `topic=""` or `topic!=""`. Dashboards that use the other names do
+ * not filter, and would count everything twice.
  */
 import type { TrafficField } from '../../telemetry/counters';
 import { type Family, type Sample, single } from './exposition';
@@ -13,13 +12,13 @@ const counters: readonly (readonly [name: string, help: string, field: TrafficFi
   ['messagesin', 'Records appended', 'messagesIn'],
   ['bytesin', 'Bytes of batches appended', 'bytesIn'],
   ['bytesout', 'Bytes of batches fetched', 'bytesOut'],
-  ['totalproducerequests', 'Appends asked for, one for each partition of a request', 'produceRequests'],
+  ['totalproducerequests', 'Produce requests, counted once per partition', 'produceRequests'],
   ['failedproducerequests', 'Appends refused', 'failedProduceRequests'],
-  ['totalfetchrequests', 'Reads asked for, one for each partition of a request', 'fetchRequests'],
+  ['totalfetchrequests', 'Fetch requests, counted once per partition', 'fetchRequests'],
   ['failedfetchrequests', 'Reads refused', 'failedFetchRequests'],
   [
     'producemessageconversions',
-    'Records that the broker compressed as the topic wants it',
+    'Records converted to the compression type of the topic',
     'messagesConverted',
   ],
 ];

@@ -139,7 +139,7 @@ test('test controls reject a web page before they check the method', async () =>
 test('a body that is not JSON gets 400', async () => {
   expect(await send(full, 'POST /test/time', '{', withToken)).toMatchObject({
     status: 400,
-    body: expect.stringMatching(/^\{"error":"the body is no JSON: /),
+    body: expect.stringMatching(/^\{"error":"the request body is not valid JSON: /),
   });
 });
 

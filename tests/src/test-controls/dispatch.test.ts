@@ -63,7 +63,10 @@ test.each([
 });
 
 test('a body that is no JSON, a web page, a broker that is not for tests', async () => {
-  expect(await say('advance', '{')).toMatchObject([400, { error: expect.stringContaining('is no JSON') }]);
+  expect(await say('advance', '{')).toMatchObject([
+    400,
+    { error: expect.stringContaining('is not valid JSON') },
+  ]);
   const page = { origin: 'http://example.com' };
   expect(await say('freeze', '', page)).toEqual([403, { error: 'web pages may not control the broker' }]);
   const other = await Broker.start({ adminPort: 0 });
