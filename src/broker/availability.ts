@@ -1,4 +1,4 @@
-/** The problems of all partitions of the cluster. Faults of replicas are known only to their brokers, which are asked. */
+/** Partition problems across the cluster. Replica faults are known only to their brokers, so those are queried. */
 import type { Peers } from '../cluster/types';
 import type { BrokerConfig } from '../config/broker-config';
 import { integerValue } from '../config/keys';

@@ -30,11 +30,11 @@ export interface BrokerOptions {
   /** Serves the clients. Left out: the real server. null: none, the broker is used through its services. */
   readonly server?: ((services: BrokerServices) => Server) | null;
   /**
-   * Limit on replicas that are handled in one turn of the event loop. Left out: one for each kind of work, as many as
-   * take some milliseconds.
+   * Maximum number of replicas handled in one turn of the event loop. By default each kind of work has its
+   * own limit, worth a few milliseconds.
    */
   readonly replicasPerTurn?: number | undefined;
-  /** Puts a host and handlers that obey a test in the place of the real ones. */
+  /** Replaces the host and the handlers with versions that a test can control. */
   readonly controls?:
     | {
         logger(real: Logger): Logger;
@@ -42,11 +42,11 @@ export interface BrokerOptions {
         handlers(real: readonly Handler[]): readonly Handler[];
       }
     | undefined;
-  /** Rejects to end a start, which may otherwise wait for other brokers forever. */
+  /** Rejects to abort startup, which could otherwise wait for other brokers forever. */
   readonly abandoned?: Promise<never>;
   /**
-   * Called once when this process can be served and clients cannot yet. Not called for one of several brokers:
-   * the others wait for it.
+   * Called once when in-process clients can be served, before external clients are. Not called in a
+   * multi-broker cluster, where the other brokers wait for this one.
    */
   readonly beforeClients?: BeforeClients | undefined;
 }
@@ -54,7 +54,7 @@ export interface BrokerOptions {
 export interface RunningBroker {
   readonly clusterId: string;
   readonly nodeId: number;
-  /** The incarnation of the data directory, in Kafka's form of an id. */
+  /** The incarnation of the data directory, formatted as a Kafka UUID. */
   readonly directoryId: string;
   readonly listeners: readonly BoundListener[];
   readonly services: BrokerServices;
@@ -71,7 +71,7 @@ export interface RunningBroker {
   /** Names of the replicas here that have not been in sync since the start. Once empty, it stays empty. */
   replicasBehind(): Promise<readonly string[]>;
   /**
-   * Refuses new work, gives pending answers a short time to leave, and closes the store in order. Further
+   * Rejects new work, gives pending responses a short time to be sent, and closes the store cleanly. Further
    * calls return the same promise.
    */
   stop(): Promise<void>;
@@ -95,7 +95,7 @@ const JOURNAL_FILE_SHARE_MAX = 1 / 32;
 const JOURNAL_LAZY_SHARE_MAX = 1 / 40;
 const JOURNAL_SHARE_SIZE_BYTES_MIN = 1 << 20;
 
-/** Part of the second that a stop may take. */
+/** Part of the one-second shutdown budget. */
 const RESPONSES_GRACE_MS = 500;
 
 /**
@@ -194,15 +194,16 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     };
   } catch (error) {
     await server?.stop(0);
-    // The start's own error is reported; the next start recovers a directory that was not closed in order.
+    // The startup error is the one to report; the next start recovers a directory that was not closed
+    // cleanly.
     await close().catch((closing: Error) => logger.warn(closing.message));
     throw error;
   }
 }
 
 /**
- * On a small volume the journal takes less: it may have eight files, and what is in it and not in its segments yet
- * must fit in the reserve when the disk is full.
+ * Shrinks the journal on a small volume: it may have eight files, and data that is in the journal but not yet
+ * in segments must fit in the reserve when the disk is full.
  */
 function journalOn({ totalBytes }: DiskSpace, journal: JournalConfig): JournalConfig {
   if (totalBytes < 0) return journal;

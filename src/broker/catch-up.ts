@@ -1,6 +1,7 @@
 /**
- * Tells when the replicas of this broker have caught up after its start, so that the next broker of a rolling restart
- * may stop. The result never goes back: otherwise one broker that lags could make all of them unready.
+ * Detects when the replicas of this broker have caught up after its start, so that the next broker of a
+ * rolling restart may stop. The result never reverts: otherwise one broker that lags could make all of them
+ * unready.
  */
 import type { BrokerConfig } from '../config/broker-config';
 import type { MonotonicClock } from '../host/host';
@@ -68,7 +69,7 @@ export class CatchUp {
     );
   }
 
-  /** Without those that a move is adding: no partition depends on them yet. */
+  /** Excludes replicas that a reassignment is adding: no partition depends on them yet. */
   #ownReplicas(): readonly Pending[] {
     const { config, metadata } = this.#options;
     return [...metadata.image.topicsById.values()].flatMap(({ id, name, partitions }) =>
@@ -108,7 +109,10 @@ export class CatchUp {
     return clock.nowMs() - pending.leaderlessSinceMs >= LEADERLESS_GRACE_MS;
   }
 
-  /** A voter on a new disk has the metadata when it serves, but follows without a vote until it replaces its old self. */
+  /**
+   * A voter on a new disk has the metadata by the time it serves, but cannot vote until it replaces its
+   * previous incarnation.
+   */
   #awaitsVote(): boolean {
     const node = this.#options.registry.get(METADATA_TOPIC_ID, 0)?.membership.node;
     if (!node?.membership) return true;

@@ -50,7 +50,7 @@ export interface ClusterServicesOptions {
 /** A founding broker that has not registered by then must have died since. */
 const FOUNDERS_WAIT_MS_MAX = 500;
 
-/** Part of the second that a stop may take, for each of its two steps here. */
+/** Part of the one-second shutdown budget, for each of the two steps here. */
 const FAREWELL_MS_MAX = 250;
 
 export class ClusterServices {
@@ -139,7 +139,7 @@ export class ClusterServices {
         // This broker may have been removed meanwhile: then the metadata log is not sent to it.
         this.#registerAgain();
       },
-      // A replica that was to take over may be gone with it.
+      // The peer may have hosted a replica that was about to take over leadership.
       onPeerDown: () => this.#lookAtOwnLeaders(),
     });
     cluster.listen(this.#sessions);
@@ -150,7 +150,7 @@ export class ClusterServices {
     return this.#sessions.isGone(nodeId);
   }
 
-  /** Announces what this broker leads, or leads no longer, to all others, which do the same. */
+  /** Announces the leaderships that this broker gains or loses to all other brokers, which do the same. */
   onLeadershipChanged(partition: PartitionReplica): void {
     this.#transfers.noteLeadership(partition);
     if (partition.topicId === METADATA_TOPIC_ID) return;
@@ -190,13 +190,13 @@ export class ClusterServices {
     this.#options.cluster.meet(image.nodes.values());
     this.#retargetMetadata(image);
     this.#options.topics.retargetAll();
-    // This broker was fenced for its silence although it lives.
+    // This broker was fenced for missed heartbeats although it is alive.
     if (image.brokers.get(this.#options.config.nodeId)?.isFenced === true) this.#registerAgain();
   }
 
   /**
-   * Ends when all founding brokers are registered, shortly after the foundation. A topic created earlier
-   * would get fewer replicas than asked for, permanently.
+   * Resolves when all founding brokers are registered, shortly after the cluster is formed. A topic created
+   * earlier would permanently get fewer replicas than requested.
    */
   async whenFounded(): Promise<void> {
     if (this.#isFounded) return;

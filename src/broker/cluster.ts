@@ -50,7 +50,7 @@ type Listener = Partial<PeerListener>;
 const WAIT_NOTICE_MS = 3_000;
 /** A single node may name itself by an address that only others can reach, and must start all the same. */
 const BOOTSTRAP_SERVER_WITHIN_MS = 10_000;
-/** The delay is counted in steps, so that a stall of this process does not use it up. */
+/** The delay is counted in steps, so that a stall of this process does not consume it. */
 const DELAY_STEP_MS = 50;
 const moveWaitMs = { poll: 20, max: 1_000 } as const;
 
@@ -139,13 +139,14 @@ export class BrokerCluster {
   /** The broker was removed. Unless the configuration names it as a voter, it is not dialled any more. */
   part(nodeId: number): void {
     const isVoter = this.#options.cluster.voters.some((voter) => voter.nodeId === nodeId);
-    // One that lives after all keeps its links, and registers again.
+    // A broker that turns out to be alive keeps its links and registers again.
     if (!isVoter && this.links.peer(nodeId)?.isHeard !== true) this.links.forget(nodeId);
   }
 
   /**
-   * Takes over a connection that began with a hello. A process must first come to the listener announced to
-   * brokers, so that a firewall can close it to clients, and only once this broker's own cluster is known.
+   * Takes over a connection that began with a hello. A process must make its first connection to the listener
+   * announced to brokers, so that a firewall can close that listener to clients, and is accepted only once
+   * this broker knows its own cluster.
    */
   accept(stream: Stream, hello: Buffer, listenerName: string): StreamHandler {
     const isAnnounced = stream.localPort === this.#port && listenerName === this.#listenerName;
@@ -249,7 +250,7 @@ export class BrokerCluster {
     this.#patience = host.monotonic.after(BOOTSTRAP_SERVER_WITHIN_MS, () => {
       if (this.#forming!.clusterId !== null) return;
       logger.warn(
-        `Nobody has answered at ${name}:${port} (controller.quorum.bootstrap.servers) for ${BOOTSTRAP_SERVER_WITHIN_MS} ms: this node takes it for its own address, and founds a cluster. To join that of another node, start this one empty when the other one runs.`,
+        `No node has responded at ${name}:${port} (controller.quorum.bootstrap.servers) for ${BOOTSTRAP_SERVER_WITHIN_MS} ms: this node assumes that the address is its own, and founds a cluster. To join another node's cluster, start this node with an empty data directory while the other is running.`,
       );
       this.#forming!.vote();
     });

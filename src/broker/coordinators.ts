@@ -47,7 +47,7 @@ export class Coordinators {
   readonly groups: LocalGroupCoordinator;
   readonly transactions: LocalTransactionCoordinator;
   readonly brokers: TransactionBrokers;
-  /** Those that this broker keeps. */
+  /** The share partition states that this broker coordinates. */
   readonly shareStates: LocalShareStates;
   /** Partitions that this broker leads, as share groups read them. */
   readonly shares: SharePartitions;

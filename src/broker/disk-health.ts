@@ -1,11 +1,11 @@
-/** Failures of the disk: who has to know of them, and what the operator reads. */
+/** Tracks disk failures, notifies listeners, and builds the message for the operator. */
 import type { DiskError, StoredLog } from '../../storage';
 
 /** The present failure of the disk, as reported by the storage. */
 export class DiskHealth {
   /**
-   * Rejects when the disk has failed for good, so that a start or stop need not wait for it. A full disk has not
-   * failed: it still stores votes and what frees space, and serves reads.
+   * Rejects when the disk has failed permanently, so that a start or stop need not wait for it. A full disk
+   * has not failed: it still stores votes and changes that free space, and serves reads.
    */
   readonly lost: Promise<never>;
   #onFull: () => void = () => {};
@@ -49,5 +49,5 @@ export class DiskHealth {
 export function failureNotice(log: StoredLog | null, error: DiskError): string {
   const what =
     log === null ? 'The disk failed' : `The disk failed under log ${log.key.topicId}-${log.key.partition}`;
-  return `${what}: ${error.message}. Appends are refused until a restart, what is acknowledged is kept, reads go on. Mend the disk and restart.`;
+  return `${what}: ${error.message}. Appends are rejected until a restart; acknowledged records are kept and reads continue. Repair the disk and restart.`;
 }

@@ -1,4 +1,4 @@
-/** The log trusts the form of its entries, so those from a link are checked before Raft sees them. */
+/** The log assumes well-formed entries, so entries from a link are validated before Raft sees them. */
 import { HEADER_SIZE_BYTES } from '../../protocol/batch';
 import { EntryKind, type LogEntry } from '../../storage';
 import { LinkFormatError } from '../cluster/frame-reader';

@@ -25,7 +25,7 @@ interface AnnouncementRequest extends Announcement {
 /** The delay from a write to the next generation doubles under steady load, since each costs two fsyncs. */
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 3_200;
-/** Part of the second that a stop may take. */
+/** Part of the one-second shutdown budget. */
 const STOP_TIMEOUT_MS = 200;
 const ANNOUNCE_TIMEOUT_MS = 30_000;
 

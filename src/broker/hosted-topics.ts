@@ -29,7 +29,7 @@ export interface HostedTopicsOptions {
   /** Whether the metadata has a record of the deletion of this topic. */
   readonly isDeleted: (topicId: string) => boolean;
   readonly strays: StrayLogs;
-  /** Takes the traffic of replicas that are deleted. */
+  /** Accumulates the traffic counters of deleted replicas. */
   readonly deletedTraffic: () => PartitionTraffic;
   /** The replica was opened, or its assignment may have changed. */
   readonly onAssigned: (replica: PartitionReplica) => void;
@@ -262,7 +262,7 @@ export class HostedTopics {
     if (!isVacant) return;
     const assignment = assignmentOf(partition);
     const { floor, replicas } = assignment;
-    // A replica that was here before has forgotten the terms that it knew.
+    // A replica that was on this broker before has lost the terms that it knew.
     const epochFloor = floor?.term ?? partition.epochFloor;
     const spec = { topicId: topic.id, topicName: topic.name, index, replicas, voters, config, epochFloor };
     const fullDiskUse = topic.isInternal ? 'half' : 'none';

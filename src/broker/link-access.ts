@@ -34,7 +34,7 @@ export class LinkAccess {
   /** Links of principals that depend on ACLs. */
   readonly #links = new Map<Stream, OpenLink>();
   #areAclsLoaded = false;
-  /** As in Kafka. Not possible in a cluster whose brokers are no super users: they get the ACLs over links. */
+  /** As in Kafka. Not possible in a cluster whose brokers are not super users: they get the ACLs over links. */
   readonly #startsWithSuperUsersOnly: boolean;
   #hasLoggedEarlyLink = false;
   #isRecheckPlanned = false;

@@ -1,4 +1,4 @@
-/** A network whose connections have logged in before their first byte: brokers prove to each other who they are. */
+/** Wraps a network so that each connection authenticates with SASL before it carries data between brokers. */
 import {
   decode,
   decodeResponseHeader,
@@ -49,7 +49,7 @@ interface LoggingInOptions {
   readonly done: (error: Error | null, stream: Stream | null) => void;
 }
 
-/** Reads the answers to the login, and passes everything after it to the handler. */
+/** Reads the login responses, and passes everything after it to the handler. */
 class LoggingIn implements StreamHandler {
   readonly #options: LoggingInOptions;
   readonly #exchange: ClientExchange;
@@ -73,7 +73,7 @@ class LoggingIn implements StreamHandler {
     const { host, login, timeoutMs } = this.#options;
     this.#stream = stream;
     this.#late = host.monotonic.after(timeoutMs, () =>
-      this.#fail(new LinkLoginError(`no answer to the login within ${timeoutMs} ms`)),
+      this.#fail(new LinkLoginError(`no login response within ${timeoutMs} ms`)),
     );
     this.#send(SaslHandshakeRequest, HANDSHAKE_VERSION, { mechanism: login.mechanism });
   }
@@ -91,7 +91,7 @@ class LoggingIn implements StreamHandler {
     if (this.#sizeBytes < 4) return;
     const end = 4 + this.#answer.readInt32BE(0);
     if (end < 8 || end >= this.#answer.length) {
-      this.#fail(new LinkLoginError(`an answer of ${end} bytes to the login`));
+      this.#fail(new LinkLoginError(`invalid login response size of ${end} bytes`));
       return;
     }
     if (this.#sizeBytes < end) return;
@@ -99,14 +99,14 @@ class LoggingIn implements StreamHandler {
     try {
       this.#take(this.#answer.subarray(4, end));
     } catch (error) {
-      this.#fail(error instanceof SaslError ? error : new LinkLoginError('an answer to the login is none'));
+      this.#fail(error instanceof SaslError ? error : new LinkLoginError('malformed login response'));
     }
   }
 
   onClose(error: Error | null): void {
     if (this.#state === 'open') this.#options.handler.onClose(error);
     else if (this.#state !== 'failed')
-      this.#fail(error ?? new LinkLoginError('it closes the connection at the login'));
+      this.#fail(error ?? new LinkLoginError('it closed the connection during the login'));
   }
 
   #take(frame: Buffer): void {

@@ -90,7 +90,7 @@ export class RegistrationError extends Error {
   readonly code = 'NOT_REGISTERED';
 }
 
-/** A controller that refuses a registration would refuse the next one too. */
+/** A controller that rejects a registration would also reject an immediate retry. */
 const REGISTRATION_PAUSE_MS = 1_000;
 
 /** Until the metadata log is read, only super users may do anything. */
@@ -323,8 +323,8 @@ export class BrokerParts {
   }
 
   /**
-   * Ends when metadata can be changed through this broker; for a single one, when it
-   * leads the replayed metadata log.
+   * Resolves when metadata can be changed through this broker; for a single broker, when it leads the
+   * replayed metadata log.
    */
   #loadMetadata(voters: Awaited<ReturnType<BrokerCluster['form']>>['voters']): Promise<void> {
     const { host, config, levels, store } = this.#options;
@@ -496,7 +496,7 @@ export class BrokerParts {
     ]);
   }
 
-  /** Answers long polls at once, with the records there are. */
+  /** Completes long polls immediately, with the records available. */
   stopWaiting(): void {
     this.#registry.stopParking();
     this.#coordinators.stopWaiting();
@@ -556,7 +556,7 @@ export class BrokerParts {
     for (const problem of problems) {
       levels
         .named('broker')
-        .error(`A setting made at run time does not go with the file and is left out: ${problem}`);
+        .error(`Ignoring a dynamic setting that conflicts with the configuration file: ${problem}`);
     }
   }
 

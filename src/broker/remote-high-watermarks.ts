@@ -1,6 +1,6 @@
 /**
- * The ends of partitions that this broker has no replica of, as their leaders say them: the lag of a group is
- * known only where its offsets and these come together.
+ * High watermarks of partitions without a replica on this broker, as reported by their leaders. A group's
+ * coordinator needs them to compute its lag.
  */
 import type { Peers } from '../cluster/types';
 import type { Metadata } from '../metadata/types';
@@ -13,10 +13,10 @@ export interface RemoteEndsOptions {
 }
 
 const TOPIC = 'high-watermarks';
-/** A scrape does not wait longer for a broker that does not answer. */
+/** How long a scrape waits for an unresponsive broker. */
 const TIMEOUT_MS = 500;
 
-/** A partition that was not looked up before so many refreshes is asked for no more. */
+/** A partition that was not looked up for this many refreshes is no longer requested. */
 const IDLE_REFRESHES_MAX = 10;
 
 /** `[topic id, partition]` */
@@ -32,7 +32,7 @@ interface RemoteEnd {
   readonly name: Name;
   /** High watermark, -1 if it is not known. */
   end: number;
-  /** Since it was looked up. */
+  /** Refreshes since the last lookup. */
   refreshes: number;
 }
 
@@ -48,7 +48,7 @@ export class RemoteHighWatermarks {
     });
   }
 
-  /** The high watermarks now, in the order of `names`; -1 where no leader answers. */
+  /** The high watermarks as of now, in the order of `names`; -1 if the leader does not respond. */
   ask(names: readonly Name[], done: (ends: readonly number[]) => void): void {
     const { metadata, partitions } = this.#options;
     const ends = names.map((name) => endHere(partitions, name));
@@ -91,7 +91,7 @@ export class RemoteHighWatermarks {
     return known?.end ?? -1;
   }
 
-  /** Asks the leaders. `done` when all have answered, or cannot. */
+  /** Queries the leaders. `done` is called when all requests have completed or failed. */
   refresh(done: () => void): void {
     const { metadata } = this.#options;
     const byLeader = new Map<number, RemoteEnd[]>();

@@ -1,4 +1,7 @@
-/** Asks the broker that keeps the state of a share partition, here or elsewhere, and asks again while that moves. */
+/**
+ * Sends requests to the coordinator of a share partition, local or remote, and retries while the coordinator
+ * moves.
+ */
 import { coordinatorPartition, ErrorCode, errorOf } from '../../protocol';
 import type { Peers } from '../cluster/types';
 import { stateId } from '../coordinator/share-state/states';
@@ -17,16 +20,16 @@ import { SHARE_STATE_TOPIC_NAME } from '../metadata/internal-topics';
 export interface RoutedShareStatesOptions {
   readonly host: Pick<Host, 'monotonic'>;
   readonly local: ShareStates;
-  /** Not called before the first question. */
+  /** Not called before the first request. */
   readonly services: () => BrokerServices;
   /** null: a single broker. */
   readonly peers: Peers | null;
 }
 
 const TOPIC = 'share-state';
-/** A question to one broker. */
+/** Timeout of one request to one broker. */
 const RESPONSE_MS_MAX = 10_000;
-/** Longer than it takes until another broker leads. */
+/** Longer than a leader failover takes. */
 const MAX_WAIT_MS = 30_000;
 const PAUSE_MS = 50;
 const PAUSE_MS_MAX = 1_000;

@@ -16,7 +16,7 @@ export interface StrayLogsOptions {
   readonly metadata: () => LocalMetadata;
   /** See `LeaderTable`. */
   readonly whenLed: (topicId: string, index: number, done: () => void) => void;
-  /** Has the store flushed at the end of the turn. */
+  /** Schedules a flush of the store at the end of the turn. */
   readonly schedule: () => void;
 }
 
@@ -25,7 +25,7 @@ export class StrayLogs {
   readonly #logs = new Set<StoredLog>();
   /** Logs that have moved away, and are kept until their partitions have leaders. */
   readonly #moved = new Set<StoredLog>();
-  /** Displaced logs that are being copied, and who waits for their keys. */
+  /** Displaced logs that are being copied, and the callbacks that wait for their keys. */
   readonly #vacating = new Map<StoredLog, ((error: Error | null) => void)[]>();
 
   constructor(options: StrayLogsOptions) {

@@ -2,7 +2,7 @@ import type { Host, Timer } from '../host/host';
 import type { Metadata } from '../metadata/types';
 import { isOver } from '../security/sasl/delegation-token';
 
-/** Removes delegation tokens that are over. They are of no use before that, but take memory. */
+/** Removes expired delegation tokens. They are already unusable, but take memory. */
 export class TokenSweep {
   readonly #time: Host['brokerTime'];
   readonly #metadata: () => Pick<Metadata, 'alterTokens' | 'controllerId' | 'image'>;

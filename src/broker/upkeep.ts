@@ -1,4 +1,4 @@
-/** Retention and compaction at once, for tests that do not wait until they are due. */
+/** Runs retention and compaction on demand, for tests that cannot wait for the schedule. */
 import { ErrorCode } from '../../protocol';
 import type { LogStore } from '../../storage';
 import { proposeLogStart } from '../partition/replica/commands';
@@ -27,7 +27,7 @@ export class Upkeep {
     this.#options = options;
   }
 
-  /** What this broker has of all topics. */
+  /** This broker's replicas of all topics. */
   replicas(): readonly PartitionReplica[] {
     return [...this.#options.replicas()];
   }
@@ -36,7 +36,7 @@ export class Upkeep {
     return this.replicas().filter(({ topicName }) => topic === null || topicName === topic);
   }
 
-  /** Writes what write caching holds back. Returns whether everything is durable. */
+  /** Flushes the writes that write caching has deferred. Returns whether everything is durable. */
   flush(): boolean {
     const { store } = this.#options;
     store.flushAll();
@@ -48,7 +48,7 @@ export class Upkeep {
     this.#options.housekeeping.check(this.#of(topic));
   }
 
-  /** Compacts what this broker has of a topic, up to the newest record. */
+  /** Compacts this broker's replicas of a topic, up to the newest record. */
   compact(topic: string, done: () => void): void {
     const replicas = this.#of(topic);
     let openCount = replicas.length + 1;

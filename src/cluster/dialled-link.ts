@@ -29,7 +29,7 @@ export interface DialledLinkOptions {
 
 export class DialledLink implements StreamHandler {
   readonly number: number;
-  /** `greeting`: connected, but the hello has no answer yet. */
+  /** `greeting`: connected, but the hello has no response yet. */
   state: 'dialling' | 'greeting' | 'open' | 'closed' = 'dialling';
   readonly #options: DialledLinkOptions;
   readonly #writer = new FrameWriter();
@@ -84,7 +84,8 @@ export class DialledLink implements StreamHandler {
     if (this.#responseSizeBytes < 4) return;
     const end = 4 + response.readInt32BE(0);
     try {
-      if (end < 8 || end >= response.length) throw new LinkFormatError(`an answer of ${end} bytes`);
+      if (end < 8 || end >= response.length)
+        throw new LinkFormatError(`invalid hello response size of ${end} bytes`);
       if (this.#responseSizeBytes < end) return;
       const decoded = decodeHelloResponse(response.subarray(4, end));
       this.#responseSizeBytes = 0;
@@ -112,7 +113,7 @@ export class DialledLink implements StreamHandler {
     this.#wake();
   }
 
-  /** Sends what waits, then closes; `onClosed` is not called. */
+  /** Flushes pending frames, then closes; `onClosed` is not called. */
   finish(): void {
     const isOpen = this.state === 'open' && this.#fault === null;
     this.state = 'closed';
@@ -141,7 +142,7 @@ export class DialledLink implements StreamHandler {
     this.#stream?.destroy();
   }
 
-  /** Whether the link takes another frame, which then arrives in order unless the link breaks. */
+  /** Whether the link accepts another frame, which then arrives in order unless the link breaks. */
   #takes(): boolean {
     if (this.state !== 'open' || this.#fault !== null) return false;
     // Checked before adding: a single frame may have any size.

@@ -28,7 +28,7 @@ export interface FormingOptions {
   readonly isDelayed?: boolean;
   /** The decision of an earlier process with this directory; null: none yet. */
   readonly joined: { readonly clusterId: string; readonly voters: readonly ReplicaId[] } | null;
-  /** Stores the decision and calls `kept` when it is durable; only then the other brokers learn of it. */
+  /** Stores the decision and calls `kept` when it is durable; only then do the other brokers learn of it. */
   readonly keep: (formed: Formed, kept: () => void) => void;
 }
 

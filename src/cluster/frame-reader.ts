@@ -1,6 +1,6 @@
 /**
- * Cuts received bytes into frames and decodes their fields. Lengths are not trusted:
- * memory grows only as bytes arrive.
+ * Splits received bytes into frames and decodes their fields. Lengths are not trusted: memory grows only as
+ * bytes arrive.
  */
 
 /** No version of this broker writes such a frame: the link closes. */
@@ -69,7 +69,7 @@ export class LinkReader {
     if (pending < LENGTH_PREFIX_BYTES) return null;
     const sizeBytes = this.#slab.readInt32BE(this.#start);
     if (sizeBytes < 1 || sizeBytes > this.#frameSizeBytesMax)
-      throw new LinkFormatError(`a frame of ${sizeBytes} bytes, allowed are ${this.#frameSizeBytesMax}`);
+      throw new LinkFormatError(`a frame of ${sizeBytes} bytes; the limit is ${this.#frameSizeBytesMax}`);
     const from = this.#start + LENGTH_PREFIX_BYTES;
     if (pending - LENGTH_PREFIX_BYTES >= sizeBytes) {
       this.#start = from + sizeBytes;

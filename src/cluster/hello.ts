@@ -1,7 +1,7 @@
 /**
- * The first frame of a link and its answer. They have Kafka's framing and header with a private API key, and
- * a JSON body: it is sent once, is easy to read in a capture, and can get new fields. The sender waits for
- * the answer before it sends more.
+ * The first frame of a link and its response. They have Kafka's framing and header with a private API key,
+ * and a JSON body: it is sent once, is easy to read in a capture, and can get new fields. The sender waits
+ * for the response before it sends more.
  */
 import { type Frame, peekApi } from '../../protocol';
 import { LinkFormatError } from './frame-reader';

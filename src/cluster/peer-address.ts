@@ -8,8 +8,8 @@ export interface Address {
 }
 
 /**
- * A configured address always holds. A registered one comes before what the node announces in its hello, which
- * address translation may have spoiled. But a node that has moved cannot register again until it is reached.
+ * A configured address always wins. A registered address takes precedence over the one in the node's hello,
+ * which NAT may have invalidated. However, a node that has moved cannot register again until it is reached.
  */
 export type AddressSource = 'configured' | 'registered' | 'announced';
 
@@ -21,7 +21,7 @@ export class PeerAddress {
   #isConfigured = false;
   #announced: Address | null = null;
   #usesAnnounced = false;
-  /** The last attempt began while the node lived, and has not reached it. */
+  /** The last attempt started while the node was alive, and failed to reach it. */
   #hasMissed = false;
 
   get current(): Address | null {

@@ -60,11 +60,11 @@ export interface PeerConnectionContext {
   /** null: the link is accepted. */
   whyRefused(hello: Hello): string | null;
   onTold(from: PeerIdentity, topic: string, body: Buffer): void;
-  /** False: no part of this broker answers questions of this topic. */
+  /** Returns false if no handler is registered for requests of this topic. */
   onRequest(from: PeerIdentity, topic: string, body: Buffer, respond: (body: Buffer) => void): boolean;
 }
 
-/** Between attempts to dial. Milliseconds. */
+/** Delays between dial attempts, in milliseconds. */
 const retryMs = {
   first: 50,
   /** A node that returns with an empty disk must be dialled before it founds a cluster of its own. */
@@ -95,9 +95,9 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #linkLast = 0;
   #remoteAddress = '';
   #silentTicks: number;
-  /** Given up for silence, not for a closed process. */
+  /** Declared down because of silence, not because its process has exited. */
   #isPresumedGone = false;
-  /** Another node has given it up, and nothing has arrived from it since. */
+  /** Another node has declared it down, and nothing has arrived from it since. */
   #isDoubted = false;
   #dialTicks = 0;
   /** Both links are open, and each side hears the other. */
@@ -110,7 +110,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** Something listens at its address, and the last attempt failed there. */
   #isObstructed = false;
   #retry: Timer | null = null;
-  /** The last obstacle that was logged, so that each is logged once. */
+  /** The last logged connection problem, so that each is logged once. */
   #obstacle: string | null = null;
   #routeObstacle: string | null = null;
   #isClosed = false;
@@ -151,7 +151,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   }
 
   /**
-   * The extra ticks allow for our own misjudgement; they lapse when another node finds the peer silent too.
+   * The extra ticks allow for a false positive here; they are dropped when another node finds the peer silent
+   * too.
    */
   get #ticksMax(): number {
     return this.#isDoubted ? this.#silenceLimit.ticksMin : this.#silenceLimit.ticksMax;
@@ -254,7 +255,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   /** See `Peers.doubt`. */
   doubt(): void {
-    // A message that has just arrived proves that the process lives.
+    // A message that has just arrived proves that the process is alive.
     if (this.#isDoubted || !this.#isUp || this.#silentTicks <= 1) return;
     this.#context.host.endOfTurn(() => {
       if (this.#isDoubted || !this.#isUp || this.#silentTicks <= 1) return;
@@ -281,7 +282,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     else if (kind === FrameKind.noAnswer) this.#questions.notAnswered(id, topic);
     else if (kind === FrameKind.told) this.#context.onTold(this.identity, topic, body);
     else {
-      // An answer belongs to the contact in which the question came: it is dropped when that has ended.
+      // A response belongs to the contact in which the request arrived, and is dropped if that has ended.
       const link = this.#out!;
       const hasResponse = this.#context.onRequest(this.identity, topic, body, (response) => {
         if (link === this.#open()) link.body(FrameKind.answer, id, topic, response);
@@ -296,7 +297,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   // Links.
 
-  /** Another living process has this node id, so `other` is misconfigured, or runs on a copy of its disk. */
+  /** Another live process has this node id, so `other` is misconfigured, or runs on a copy of its disk. */
   isTakenFrom(other: PeerIdentity): boolean {
     return this.#in !== null && this.isHeard && this.identity.bootId !== other.bootId;
   }
@@ -315,7 +316,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     const address = { host: hello.host === '' ? stream.remoteAddress : hello.host, port: hello.port };
     // A hello may name any address, so none of them gets this node's credentials.
     if (!this.#context.hasCredentials && hello.port > 0) this.setAddress(address, 'announced');
-    // The process lives, so an earlier obstacle to dialling may be gone.
+    // The process is alive, so whatever made dialling fail may be resolved.
     if (this.#out === null || (this.#out.state === 'dialling' && this.#dialTicks > 0)) this.#dialAgain();
     this.#sendHeartbeat();
     return this.#in;
@@ -336,7 +337,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#in = null;
     if (isFault(error)) this.#noteObstacle(`The link from ${this.#name} broke: ${error.message}`);
     this.#break();
-    if (this.#isRefused) this.#lose('nobody listens there any more');
+    if (this.#isRefused) this.#lose('it refuses connections');
   }
 
   #dialAgain(): void {
@@ -443,9 +444,9 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (!this.#isRefused && isFault(error))
       this.#noteObstacle(`The link to ${this.#name} fails: ${error.message}`);
     this.#break();
-    // While the process still has a link to this node it lives, even if it refuses new connections.
-    if (this.#isRefused && this.#in === null) this.#lose('nobody listens there any more');
-    // Without an address, nothing can prove that it lives; if it does, it dials again.
+    // While the process still has a link to this node it is alive, even if it refuses new connections.
+    if (this.#isRefused && this.#in === null) this.#lose('it refuses connections');
+    // Without an address, there is no way to check that it is alive; if it is, it will dial again.
     if (this.#address.current === null) this.#lose('it closed the connection');
     this.#dialLater();
   }
@@ -505,7 +506,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   #complete(): void {
     if (this.#isComplete || this.#out?.state !== 'open' || this.#route?.isDeferring === true) return;
-    // The heartbeats of the deferral have not told the peer that it is heard.
+    // The heartbeats sent during the deferral did not tell the peer that it is heard.
     if (this.#route !== null) this.#sendHeartbeat();
     this.#isComplete = true;
     this.#failures = 0;
@@ -515,7 +516,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#context.listener.onPeerUp(this.identity);
   }
 
-  /** Messages in flight are lost; the process may still live. */
+  /** Messages in flight are lost; the process may still be alive. */
   #break(): void {
     if (!this.#isComplete) return;
     this.#isComplete = false;

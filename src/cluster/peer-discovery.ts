@@ -1,4 +1,4 @@
-/** Dials an address until the node there tells its id. */
+/** Dials an address until the node there reports its id. */
 
 import type { Host, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';

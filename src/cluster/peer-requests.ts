@@ -1,4 +1,4 @@
-/** Questions to one node that have no answer yet. */
+/** Pending requests to one node. */
 import type { Host, Timer } from '../host/host';
 import { PeerRequestError } from './types';
 
@@ -21,7 +21,7 @@ export class PeerRequests {
     this.#nodeId = nodeId;
   }
 
-  /** `send` gets the number of the question and returns whether it was sent. */
+  /** `send` receives the request id and returns whether the request was sent. */
   ask(topic: string, timeoutMs: number, send: (id: number) => boolean, done: ResponseCallback): void {
     const id = ++this.#idLast;
     if (!send(id)) {
@@ -29,7 +29,7 @@ export class PeerRequests {
       return;
     }
     const late = this.#host.monotonic.after(timeoutMs, () =>
-      this.#settle(id, this.#error('TIMED_OUT', topic, `no answer within ${timeoutMs} ms`), null),
+      this.#settle(id, this.#error('TIMED_OUT', topic, `no response within ${timeoutMs} ms`), null),
     );
     this.#pending.set(id, { topic, done, late });
   }
@@ -39,13 +39,13 @@ export class PeerRequests {
   }
 
   notAnswered(id: number, topic: string): void {
-    this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not know such questions', true), null);
+    this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not support this request', true), null);
   }
 
-  /** The contact broke: it is unknown whether the questions arrived. */
+  /** The contact broke: it is unknown whether the requests arrived. */
   lose(): void {
     for (const [id, { topic }] of [...this.#pending])
-      this.#settle(id, this.#error('LOST', topic, 'the contact broke before the answer'), null);
+      this.#settle(id, this.#error('LOST', topic, 'the connection was lost before the response'), null);
   }
 
   /** This node stops: no callback follows, and no timer keeps the process alive. */
@@ -68,6 +68,6 @@ export class PeerRequests {
     reason: string,
     isUnsupported = false,
   ): PeerRequestError {
-    return new PeerRequestError(code, `Question ${topic} to node ${this.#nodeId}: ${reason}`, isUnsupported);
+    return new PeerRequestError(code, `Request ${topic} to node ${this.#nodeId}: ${reason}`, isUnsupported);
   }
 }

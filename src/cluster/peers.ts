@@ -38,7 +38,10 @@ export interface PeerLinksOptions {
   onMemberSeen?(nodeId: number): void;
   /** The address at which others dial this node; a host of '' is the address that its links come from. */
   address(): Address;
-  /** The network of `host` logs in on every connection, so only configured and registered addresses are dialled. */
+  /**
+   * The network of `host` authenticates on every connection, so only configured and registered addresses are
+   * dialled.
+   */
   readonly hasCredentials?: boolean;
   /** Sent only to the inter-broker listener: see `setRecordTarget`. Left out: every link carries everything. */
   readonly records?: RecordTraffic | null;
@@ -158,7 +161,7 @@ export class PeerLinks implements Peers {
     return [...this.#contacts.values()].some(({ isMoving }) => isMoving);
   }
 
-  /** Dials an address until the node there tells its id, and then treats it like any other. It may be this one. */
+  /** Dials an address until the node there reports its id, and then treats it like any other. It may be this one. */
   seek(host: string, port: number, onFound: (nodeId: number) => void = () => {}): void {
     const discovery = new PeerDiscovery({
       host: this.#options.host,

@@ -1,10 +1,11 @@
 /**
- * Decides after how many silent ticks a peer counts as gone. On an overloaded machine a live process may be silent for
- * longer than the configured limit, and each such mistake costs elections. The limit therefore rises for two reasons:
+ * Decides after how many silent ticks a peer is declared down. On an overloaded machine a live process may be
+ * silent for longer than the configured limit, and each such false positive causes elections. The limit
+ * therefore rises for two reasons:
  *
- * - The peer or this node stalls frequently (`StallHistory`). This prevents mistakes.
- * - The peer was given up and then spoke again. The first such extension is short, because a starting process often
- *   blocks once, and a later death must be noticed soon.
+ * - The peer or this node stalls frequently (`StallHistory`). This prevents false positives.
+ * - The peer was declared down and then heard again. The first such extension is short, because a starting
+ *   process often blocks once, and a later crash must be detected quickly.
  */
 import { StallHistory } from './stall-history';
 
@@ -12,7 +13,7 @@ export interface SilenceSettings {
   readonly heartbeatIntervalMs: number;
   /** The limit without stalls. */
   readonly silenceMsMax: number;
-  /** The most that the limit rises to. Default: four times `silenceMsMax`. */
+  /** Upper bound of the raised limit. Default: four times `silenceMsMax`. */
   readonly silenceCeilingMs?: number;
 }
 
@@ -20,10 +21,11 @@ export interface SilenceSettings {
 const LIMIT_FACTOR_MAX = 4;
 const MARGIN = 1.5;
 /**
- * The extension ends after this many ticks without a silence beyond `ticksMin`: after the first mistake, and at most.
+ * The extension ends after this many ticks without a silence beyond `ticksMin`: after the first false
+ * positive, and at most.
  */
 const CALM_TICKS = { first: 80, most: 1_200 } as const;
-/** Each further mistake multiplies that time, until there has been none for FORGOTTEN_TICKS. */
+/** Each further false positive multiplies that time, until there has been none for FORGOTTEN_TICKS. */
 const CALM_FACTOR = 4;
 const FORGOTTEN_TICKS = 6_000;
 
@@ -56,10 +58,10 @@ export class SilenceLimit {
   #history = new StallHistory();
   #heardAtMs = Number.NEGATIVE_INFINITY;
   #ticksMin: number;
-  /** The limit after a mistake; 0: none. */
+  /** The limit after a false positive; 0: none. */
   #extendedTicks = 0;
   #calmTicks = 0;
-  /** Ticks after which the extension ends; 0: there was no mistake. */
+  /** Ticks after which the extension ends; 0: there was no false positive. */
   #calmTicksMin = 0;
 
   constructor(settings: SilenceSettings, own: OwnStalls) {
@@ -73,7 +75,7 @@ export class SilenceLimit {
     );
   }
 
-  /** The limit for the recent stalls, without the extension for mistakes. */
+  /** The limit for the recent stalls, without the extension for false positives. */
   get ticksMin(): number {
     return this.#ticksMin;
   }
@@ -93,10 +95,10 @@ export class SilenceLimit {
     return Math.min(this.#ceilingTicks, Math.max(this.#configuredTicks, this.#ticksOf(predictedMs)));
   }
 
-  /** The peer was given up after `silentTicks`, and the same process speaks again. */
+  /** The peer was declared down after `silentTicks`, and the same process is heard again. */
   misjudged(silentTicks: number): void {
     const limit = Math.min(this.#ceilingTicks, LIMIT_FACTOR_MAX * this.#ticksMin);
-    // A longer silence was an outage: giving up was right.
+    // A longer silence was an outage: declaring the peer down was correct.
     if (silentTicks > limit) return;
     this.#extendedTicks = Math.min(limit, Math.max(this.#extendedTicks, Math.ceil(MARGIN * silentTicks)));
     this.#calmTicksMin = Math.min(
@@ -106,7 +108,7 @@ export class SilenceLimit {
     this.#calmTicks = 0;
   }
 
-  /** The peer speaks after `silentTicks` and had not been given up. */
+  /** The peer is heard after `silentTicks`, without having been declared down. */
   heard(silentTicks: number, nowMs: number): void {
     if (silentTicks >= this.#ticksMin) this.#calmTicks = 0;
     const gapMs = nowMs - this.#heardAtMs;
@@ -114,7 +116,7 @@ export class SilenceLimit {
     if (gapMs < this.#ticksMin * this.#intervalMs) this.#history.add(nowMs, gapMs - this.#intervalMs);
   }
 
-  /** A tick while the peer has not been given up. During a silence the limit can only rise. */
+  /** A tick while the peer has not been declared down. During a silence the limit can only rise. */
   tick(silentTicks: number, nowMs: number): void {
     const predicted = this.predictedTicks(nowMs);
     this.#ticksMin = silentTicks === 0 ? predicted : Math.max(this.#ticksMin, predicted);

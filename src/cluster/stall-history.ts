@@ -1,7 +1,7 @@
 /**
- * Predicts from the short stalls of a process how long its next stall may be. On an overloaded machine, every few
- * milliseconds of work wait for the CPU, so frequent delays of 50 ms announce a garbage collection that takes a second.
- * Single stalls are soon forgotten: a process on an idle machine has some when it starts.
+ * Predicts from the short stalls of a process how long its next stall may be. On an overloaded machine, every
+ * few milliseconds of work wait for the CPU, so frequent delays of 50 ms predict a garbage collection that
+ * takes a second. Single stalls are soon forgotten: a process on an idle machine has some when it starts.
  */
 
 const WINDOW_SECONDS = 60;

@@ -56,9 +56,7 @@ export interface PeerListener {
   onPeerDown(peer: PeerIdentity): void;
 }
 
-/**
- * Why a question has no answer. `NOT_SENT`: it had no effect at the peer; otherwise its effect is unknown.
- */
+/** Why a request got no response. `NOT_SENT`: it had no effect at the peer; otherwise its effect is unknown. */
 export class PeerRequestError extends Error {
   override readonly name = 'PeerRequestError';
 
@@ -92,16 +90,13 @@ export interface Peers {
    */
   whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void;
   /**
-   * Another node has given this one up. While it is silent here too, the limit applies without the
-   * extension for earlier mistakes; the next message from it ends that.
+   * Another node has declared this peer down. While it is silent here too, the limit applies without the
+   * extension for earlier false positives; the next message from it ends that.
    */
   doubt(nodeId: number): void;
-  /**
-   * Sends a notice without an answer; `topic` selects the handler. Dropped under the
-   * same conditions as `send`.
-   */
+  /** Sends a one-way notice; `topic` selects the handler. Dropped under the same conditions as `send`. */
   tell(nodeId: number, topic: string, body: Buffer): void;
-  /** Sends a question. `done` is called once. `timeoutMs` limits the wait, not the work of the peer. */
+  /** Sends a request. `done` is called once. `timeoutMs` limits the wait, not the work of the peer. */
   ask(
     nodeId: number,
     topic: string,
@@ -112,8 +107,8 @@ export interface Peers {
   /** Sets the handler for notices of a topic. One for each topic. */
   onTold(topic: string, take: (from: PeerIdentity, body: Buffer) => void): void;
   /**
-   * Sets the handler for questions; it calls `answer` once, now or later. Questions
-   * do not wait for earlier answers.
+   * Sets the handler for requests of a topic; it responds once, immediately or later. Requests do not wait
+   * for earlier responses.
    */
   onRequest(
     topic: string,

@@ -6,7 +6,7 @@ import { ConnectionLimits } from './connection-limits';
 
 /** Limit on the waiting connections of a listener, and on all that are about to be rejected. */
 const HELD_COUNT_MAX = 1_000;
-/** Time in which a connection above the limit of its address may turn out to be from another broker. */
+/** Time that a connection over its per-address limit gets to identify itself as another broker. */
 const TRIAL_MS = 500;
 /** How often waiting connections check whether a limit was raised. */
 const RECHECK_MS = 1_000;
@@ -28,7 +28,7 @@ export class Admission {
   readonly #limits: ConnectionLimits;
   /** By listener name. */
   readonly #queues = new Map<string, Queue>();
-  /** Above a limit of their address. They are closed unless their first bytes show that they are brokers. */
+  /** Connections over a per-address limit. They are closed unless their first bytes identify them as brokers. */
   readonly #onTrial = new Set<Connection>();
 
   /** @param admitted  Called before the first request of a connection starts. */
@@ -48,9 +48,9 @@ export class Admission {
         ? this.#reject(info, ofAddress)
         : this.#rejectLater(info, ofAddress, TRIAL_MS, create);
     const delayMs = quotas.isActive ? quotas.addresses.connect(remoteAddress, host.monotonic.nowMs()) : 0;
-    // If it were closed at once, the client would try again at once.
+    // Closing it immediately would make the client retry in a tight loop.
     if (delayMs > 0)
-      return this.#rejectLater(info, 'more than its quota connection_creation_rate', delayMs, create);
+      return this.#rejectLater(info, 'it exceeds its connection_creation_rate quota', delayMs, create);
     const queue = this.#queueOf(listenerName);
     const { size } = queue.waiting;
     if (size === HELD_COUNT_MAX)
@@ -60,7 +60,7 @@ export class Admission {
     const connection = create(isHeld);
     if (isHeld) queue.waiting.add(connection);
     else this.#admit(connection, queue);
-    if (obstacle !== null) logger.warn(`Clients wait for a place: ${obstacle}`);
+    if (obstacle !== null) logger.warn(`New connections are queued: ${obstacle}`);
     return connection;
   }
 

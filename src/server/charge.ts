@@ -1,4 +1,4 @@
-/** What a request uses of its client's quotas. */
+/** Charges requests to their client's quotas. */
 import type { ProduceRequest } from '../../protocol';
 import { quotaClient } from '../handlers/quota-client';
 import type { ClientQuotas } from '../quotas/client-quotas';
@@ -7,7 +7,7 @@ import type { Slot } from './slot';
 const PRODUCE_KEY = 0;
 /** Only brokers send these. */
 const WRITE_TXN_MARKERS_KEY = 27;
-/** Of one processor for a second. */
+/** Microseconds in one percent of a CPU-second. */
 const US_PER_PERCENT = 10_000;
 
 /**
@@ -24,7 +24,7 @@ export function charge(
   if (client === null || api.key === WRITE_TXN_MARKERS_KEY) return 0;
   const isProduce = api.key === PRODUCE_KEY;
   const ofBytes = isProduce ? quotas.produce.take(client, frame!.buffer.length, nowMs) : 0;
-  // As in Kafka, a producer that wants no response pays for bytes only.
+  // As in Kafka, a produce request with acks 0 is charged for bytes only.
   if (isProduce && (body as ProduceRequest).acks === 0) return ofBytes;
   const percent = Math.max(0, handledUs - startedUs) / US_PER_PERCENT;
   return Math.max(ofBytes, quotas.request.take(client, percent, nowMs));

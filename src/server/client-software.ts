@@ -8,7 +8,7 @@ const LENGTH_MAX = 128;
 const shortened = (text: string): string =>
   text.length <= LENGTH_MAX ? text : Buffer.from(text.slice(0, LENGTH_MAX)).toString();
 
-/** How a client names itself in ApiVersions (KIP-511). null: not at all, or in a way that was refused. */
+/** The client software name and version from ApiVersions (KIP-511); null if absent or rejected. */
 export function softwareOf({ body, response }: StartedRequest): ConnectionDetails['software'] {
   const request = body as ApiVersionsRequest | null;
   const { errorCode } = response as { readonly errorCode: number };

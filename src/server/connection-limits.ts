@@ -20,7 +20,7 @@ export class ConnectionLimits {
   /** By the key of their limit. */
   readonly #rates = new Map<string, Rate>();
   #total = 0;
-  /** The overrides that `#byAddress` was made of. */
+  /** The overrides from which `#byAddress` was built. */
   #overrides: ReadonlyMap<string, number> | null = null;
   #byAddress = new Map<string, number>();
 

@@ -37,7 +37,7 @@ const UNSENT_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 /** Before authentication, and while the unsent responses of all connections are near their limit. */
 const SMALL_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
 
-/** A held connection that has sent more is no other broker, and is not read until it is admitted. */
+/** A held connection that has sent more than this is not a broker, and is not read until it is admitted. */
 const HELLO_SIZE_BYTES_MAX = 4096;
 
 const SASL_HANDSHAKE_KEY = 17;
@@ -173,8 +173,8 @@ export class Connection
   }
 
   /**
-   * Hands the stream over if the frame is another broker's hello, or ends it if the client has no right to
-   * be one. Connections of brokers are exempt from the limits and the idle timeout.
+   * Hands the stream over if the frame is another broker's hello, or closes it if the client is not
+   * authorized to act as a broker. Connections of brokers are exempt from the limits and the idle timeout.
    */
   #handOver(frame: Frame): boolean {
     const { acceptPeer } = this.#context;
@@ -440,7 +440,10 @@ export class Connection
     if (!this.#outbox.isEnded) this.proceed();
   };
 
-  /** Called at the beginning of callbacks and after a handler, not for each stage: with many small requests it counts. */
+  /**
+   * Called at the beginning of callbacks and after a handler, not for each stage: reading the clock is
+   * significant with many small requests.
+   */
   touch(): number {
     this.lastActiveMs = this.#context.host.monotonic.nowMs();
     return this.lastActiveMs;

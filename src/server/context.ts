@@ -29,8 +29,8 @@ export interface ServerContext {
   isOpen: boolean;
   /** See `BrokerServices`. */
   readonly acceptPeer: BrokerServices['acceptPeer'];
-  /** What the client held on this connection is free again. */
+  /** Releases the resources that the client held on this connection. */
   connectionEnded(connection: ConnectionInfo): void;
-  /** May this client act as another broker? Logs a refusal. */
+  /** Whether this client may act as another broker. Logs a denial. */
   isBroker(connection: ConnectionInfo): boolean;
 }

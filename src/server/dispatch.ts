@@ -67,7 +67,7 @@ export function dispatcher(
   const memory = new RequestMemory(services, abort);
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
-  /** An older release knows neither later versions nor those that it no longer has. */
+  /** An emulated older release supports neither later versions nor those that it has removed. */
   const isOfRelease = (apiKey: number, apiVersion: number): boolean => {
     if (release === null) return true;
     const range = release.rangeOf(apiKey);
@@ -99,16 +99,16 @@ export function dispatcher(
     const handler = byKey[apiKey];
     const api = apiByKey(apiKey);
     if (handler === undefined || api === undefined) {
-      throw new RefusedRequestError(`API key ${apiKey} is not served`);
+      throw new RefusedRequestError(`API key ${apiKey} is not supported`);
     }
     const isServed = isServedVersion(api, apiVersion) && isOfRelease(apiKey, apiVersion);
     if (!isServed && apiKey !== API_VERSIONS_KEY) {
       const [lowest, highest] = release?.rangeOf(apiKey) ?? api.served;
       throw new RefusedRequestError(
-        `${api.name} version ${apiVersion} is not served, only ${lowest} to ${highest}`,
+        `${api.name} version ${apiVersion} is not supported, only ${lowest} to ${highest}`,
       );
     }
-    // The header of a later version is unknown, but the correlation id has the same place in all versions.
+    // The header of a later version is unknown, but the correlation id has the same position in all versions.
     const headerVersion = isServed ? requestHeaderVersion(api.request, apiVersion) : 1;
     const header = decodeRequestHeader(frame.buffer, headerVersion);
     const permissions = permissionsOf(connection, api.name);
@@ -136,7 +136,7 @@ export function dispatcher(
     const { costBytes } = memory;
     const { response, ordered, cancelled, closes, sent: ownSent } = handle(api, handler, body, context);
     const sent = memory.hold(costBytes, connection, ownSent);
-    // Every request passes here: a spread would cost a tenth of a small one.
+    // Hot path: a spread would add a tenth to the cost of a small request.
     return { api, handler, body, context, responseVersion, response, ordered, cancelled, closes, sent };
   };
 

@@ -12,13 +12,13 @@ const WAITING_COUNT_MAX = 512;
 const WAITING_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 /** Short reads keep the reader on its smallest buffers. */
 const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
-/** So much of a request is read without a reservation. A size field alone reserves nothing. */
+/** Bytes of a request that are read without a reservation. A size field alone reserves nothing. */
 const UNRESERVED_SIZE_BYTES_MAX = 32 * 1024;
 
 export class Inbox {
   /** Bytes of the requests that have no response yet, started or not. */
   heldSizeBytes = 0;
-  /** Why the data behind the waiting requests is not a frame; null while all data is valid. */
+  /** Why the data after the waiting requests is not a frame; null while all data is valid. */
   invalidFrame: string | null = null;
   /** The reader may hold more complete frames. True only while requests are waiting. */
   hasBacklog = false;
@@ -51,7 +51,7 @@ export class Inbox {
     return this.#waiting[0];
   }
 
-  /** Bytes behind the waiting requests. */
+  /** Bytes after the waiting requests. */
   get pendingSizeBytes(): number {
     return this.#reader.pendingSizeBytes;
   }

@@ -1,6 +1,6 @@
 import type { MonotonicClock, Timer } from '../host/host';
 
-/** The time in which a client that is above its quota is not served. */
+/** The period during which a throttled client is not served. */
 export class Pause {
   #timer: Timer | null = null;
   #untilMs = 0;
@@ -16,7 +16,7 @@ export class Pause {
     return this.#timer !== null;
   }
 
-  /** Responses to requests that came together may each ask for a pause: the longest counts. */
+  /** Responses to pipelined requests may each require a pause: the longest wins. */
   extend(waitMs: number, nowMs: number): void {
     if (nowMs + waitMs <= this.#untilMs) return;
     this.#untilMs = nowMs + waitMs;

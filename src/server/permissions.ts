@@ -15,7 +15,7 @@ interface Kept {
   readonly permissions: Permissions;
 }
 
-/** Keeps the rights of the last request of each connection: most connections repeat one kind of request. */
+/** Caches the permissions of the last request of each connection: most connections repeat one kind of request. */
 export function permissionsAt({ authorizer }: Pick<BrokerServices, 'authorizer'>): PermissionsOf {
   if (!authorizer) return () => everyRight;
   const kept = new WeakMap<object, Kept>();
@@ -33,7 +33,7 @@ export function permissionsAt({ authorizer }: Pick<BrokerServices, 'authorizer'>
   };
 }
 
-/** Brokers dial several times a second, so a refused one is named in the log only once in this time. */
+/** Brokers dial several times a second, so a denied one is logged only once in this interval. */
 const QUIET_MS = 600_000;
 const QUIET_CLIENTS_MAX = 1_000;
 
@@ -53,7 +53,7 @@ export function brokerCheck(broker: BrokerServices): (connection: ConnectionInfo
     if (named.size === 0) forgetsMs = nowMs + QUIET_MS;
     named.add(client);
     broker.logger.warn(
-      `${client} may not act as a broker on listener ${connection.listenerName}: brokers need a user with the right ClusterAction, or one of super.users`,
+      `${client} may not act as a broker on listener ${connection.listenerName}: brokers need a user with the ClusterAction permission, or one of super.users`,
     );
     return false;
   };

@@ -37,7 +37,7 @@ export class RequestMemory {
   readonly #holders = new Set<Holder>();
   #usedBytes = 0;
   #elementCount = 0;
-  /** Of the request that was decoded last; 0 for nearly all. */
+  /** Cost of the last decoded request; 0 for nearly all requests. */
   costBytes = 0;
 
   constructor(options: MemoryLimitOptions, abort: AbortConnection) {

@@ -1,8 +1,8 @@
-/** Counts the error codes in answers, at all places where the schema of an API has them. */
+/** Counts the error codes in responses, in every field where the API's schema has one. */
 import type { Api, Fields } from '../../protocol';
 import type { BrokerCounters } from '../telemetry/counters';
 
-/** A field that is an error code, or leads to some. */
+/** A field that is an error code or contains error codes. */
 interface Place {
   readonly name: string;
   /** null for an error code. */
@@ -11,7 +11,7 @@ interface Place {
 
 type Shape = Extract<Fields[string], { readonly shape: unknown }>['shape'];
 
-/** Returns what counts the errors in an answer. The places of each API are found once. */
+/** Returns a function that counts the errors in a response. The error fields of each API are located once. */
 export function errorCounter(counters: BrokerCounters): (api: Api, response: unknown) => void {
   const placesByApi: (readonly Place[] | undefined)[] = [];
   return ({ key, response }, result) => {

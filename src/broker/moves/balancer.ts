@@ -1,6 +1,6 @@
 /**
- * On the controller: begins the moves that `planMoves` asks for, a few at a time. Each round starts from the
- * metadata, so the next controller goes on where this one stops.
+ * Runs on the controller: starts the reassignments that `planMoves` proposes, a few at a time. Each round
+ * starts from the metadata, so the next controller continues where this one stops.
  */
 import { ErrorCode } from '../../../protocol';
 import type { DiskSpace } from '../../../storage';
@@ -31,7 +31,7 @@ export interface BalancerOptions {
   readonly awayMs: (nodeId: number) => number;
 }
 
-/** Between two rounds while there is work. */
+/** Interval between rounds while there is work. */
 const BUSY_MS = 200;
 const RESPONSE_MS = 5_000;
 /** A few small partitions that an operator has placed by hand stay where they are. */
@@ -41,9 +41,12 @@ export class Balancer {
   readonly #options: BalancerOptions;
   readonly #survey: UsageSurvey;
   readonly #internalReplicas: InternalReplicas;
-  /** Until the next round, if internal topics are to grow but cannot yet, as while their leaders are elected. */
+  /**
+   * Delay until the next round if internal topics need more replicas but cannot get them yet, for example
+   * during elections.
+   */
   #retryMs = BUSY_MS;
-  /** Moves whose preferred leader is to be elected when they are over. */
+  /** Reassignments whose preferred leader is elected once they complete. */
   #begun: Reassignment[] = [];
   readonly #spaces = new Map<number, DiskSpace>();
   #isDrainBlocked = false;
@@ -132,7 +135,7 @@ export class Balancer {
     }));
   }
 
-  /** @param factors  Of the topics that are to get more replicas. */
+  /** @param factors  Replication factors of the topics that need more replicas. */
   #begin(
     usageOf: (topicId: string, index: number) => Usage | undefined,
     factors: ReadonlyMap<string, number>,
@@ -148,7 +151,7 @@ export class Balancer {
         const { index } = partition;
         const usage = usageOf(id, index);
         const replicas = targetOf(partition);
-        // A move to a broker that leaves may never end, and gets another target.
+        // A reassignment to a broker that is leaving may never complete, so it gets a new target.
         const isUnderWay = isMoving(partition) && partition.transition!.adding.every((to) => staying.has(to));
         if (isUnderWay && usage !== undefined) movingCount++;
         if (usage === undefined && replicas.some((nodeId) => staying.has(nodeId))) isComplete = false;
@@ -193,7 +196,7 @@ export class Balancer {
     });
   }
 
-  /** Logs once when only free space keeps replicas on a broker that leaves. */
+  /** Logs once when only a lack of free space blocks the draining of a broker. */
   #noteBlockedDrain(
     isIdle: boolean,
     brokers: readonly BalancedBroker[],

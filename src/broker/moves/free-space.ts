@@ -10,7 +10,7 @@ import type { Logger } from '../../telemetry/logger';
 
 const SPACE = 'balance.space';
 const REQUEST_TIMEOUT_MS = 1_000;
-/** A measurement counts for this long. */
+/** How long a measurement stays valid. */
 const FRESH_MS = 1_000;
 /** Other leaders send to the same broker, so each uses only this share of the room that it has measured. */
 const SHARE = 1 / 4;
@@ -23,7 +23,7 @@ export interface FreeSpaceOptions {
   readonly logger: Logger;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: () => Metadata;
-  /** Gets the reads that may go on. */
+  /** Receives the reads that may proceed. */
   readonly next: Pace;
 }
 
@@ -68,8 +68,8 @@ export class FreeSpace {
   }
 
   /**
-   * See `Pace`. A move pauses before it fills the disk of its target: the new replica does not vote yet, but
-   * those that the broker has already do, and one of two voters that cannot write stops its partition.
+   * See `Pace`. A reassignment pauses before it fills the target's disk: the new replica does not vote yet,
+   * but the broker's existing replicas do, and a partition with two voters stalls if one cannot write.
    */
   take(...read: Parameters<Pace>): void {
     if (!this.#isNewReplica(read)) return this.#options.next(...read);
@@ -116,7 +116,7 @@ export class FreeSpace {
     this.measure(nodeId, (space) => {
       if (this.#isClosed) return;
       const { totalBytes, usableBytes } = space;
-      // Half of what the balancer leaves free, so that the moves that it has planned can end.
+      // Half of the balancer's reserve, so that the reassignments it has planned can complete.
       const roomBytes = totalBytes < 0 ? Number.POSITIVE_INFINITY : usableBytes - spareBytesOf(space) / 2;
       if (roomBytes <= 0 && !lane.isPaused)
         logger.warn(`Moves to broker ${nodeId} are paused: only ${usableBytes} bytes of its disk are free`);

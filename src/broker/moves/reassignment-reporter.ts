@@ -1,6 +1,6 @@
 /**
- * Reports to the controller what the Raft groups of this broker have reached or need, and carries out its answers
- * (docs/decisions/0019-replicas-move.md, 0020-two-replicas.md).
+ * Reports the progress and the needs of this broker's Raft groups to the controller, and applies its
+ * responses (docs/decisions/0019-replicas-move.md, 0020-two-replicas.md).
  */
 import { ErrorCode } from '../../../protocol';
 import type { Host, Timer } from '../../host/host';
@@ -27,7 +27,7 @@ export interface ReassignmentReporterOptions {
   readonly reportsMax?: number | undefined;
 }
 
-/** Events bring most looks about; this repeats what has failed. */
+/** Retry interval. Most checks are triggered by events. */
 const LOOK_MS = 250;
 const RESPONSE_MS = 2_000;
 
@@ -121,7 +121,7 @@ export class ReassignmentReporter {
     return metadata().image.topicsById.get(topicId)?.partitions[index];
   }
 
-  /** Returns whether the replica needs another look without an event. */
+  /** Returns whether the replica needs another check even if no event occurs. */
   #look(replica: PartitionReplica): boolean {
     const { metadata, nodeId } = this.#options;
     const partition = this.#imageOf(replica);
@@ -199,11 +199,11 @@ export class ReassignmentReporter {
   }
 }
 
-/** An only copy commits an entry instead of asking others: that also syncs what write caching has held back. */
+/** A sole replica commits an entry instead of querying others, which also fsyncs what write caching has deferred. */
 function proveLeadership(replica: PartitionReplica, done: (isProven: boolean) => void): void {
   if (!replica.isReady) return done(false);
   const { membership } = replica;
-  // With a higher factor nothing is cached, and min.insync.replicas may refuse the entry.
+  // With a higher replication factor nothing is cached, and min.insync.replicas may reject the entry.
   if (!membership.isOnlyCopy || membership.replicationFactor > 1) return membership.confirmLeadership(done);
   const awaited = {
     timeoutMs: RESPONSE_MS,

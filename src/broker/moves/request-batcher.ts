@@ -2,7 +2,7 @@ import type { Host } from '../../host/host';
 
 type Done = (hasSucceeded: boolean) => void;
 
-/** Serves many partitions with one request at a time. The request for an item begins after it was added. */
+/** Batches many partitions into one request at a time. The request for an item starts after the item was added. */
 export class RequestBatcher<Item> {
   readonly #host: Pick<Host, 'endOfTurn'>;
   readonly #itemsMax: number;
@@ -21,7 +21,7 @@ export class RequestBatcher<Item> {
     this.#send = send;
   }
 
-  /** `done` is called at the end of a turn, when all that came with the answer has been applied. */
+  /** `done` is called at the end of a turn, once everything in the response has been applied. */
   add(item: Item, done: Done): void {
     this.#waiting.push({ item, done });
     if (this.#isRunning) return;
@@ -29,7 +29,7 @@ export class RequestBatcher<Item> {
     this.#host.endOfTurn(() => this.#next());
   }
 
-  /** Items get no answer any more. */
+  /** Pending items are never completed. */
   close(): void {
     this.#isClosed = true;
   }

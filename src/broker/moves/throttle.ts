@@ -21,7 +21,7 @@ type Side = 'leader' | 'follower';
 /** A read is charged this much before it begins, and its real size afterwards. */
 const PIECE_SIZE_BYTES = defaultRaftConfig.appendSizeBytesMax;
 const TICK_MS = 10;
-/** Credit that is not used lapses after this time. */
+/** Unused tokens expire after this time. */
 const BURST_MS = 50;
 const RATE_LOOK_MS = 500;
 
@@ -33,7 +33,7 @@ class Allowance {
   #ratedMs = Number.NEGATIVE_INFINITY;
   #filledMs = 0;
 
-  /** @param rateOf  Bytes in a second; may be infinite. */
+  /** @param rateOf  Bytes per second; may be infinite. */
   constructor(rateOf: () => number) {
     this.#rateOf = rateOf;
   }
@@ -152,7 +152,10 @@ export class Throttle {
     return senders.size;
   }
 
-  /** No limit while no client writes. Else what they write comes on top, so that a move can overtake them. */
+  /**
+   * Unlimited while no client writes. Otherwise the clients' write rate is added to the limit, so that a
+   * reassignment can catch up.
+   */
   #moveRate(): number {
     const { clock, config, metadata, registry } = this.#options;
     const before = this.#written;

@@ -28,11 +28,11 @@ interface Transfer {
 /** Limits for transfers in progress. Partitions that clients use go first. */
 const AWAITED_MAX = 4;
 const OTHERS_MAX = 4;
-/** The others begin this long after the last of those, so that clients have found their new leaders. */
+/** Idle partitions start this long after the last active one, so that clients have found their new leaders. */
 const PAUSE_MS = 100;
-/** One more at a time for each so many that wait, so that thousands take seconds and not minutes. */
+/** One extra concurrent transfer for this many queued ones, so that thousands take seconds and not minutes. */
 const WAITING_PER_TRANSFER = 250;
-/** A slower transfer waits for a node that does not answer, and no longer counts. */
+/** A slower transfer is waiting for an unresponsive node, and no longer counts towards the limit. */
 const SLOW_MS = 100;
 const LOOK_MS = 5;
 /**

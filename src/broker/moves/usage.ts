@@ -1,4 +1,4 @@
-/** Asks the leaders of all partitions how large and how busy they are. */
+/** Queries all partition leaders for the size and traffic of their partitions. */
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
@@ -41,7 +41,7 @@ export class UsageSurvey {
     );
   }
 
-  /** `usageOf` has nothing for a partition whose leader has not answered. */
+  /** `usageOf` has nothing for a partition whose leader has not responded. */
   ask(done: (usageOf: (topicId: string, index: number) => Usage | undefined) => void): void {
     const { clock, peers } = this.#options;
     const requestedMs = clock.nowMs();
@@ -79,7 +79,7 @@ export class UsageSurvey {
   #note([name, leaderEpoch, sizeBytes, trafficBytes]: Row, atMs: number): void {
     const before = this.#samples.get(name);
     let bytesPerSecond = before?.bytesPerSecond ?? 0;
-    // Each leader counts for itself.
+    // Each leader has its own counters.
     if (before?.leaderEpoch === leaderEpoch && atMs > before.atMs) {
       const elapsedMs = atMs - before.atMs;
       const recent = (1000 * (trafficBytes - before.trafficBytes)) / elapsedMs;

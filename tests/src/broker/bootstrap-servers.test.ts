@@ -17,7 +17,7 @@ const founders = (cluster: ClusterWorld): number[] =>
   cluster.running.filter(({ lines }) => lines.join().includes('Founded cluster')).map(({ nodeId }) => nodeId);
 
 const gaveUp = (cluster: ClusterWorld): boolean =>
-  cluster.running.some(({ lines }) => lines.join().includes('Nobody has answered'));
+  cluster.running.some(({ lines }) => lines.join().includes('No node has responded'));
 
 test.each([
   [1, 2, 3],

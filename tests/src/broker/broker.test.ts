@@ -201,7 +201,9 @@ test('a failed disk is logged once; appends are refused, reads go on, and the st
   world.machine.disk.faults.failNext.push({ operation: 'write', path: /journal/, code: 'EIO' });
   expect(shown(await world.append('t', textBatch('b=2')))).toBe('KAFKA_STORAGE_ERROR');
   const failed = world.lines.filter((line) => line.includes('The disk failed'));
-  expect(failed).toEqual([expect.stringMatching(/EIO.*Appends are refused until a restart.*reads go on/)]);
+  expect(failed).toEqual([
+    expect.stringMatching(/EIO.*Appends are rejected until a restart.*reads continue/),
+  ]);
   const [created] = await world.create([{ name: 'late' }]);
   expect(errorName(created!.errorCode)).toBe('KAFKA_STORAGE_ERROR');
   expect(recordsIn(await world.fetch('t', 0))).toBe('0:a=1');

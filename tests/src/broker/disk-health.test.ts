@@ -19,5 +19,5 @@ test('a full disk can recover, a failed one ends the start or stop that waits fo
 });
 
 test('the message for the operator names effect and remedy', () => {
-  expect(failureNotice(null, error('EIO'))).toMatch(/^The disk failed: .*Mend the disk and restart\.$/);
+  expect(failureNotice(null, error('EIO'))).toMatch(/^The disk failed: .*Repair the disk and restart\.$/);
 });

@@ -68,7 +68,7 @@ test('only a user who may act as a broker is answered', async () => {
 test('a refused broker is told to the log with the right that it lacks, and not at each attempt', async () => {
   const broker = await startVoter();
   const line =
-    'User:alice from 192.0.2.2 may not act as a broker on listener SASL_PLAINTEXT: brokers need a user with the right ClusterAction, or one of super.users';
+    'User:alice from 192.0.2.2 may not act as a broker on listener SASL_PLAINTEXT: brokers need a user with the ClusterAction permission, or one of super.users';
   for (let attempt = 0; attempt < 3; attempt++) expect(await greet(broker, alice)).toBe('closed');
   expect(broker.lines).toEqual([line]);
   await elapse(broker.world, 600_000, 10_000);
@@ -82,13 +82,9 @@ test('a listener without SASL says so', async () => {
 });
 
 test.each([
-  ['says nothing', Buffer.alloc(0), 'no answer to the login within 1000 ms'],
-  ['speaks another protocol', Buffer.from('HTTP/1.1 400'), 'an answer of 1213486164 bytes to the login'],
-  [
-    'sends an answer that is none',
-    Buffer.from([0, 0, 0, 5, 0, 0, 0, 0, 0]),
-    'an answer to the login is none',
-  ],
+  ['says nothing', Buffer.alloc(0), 'no login response within 1000 ms'],
+  ['speaks another protocol', Buffer.from('HTTP/1.1 400'), 'invalid login response size of 1213486164 bytes'],
+  ['sends an answer that is none', Buffer.from([0, 0, 0, 5, 0, 0, 0, 0, 0]), 'malformed login response'],
 ])('who %s is given up', async (_, bytes, words) => {
   const { machine, world } = await startVoter();
   const ends: string[] = [];

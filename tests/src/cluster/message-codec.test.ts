@@ -173,9 +173,9 @@ test('a frame with false lengths is refused before it takes memory', () => {
   const refusals = Object.entries(lies).map(([lie, hex]) => `${lie}: ${refusalOf(hex)}`);
   expect(refusals).toMatchInlineSnapshot(`
 [
-  "no kind: a frame of 0 bytes, allowed are 8388608",
-  "a size above the limit: a frame of 2147483647 bytes, allowed are 8388608",
-  "a negative size: a frame of -1 bytes, allowed are 8388608",
+  "no kind: a frame of 0 bytes; the limit is 8388608",
+  "a size above the limit: a frame of 2147483647 bytes; the limit is 8388608",
+  "a negative size: a frame of -1 bytes; the limit is 8388608",
   "more entries than bytes: 127 entries in 0 bytes",
   "an entry longer than the frame: frame of kind 5 has 0 bytes left, not 136",
   "a number without end: frame of kind 6 has a number above 2^53",

@@ -45,7 +45,7 @@ test('a killed process is noticed at once, and the next one is reported as new',
   cluster.advance(20);
   expect(one!.news()).toMatchInlineSnapshot(`
 [
-  "warn Lost node 2 (10.0.0.2:9092): nobody listens there any more",
+  "warn Lost node 2 (10.0.0.2:9092): it refuses connections",
   "down 2.1",
 ]
 `);
@@ -312,12 +312,12 @@ test('messages, notices, questions and answers', () => {
   cluster.advance(100);
   expect(answers).toMatchInlineSnapshot(`
 [
-  "too early: NOT_SENT, Question echo to node 2: there is no contact",
-  "fourth: NOT_SENT, Question echo to node 7: there is no contact",
+  "too early: NOT_SENT, Request echo to node 2: there is no contact",
+  "fourth: NOT_SENT, Request echo to node 7: there is no contact",
   "first: first",
-  "third: NOT_SENT, Question unheard of to node 2: its version does not know such questions",
-  "second: TIMED_OUT, Question never to node 2: no answer within 100 ms",
-  "fifth: LOST, Question never to node 2: the contact broke before the answer",
+  "third: NOT_SENT, Request unheard of to node 2: its version does not support this request",
+  "second: TIMED_OUT, Request never to node 2: no response within 100 ms",
+  "fifth: LOST, Request never to node 2: the connection was lost before the response",
 ]
 `);
   expect(two!.news().slice(2)).toEqual(['1 says hello']);
@@ -455,7 +455,7 @@ test('brokers can connect while clients have reached the limit of connections', 
   expect([one!.news(), two.news()]).toMatchInlineSnapshot(`
 [
   [
-    "warn Clients wait for a place: max.connections=2 are open",
+    "warn New connections are queued: max.connections=2 are open",
     "info In contact with node 2 (10.0.0.2:9092)",
     "up 2.1",
   ],

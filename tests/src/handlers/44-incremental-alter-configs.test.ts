@@ -183,7 +183,7 @@ test('connection limits apply from the next connection on', async () => {
   expect(await alterConfigs(broker, BROKER, '1', { 'max.connections': '3' })).toBe(0);
   expect(await isRefused('198.51.100.8')).toBe(false);
   expect(broker.lines).toHaveLength(4);
-  expect(broker.lines.at(-1)).toBe('Clients wait for a place: max.connections=3 are open');
+  expect(broker.lines.at(-1)).toBe('New connections are queued: max.connections=3 are open');
 });
 
 test("log levels take effect at once, default to the root's, and are lost at a restart", async () => {
@@ -246,7 +246,9 @@ test('a setting that contradicts the properties file is ignored and logged', asy
   broker = await startSimulatedBroker({ 'max.connections.per.ip.overrides': '198.51.100.7:2' });
   expect(await alterConfigs(broker, BROKER, '', { 'max.connections.per.ip': '0' })).toBe(0);
   broker = await broker.restart('process', { 'max.connections.per.ip': '9' });
-  expect(broker.lines).toEqual([expect.stringMatching(/does not go with the file.*nobody could connect/)]);
+  expect(broker.lines).toEqual([
+    expect.stringMatching(/conflicts with the configuration file.*nobody could connect/),
+  ]);
   expect(await configTexts(broker, BROKER, '1', ['max.connections.per.ip'])).toEqual({
     'max.connections.per.ip': '9 (4)',
   });

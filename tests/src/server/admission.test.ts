@@ -37,7 +37,7 @@ test('above max.connections of a listener its clients wait, and other listeners 
   outer[0]!.close();
   await elapse(rig.world, 2_000, 50);
   expect(outer.map(({ frames }) => frames.length)).toEqual([1, 1, 1, 0]);
-  expect(rig.lines).toEqual(['Clients wait for a place: listener.name.outer.max.connections=2 are open']);
+  expect(rig.lines).toEqual(['New connections are queued: listener.name.outer.max.connections=2 are open']);
 });
 
 test('waiting clients are served when the limit is raised', async () => {

@@ -194,6 +194,6 @@ test('an address above its quota is not served, and its connection closed after 
   await answered(broker, other);
   expect(other.frames).toHaveLength(1);
   expect(broker.lines).toContain(
-    'Refusing a connection from 192.0.2.9: more than its quota connection_creation_rate',
+    'Refusing a connection from 192.0.2.9: it exceeds its connection_creation_rate quota',
   );
 });

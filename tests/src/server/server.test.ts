@@ -108,11 +108,11 @@ test('invalid data closes only its own connection and logs one line', async () =
     'TLS hello: a TLS hello on a PLAINTEXT listener',
     'length of 2 GiB: frame size 2147483647 exceeds the limit of 104857600 bytes',
     'negative length: frame size -1 is negative (limit 104857600)',
-    'garbage behind a small length: API key -8531 is not served',
+    'garbage behind a small length: API key -8531 is not supported',
     'empty frame: undecodable request: RequestHeader requestApiKey at byte 0: 0 bytes left',
-    'unknown key: API key 999 is not served',
-    'key of a broker to broker request: API key 4 is not served',
-    'unsupported version: DescribeCluster version 9 is not served, only 0 to 2',
+    'unknown key: API key 999 is not supported',
+    'key of a broker to broker request: API key 4 is not supported',
+    'unsupported version: DescribeCluster version 9 is not supported, only 0 to 2',
     'client id longer than the frame: undecodable request: RequestHeader v1 clientId at byte 8: length 500, 0 bytes left',
     'body cut short: undecodable request: InitProducerIdRequest v0 transactionTimeoutMs at byte 12: int32 needs 4 bytes, 2 left',
   ]);
@@ -262,7 +262,7 @@ test('above max.connections clients wait for a place, in order', async () => {
   expect(third.frames).toHaveLength(0);
   second.close();
   await elapseUntil(world, () => slow.started.length === 2);
-  expect(lines).toEqual(['Clients wait for a place: max.connections=1 are open']);
+  expect(lines).toEqual(['New connections are queued: max.connections=1 are open']);
 });
 
 test('above the limit of its address a client is refused; a host name may have another limit', async () => {
