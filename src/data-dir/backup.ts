@@ -5,7 +5,18 @@
  * is incomplete.
  */
 import { constants } from 'node:fs';
-import { copyFile, mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  copyFile,
+  mkdir,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  writeFile,
+} from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { DirectoryLockedError, lockDirectory } from '../host/node/directory-lock';
 import { type OpenedDirectory, withDirectory } from './directory';
@@ -30,6 +41,8 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
   if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} already exists`);
   if (`${resolve(from)}${sep}`.startsWith(`${unfinished}${sep}`))
     throw new RescueError(`${unfinished} is needed for the copy, and is the directory to be copied`);
+  if (resolve(to).startsWith(`${resolve(from)}${sep}`))
+    throw new RescueError(`${to} is inside ${from}; choose a directory outside of it`);
   await mkdir(unfinished, { recursive: true });
   // The lock distinguishes a running backup from an interrupted one.
   const lock = await lockDirectory(unfinished).catch((error: Error) => {
@@ -54,6 +67,8 @@ async function copyThrough(from: string, unfinished: string, to: string): Promis
   try {
     await rm(staging, { recursive: true, force: true });
     await mkdir(join(staging, 'logs'), { recursive: true });
+    // The directory holds credentials, so the copy is no more accessible than the original.
+    await chmod(staging, ((await stat(from)).mode & 0o777) | 0o700);
     const report = await copyUntilWhole(from, staging);
     for (const name of [...(await readdir(staging, { recursive: true })), ''])
       await ifThere(sync(join(staging, name)));

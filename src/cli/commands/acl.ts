@@ -60,7 +60,7 @@ const withChanges = <T>(command: Argv<T>) =>
       alias: 'allow-principal',
     })
     .option('deny', { ...repeated('Principal to deny; deny takes precedence'), alias: 'deny-principal' })
-    .option('host', repeated('Client IP address that the ACLs apply to'))
+    .option('host', repeated('Client IP address or CIDR range that the ACLs apply to'))
     .option('operation', repeated('Operations, separated by commas: read, write, describe, all, ...'))
     .option('producer', { type: 'boolean', describe: 'The operations that a producer needs' })
     .option('consumer', { type: 'boolean', describe: 'The operations that a consumer needs' })
@@ -147,6 +147,8 @@ const subjectsOf = ({
   ...deny.map((name) => ({ principal: principalOf(name), permission: 'DENY' as const })),
 ];
 
+/** Rules out host names and wildcards within an address. The broker validates ranges. */
+const ACL_HOST = /^(\*|(\d+\.){3}\d+|.*[:/].*)$/;
 const RESOURCE_HINT = 'Specify a resource: --topic, --group, --transactional-id or --cluster';
 
 function print(
@@ -184,6 +186,16 @@ async function add(session: Session, argv: ChangeArguments): Promise<void> {
   const [resources, subjects] = [resourcesOf(argv, 'LITERAL'), subjectsOf(argv)];
   if (subjects.length === 0) throw new ArgumentError('Specify a principal with --allow or --deny');
   if (resources.length === 0) throw new ArgumentError(RESOURCE_HINT);
+  const misspelled = subjects.find(
+    ({ principal }) => /^user:/i.test(principal) && !principal.startsWith('User:'),
+  );
+  if (misspelled !== undefined)
+    throw new ArgumentError(
+      `${misspelled.principal} matches no client, because the type is case-sensitive: write User:${misspelled.principal.slice('User:'.length)}`,
+    );
+  const badHost = argv.host?.find((host) => !ACL_HOST.test(host));
+  if (badHost !== undefined)
+    throw new ArgumentError(`--host ${badHost} matches no client: use an IP address, a CIDR range or '*'`);
   const wildcard = resources.find(({ name }) => name.endsWith('*') && (name !== '*' || argv.prefixed));
   if (wildcard?.resourceType === 'TOPIC')
     throw new ArgumentError(

@@ -8,19 +8,21 @@ const UNCLEAN = 1;
 
 export const abandonCommand = (command: Argv) =>
   withSessionOptions(command)
-    .positional('topic', { type: 'string', demandOption: true, describe: 'Its name' })
+    .positional('topic', { type: 'string', demandOption: true, describe: 'Topic name' })
     .option('partitions', {
       alias: 'p',
       type: 'string',
-      describe: 'Only these, as 0,2,5-7; by default all without a leader',
+      describe: 'Only these partitions, for example 0,2,5-7; by default all without a leader',
     });
 
 export async function abandon(session: Session, topic: string, chosen: string | undefined): Promise<void> {
   const { cluster } = session;
   const { timeoutMs } = cluster;
+  // Unlike `cluster.topic`, this does not wait for leaders, which these partitions lack.
+  const described = (await cluster.describe([topic])).topics[0]!;
+  check(described.errorCode, `Topic ${topic}`);
   const partitions =
-    parsePartitions('--partitions', chosen) ??
-    (await cluster.topic(topic)).partitions.map(({ index }) => index);
+    parsePartitions('--partitions', chosen) ?? described.partitions.map(({ index }) => index);
   const response = await (await cluster.any()).send(
     { request: ElectLeadersRequest, response: ElectLeadersResponse },
     { electionType: UNCLEAN, topicPartitions: [{ topic, partitions }], timeoutMs },

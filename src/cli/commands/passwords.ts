@@ -10,7 +10,9 @@ export function passwordIn(option: string, path: string): string {
   } catch (error) {
     throw new ArgumentError(`${option} ${path}: ${(error as Error).message}`);
   }
-  const password = text.replace(/\r?\n$/, '');
+  // NUL bytes are what remains of UTF-16 when it is read as UTF-8.
+  if (/[\0\ufffd]/.test(text)) throw new ArgumentError(`${option} ${path}: the file is not UTF-8 text`);
+  const password = text.replace(/^\ufeff/, '').replace(/\r?\n$/, '');
   if (password === '') throw new ArgumentError(`${option} ${path}: the password is empty`);
   return password;
 }

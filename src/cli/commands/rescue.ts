@@ -55,7 +55,7 @@ export const recoverCommand = (command: Argv) =>
 const outcomeMessages: Readonly<Record<RecoveryOutcome, string>> = {
   kept: 'goes on from this copy; what only the lost nodes had is lost',
   dropped: 'this copy is set aside, and replaced by that of another survivor',
-  gone: 'no survivor has it: delete the topic',
+  gone: 'no survivor has it: use cluster abandon, or delete the topic',
 };
 
 function nodeIdsOf(option: string, text: string): number[] {

@@ -58,7 +58,7 @@ export const startOptions = {
   },
   'log-level': {
     type: 'string',
-    describe: 'Minimum level of log lines: debug, info, warn or error',
+    describe: 'Minimum level of log lines: trace, debug, info, warn or error',
     defaultDescription: '$PYRALOG_LOG_LEVEL, or info',
   },
   nodes: {

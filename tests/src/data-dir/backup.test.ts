@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backUp } from '../../../src/data-dir/backup';
@@ -38,6 +47,15 @@ test.each([10, 150_000])(
     expect(numbers).toEqual(numbersBelow(Math.max(20, numbers.length)));
   },
 );
+
+test('a copy has the permissions of the original, and cannot be inside it', async () => {
+  const [data, copy] = [join(folder, 'data'), join(folder, 'copy')];
+  await (await Broker.start({ config, storage: { directory: data } })).stop();
+  chmodSync(data, 0o700);
+  await backUp(data, copy);
+  expect(statSync(copy).mode & 0o777).toBe(0o700);
+  await expect(backUp(data, join(data, 'copy'))).rejects.toThrow('choose a directory outside of it');
+});
 
 test('a damaged directory gives no copy', async () => {
   const data = join(folder, 'data');

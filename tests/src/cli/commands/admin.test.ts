@@ -35,6 +35,8 @@ describe('acl', () => {
     ['add --topic t --operation read', 'Specify a principal'],
     ['add --allow a --operation read', 'Specify a resource'],
     ['add --allow a --topic t', 'Specify --operation'],
+    ['add --deny user:a --topic t --operation all', 'user:a matches no client'],
+    ['add --deny a --topic t --operation all --host localhost', '--host localhost matches no client'],
     ['add --allow a --group g --operation write', '--operation write: a group supports all, read'],
     ['add --allow a --topic t --group g --producer', '--producer does not apply to a group'],
     ['add --allow a --topic t* --producer', '--topic t* matches no topic'],

@@ -41,6 +41,10 @@ test('a password in a file ends before the end of its line', () => {
   const file = join(folder, 'password');
   writeFileSync(file, ' my secret \r\n');
   expect(passwordIn('--password-file', file)).toBe(' my secret ');
+  writeFileSync(file, '\ufeffsecret\r\n');
+  expect(passwordIn('--password-file', file)).toBe('secret');
+  writeFileSync(file, '\ufeffsecret\r\n', 'utf16le');
+  expect(() => passwordIn('--password-file', file)).toThrow('the file is not UTF-8 text');
   writeFileSync(file, '\n');
   expect(() => passwordIn('--password-file', file)).toThrow(`--password-file ${file}: the password is empty`);
   rmSync(folder, { recursive: true });
