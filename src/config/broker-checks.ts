@@ -6,8 +6,8 @@ import { DRAINED_BROKERS } from './own-keys';
 const groupKinds = ['consumer', 'share', 'streams'] as const;
 
 /**
- * Returns the problems of the settings as a whole. `value` returns the effective value of any key; each value
- * alone has been checked.
+ * Returns the errors that involve several settings. `value` returns the effective value of any key; each
+ * value is already valid on its own.
  */
 export function checkBrokerTogether(value: (key: string) => string | null): string[] {
   const problems: string[] = [];

@@ -48,7 +48,7 @@ export interface BrokerConfig {
   readonly listeners: readonly ListenerConfig[];
   /** If null, each client gets the address that it connected to. */
   readonly advertisedListeners: readonly ListenerConfig[] | null;
-  /** The listener at which other brokers reach this one if it has no listener for them alone. */
+  /** The listener through which other brokers reach this one if it has no dedicated listener for them. */
   readonly interBrokerListenerName: string;
   readonly numPartitions: number;
   readonly defaultReplicationFactor: number;
@@ -68,13 +68,13 @@ export interface BrokerConfig {
   /** Limit on the bytes of all requests in progress. Above it sockets are not read. */
   readonly queuedRequestSizeBytesMax: number;
   readonly maxRequestPartitionSizeLimit: number;
-  /** -1: follows the memory of the machine. */
+  /** -1: derived from the machine's memory. */
   readonly maxDecompressedBatchSizeBytes: number;
   readonly journal: JournalConfig;
   readonly connectionsPerAddressOverrides: ReadonlyMap<string, number>;
   /** Values from the file and the overrides. */
   readonly settings: ReadonlyMap<string, string>;
-  /** The keys of `settings` that the user has not set: their values are those for a start without a file. */
+  /** The keys of `settings` that the user did not set: they hold the defaults for a start without a file. */
   readonly shippedKeys: ReadonlySet<string>;
   readonly dynamic: DynamicSettings;
   /** Effective value of a key; null if it has none or the key is unknown. */
@@ -85,16 +85,16 @@ export interface BrokerConfig {
   /** True when the file or an override sets the key. */
   isSet(key: string): boolean;
   defaultValue(key: string): string | null;
-  /** For the variables of altered settings. */
+  /** Resolves variables in dynamically altered settings. */
   readonly environmentVariable: ConfigSources['variable'];
 }
 
 export interface BrokerConfigInput {
   /** null for a start without a file, which uses the values of Kafka's sample file. */
   readonly file: ReadonlyMap<string, string> | null;
-  /** They override the file. */
+  /** Take precedence over the file. */
   readonly overrides: ReadonlyMap<string, string>;
-  /** For `config.providers`. Without it the variables of a setting stay as they are. */
+  /** Used by `config.providers`. If absent, variables in settings are left unresolved. */
   readonly sources?: ConfigSources;
 }
 
@@ -164,7 +164,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
       if (!isForeignKey(name)) warnings.push(`Unknown configuration key ${shownKey(name)} is ignored.`);
       continue;
     }
-    // The other name of an id that is set.
+    // The alias of an id that is set.
     const isCopy = /^(?:node|broker)\.id$/.test(name) && !layersGiven.some((layer) => layer.has(name));
     const wrong = isCopy ? null : checkValue({ ...key, name }, value);
     if (wrong !== null) errors.push(wrong);
@@ -223,9 +223,9 @@ export class LiveBrokerConfig {
   }
 
   /**
-   * Applies dynamic settings. They were checked when they were made, but the file may have changed since. A
-   * single invalid value is skipped; if the values contradict each other, only those of TLS are applied, because
-   * the file may trust an authority that they have removed.
+   * Applies dynamic settings. They were validated when they were set, but the file may have changed since. A
+   * single invalid value is skipped; if the values conflict, only the TLS settings are applied, because the
+   * file may trust a CA that they removed.
    *
    * @returns The problems found.
    */

@@ -20,7 +20,7 @@ const throttleKeys: ReadonlyMap<string, ConfigKey> = new Map(
   ]),
 );
 
-/** Dynamic in Kafka, but read only at the start here. */
+/** Dynamic in Kafka, but Pyralog reads them only at startup. */
 const fixedHere: ReadonlySet<string> = new Set([
   'listeners',
   'listener.security.protocol.map',

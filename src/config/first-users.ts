@@ -1,16 +1,16 @@
 /**
- * Users with passwords for SCRAM, with which a cluster begins. They are written as `kafka-storage format --add-scram`
- * takes them, with `;` between them: `SCRAM-SHA-512=[name=alice,password=secret]`.
+ * The initial SCRAM users of a cluster, in the syntax of `kafka-storage format --add-scram` and separated by
+ * `;`: `SCRAM-SHA-512=[name=alice,password=secret]`.
  */
 
 export interface FirstUser {
   readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   readonly name: string;
-  /** null: as few as are allowed. */
+  /** null: the allowed minimum. */
   readonly iterations: number | null;
-  /** null: any. */
+  /** null: a salt is generated. */
   readonly salt: Buffer | null;
-  /** As text, or salted and hashed. */
+  /** Plain text, or salted and hashed. */
   readonly password: string | Buffer;
 }
 
@@ -19,7 +19,7 @@ const [ITERATIONS_MIN, ITERATIONS_MAX] = [4096, 16_384];
 const userPattern = /^(SCRAM-SHA-(?:256|512))=\[(.*)\]$/s;
 const fields: readonly string[] = ['name', 'salt', 'iterations', 'password', 'saltedpassword'];
 
-/** @throws with a reason that has no password. */
+/** @throws with a message that does not contain the password. */
 export function parseFirstUser(text: string): FirstUser {
   const [, mechanism, inner] = userPattern.exec(text.trim()) ?? [];
   if (inner === undefined)
@@ -27,7 +27,7 @@ export function parseFirstUser(text: string): FirstUser {
   const values = new Map(
     inner.split(',').map((part) => {
       const [name, value = ''] = splitAt(part, part.indexOf('='));
-      // What stands here may be the rest of a password.
+      // Do not quote the text: it may be the rest of a password.
       if (!fields.includes(name)) throw new Error(`expected ${fields.join(', ')}, with a comma between them`);
       return [name, value.replace(/^"(.*)"$/s, '$1')];
     }),
@@ -56,14 +56,14 @@ export function parseFirstUser(text: string): FirstUser {
 const splitAt = (text: string, at: number): readonly [string, string?] =>
   at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
 
-/** @throws with a reason that has no password. */
+/** @throws with a message that does not contain the password. */
 export const parseFirstUsers = (text: string): readonly FirstUser[] =>
   text
     .split(';')
     .filter((part) => part.trim() !== '')
     .map(parseFirstUser);
 
-/** The opposite of `parseFirstUser`. Values have neither commas nor semicolons. */
+/** The inverse of `parseFirstUser`. Values must not contain commas or semicolons. */
 export function firstUserText({ iterations, mechanism, name, password, salt }: FirstUser): string {
   const values = {
     name,

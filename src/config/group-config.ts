@@ -208,7 +208,7 @@ export function groupConfigValue(
   return overrides.get(name) ?? inherited ?? key.defaultValue!;
 }
 
-/** Of streams groups. */
+/** Applies to streams groups. */
 function whatIsUnfit(name: string, value: string, broker: BrokerConfig): string | null {
   if (name === 'streams.assignor.name') {
     const known = listElements(broker.value('group.streams.assignors')!);

@@ -1,4 +1,4 @@
-/** The listener of clients inside a broker's process. Every broker has it, and it has no socket. */
+/** The listener for in-process clients. Every broker has it, and it has no socket. */
 
 /** Configured listener names are upper case, so none can be equal to this one. */
 export const IN_PROCESS_LISTENER = 'in-process';

@@ -1,13 +1,10 @@
-/** Keys that are set for one listener alone: `listener.name.NAME.KEY`. */
+/** Per-listener keys: `listener.name.NAME.KEY`. */
 
 const ofOneListener = /^listener\.name\.[^.]+\.(.+)$/;
 /** Some keys also name a SASL mechanism: `listener.name.x.plain.sasl.jaas.config`. */
 const mechanism = /^[\w-]+\.(?=sasl\.|connections\.max\.reauth\.ms$)/;
 
-/**
- * `listener.name.internal.ssl.key.password` -> `ssl.key.password`; null if the key is not of a single
- * listener.
- */
+/** `listener.name.internal.ssl.key.password` -> `ssl.key.password`; null if it is not a per-listener key. */
 export function baseKeyOfListenerKey(name: string): string | null {
   return ofOneListener.exec(name)?.[1]?.replace(mechanism, '') ?? null;
 }
@@ -16,7 +13,7 @@ export function baseKeyOfListenerKey(name: string): string | null {
 export const listenerKey = (listenerName: string, key: string): string =>
   `listener.name.${listenerName.toLowerCase()}.${key}`;
 
-/** The value of a key that counts for one listener. */
+/** The effective value of a key for one listener. */
 export function listenerValue(
   { value }: { value(key: string): string | null },
   listenerName: string,

@@ -34,7 +34,7 @@ export function listenerProtocols(value: (key: string) => string | null): Readon
   return new Map(names.map((name) => [name, mapped.get(name) ?? name]));
 }
 
-/** What a `listener.name.*` security setting is meant for, however it is spelled; null for other names. */
+/** The intended target of a `listener.name.*` security setting, however it is spelled; null for other names. */
 export function overrideOf(name: string, listeners: Iterable<string>): Override | null {
   // The longest name first: `sasl_ssl` also begins with `sasl`.
   const candidates = [...listeners].sort((one, other) => other.length - one.length);

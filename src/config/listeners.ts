@@ -13,10 +13,10 @@ export interface ParsedListeners {
   readonly listeners: readonly ListenerConfig[];
   /** The configured listeners that are named in controller.listener.names. */
   readonly controllerListeners: readonly ListenerConfig[];
-  /** What controller.listener.names names, with or without a listener here. */
+  /** The entries of controller.listener.names, whether or not this node has such a listener. */
   readonly controllers: readonly Pick<ListenerConfig, 'name' | 'securityProtocol'>[];
   readonly advertised: readonly ListenerConfig[] | null;
-  /** The listener at which other brokers reach a broker that has no listener for them alone. */
+  /** The listener through which other brokers reach a broker that has no dedicated listener for them. */
   readonly interBrokerName: string;
   readonly problems: readonly string[];
 }
@@ -45,7 +45,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
     problems.push(`Invalid value ${text} for configuration ${key}: ${expected}${reason}`);
   };
   const protocols = parseProtocols(value('listener.security.protocol.map') ?? '', invalid);
-  // Without the map every listener would be a problem of its own.
+  // Without a valid map, every listener would be reported as a separate error.
   if (problems.length > 0) return { ...nothing, problems };
   const controllers = new Set(listElements(value('controller.listener.names') ?? '').map(normalized));
   const protocolOf = (name: string): string | null => {
@@ -54,7 +54,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
     return protocols.get(name) ?? (controllers.has(name) ? 'PLAINTEXT' : null);
   };
   const told = new Set<string>();
-  // The same mistake in both lists is one problem.
+  // An error that occurs in both lists is reported once.
   const invalidOnce: Invalid = (key, text, expected) => {
     const problem = `${text.split('://')[0]} ${expected}`;
     if (!told.has(problem)) invalid(key, text, expected);
@@ -63,7 +63,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   const parse = (key: string): readonly ListenerConfig[] =>
     parseList(key, value(key) ?? '', protocolOf, invalidOnce);
 
-  // First, as it may be the only one that the user has written.
+  // Parsed first, because it may be the only one that the user set.
   const allAdvertised = parse('advertised.listeners');
   const all = parse('listeners');
   checkPorts(all, value('listeners') ?? '', invalid);
@@ -78,7 +78,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   if (listeners.length === 0 && problems.length === 0) {
     const roles = listElements(value('process.roles') ?? '');
     if (all.length > 0 && roles.length > 0 && !roles.includes('broker')) {
-      // A map that was written and lacks the only listener may have been meant to protect it.
+      // An explicit map that omits the only listener may have been meant to secure it.
       const isDefaultMap = [...protocols.keys()].sort().join() === [...securityProtocols].sort().join();
       for (const { name } of all)
         if (!isDefaultMap && !protocols.has(name))
@@ -135,7 +135,7 @@ function checkPorts(listeners: readonly ListenerConfig[], text: string, invalid:
   }
 }
 
-/** @param names  Of the listeners for clients. */
+/** @param names  Names of the client listeners. */
 function checkAdvertised(
   advertised: readonly ListenerConfig[],
   names: readonly string[],
@@ -156,7 +156,7 @@ export function clientListener(listeners: string, controllerNames: string): stri
   return listElements(listeners).find((text) => !controllers.includes(normalized(text.split('://')[0]!)));
 }
 
-/** `listeners` with another port in that element. Hosts and other listeners stay. */
+/** `listeners` with the client listener's port replaced. Hosts and other listeners are unchanged. */
 export function withClientPort(listeners: string, controllerNames: string, port: number): string {
   const changed = clientListener(listeners, controllerNames);
   return listElements(listeners)
@@ -190,7 +190,7 @@ function parseList(
   invalid: Invalid,
 ): readonly ListenerConfig[] {
   const parsed: ListenerConfig[] = [];
-  // As in Kafka, the same element may stand twice.
+  // As in Kafka, duplicate elements are allowed.
   for (const text of new Set(listElements(list))) {
     const match = listenerPattern.exec(text);
     const port = Number(match?.[3]);

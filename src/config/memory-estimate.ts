@@ -12,7 +12,7 @@ export const stringBytes = (text: string): number => 24 + 2 * text.length;
 
 /** Implemented by classes with private fields, which `estimateBytes` cannot see. */
 export interface Retaining {
-  /** What the object keeps in memory. It replaces the object's properties in the estimate. */
+  /** The values that the object retains. They replace its properties in the estimate. */
   retained(): readonly unknown[];
 }
 

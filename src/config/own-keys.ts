@@ -11,13 +11,13 @@ export const drainedBrokers = (value: string | null): readonly number[] =>
 export const ownKeys = [
   // Id of a new data directory. Kafka sets it with its format tool.
   ['cluster.id', 'STRING', null, 'non-empty string', 'read-only'],
-  // Release of Kafka whose API versions and features clients are to meet. null: the newest.
+  // The Kafka release whose API versions and features are offered to clients. null: the newest.
   ['as.version', 'STRING', null, '[2.8, 3.9, 4.1, 4.3]', 'read-only'],
-  // Users of SCRAM in a new cluster (first-users.ts). Kafka's format tool adds them.
+  // SCRAM users of a new cluster (first-users.ts). Kafka adds them with its format tool.
   ['initial.scram.users', 'PASSWORD', null, '', 'read-only'],
-  // A file with the users of SASL. Java's property of the same name; in KAFKA_OPTS it counts too.
+  // The JAAS file. Named after the Java system property, and also read from KAFKA_OPTS.
   ['java.security.auth.login.config', 'STRING', null, '', 'read-only'],
-  // The JWKS URLs that may be used. In Kafka it is a Java system property; in KAFKA_OPTS it counts too.
+  // The allowed JWKS URLs. In Kafka it is a Java system property, so it is also read from KAFKA_OPTS.
   [ALLOWED_URLS, 'LIST', '', '', 'read-only'],
   // Kafka's authorizer reads these two, which its own list of keys lacks.
   ['super.users', 'STRING', '', '', 'read-only'],
@@ -53,27 +53,27 @@ export const ownKeys = [
   ['journal.lazy.bytes', 'INT', '16777216', '[1048576,...]', 'read-only'],
   // Large batches that are kept in memory for fetches. -1: a sixteenth of the memory, at most 64 MiB.
   ['journal.recent.bytes', 'LONG', '-1', '[-1,...]', 'read-only'],
-  // Records that were read for consumers and are not sent yet. Above this limit fetch answers are short.
+  // Records that were read for consumers but not yet sent. Above this limit, fetch responses are shortened.
   ['fetch.unsent.bytes', 'LONG', '67108864', '[1048576,...]', 'read-only'],
   ['journal.spare.bytes', 'LONG', '4294967296', '[0,...]', 'read-only'],
-  // Between brokers: interval of heartbeats, silence after which a broker counts as gone, and bytes that may
-  // wait to be sent.
+  // Between brokers: heartbeat interval, timeout after which a silent broker counts as down, and send queue
+  // size in bytes.
   ['cluster.heartbeat.interval.ms', 'INT', '50', '[10,...]', 'read-only'],
   ['cluster.silence.limit.ms', 'INT', '250', '[50,...]', 'read-only'],
   ['cluster.unsent.bytes', 'LONG', '268435456', '[1048576,...]', 'read-only'],
-  // The controller moves replicas: to even out the brokers, and away from those that are gone or drained.
+  // The controller moves replicas to balance the brokers, and off brokers that are down or drained.
   ['cluster.balance', 'BOOLEAN', 'false', '', 'cluster-wide'],
   ['cluster.balance.interval.ms', 'INT', '30000', '[100,...]', 'cluster-wide'],
   ['cluster.balance.moves', 'INT', '8', '[1,...]', 'cluster-wide'],
   ['cluster.replace.after.ms', 'LONG', '900000', '[-1,...]', 'cluster-wide'],
   [DRAINED_BROKERS, 'LIST', '', '', 'cluster-wide'],
-  // What a broker sends to new replicas in a second while clients write to it. -1: no limit.
+  // Bytes per second that a broker sends to new replicas while clients write to it. -1: no limit.
   ['cluster.move.rate', 'LONG', '67108864', '[-1,...]', 'cluster-wide'],
-  // For the time in which the brokers of a cluster change to TLS, or back.
+  // For use while a cluster migrates to or from TLS.
   ['cluster.tls.optional', 'BOOLEAN', 'false', '', 'read-only'],
   // Sum over all partitions of a broker. Above it the oldest closed segments are deleted. -1: no limit.
   ['log.total.retention.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
-  // Defaults of topics.
+  // Topic defaults.
   ['write.caching', 'BOOLEAN', 'false', '', 'cluster-wide'],
   ['write.caching.max.bytes', 'INT', '262144', '[1,...]', 'cluster-wide'],
   ['write.caching.max.ms', 'INT', '100', '[1,...,60000]', 'cluster-wide'],

@@ -50,7 +50,7 @@ function decode(file: Uint8Array): string {
 
 type OnLost = (key: string, escaped: string, meaning: string) => void;
 
-/** The characters that stand for others behind a backslash. */
+/** Backslash escape sequences. */
 const escapes: Readonly<Record<string, readonly [character: string, name: string]>> = {
   t: ['\t', 'a tab'],
   n: ['\n', 'a new line'],
@@ -58,7 +58,7 @@ const escapes: Readonly<Record<string, readonly [character: string, name: string
   f: ['\f', 'a form feed'],
 };
 
-/** `onLost` is called for a backslash that was probably meant as one, as in `C:\kafka`. */
+/** `onLost` is called for a backslash that was probably meant literally, as in `C:\kafka`. */
 function parse(text: string, onLost: OnLost): Map<string, string> {
   const properties = new Map<string, string>();
   const lines = text.split(/\r\n|\r|\n/);

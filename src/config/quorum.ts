@@ -7,8 +7,8 @@ import type { ListenerConfig, ParsedListeners } from './listeners';
 export const PEER_LISTENER = 'CONTROLLER';
 
 /**
- * Name under which a broker registers the bound port of its inter-broker listener if it accepts links there besides
- * those at the controller listener. Names of listeners are upper case, so none is equal to it.
+ * Name under which a broker registers the bound port of its inter-broker listener, if it accepts links there
+ * as well as on the controller listener. Listener names are upper case, so none can collide with it.
  */
 export const INTER_BROKER_ENDPOINT = 'inter-broker';
 
@@ -32,13 +32,16 @@ export interface ClusterConfig {
   /** Whether this node votes on metadata. Without process.roles it does if it is one of the voters. */
   readonly isVoter: boolean;
   /**
-   * A controller with one bootstrap server, which may be itself or the cluster that it is to be added to. Its
-   * settings do not tell.
+   * A controller with one bootstrap server, which may be itself or a cluster that it is to join. The settings
+   * are ambiguous.
    */
   readonly mayBeNewcomer: boolean;
   /** The listener for other brokers; null if they use the listeners of clients. */
   readonly peerListener: ListenerConfig | null;
-  /** The listener of the others that this one dials: its protocol, and the name under which it has settings. */
+  /**
+   * The listener of other nodes that this node connects to: its protocol, and the name under which it is
+   * configured.
+   */
   readonly links: Pick<ListenerConfig, 'name' | 'securityProtocol'>;
   /** null if the inter-broker listener is PLAINTEXT or is the one of `links`, or if there is none. */
   readonly interBroker: InterBrokerConfig | null;
@@ -48,9 +51,9 @@ export interface ClusterConfig {
 
 export interface InterBrokerConfig {
   readonly listener: ListenerConfig;
-  /** It protects records better than the listener of `links`. */
+  /** Whether it is more secure than the listener of `links`. */
   readonly isStronger: boolean;
-  /** A setting selects it. Otherwise it is merely the first listener. */
+  /** Whether a setting selects it explicitly. Otherwise it is merely the first listener. */
   readonly isSelected: boolean;
 }
 
@@ -62,17 +65,18 @@ export const isAlone = (cluster: ClusterConfig | null): boolean =>
     cluster.voters.length + cluster.bootstrapServers.length === 1);
 
 /**
- * How long an empty voter waits before it founds a cluster. It may have lost its disk, and learns of the nodes
- * that its configuration does not name only when they dial it.
+ * How long an empty voter waits before it bootstraps a cluster. It may have lost its disk, and learns of
+ * nodes that are not in its configuration only when they connect to it.
  *
- * @param offsetsReplicas  `offsets.topic.replication.factor`, which Kafka requires to be 1 on a lone broker.
+ * @param offsetsReplicas  `offsets.topic.replication.factor`, which Kafka requires to be 1 on a single
+ *   broker.
  */
 export function foundingDelayMs(cluster: ClusterConfig, isBroker: boolean, offsetsReplicas: number): number {
   const { bootstrapServers, isVoter, voters } = cluster;
   if (!isVoter) return 0;
   if (!isBroker) return 1_000;
   if ((voters.length || bootstrapServers.length) > 1) return 0;
-  // The settings of single-node containers and of Kafka's sample file have both signs of a lone broker.
+  // Single-node containers and Kafka's sample file show both signs of a single broker.
   const isLocalQuorum = voters.length === 1 || bootstrapServers[0]!.host === 'localhost';
   if (isLocalQuorum && offsetsReplicas === 1) return 0;
   return isLocalQuorum || offsetsReplicas === 1 ? 300 : 1_000;
@@ -101,7 +105,7 @@ export function parseCluster(
     problems.push(`Invalid value ${text} for configuration ${key}: expected ${expected}`);
   };
   const voters: QuorumVoter[] = [];
-  // As in Kafka, the same element may stand twice.
+  // As in Kafka, duplicate elements are allowed.
   for (const text of new Set(listElements(value('controller.quorum.voters') ?? ''))) {
     const match = voterPattern.exec(text);
     const address = match === null ? null : addressOf(match[2]!);
@@ -145,7 +149,8 @@ export function parseCluster(
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;
   const shared = listeners.find(({ port }) => port === self?.port);
   const ofBrokers = listeners.find(({ name }) => name === interBrokerName) ?? listeners[0];
-  // A voter's port that no listener has is opened for brokers, with the same protection as their listener.
+  // If no listener has the voter's port, it is opened for brokers with the security settings of their
+  // listener.
   const peerListener =
     controllerListeners[0] ??
     (self === undefined || shared !== undefined || ofBrokers === undefined
@@ -164,8 +169,8 @@ export function parseCluster(
             value('security.inter.broker.protocol')?.trim().toUpperCase() === ofBrokers.name,
         };
   const isDiallable = links.securityProtocol === own.securityProtocol;
-  // An address does not tell its protocol, so all nodes have the same. The exception is a broker without a vote, which
-  // opens the connections to the controllers itself.
+  // An address does not reveal its protocol, so all nodes must use the same one. The exception is a
+  // non-voting broker, which opens the connections to the controllers itself.
   if (!isDiallable && !(interBroker?.isStronger && interBroker.isSelected && !isVoter)) {
     problems.push(
       `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers reach each other at both, which needs one protocol`,

@@ -1,4 +1,4 @@
-/** What the properties file that Kafka ships sets for a single broker, where that is not Kafka's default. */
+/** The values in Kafka's sample properties file for a single broker that differ from Kafka's defaults. */
 export const sampleValues: ReadonlyMap<string, string> = new Map([
   ['offsets.topic.replication.factor', '1'],
   ['transaction.state.log.replication.factor', '1'],

@@ -1,4 +1,4 @@
-/** The keys of Kafka that this broker acts on. It takes, stores and reports all others. */
+/** The Kafka keys that this broker implements. All others are accepted, stored and reported. */
 import { brokerKeyRows } from './broker-keys';
 import { baseKeyOfListenerKey } from './listener-keys';
 
@@ -201,7 +201,7 @@ export const servedKeys: ReadonlySet<string> = new Set([
   'transactional.id.expiration.ms',
 ]);
 
-/** Beginnings of the keys that one listener may have for itself. */
+/** Prefixes of the keys that can be set per listener. */
 const ofOneListener =
   /^(?:ssl\.|sasl\.|connections\.max\.reauth\.ms|connection\.failed\.authentication|max\.connections$|max\.connection\.creation\.rate$)/;
 
@@ -210,12 +210,12 @@ const known: ReadonlySet<string> = new Set(brokerKeyRows.map(([name]) => name));
 /** Keys of single listeners, plug-ins, ZooKeeper and other distributions of Kafka. */
 const foreignKey = /^(listener\.name|metric\.reporters|confluent|zookeeper)\./;
 
-/** True for a key that belongs to Kafka or its surroundings, though it is not in the table of Kafka's keys. */
+/** True for a key that belongs to Kafka or its ecosystem but is not in the table of Kafka's keys. */
 export function isForeignKey(name: string): boolean {
   return foreignKey.test(name) || name.startsWith('config.providers.');
 }
 
-/** Those of the names that mean something to Kafka and have no effect here. */
+/** The subset of `names` that Kafka recognizes but that have no effect here. */
 export function withoutEffectHere(names: readonly string[]): readonly string[] {
   return [...new Set(names)].filter((name) => {
     const base = baseKeyOfListenerKey(name);

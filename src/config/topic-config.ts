@@ -33,11 +33,11 @@ export interface TopicConfig {
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
   readonly timestampBeforeMaxMs: number;
   readonly timestampAfterMaxMs: number;
-  /** Limits on records that are acknowledged before the sync, and may be lost; null if none are. */
+  /** Limits on records that are acknowledged before fsync and may be lost; null if write caching is off. */
   readonly writeCaching: WriteCaching | null;
   /** Limit on a record of a compressed batch. */
   readonly maxDecompressedSizeBytes: number;
-  /** Limit on the decompressed size of a batch; -1: follows the memory of the machine. */
+  /** Limit on the decompressed size of a batch; -1: derived from the machine's memory. */
   readonly maxDecompressedBatchSizeBytes: number;
 }
 
@@ -135,7 +135,7 @@ function checkTogether(values: ReadonlyMap<string, string>, broker: BrokerConfig
   if (booleanValue(values.get('remote.storage.enable') ?? 'false')) {
     return 'Invalid value true for configuration remote.storage.enable: tiered storage is not served';
   }
-  // As in Kafka, a topic without settings of its own is not refused for those of the broker.
+  // As in Kafka, a topic without its own settings is not rejected because of the broker's.
   if (values.size === 0) return null;
   const [minLag, maxLag] = ['min.compaction.lag.ms', 'max.compaction.lag.ms'].map((name) =>
     effectiveValue(topicKeyByName.get(name)!, values, broker),

@@ -1,4 +1,4 @@
-/** Fills in `${provider:path:key}` in settings, as the providers do that `config.providers` names. */
+/** Resolves `${provider:path:key}` in settings with the providers named in `config.providers`. */
 import { matchesWithin } from '../text/regex/backtracking';
 import { parseJavaPattern } from '../text/regex/java-parser';
 import { listElements } from './keys';

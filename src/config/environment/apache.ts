@@ -8,7 +8,7 @@ export const MOUNTED_FILE = '/mnt/shared/config/server.properties';
 /** The file of the image, which a user may replace. */
 const DEFAULT_FILE = '/etc/kafka/docker/server.properties';
 
-/** What the image tells clients if nothing is set. */
+/** The address that the image advertises by default. */
 export const IMAGE_ADDRESS = 'PLAINTEXT://localhost:9092';
 
 const defaultValues: ReadonlyMap<string, string> = new Map([
@@ -19,8 +19,8 @@ const defaultValues: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Variables win over the mounted file. The defaults of the image count only if neither sets anything: a single
- * variable leaves all other settings at the defaults of Kafka.
+ * Variables override the mounted file. The image's defaults apply only if neither sets anything: a single
+ * variable leaves all other settings at Kafka's defaults.
  */
 export const apache: Dialect = {
   prefix: 'KAFKA_',

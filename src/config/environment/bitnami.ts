@@ -54,7 +54,7 @@ const oldNames: ReadonlySet<string> = new Set([
   'ZOOKEEPER_CONNECTION_TIMEOUT_MS',
 ]);
 
-/** Settings that had another name. */
+/** Renamed settings. */
 const renamed: ReadonlyMap<string, string> = new Map([
   ['LOGS_DIRS', 'log.dirs'],
   ['SEGMENT_BYTES', 'log.segment.bytes'],
@@ -70,10 +70,10 @@ const commands: readonly (readonly [variable: string, setting: string])[] = [
   ['KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND', 'controller.quorum.voters'],
 ];
 
-/** Users and passwords act on listeners with SASL alone, certificates on those with TLS. */
+/** Users and passwords apply only to SASL listeners, certificates only to TLS listeners. */
 const ofProtectedListeners =
   /^KAFKA_(?:CLIENT_\w+|BROKER_(?:USER|PASSWORD)|INTER_BROKER_(?:USER|PASSWORD)|CONTROLLER_(?:USER|PASSWORD)|CERTIFICATE_PASSWORD|TLS_\w+|ZOOKEEPER_(?:PROTOCOL|USER|PASSWORD|TLS_\w+)|\w+_BOOTSTRAP_SCRAM_USERS)(?:_FILE)?$/;
-/** Steps of that image which this broker does not need. */
+/** Setup steps of the Bitnami image that this broker does not need. */
 const ofImage =
   /^KAFKA_(?:ENABLE_KRAFT|SKIP_KRAFT_STORAGE_INIT|INITIAL_CONTROLLERS|(?:KRAFT_)?CLUSTER_ID(?:_FILE)?|(?:BASE|VOLUME|DATA|CONF|MOUNTED_CONF|CERTS|INITSCRIPTS|LOG)_DIR|CONF_FILE|DAEMON_(?:USER|GROUP))$/;
 
@@ -112,7 +112,7 @@ export const bitnami: Dialect = {
       };
     }
     const named = settingsOf(variables, PREFIX, settingOf);
-    // Without any variable of this image's own form, all of another image's count.
+    // If no variable uses this image's naming convention, all variables in another image's convention apply.
     const others = [...variables.keys()].some((name) => name.startsWith(PREFIX))
       ? new Map<string, string>()
       : settingsByVariable(variables);
@@ -151,8 +151,8 @@ const settingsByVariable = (variables: ReadonlyMap<string, string>): ReadonlyMap
   new Map([...settingsOf(variables, 'KAFKA_').variableOf].map(([setting, variable]) => [variable, setting]));
 
 /**
- * ALLOW_PLAINTEXT_LISTENER is often left over in files for other images. It decides only if this image would read all
- * the settings, or if something else points to it.
+ * ALLOW_PLAINTEXT_LISTENER is often left over in files for other images. It selects Bitnami only if that
+ * image would read all the settings, or if there is other evidence for it.
  */
 export function isForBitnami({ file, isVolume, variables }: ContainerSources): boolean {
   const names = [...variables.keys()];

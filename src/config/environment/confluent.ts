@@ -3,8 +3,8 @@ import { withSecrets } from './secrets';
 import { addSetting, type Dialect, listenersBehind, settingsOf } from './variables';
 
 /**
- * That image demands CLUSTER_ID and KAFKA_PROCESS_ROLES too. This broker needs neither: it makes an id, and
- * its role follows from the list of voters.
+ * The Confluent image also requires CLUSTER_ID and KAFKA_PROCESS_ROLES. This broker needs neither: it
+ * generates an id and derives its role from the voter list.
  */
 export const confluent: Dialect = {
   prefix: 'KAFKA_',

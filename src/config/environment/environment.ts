@@ -1,4 +1,4 @@
-/** Settings of the broker from the environment of a container, in the dialects of the public images of Kafka. */
+/** Reads broker settings from a container's environment, following the conventions of the public Kafka images. */
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
 import { apache, MOUNTED_FILE } from './apache';
@@ -24,8 +24,8 @@ export const isDialect = (name: string): name is DialectName => Object.hasOwn(di
 export interface Environment extends ImageSettings {
   readonly dialect: DialectName;
   /**
-   * A message about settings, in the names of the variables that set them or could set them.
-   * @param others  Settings that have another source, and keep their names.
+   * Rewrites a message about settings to name the variables that set them, or could set them.
+   * @param others  Settings from another source, which keep their names.
    */
   named(message: string, others?: ReadonlyMap<string, string>): string;
 }
@@ -33,8 +33,8 @@ export interface Environment extends ImageSettings {
 const ofConfluent = /^(?:(?:KAFKA_)?CONFLUENT_|KAFKA_ZOOKEEPER_CONNECT$)/;
 
 /**
- * The image that the variables were written for. The images of Apache and Confluent read most variables alike,
- * so that it matters little which of them is found.
+ * Detects the image that the variables were written for. The Apache and Confluent images read most variables
+ * alike, so confusing the two matters little.
  */
 export function dialectOf(sources: ContainerSources): DialectName {
   const { file, variables } = sources;
@@ -45,14 +45,14 @@ export function dialectOf(sources: ContainerSources): DialectName {
   return variables.get('KAFKA_ADVERTISED_LISTENERS') && has(ofConfluent) ? 'confluent' : 'apache';
 }
 
-/** @param name  null: found out from the variables. */
+/** @param name  null: detected from the variables. */
 export function readEnvironment(sources: ContainerSources, name: DialectName | null): Environment {
   const dialect = name ?? dialectOf(sources);
   const image = withSecurityVariables(withLoginFile(dialects[dialect].read(sources), sources), sources);
   const settings = new Map(image.settings);
   if (!settings.has('log.dirs') && !settings.has('log.dir'))
     settings.set('log.dirs', directoryOf(sources, dialect));
-  // As with all images, the id is for a new directory, and one that is in use keeps its own.
+  // As in all images, the id applies only to a new directory; an existing one keeps its id.
   const directory = settings.get('log.dirs') ?? settings.get('log.dir');
   if (sources.file(`${directory}/identity`) !== null) settings.delete('cluster.id');
   const cluster = otherBrokers(image);
@@ -69,7 +69,7 @@ export function readEnvironment(sources: ContainerSources, name: DialectName | n
   };
 }
 
-/** Java has the file from its own options, which are no settings of the image. */
+/** Java gets the JAAS file from JVM options, which are not settings of the image. */
 function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSettings {
   const path = loginFileOf(sources);
   if (path === '' || image.settings.has(LOGIN_FILE)) return image;
@@ -80,16 +80,16 @@ function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSe
   };
 }
 
-/** Where all images have a volume, ours too. */
+/** The volume path that all images share, including ours. */
 const commonVolume: Readonly<Volume> = ['/var/lib/kafka/data', '/var/lib/kafka/data'];
 
-/** The data directory in the first volume that there is; without a volume that of every start. */
+/** The data directory in the first mounted volume, or the usual default if none is mounted. */
 function directoryOf({ isVolume }: ContainerSources, dialect: DialectName): string {
   const volumes = [...dialects[dialect].volumes, commonVolume];
   return volumes.find(([mountPoint]) => isVolume(mountPoint))?.[1] ?? './data';
 }
 
-/** Names of settings, as `log.dirs`. Only one that matters here has no dot. */
+/** Matches setting names such as `log.dirs`. Only one relevant name has no dot. */
 const settingPattern = /(?:configuration )?(?<![\w.:/@-])([a-z]\w*(?:[.-]\w+)+|listeners)(?![\w-]|\.\w|:\d)/g;
 
 function inVariables(
@@ -102,7 +102,7 @@ function inVariables(
     if (others.has(setting)) return text;
     const variable = variableOf.get(setting);
     if (variable !== undefined) return variable;
-    // The setting of a file has its own name.
+    // A setting from a file keeps its name.
     const isKnown = brokerKeys.has(baseKeyOfListenerKey(setting) ?? setting);
     return isKnown && !settings.has(setting) ? variableFor(prefix, setting) : text;
   });

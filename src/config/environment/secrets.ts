@@ -1,8 +1,8 @@
-/** What images take from files: passwords, and certificates in fixed folders. */
+/** Secrets that images read from files: passwords, and certificates in fixed directories. */
 import { listElements } from '../keys';
 import { addSetting, type ContainerSources, type NamedSettings } from './variables';
 
-/** Where `apache/kafka` and `confluentinc/cp-kafka` have the files that the variables name. */
+/** The directory in which `apache/kafka` and `confluentinc/cp-kafka` look for the files that variables name. */
 const SECRETS = '/etc/kafka/secrets';
 
 const stores: ReadonlyMap<string, string> = new Map([
@@ -15,7 +15,7 @@ const passwords: ReadonlyMap<string, string> = new Map([
   ['KAFKA_SSL_TRUSTSTORE_CREDENTIALS', 'ssl.truststore.password'],
 ]);
 
-/** Returns the settings with those of the variables above, and what is wrong with them. */
+/** Returns the settings extended by those of the variables above, and any errors. */
 export function withSecrets(
   found: NamedSettings,
   { file, variables }: ContainerSources,
@@ -60,7 +60,7 @@ const textOf = (bytes: Uint8Array | null): string =>
     .toString()
     .trim();
 
-/** `NAME_FILE` names a file with the value, as secrets of Docker are. */
+/** `NAME_FILE` names a file that contains the value, as with Docker secrets. */
 export function valueOrFile({ file, variables }: ContainerSources, name: string, problems: string[]): string {
   const path = variables.get(`${name}_FILE`) ?? '';
   if (path === '') return variables.get(name) ?? '';
@@ -69,13 +69,13 @@ export function valueOrFile({ file, variables }: ContainerSources, name: string,
   return textOf(bytes);
 }
 
-/** The folder that `bitnami/kafka` copies over the one of its own, which may be used as well. */
+/** The configuration directory of `bitnami/kafka`, which users may mount into as well. */
 export const IMAGE_FOLDER = '/opt/bitnami/kafka/config';
 
 /**
- * The certificates that users of `bitnami/kafka` mount. Settings that have a variable of their own win.
+ * Adds the certificates that users of `bitnami/kafka` mount. Explicitly set variables take precedence.
  *
- * @param mounted  Folder for configuration in the volume.
+ * @param mounted  Configuration directory in the volume.
  */
 export function addMountedCertificates(
   found: NamedSettings,

@@ -42,7 +42,7 @@ export function withSecurityVariables(image: ImageSettings, sources: ContainerSo
     if (used !== undefined) settings.delete(used);
     apply(variable, meant.name, value, isRestricting);
   }
-  // The variables with which the images of Apache and Confluent name files.
+  // The variables that name files in the Apache and Confluent images.
   const unknown = image.unknown.filter((variable) => !handled.has(variable));
   const variables = new Map([...sources.variables].filter(([variable]) => unknown.includes(variable)));
   const files = withSecrets(

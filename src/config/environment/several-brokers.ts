@@ -1,10 +1,11 @@
-/** Brokers that were to find each other through ZooKeeper, which this one does not use. */
+/** Handles brokers that are configured to discover each other through ZooKeeper, which Pyralog does not use. */
 import { listElements } from '../keys';
 import type { ImageSettings } from './variables';
 
 /**
- * So many replicas need at least as many brokers. Kafka's default for offsets is 3, without which groups do not work:
- * a single broker sets 1. For transactions it is 3 too, but many have none and leave it alone.
+ * A replication factor implies at least that many brokers. Kafka's default for offsets is 3, and groups do
+ * not work with fewer brokers, so a single broker sets 1. The default for transactions is 3 too, but many
+ * setups do not use them and leave it unchanged.
  */
 const replicationFactors: readonly (readonly [key: string, byDefault: number])[] = [
   ['default.replication.factor', 1],
@@ -15,18 +16,18 @@ const voterKeys: readonly string[] = ['controller.quorum.voters', 'controller.qu
 const VOTERS_MAX = 3;
 
 export interface OtherBrokers {
-  /** A value for `controller.quorum.voters`; null: it stays as it is. */
+  /** A value for `controller.quorum.voters`; null leaves it unchanged. */
   readonly voters: string | null;
   readonly warnings: readonly string[];
-  /** A line that says why this broker does not start, and the lines to set. */
+  /** The reason why this broker cannot start, followed by the lines to set. */
   readonly problems: readonly string[];
 }
 
 /**
- * Each of several brokers would start as a cluster of its own, and clients would find a part of their records on
- * each. So a broker that is probably one of several needs to know the others. Their names mostly differ in the id
- * alone: `kafka1`, `kafka2`. A guess that is wrong does no harm, for a cluster forms only when all voters are
- * there and agree on them.
+ * Without a voter list each broker would form its own cluster, and clients would find only part of their
+ * records on each. So a broker that is probably one of several must know the others. Their host names usually
+ * differ only in the id: `kafka1`, `kafka2`. A wrong guess is harmless, because a cluster forms only when all
+ * voters are present and agree on the voter list.
  */
 export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrokers {
   const zookeeper = settings.get('zookeeper.connect') ?? '';
@@ -57,7 +58,7 @@ export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrok
     (_, index) => `${first + index}@${name ?? 'kafka'}${first + index}:9093`,
   ).join();
   const single = 'A single one starts without zookeeper.connect.';
-  // Whether the first of several is 0 or 1 shows at broker 0 alone.
+  // Only broker 0 can tell whether the ids start at 0 or 1.
   if (name !== null && count > 1 && id !== 0) {
     const message = `${sign}: this is one of several brokers. They find each other without ZooKeeper, as if each had controller.quorum.voters=${voters}. ${single}`;
     return { voters, warnings: [message], problems: [] };
@@ -73,7 +74,10 @@ export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrok
   };
 }
 
-/** `kafka` of `kafka1`, or `broker-`, if the name ends with the id of the broker; else null. */
+/**
+ * The host name without its trailing broker id (`kafka` for `kafka1`, or `broker-`); null if it does not end
+ * with the id.
+ */
 function nameBefore(id: number, advertised: string): string | null {
   for (const [, name, number] of advertised.matchAll(/:\/\/([a-z][\w.-]*?)(\d+):/gi))
     if (Number(number) === id) return name!;

@@ -1,4 +1,4 @@
-/** Users with passwords: what images take from variables and mounted files for listeners with SASL. */
+/** Users and passwords that images read from variables and mounted files for SASL listeners. */
 import { firstUserText } from '../first-users';
 import { javaProperty } from '../java-options';
 import { listElements } from '../keys';
@@ -7,7 +7,7 @@ import { addSetting, type ContainerSources, type NamedSettings } from './variabl
 
 export const LOGIN_FILE = 'java.security.auth.login.config';
 
-/** The file with users that Java is told of; '' without one. */
+/** The JAAS file named in the JVM options; '' if there is none. */
 export function loginFileOf({ variables }: ContainerSources): string {
   return javaProperty(variables.get('KAFKA_OPTS'), LOGIN_FILE);
 }
@@ -17,7 +17,7 @@ interface User {
   readonly password: string;
 }
 
-/** With their older names, which win. */
+/** Includes the legacy names, which take precedence. */
 const clientVariables = [
   ['KAFKA_BROKER_USER', 'KAFKA_BROKER_PASSWORD'],
   ['KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS'],
@@ -26,10 +26,10 @@ const brokerVariables = [['KAFKA_INTER_BROKER_USER', 'KAFKA_INTER_BROKER_PASSWOR
 const controllerVariables = [['KAFKA_CONTROLLER_USER', 'KAFKA_CONTROLLER_PASSWORD']] as const;
 
 /**
- * The users of `bitnami/kafka`. Settings that have a variable of their own win. Without any user that image takes one
- * whose password is public; this broker does not start.
+ * Adds the users of `bitnami/kafka`. Explicitly set variables take precedence. If no user is configured, that
+ * image falls back to one with a public password; this broker fails to start instead.
  *
- * @param mounted  Folder for configuration in the volume.
+ * @param mounted  Configuration directory in the volume.
  */
 export function addUsers(
   found: NamedSettings,
@@ -123,7 +123,7 @@ const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 const loginOptions = ({ name, password }: User): string =>
   `username=${quoted(name)} password=${quoted(password)}`;
 
-/** The value of `sasl.jaas.config`. @param login  With which this broker logs in to others. */
+/** The value of `sasl.jaas.config`. @param login  The credentials with which this broker authenticates to others. */
 function plainModule(users: readonly User[], login: User | undefined): string {
   const options = [
     ...(login === undefined ? [] : [loginOptions(login)]),

@@ -1,9 +1,9 @@
-/** What the dialects of the public images have in common: variables that name settings of the broker. */
+/** Code shared by the conventions of all public images: variables that name broker settings. */
 import { brokerKeys } from '../broker-config';
 import { type Properties, readProperties } from '../properties';
 import { isForeignKey } from '../served-keys';
 
-/** What a container gives to the broker. */
+/** The inputs that a container provides to the broker. */
 export interface ContainerSources {
   readonly variables: ReadonlyMap<string, string>;
   /** null if there is no such file. */
@@ -11,7 +11,7 @@ export interface ContainerSources {
   /** Whether a volume is mounted there. */
   isVolume(path: string): boolean;
   /**
-   * What a command of a shell prints, without the end of its last line.
+   * Runs a shell command and returns its output without the trailing newline.
    * @throws with a reason that does not repeat the command.
    */
   run(command: string): string;
@@ -22,14 +22,14 @@ export interface ImageSettings {
   readonly settings: ReadonlyMap<string, string>;
   /** The variable that a setting comes from. Settings of files and defaults of the image are not here. */
   readonly variableOf: ReadonlyMap<string, string>;
-  /** Variables that are for the broker and name no setting of it. */
+  /** Variables that are meant for the broker but match no setting. */
   readonly unknown: readonly string[];
   readonly warnings: readonly string[];
   readonly problems: readonly string[];
 }
 
 export interface Dialect {
-  /** With which the name of a variable begins if it names a setting. */
+  /** Prefix of the variables that name settings. */
   readonly prefix: string;
   /** Where users of the image mount their volume, and the data directory in it. */
   readonly volumes: readonly Volume[];
@@ -38,10 +38,10 @@ export interface Dialect {
 
 export type Volume = readonly [mountPoint: string, dataDirectory: string];
 
-/** For the JVM, its monitoring and its logs, and what images set for themselves. */
+/** Variables for the JVM, its monitoring and logging, and those that images set internally. */
 const ofJava =
   /^KAFKA_(?:HEAP_OPTS|OPTS|GC_LOG_OPTS|JVM_PERFORMANCE_OPTS|JMX_\w+|(?:TOOLS_)?LOG4J\w*|CLASSPATH|VERSION|HOME|DEBUG|DATA_DIRS)$/;
-/** Read by all dialects, and no settings. */
+/** Read for every image, but not settings. */
 const ofSeeds = /^KAFKA_CREATE_TOPICS(?:_SEPARATOR)?$/;
 /** Kubernetes describes a service named kafka in such variables. */
 const ofKubernetes =
@@ -57,7 +57,7 @@ export function settingOf(name: string): string {
   return name.toLowerCase().replaceAll('_', '.').replaceAll('...', '-').replaceAll('..', '_');
 }
 
-/** The opposite of `settingOf`. */
+/** The inverse of `settingOf`. */
 export function variableFor(prefix: string, setting: string): string {
   const name = setting.replaceAll('_', '__').replaceAll('-', '___').replaceAll('.', '_');
   return `${prefix}${name.toUpperCase()}`;
@@ -69,7 +69,7 @@ export interface NamedSettings {
   readonly unknown: string[];
 }
 
-/** Settings by the variables whose names begin with `prefix`. */
+/** The settings from the variables whose names begin with `prefix`. */
 export function settingsOf(
   variables: ReadonlyMap<string, string>,
   prefix: string,
@@ -85,10 +85,10 @@ export function settingsOf(
   return found;
 }
 
-/** An empty variable counts as missing: a compose file makes one of `${NAME}` that is not set. */
+/** An empty variable counts as unset: Compose expands an unset `${NAME}` to an empty string. */
 export function addSetting(found: NamedSettings, setting: string, value: string, variable: string): void {
   if (value.trim() === '') return;
-  // Kafka's sign for an id that ZooKeeper gives.
+  // Kafka's sentinel for an id that ZooKeeper assigns.
   if (setting === 'broker.id' && value.trim() === '-1') return;
   found.settings.set(setting, value);
   found.variableOf.set(setting, variable);
@@ -108,7 +108,7 @@ export function propertiesAt(
   }
 }
 
-/** What the command in a variable prints; '' without a command, or with a warning if it fails. */
+/** The output of the command in a variable; '' if there is no command, or (with a warning) if it fails. */
 export function outputOf({ run, variables }: ContainerSources, name: string, warnings: string[]): string {
   const command = variables.get(name) ?? '';
   if (command === '') return '';
@@ -122,6 +122,6 @@ export function outputOf({ run, variables }: ContainerSources, name: string, war
   }
 }
 
-/** Listeners on all addresses, with the names and ports at which clients reach them. */
+/** Listeners that bind all addresses, with the names and ports of the advertised listeners. */
 export const listenersBehind = (advertised: string): string =>
   advertised.replace(/:\/\/(?:\[[^\]]*\]|[^:,]*):/g, '://0.0.0.0:');

@@ -1,6 +1,4 @@
-/**
- * The variables of `wurstmeister/kafka`, and the names for the same in `spotify/kafka` and `landoop/fast-data-dev`.
- */
+/** The variables of `wurstmeister/kafka`, and their equivalents in `spotify/kafka` and `landoop/fast-data-dev`. */
 import { sampleValues } from '../sample-values';
 import {
   addSetting,
@@ -45,7 +43,7 @@ export const wurstmeister: Dialect = {
       variableOf: named.variableOf,
       unknown: [
         ...named.unknown.filter((name) => !ofAddresses.includes(name)),
-        // It changes the files of that image.
+        // The script modifies files of that image.
         ...(variables.get('CUSTOM_INIT_SCRIPT') ? ['CUSTOM_INIT_SCRIPT'] : []),
       ],
       warnings,
@@ -55,8 +53,8 @@ export const wurstmeister: Dialect = {
 };
 
 /**
- * The variables with the results of the commands that other variables hold. A command that fails leaves its
- * place empty: a listener without a host is advertised at the address that its client has reached.
+ * The variables, with the output of the commands in other variables substituted. A failed command yields an
+ * empty string: a listener without a host is advertised at the address that the client connected to.
  */
 function withCommands(sources: ContainerSources, warnings: string[]): ReadonlyMap<string, string> {
   const output = (name: string): string => outputOf(sources, name, warnings);
