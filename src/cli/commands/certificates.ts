@@ -1,4 +1,4 @@
-/** `pyralog certificates`: a test authority, and certificates of a broker and its clients. */
+/** `pyralog certificates`: creates a test CA, and certificates for a broker and its clients. */
 import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -23,7 +23,7 @@ interface CertificatesArguments {
 }
 
 const DAYS_MAX = 36_500;
-/** Names of the files that are not a client's. */
+/** File names that a client cannot use. */
 const RESERVED_NAMES: readonly string[] = ['ca', 'broker'];
 
 export function certificatesCommand(command: Argv): Argv {
@@ -79,12 +79,12 @@ export function makeCertificates(argv: CertificatesArguments): { settings: strin
     ...client.map((name) => ({ path: at(`${name}.pem`), commonName: name, hosts: [] })),
   ].filter((store) => {
     if (force || !exists(store.path)) return true;
-    // Without --host, any hosts that an earlier call has chosen will do.
+    // Without --host, the hosts of an earlier run are accepted.
     checkExisting(store.path, store.hosts === hosts && host.length === 0 ? null : store, existing);
     kept.push(store.path);
     return false;
   });
-  // Verifiers confuse authorities that have the same name.
+  // Verifiers confuse CAs that have the same name.
   const authority =
     existing ??
     makeAuthority(`Pyralog test authority ${validity.from.toISOString()}`, { ...validity, days: DAYS_MAX });
@@ -145,7 +145,7 @@ function isHost(host: string): boolean {
 /** A dangling symbolic link counts. */
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
-/** null: a new authority is needed, and may be written. */
+/** null: a new CA is needed and may be written. */
 function readAuthority(certificatePath: string, keyPath: string, force: boolean): Certified | null {
   const found = [certificatePath, keyPath].filter(exists);
   if (found.length === 2) {

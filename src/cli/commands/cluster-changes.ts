@@ -1,4 +1,4 @@
-/** Takes nodes into a cluster and out of it, and evens it out. Each command may be interrupted and given again. */
+/** Adds and removes cluster nodes, and rebalances the cluster. Each command can be interrupted and rerun. */
 
 import { alterConfigs, describeConfigs, ResourceType } from '../../client/configs';
 import { ResponseError } from '../../client/errors';
@@ -63,7 +63,7 @@ export async function drain(session: Session, nodeId: number): Promise<void> {
   );
 }
 
-/** The controller moves the replicas, and goes on when this command ends. */
+/** The controller moves the replicas, and continues if this command exits. */
 async function evacuate(session: Session, nodeId: number): Promise<Layout> {
   const ownOf = ({ partitions }: Layout) => partitions.filter(({ replicas }) => replicas.includes(nodeId));
   const layout = await describeLayout(session.cluster);
@@ -95,7 +95,7 @@ async function evacuate(session: Session, nodeId: number): Promise<Layout> {
   });
 }
 
-/** The static settings of the living broker with the lowest id. */
+/** The static settings of the live broker with the lowest id. */
 async function brokerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
   const [configs] = await cluster.retrying(async () => {
     const nodeId = Math.min(...(await cluster.describe([])).brokers.map(({ id }) => id));
@@ -105,10 +105,12 @@ async function brokerSettings({ cluster }: Session): Promise<ReadonlyMap<string,
 }
 
 /**
- * Whether the quorum has a voter more than its size, as after a `replace` that was interrupted between its two changes.
- * The size is not stored anywhere. It is odd, unless the configuration lists an even number of voters.
+ * Whether the quorum has one voter more than its intended size, as after a `replace` that was interrupted
+ * between its two changes. The size is not stored anywhere. It is odd, unless the configuration lists an even
+ * number of voters.
  *
- * @param isDrained  The node to be replaced is drained. Two voters may be meant to be two, so they need this sign too.
+ * @param isDrained  The node to be replaced is drained. Two voters may be intentional, so that case needs
+ *   this evidence too.
  */
 export function hasSurplusVoter(voterCount: number, configuredCount: number, isDrained: boolean): boolean {
   const surplus = voterCount - configuredCount;
@@ -131,7 +133,7 @@ async function needsHeir(session: Session, { nodes }: Layout, isDrained: boolean
 export async function remove(session: Session, nodeId: number, isReplaced: boolean): Promise<void> {
   const before = await describeLayout(session.cluster);
   const drained = await drainedOf(session);
-  // An interrupted command may have left nothing but the mark of the drain.
+  // An interrupted command may have left only the drain marker.
   const isUnregistered = drained.includes(nodeId) && before.nodes.every(({ id }) => id !== nodeId);
   if (!isUnregistered) await retire(session, before, nodeOf(before, nodeId), drained, isReplaced);
   await setDrained(session, nodeId, false);
@@ -149,7 +151,7 @@ async function retire(
   const nodeId = node.id;
   const passesVote =
     isReplaced && node.isVoter && (await needsHeir(session, before, drained.includes(nodeId)));
-  // A controller is followed by a controller, where there is one.
+  // A controller is replaced by another controller, if one is available.
   const heirs = before.nodes.filter(
     ({ id, isAlive, isVoter }) => isAlive && !isVoter && !drained.includes(id),
   );
@@ -167,7 +169,7 @@ async function retire(
 
 export const MOVES_MAX = 8;
 
-/** A broker without which nothing can be evened out. */
+/** A broker that is down and blocks rebalancing. */
 const downOf = ({ nodes }: Layout, drained: readonly number[]): ClusterNode | undefined =>
   nodes.find(({ address, id, isAlive }) => address !== null && !isAlive && !drained.includes(id));
 
@@ -186,7 +188,7 @@ export function balanceInputOf(
     inSyncReplicas: partition.inSyncReplicas,
     adding: partition.adding,
     removing: partition.removing,
-    // No request tells the traffic: only the controller weighs it.
+    // No API reports traffic, so only the controller takes it into account.
     sizeBytes: sizeOf(partition),
     bytesPerSecond: 0,
     isMovable: partition.leaderId >= 0 && !isMoving(partition),
@@ -235,7 +237,7 @@ export async function balance(session: Session, isDryRun: boolean): Promise<void
   if (isDryRun) return showMoves(session, movesOf(await describeLayout(cluster), drained, factors));
   let wholeMs = performance.now();
   await watch(session, async (layout) => {
-    // A busy broker may be silent for a moment, and moves make brokers busy.
+    // A busy broker may be briefly unresponsive, and reassignments make brokers busy.
     const down = downOf(layout, drained);
     if (down === undefined) wholeMs = performance.now();
     else if (performance.now() - wholeMs < cluster.timeoutMs)

@@ -1,4 +1,4 @@
-/** What the `cluster` commands know of a cluster, and how they show it. */
+/** Collects and prints the cluster state for the `cluster` commands. */
 import { pause } from '../../client/cluster';
 import { describeConfigs, ResourceType } from '../../client/configs';
 import { ResponseError } from '../../client/errors';
@@ -30,7 +30,7 @@ export async function drainedOf({ cluster }: Session): Promise<readonly number[]
   return drainedBrokers(configs!.find(({ name }) => name === DRAINED_BROKERS)?.value ?? null);
 }
 
-/** Looks at the cluster until `lackOf` returns null, and prints what it returns now and then. */
+/** Polls the cluster until `lackOf` returns null, and periodically prints its result. */
 export async function watch(
   session: Session,
   lackOf: (layout: Layout) => Promise<string | null> | string | null,

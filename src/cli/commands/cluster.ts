@@ -1,4 +1,4 @@
-/** `pyralog cluster …`: brokers that come and go, and where replicas are. */
+/** `pyralog cluster …`: broker membership and replica placement. */
 import type { Argv } from 'yargs';
 import { upgradeFeatures } from '../../client/membership';
 import { abandon, abandonCommand } from './cluster-abandon';

@@ -1,4 +1,4 @@
-/** Reads topics for as long as it takes, alone or as a member of a group, over restarts of their brokers. */
+/** Consumes topics indefinitely, standalone or as a group member, across broker restarts. */
 import { type Cluster, pause, type Topic } from '../../client/cluster';
 import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/group-member';
 import { committedOffsets } from '../../client/groups';
@@ -11,31 +11,28 @@ import { chosenPartitions } from './topic';
 
 export interface Consuming {
   readonly topics: readonly string[];
-  /** As `0,2,5-7`; by default all. */
+  /** For example `0,2,5-7`; all by default. */
   readonly partitions: string | undefined;
-  /** Where to begin, in a group where it has no position. */
+  /** Start position. In a group it applies only to partitions without a committed offset. */
   readonly point: Point;
-  /** Ends where the topics end now. */
+  /** Stop at the current end offsets. */
   readonly endsAtEnd: boolean;
   readonly isolation: 'read_committed' | 'read_uncommitted';
   readonly group: string | null;
-  /** Whether positions are committed; by default they are. */
+  /** Whether to commit offsets; true by default. */
   readonly commits?: boolean;
-  /** Whether a missing topic may be created by the broker; by default it may not. */
+  /** Whether the broker may auto-create a missing topic; false by default. */
   readonly createsTopics?: boolean;
 }
 
-/** Takes records. false: the reader of the output has gone, and took only a part. */
+/** Outputs records. false: the output was closed after only some of them. */
 export type Show = (records: readonly ReadRecord[]) => Promise<boolean>;
 
-/** Limit for one poll, and so for the time until an interrupt is noticed. */
+/** Limit for one poll, and therefore for the delay until an interrupt is noticed. */
 const POLL_MS = 500;
 const COMMIT_INTERVAL_MS = 5_000;
 
-/**
- * Decides when to end: after a number of records, after a time without any, at an interrupt, or when the
- * output has no reader.
- */
+/** Decides when to stop: after a record count, an idle timeout, an interrupt, or when the output is closed. */
 export class Ending {
   #isStopped = false;
   readonly #readers = readersOfOutput();
@@ -48,7 +45,7 @@ export class Ending {
     this.#signalNumber = signalNumber ?? null;
   };
 
-  /** @param idleMs  By default it waits for records as long as it takes. */
+  /** @param idleMs  No idle timeout by default. */
   constructor(num = Number.POSITIVE_INFINITY, idleMs = Number.POSITIVE_INFINITY) {
     this.#left = num;
     this.#idleMs = idleMs;
@@ -61,7 +58,7 @@ export class Ending {
     return this.#isStopped || this.#left === 0 || this.isIdle || this.#readers?.haveGone() === true;
   }
 
-  /** The exit code by which shells know a program that a signal has ended; 0 without a signal. */
+  /** The shell's exit code for a process terminated by the signal; 0 without a signal. */
   get signalCode(): number {
     return this.#signalNumber === null ? 0 : 128 + this.#signalNumber;
   }
@@ -70,17 +67,17 @@ export class Ending {
     return this.#left > 0 && performance.now() - this.#lastMs > this.#idleMs;
   }
 
-  /** How long a poll may last at most. */
+  /** Maximum duration of a poll. */
   get pollMs(): number {
     return Math.min(POLL_MS, this.#idleMs);
   }
 
-  /** The time without records begins anew. */
+  /** Resets the idle timeout. */
   begin(): void {
     this.#lastMs = performance.now();
   }
 
-  /** The first of `records`, as many as may still be printed. */
+  /** The leading records that fit within the remaining count. */
   take<T>(records: readonly T[]): readonly T[] {
     const taken = records.length > this.#left ? records.slice(0, this.#left) : records;
     this.#left -= taken.length;
@@ -130,7 +127,7 @@ async function consumeAlone(cluster: Cluster, what: Consuming, show: Show, endin
   }
 }
 
-/** A consumer that follows waits for its brokers as long as it takes. */
+/** A consumer that follows the log waits for its brokers indefinitely. */
 const maxWaitOf = (cluster: Cluster, { endsAtEnd }: Consuming): OutageRetry =>
   new OutageRetry(endsAtEnd ? cluster.timeoutMs : Number.POSITIVE_INFINITY);
 
@@ -151,7 +148,7 @@ async function consumeInGroup(
     retry.found();
     const positions = await positionsOf(cluster, group, assigned, point, endsAtEnd);
     continueBehind(printed, positions);
-    // Also where nothing is read: the next member begins there, and not at the end that is then.
+    // Commit even if nothing was read, so that the next member starts here and not at a later end offset.
     for (const { offset, partition, topic } of positions)
       printed.set(`${topic} ${partition}`, { topic, partition, offset });
     await cluster.describe(topics);
@@ -163,17 +160,17 @@ async function consumeInGroup(
     let isAtEnd = false;
     while (!ending.isReached && !isAtEnd) isAtEnd = (await retry.attempt(readOnce)) ?? false;
   } finally {
-    // A broker that is away forgets the member after the session timeout.
+    // An unreachable broker removes the member after the session timeout.
     if (!retry.isWaiting) await member.leave();
   }
 }
 
-/** Positions that are not committed yet, behind the printed records, by topic and partition. */
+/** Uncommitted offsets just past the printed records, by topic and partition. */
 type Printed = Map<string, { readonly topic: string; readonly partition: number; readonly offset: number }>;
 
 /**
- * After an outage some printed records are not committed: they are not printed again. Those of partitions that belong
- * to another member now are its own.
+ * Skips records that were printed but not committed before an outage. Partitions that now belong to another
+ * member are left to that member.
  */
 function continueBehind(printed: Printed, positions: readonly Position[]): void {
   const keys = new Set(positions.map(({ partition, topic }) => `${topic} ${partition}`));
@@ -200,7 +197,7 @@ async function readGeneration(
   };
   let heartbeatAtMs = performance.now() + HEARTBEAT_INTERVAL_MS;
   let commitAtMs = performance.now() + COMMIT_INTERVAL_MS;
-  // A member without partitions waits for some that others may leave.
+  // A member without partitions waits in case other members release some.
   while (!ending.isReached && !(endsAtEnd && reader.isAtEnd)) {
     const records = ending.take(await reader.poll());
     if (await show(records)) {

@@ -75,7 +75,7 @@ async function consume(session: Session, argv: ConsumeArguments): Promise<void> 
   }
 }
 
-/** false: the reader of the output has gone, and took only a part. */
+/** false: the output was closed after only some of the records. */
 async function printAll(
   records: readonly ReadRecord[],
   print: (record: ReadRecord) => Buffer | string,

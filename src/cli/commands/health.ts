@@ -1,4 +1,4 @@
-/** `pyralog health`: a health check for containers; the exit code tells whether a broker serves. */
+/** `pyralog health`: a health check for containers; the exit code reports whether a broker is healthy. */
 
 import type { Argv } from 'yargs';
 import { addressText } from '../../../protocol';
@@ -35,7 +35,7 @@ export function healthCommand(command: Argv): Argv {
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' }) as Argv;
 }
 
-/** Of several bootstrap servers the first is asked. null: the option is no address. */
+/** Only the first bootstrap server is checked. null: the option is not a valid address. */
 function addressOf({ bootstrap, host, port }: HealthArguments): Address | null {
   const isNamed = host !== undefined || port !== undefined;
   const text = bootstrap ?? (isNamed ? undefined : process.env[BOOTSTRAP_VARIABLE]);

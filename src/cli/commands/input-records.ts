@@ -1,4 +1,4 @@
-/** Records from the lines of standard input: text, or what `consume --json` prints. */
+/** Parses records from the lines of standard input: plain text, or the output of `consume --json`. */
 import type { NewHeader } from '../../../protocol/batch';
 import type { ProducedRecord } from '../../client/producer';
 import { isRecordJson, recordOfJson } from '../../client/record-json';
@@ -24,7 +24,7 @@ type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
 
 const BYTE_ORDER_MARK = Buffer.from('\ufeff');
 const CARRIAGE_RETURN = 13;
-/** How files in UTF-16 begin. No text in UTF-8 has these bytes. */
+/** UTF-16 byte order marks. These bytes never occur in UTF-8. */
 const wideMarks: readonly Buffer[] = [Buffer.from([0xff, 0xfe]), Buffer.from([0xfe, 0xff])];
 
 export class InputRecords {
@@ -35,7 +35,7 @@ export class InputRecords {
   #areJson = false;
   #line = 0;
 
-  /** @throws ArgumentError  for options that cannot be. */
+  /** @throws ArgumentError  for invalid options. */
   constructor(options: InputOptions) {
     this.#options = options;
     this.#headers = options.header.map((word) => {
@@ -65,7 +65,7 @@ export class InputRecords {
     }
   }
 
-  /** Options that say how a line is divided are for text. */
+  /** Options for splitting a line imply text input. */
   get #mayBeJson(): boolean {
     const { delimiter, json, key, keyDelimiter, nullOnEmpty } = this.#options;
     return json && !nullOnEmpty && [delimiter, key, keyDelimiter].every((option) => option === undefined);
@@ -73,9 +73,9 @@ export class InputRecords {
 }
 
 /**
- * Without what Windows adds to text: a carriage return at the end, a byte order mark at the start.
+ * Strips a trailing carriage return and a leading byte order mark, which Windows adds.
  *
- * @throws ArgumentError  for text in UTF-16, as PowerShell redirects it
+ * @throws ArgumentError  for UTF-16 text, as produced by PowerShell redirection
  */
 function plainLine(line: Buffer, isFirst: boolean): Buffer {
   if (isFirst && wideMarks.some((mark) => line.subarray(0, mark.length).equals(mark)))

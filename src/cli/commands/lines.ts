@@ -1,6 +1,9 @@
-/** Cuts a stream of bytes at a delimiter. */
+/** Splits a byte stream at a delimiter. */
 export class LineSplitter {
-  /** What came after the last delimiter. Joined only when the line is whole: a line may be as long as a file. */
+  /**
+   * The bytes after the last delimiter. Joined only when the line is complete, since a line may be as long as
+   * a file.
+   */
   #rest: Buffer[] = [];
   /** Last bytes of `#rest`, in which a delimiter may have begun. */
   #tail: Buffer = Buffer.alloc(0);

@@ -5,7 +5,7 @@ import { type DumpOptions, dump } from '../../data-dir/dump';
 import { type ReportedLog, reportLines, verifyReport } from '../../data-dir/verify';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
 
-/** Exit codes: the directory is whole, damaged, or unreadable. */
+/** Exit codes: the directory is intact, corrupt, or unreadable. */
 const ExitCode = { whole: 0, damaged: 1, unreadable: 2 } as const;
 
 interface DirectoryArguments {

@@ -1,4 +1,4 @@
-/** Waits for brokers that were lost, as at a restart, or cannot answer yet, for commands that go on for long. */
+/** Lets long-running commands wait for brokers that are down, as during a restart, or not ready yet. */
 import { pause } from '../../client/cluster';
 import { BrokerConnectionError, ResponseError } from '../../client/errors';
 import { tell } from './output';
@@ -8,10 +8,10 @@ const PAUSE_MS = 250;
 export class OutageRetry {
   readonly #limitMs: number;
   #lostAtMs: number | null = null;
-  /** One partition may refuse for long while others go on. */
+  /** One partition may keep failing while others make progress. */
   readonly #toldRefusals = new Set<string>();
 
-  /** @param limitMs  An outage that is longer than this ends the command. */
+  /** @param limitMs  A longer outage ends the command. */
   constructor(limitMs: number) {
     this.#limitMs = limitMs;
   }
@@ -21,12 +21,12 @@ export class OutageRetry {
     return this.#lostAtMs !== null;
   }
 
-  /** The brokers are back. Work that takes long says so itself. */
+  /** Marks the brokers as reachable again. Long-running work calls this itself. */
   found(): void {
     this.#lostAtMs = null;
   }
 
-  /** null: the brokers are away, try again. @throws  all other errors */
+  /** null: the brokers are unavailable, so retry. @throws  all other errors */
   async attempt<T>(work: () => Promise<T>): Promise<T | null> {
     try {
       const result = await work();

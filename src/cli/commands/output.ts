@@ -2,8 +2,8 @@
 import { printable, printableJson, printableWord } from '../../text/printable';
 
 /**
- * Resolves when standard output has taken `text`. false: its reader has closed the pipe, which is no error: a
- * command that only prints ends, others go on without output. @throws  other system errors
+ * Resolves when `text` is written to standard output. false: the reader closed the pipe, which is not an
+ * error: a command that only prints exits, and others continue without output. @throws  other system errors
  */
 export function write(text: string | Uint8Array): Promise<boolean> {
   return writeTo(process.stdout, text);

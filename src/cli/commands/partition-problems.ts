@@ -1,4 +1,4 @@
-/** Fetches and prints the partitions that take no writes or have one copy. */
+/** Fetches and prints the partitions that reject writes or have only one copy. */
 import { DescribeLogDirsRequest, DescribeLogDirsResponse } from '../../../protocol';
 import type { Cluster, ClusterView } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';

@@ -1,6 +1,6 @@
 /**
- * The readers of the pipe that is this process's standard output. A process notices only by its next write that they
- * have gone, and in `consume | head -1` there may never be one.
+ * Tracks the readers of the pipe on standard output. A process normally learns that they are gone only on its
+ * next write, and in `consume | head -1` there may never be one.
  */
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 
@@ -8,7 +8,7 @@ const READABLE = 0o400;
 
 export class PipeReaders {
   readonly #pipe: string;
-  /** Links of `/proc` to the pipe, one for each open end that can be read. */
+  /** The `/proc` links to the pipe, one for each open read end. */
   #links: readonly string[];
 
   /** @param pipe  As `/proc` names it: `pipe:[123]`. */
@@ -18,8 +18,8 @@ export class PipeReaders {
   }
 
   /**
-   * True if there were readers and now there are none. Readers of other users or outside of a container cannot be
-   * seen, so to have seen none proves nothing.
+   * True if there were readers and now there are none. Readers of other users or outside the container are
+   * invisible, so never having seen one proves nothing.
    */
   haveGone(): boolean {
     if (this.#links.length === 0) return false;
@@ -30,7 +30,7 @@ export class PipeReaders {
   }
 }
 
-/** null where standard output is no pipe, or the system has no `/proc`. */
+/** null if standard output is not a pipe, or the system has no `/proc`. */
 export function readersOfOutput(): PipeReaders | null {
   const pipe = targetOf('/proc/self/fd/1');
   return pipe?.startsWith('pipe:') === true ? new PipeReaders(pipe) : null;
@@ -53,7 +53,7 @@ function linksTo(pipe: string): readonly string[] {
 
 const noThrow = { throwIfNoEntry: false } as const;
 
-/** Processes end while they are looked at, and those of others refuse: both have nothing to tell. */
+/** Errors are ignored: a process may exit during the scan, or belong to another user. */
 function entriesOf(folder: string): readonly string[] {
   try {
     return readdirSync(folder);

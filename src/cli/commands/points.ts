@@ -1,4 +1,4 @@
-/** Places in a log as arguments: `start`, `end`, an offset, a number of records from an end, or a time. */
+/** Log positions as arguments: `start`, `end`, an offset, a record count from either end, or a time. */
 import type { Cluster, Topic } from '../../client/cluster';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets';
 import { ArgumentError } from './output';
@@ -72,7 +72,7 @@ export async function offsetsAt(
     }
     case 'time': {
       const found = await listOffsets(cluster, topic, point.timestampMs, partitions);
-      // No record is that late: the next one will be.
+      // No record is at or after that time, so use the end offset.
       const ends = await listOffsets(cluster, topic, latestTimestamp, partitions);
       return map(found, (offset, index) => (offset < 0 ? ends.get(index)! : offset));
     }

@@ -112,7 +112,7 @@ async function produce(session: Session, argv: ProduceArguments): Promise<void> 
   };
   const lines = new LineSplitter(unescaped(argv.delimiter ?? '\\n'));
   const send = (some: readonly Buffer[]): Promise<void> => writeAll(producer, input, some, told);
-  // While one chunk is being written the next ones gather in the pipe: batches grow under load, and a
+  // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
   for await (const chunk of process.stdin) await send(lines.add(chunk as Buffer));
   await send(lines.end());
@@ -122,7 +122,7 @@ async function produce(session: Session, argv: ProduceArguments): Promise<void> 
   }
 }
 
-/** Writes what `lines` hold. After a line that is no record, those before it are still written. */
+/** Writes the records in `lines`. If a line is invalid, the preceding ones are still written. */
 async function writeAll(
   producer: Producer,
   input: InputRecords,
@@ -153,7 +153,7 @@ async function writeAll(
   await send();
 }
 
-/** A copy of a topic may have fewer partitions: records of the others go by their keys. */
+/** A copy of a topic may have fewer partitions: records of the missing ones are partitioned by key. */
 function placed(record: InputRecord, partitionCount: number): InputRecord {
   return (record.partition ?? 0) < partitionCount ? record : { ...record, partition: null };
 }

@@ -1,4 +1,4 @@
-/** Formats of `consume`: `%` words as in kcat and rpk, or JSON. */
+/** Output formats of `consume`: `%` placeholders as in kcat and rpk, or JSON. */
 import type { ReadRecord } from '../../client/reader';
 import { printable, printableJson } from '../../text/printable';
 import { ArgumentError } from './output';
@@ -38,8 +38,8 @@ export function unescaped(text: string): Buffer {
 }
 
 /**
- * @param isForTerminal  Control characters in fields of the record are escaped, those in `format` are not.
- * @throws ArgumentError  for an unknown word.
+ * @param isForTerminal  Control characters in record fields are escaped; those in `format` are not.
+ * @throws ArgumentError  for an unknown placeholder.
  */
 export function recordFormat(format: string, isForTerminal = false): (record: ReadRecord) => Buffer {
   const parts: Part[] = [];

@@ -1,4 +1,4 @@
-/** How a command reaches a broker that wants TLS or a login. */
+/** Options for connecting to a broker that requires TLS or authentication. */
 import { readFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import type { ClientSecurity } from '../../client/security';
@@ -62,7 +62,7 @@ export async function protectionOf(argv: SecurityArguments): Promise<ClientSecur
     );
   const hasTls = argv.tls ?? (ca !== undefined || cert !== undefined || /SSL$/i.test(protocol));
   const logsIn = user !== undefined || /^SASL/i.test(protocol);
-  // One that is wrong is named in the error.
+  // An invalid protocol is kept, so that the error names it.
   if (/^(?:SASL_)?(?:PLAINTEXT|SSL)$/i.test(protocol))
     settings.set('security.protocol', `${logsIn ? 'SASL_' : ''}${hasTls ? 'SSL' : 'PLAINTEXT'}`);
   if (ca !== undefined) settings.set('ssl.truststore.location', ca);

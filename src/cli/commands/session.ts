@@ -29,7 +29,7 @@ export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArgumen
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
 }
 
-/** Timers of Node end at 24 days, and other waits are added. */
+/** Node's timers overflow at 24 days, and other waits are added to this timeout. */
 const TIMEOUT_MAX_MS = 24 * 3_600_000;
 
 export interface Session {
@@ -85,7 +85,7 @@ export function parsePairs(option: string, args: readonly string[]): readonly (r
   });
 }
 
-/** No cluster has as many partitions. */
+/** More partitions than any cluster has. */
 const PARTITION_MAX = 1_000_000;
 
 /** Parses `0,2,5-7`; null when the option is missing. @throws ArgumentError */

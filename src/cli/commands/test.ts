@@ -1,4 +1,4 @@
-/** `pyralog test …`: orders of a test to a broker that was started with `--test-controls`. */
+/** `pyralog test …`: sends commands to a broker that was started with `--test-controls`. */
 import { readFileSync } from 'node:fs';
 import type { Argv, Options } from 'yargs';
 import { type Kind, type TestCommand, words } from '../../test-controls/commands';
@@ -109,7 +109,7 @@ async function say(admin: string, word: string, values: object): Promise<Readonl
   return result;
 }
 
-/** Lists become tables, other values lines. A recording is for a file. */
+/** Prints lists as tables and other values as lines. A recording is formatted for a file. */
 function readable(response: Readonly<Record<string, unknown>>): string {
   if (Array.isArray(response.recording))
     return response.recording.map((line) => `${JSON.stringify(line)}\n`).join('');

@@ -1,4 +1,4 @@
-/** `pyralog user …`: users with a password, which the cluster keeps for SCRAM. */
+/** `pyralog user …`: manages the SCRAM users stored in the cluster. */
 import type { Argv } from 'yargs';
 import type { Cluster } from '../../client/cluster';
 import { mechanismOf, passwordMechanisms, removePasswords, setPassword } from '../../client/passwords';

@@ -1,4 +1,4 @@
-/** `kafka-broker-api-versions`: what each broker serves. Often used to see whether one answers at all. */
+/** `kafka-broker-api-versions`: the APIs that each broker supports. Often used as a liveness check. */
 import { type Api, ApiVersionsRequest, ApiVersionsResponse, apis } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';

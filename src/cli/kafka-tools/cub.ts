@@ -1,4 +1,4 @@
-/** `cub`, with which scripts of Confluent's images wait for brokers. */
+/** `cub`, which scripts in Confluent's images use to wait for brokers. */
 import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
 import { illegal, sentenceOf } from './java/errors';
 import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
@@ -66,7 +66,7 @@ async function kafkaReady(options: ParsedOptions, terminal: Terminal): Promise<n
   return 1;
 }
 
-/** Returns the brokers that are there in the end. */
+/** Returns the brokers that are up when the wait ends. */
 async function awaitBrokers(
   options: Pick<ClusterOptions, 'bootstrap' | 'dial' | 'login'>,
   expected: number,

@@ -1,4 +1,4 @@
-/** `kafka-delete-records`: deletes what lies before the offsets that a file names. */
+/** `kafka-delete-records`: deletes the records before the offsets listed in a file. */
 import { ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';

@@ -122,7 +122,7 @@ async function print(
   }
 }
 
-/** A partition that cannot be asked is told and left out. */
+/** A partition whose lookup fails is reported and omitted. */
 async function offsetsOf(
   cluster: Cluster,
   topic: Topic,
@@ -139,7 +139,7 @@ async function offsetsOf(
   try {
     return await listOffsets(cluster, topic, timestamp, led);
   } catch {
-    // One of them is refused: ask for each.
+    // At least one partition failed: query them one by one.
   }
   const offsets = new Map<number, number>();
   for (const index of led) {

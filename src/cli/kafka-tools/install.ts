@@ -3,14 +3,14 @@ import { chmodSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync, wri
 import { join } from 'node:path';
 import { ownProgram } from './program';
 
-/** A file that no installation has made stands in the way. */
+/** A file that the installer did not create is in the way. */
 export class OccupiedError extends Error {
   override readonly name = 'OccupiedError';
   readonly code = 'OCCUPIED';
 }
 
 /**
- * Makes the links in `directory`, each with and without `.sh`; on Windows files that call the program.
+ * Creates the links in `directory`, each with and without `.sh`; on Windows, wrapper scripts instead.
  *
  * @returns The names.
  * @throws OccupiedError, system errors

@@ -17,7 +17,7 @@ export function partitionFilter(rules: string): PartitionFilter {
     const isTopic = name === '' ? () => true : patternOf(name!);
     const isPartition = (partition: number): boolean => {
       if (one) return partition === Number(one);
-      // The upper number is no part of the range.
+      // The upper bound is exclusive.
       return partition >= Number(from ?? 0) && (!end || partition < Number(end));
     };
     return (topic, partition) => isTopic(topic) && isPartition(partition);

@@ -1,7 +1,7 @@
-/** The program that this process runs, to start it again or to link to it. */
+/** Locates the running program, to spawn it again or link to it. */
 import { realpathSync } from 'node:fs';
 
-/** Node with the script, or the one executable that holds both. */
+/** Node and the script, or the single executable that contains both. */
 export function ownProgram(): readonly string[] {
   const [, script] = process.argv;
   const node = realpathSync(process.execPath);
@@ -9,7 +9,7 @@ export function ownProgram(): readonly string[] {
   return file === null || file === node ? [node] : [node, file];
 }
 
-/** null: it is no file. */
+/** null: the path is not a file. */
 function realpathOf(path: string): string | null {
   try {
     return realpathSync(path);

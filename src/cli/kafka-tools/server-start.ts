@@ -1,4 +1,4 @@
-/** `kafka-server-start`: `pyralog start` by Kafka's name, also in the background. */
+/** `kafka-server-start`: `pyralog start` under Kafka's name, optionally as a daemon. */
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { KAFKA_VERSION } from './shell/tool';
 
 const USAGE = 'USAGE: kafka-server-start [-daemon] server.properties [--override property=value]*\n';
 
-/** What does not begin with a file, which is `pyralog start`. Returns the exit code. */
+/** Handles arguments that do not begin with a file; those that do go to `pyralog start`. Returns the exit code. */
 export async function startServer([first, ...rest]: readonly string[], terminal: Terminal): Promise<number> {
   if (first === '--version') {
     await terminal.print(`${KAFKA_VERSION}\n`);

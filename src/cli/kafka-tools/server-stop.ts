@@ -1,4 +1,4 @@
-/** `kafka-server-stop`: asks the brokers of this user on this machine to stop in order. */
+/** `kafka-server-stop`: signals this user's brokers on this machine to shut down gracefully. */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Terminal } from './shell/terminal';
@@ -16,7 +16,7 @@ export function brokersIn(processes: readonly ProcessInfo[], userId: number): re
 }
 
 function isBroker(args: readonly string[]): boolean {
-  // Before the name of the program there may be that of Node with its options, and nothing else.
+  // Only Node and its options may precede the program name.
   const at = args.findIndex(
     (word, index) =>
       !(index === 0 && /^node(?:js)?(?:\.exe)?$/.test(basename(word))) && !word.startsWith('-'),
@@ -26,7 +26,7 @@ function isBroker(args: readonly string[]): boolean {
   return /^pyralog(?:\.js)?$/.test(name) && args[at + 1] === 'start';
 }
 
-/** What the system tells of its processes; empty where there is no `/proc`. */
+/** Lists the system's processes; empty if there is no `/proc`. */
 function processesHere(): readonly ProcessInfo[] {
   const found: ProcessInfo[] = [];
   for (const name of entriesOf('/proc')) {
@@ -35,7 +35,7 @@ function processesHere(): readonly ProcessInfo[] {
       const words = readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0').slice(0, -1);
       found.push({ id: Number(name), userId: statSync(`/proc/${name}`).uid, words });
     } catch {
-      // It has ended meanwhile.
+      // The process has exited in the meantime.
     }
   }
   return found;

@@ -1,4 +1,4 @@
-/** `kafka-storage`: the id of a new cluster, and the directories that belong to it. */
+/** `kafka-storage`: generates cluster ids and formats data directories. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { saltPassword } from '../../client/passwords';
@@ -85,11 +85,11 @@ async function withSettings(options: ParsedOptions, terminal: Terminal, work: Wo
   }
 }
 
-/** Where a start finds the id that a directory was given. */
+/** The file from which the broker reads the formatted cluster id at startup. */
 const META = 'meta.properties';
-/** The same for the users of a new cluster. */
+/** The initial users of a new cluster, also read at startup. */
 const USERS = 'initial.scram.users';
-/** A broker has used the directory: it has an id of its own. */
+/** Exists once a broker has used the directory and given it its own id. */
 const IDENTITY = 'identity';
 
 const dataDirectoriesOf = (settings: Settings): readonly string[] =>
@@ -145,7 +145,7 @@ async function format(settings: Settings, options: ParsedOptions, terminal: Term
   return 0;
 }
 
-/** The users without the text of their passwords. */
+/** Serializes the users without their plaintext passwords. */
 async function usersText(args: readonly string[]): Promise<string> {
   const users = args.map(async (word) => {
     const user = parseFirstUser(word);

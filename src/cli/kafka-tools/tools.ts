@@ -1,4 +1,4 @@
-/** Kafka's command line tools by name, each over the client of this project. Loaded on demand. */
+/** Kafka's command-line tools by name, built on this project's client. Loaded on demand. */
 import { aclsTool } from './admin/acls';
 import { delegationTokensTool } from './admin/delegation-tokens';
 import { featuresTool } from './admin/features';
@@ -75,7 +75,7 @@ export const toolNames: readonly string[] = [
   ].sort(),
 ];
 
-/** What a tool takes, or a part of it, by the words that call it: `kafka-topics`, `kafka-storage format`. */
+/** The options of each tool or subcommand, by invocation: `kafka-topics`, `kafka-storage format`. */
 export const optionTables: ReadonlyMap<string, OptionTable> = new Map([
   ...Object.entries(tools).map(([name, { options }]) => [name, options] as const),
   [PRODUCER_PERF, producerPerfTool.options],
@@ -113,7 +113,7 @@ function runClass(
   return 1;
 }
 
-/** Runs a tool as the whole work of this process. */
+/** Runs a tool as the main program of this process. */
 export async function runKafkaTool(name: string, args: readonly string[]): Promise<void> {
   process.exitCode = await runNamed(name, args);
 }

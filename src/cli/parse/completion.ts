@@ -1,6 +1,6 @@
 /**
- * Scripts with which shells complete commands and options. They hold all words, because starting Node at each
- * press of the key would take a tenth of a second.
+ * Shell completion scripts. They embed all commands and options, because starting Node on each key press
+ * would take a tenth of a second.
  */
 import type { OptionOutline, Outline } from './outline';
 

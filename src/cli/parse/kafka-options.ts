@@ -1,6 +1,6 @@
 /**
- * Spellings of Kafka's own tools. Most are aliases of options; here are those that name what is an argument without
- * an option in this command line, as `--topic orders`.
+ * Option spellings of Kafka's tools. Most are aliases; these are the ones that map to a positional argument
+ * here, such as `--topic orders`.
  */
 const namingOptions: Readonly<Record<string, string>> = {
   produce: '--topic',

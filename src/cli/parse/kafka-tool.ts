@@ -1,4 +1,4 @@
-/** The name of a tool of Kafka that the program is called by. */
+/** Detects whether the program was invoked under the name of a Kafka tool. */
 
 const NAME = /^(?:kafka-[a-z-]+|cub)$/;
 
@@ -17,9 +17,9 @@ export interface CalledTool {
 }
 
 /**
- * A link with the name of a tool is that tool, and so is `pyralog kafka-topics`. null: it is neither.
+ * The tool invoked through a link with its name, or as `pyralog kafka-topics`; null if neither.
  *
- * @param argv  The program, its script, and the words after them.
+ * @param argv  The program, its script, and the arguments.
  */
 export function calledTool([program, script, ...words]: readonly string[]): CalledTool | null {
   const linked = toolOf(script) ?? toolOf(program);

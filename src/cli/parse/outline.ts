@@ -22,7 +22,7 @@ export interface Outline {
 
 export const nameOf = (usage: string): string => usage.split(' ')[0]!;
 
-/** @param inherited  Options of the command above, which apply here too. */
+/** @param inherited  Options of the parent command, which apply here too. */
 export function outlineOf(
   usage: string,
   describe: string,
@@ -41,7 +41,7 @@ export function outlineOf(
   return { usage, describe, options, commands };
 }
 
-/** The command that `args` begin with, as far as they name one, and the path to it. */
+/** The deepest command that `args` name, and the path to it. */
 export function commandAt(
   outline: Outline,
   args: readonly string[],
@@ -59,7 +59,7 @@ export function commandAt(
 
 type Builder = (command: Argv) => unknown;
 
-/** Has the methods of yargs that the declarations call, and keeps what they declare. */
+/** Implements the yargs methods that the declarations call, and records what they declare. */
 class Recorder {
   readonly declaredOptions: OptionOutline[] = [];
   readonly declaredCommands: (readonly [usage: string, describe: string, builder: Builder])[] = [];

@@ -1,8 +1,8 @@
-/** Mistakes in the words of a command line, told in words of the user. */
+/** Reports usage errors in terms of what the user typed. */
 import { nearest } from '../../text/suggest';
 import { commandAt, type OptionOutline, type Outline } from './outline';
 
-/** Numbers of Kafka's protocol have 32 bits, but for these. */
+/** Numbers in Kafka's protocol have 32 bits, with the exceptions below. */
 const INT32_MAX = 2 ** 31 - 1;
 const largest: Readonly<Record<string, number>> = {
   offset: Number.MAX_SAFE_INTEGER,
@@ -10,13 +10,13 @@ const largest: Readonly<Record<string, number>> = {
   replicas: 2 ** 15 - 1,
 };
 
-/** Options whose numbers need not be whole. */
+/** Options that accept fractions. */
 const fractions: readonly string[] = ['probability'];
 
 /**
- * Checks what yargs lets pass: options that are given twice, and numbers that are none. null: all is well.
+ * Checks what yargs does not: repeated options and invalid numbers. null: no error.
  *
- * @param argv  The values as yargs has read them from `args`.
+ * @param argv  The values that yargs parsed from `args`.
  */
 export function valueError(
   outline: Outline,
@@ -44,7 +44,7 @@ export function valueError(
   return null;
 }
 
-/** Rewrites a message of yargs, which has its own names of options and no suggestions. */
+/** Rewrites a yargs message, which uses its own option names and has no suggestions. */
 export function explained(message: string, outline: Outline, args: readonly string[]): string {
   const { command, path } = commandAt(outline, args);
   const written = (name: string): string => {
@@ -76,12 +76,12 @@ export function explained(message: string, outline: Outline, args: readonly stri
   return message;
 }
 
-/** The option that a word names, without its value; null for other words. */
+/** The option in an argument, without its value; null if the argument is not an option. */
 const optionIn = (word: string): string | null => /^(--?[^=\d][^=]*)/.exec(word)?.[1] ?? null;
 
 const dashed = (name: string): string => (name.length === 1 ? `-${name}` : `--${name}`);
 
-/** An option and its last value as they stand in `args`; null for what is not there. */
+/** An option and its last value as written in `args`; null for a missing part. */
 function asGiven(
   { aliases, name }: OptionOutline,
   args: readonly string[],

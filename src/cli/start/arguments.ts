@@ -13,16 +13,16 @@ export interface StartArguments {
   readonly adminPort?: number | undefined;
   /** Number of brokers in this process, all of one cluster. */
   readonly nodes?: number | undefined;
-  /** The same, with a process for each. */
+  /** Like `nodes`, but with one process per broker. */
   readonly processes?: number | undefined;
-  /** Serve `/test/…` on the admin port: '' for programs of this machine, `all` for others too. */
+  /** Serve `/test/…` on the admin port: '' for local clients only, `all` for remote ones too. */
   readonly testControls?: string | undefined;
   readonly logLevel?: string | undefined;
   /** Sets `as.version`. */
   readonly asVersion?: string | undefined;
   /** Path of a list of faults. */
   readonly faults?: string | undefined;
-  /** Take settings from the environment, in this dialect; '' finds it out. */
+  /** Read settings from the environment, using this image's conventions; '' detects the image. */
   readonly env?: string | undefined;
   /** Files with topics, records and offsets. */
   readonly seed?: readonly string[] | undefined;
@@ -72,7 +72,7 @@ export const startOptions = {
   },
   env: {
     type: 'string',
-    // The option may stand alone.
+    // The value is optional.
     requiresArg: false,
     describe:
       'Read settings from the environment variables of a Kafka image: apache, confluent, bitnami or wurstmeister',

@@ -1,6 +1,6 @@
 /**
- * Node from 22.1 on keeps the compiled code of a program between its starts. For Node 20 the build keeps that of the
- * broker, beside its file: compiling it takes a quarter of a start.
+ * Node 22.1 and later cache compiled code between runs. For Node 20 the build writes a code cache next to the
+ * broker's bundle, because compiling it takes a quarter of the startup time.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -12,17 +12,17 @@ const KEY_SIZE_BYTES = 20;
 
 const keptPath = (path: string): string => `${path}.code`;
 
-/** V8 compares versions, but not the changes that Node makes to it, and of the source only the length. */
+/** V8 checks its version, but not Node's patches to it, and only the length of the source. */
 const keyOf = (source: Buffer): Buffer =>
   createHash('sha1').update(`${process.versions.v8} ${process.arch} `).update(source).digest();
 
 export interface LoadedProgram {
   readonly exports: unknown;
-  /** Keeps what is compiled by now for later starts. */
+  /** Saves the code compiled so far for later starts. */
   keep(): void;
 }
 
-/** The exports of a CommonJS file, or null if no code is kept for it that this process can use. */
+/** The exports of a CommonJS file, or null if it has no code cache that this process can use. */
 export function loadCached(path: string): unknown {
   let kept: Buffer;
   let source: Buffer;
@@ -39,7 +39,7 @@ export function loadCached(path: string): unknown {
 export const loadToKeep = (path: string): LoadedProgram => run(path, readFileSync(path), undefined);
 
 function run(path: string, source: Buffer, cachedData: Buffer | undefined): LoadedProgram {
-  // With other flags of V8 than those of the build, it compiles the source.
+  // If the V8 flags differ from those of the build, V8 compiles the source instead.
   const script = new Script(wrap(source.toString()), { filename: path, cachedData });
   const program = { exports: {} };
   const main = script.runInThisContext() as (...words: readonly unknown[]) => void;

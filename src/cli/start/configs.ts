@@ -19,7 +19,7 @@ export interface StartConfig {
   readonly config: BrokerConfig;
   /** The admin port is configured explicitly: the start fails without it. */
   readonly needsAdmin: boolean;
-  /** A message in the names that the user has given: with `--env` those of variables. */
+  /** Rewrites a message to use the user's names for settings: with `--env`, the variable names. */
   named(message: string): string;
 }
 
@@ -53,7 +53,7 @@ export function readConfigs(
     throw new UsageError(`--port 0 ${option}: the nodes need fixed ports to connect to each other`);
   if (existsSync(join(dataDir, 'identity'))) {
     const message = `${dataDir} contains the data of a single broker, which ${option} does not use`;
-    // Commands with --nodes have always started there.
+    // With --nodes this has always been allowed.
     if (processes !== undefined) throw new UsageError(`${message}: choose another --data-dir`);
     logger?.warn(`${message}: the nodes store theirs in ${join(dataDir, '0')} and its siblings`);
   }
@@ -137,7 +137,7 @@ function readConfig(
   return { config, needsAdmin, named };
 }
 
-/** What `kafka-storage format` gave to an unused directory: the id of its cluster, and the first users. */
+/** The cluster id and initial users that `kafka-storage format` wrote to an unused directory. */
 function formatted(directories = ''): readonly (readonly [key: string, value: string])[] {
   const directory = directories.split(',')[0]!.trim();
   if (directory === '' || existsSync(join(directory, 'identity'))) return [];
@@ -145,7 +145,7 @@ function formatted(directories = ''): readonly (readonly [key: string, value: st
     const values = parseProperties(readFileSync(join(directory, 'meta.properties'), 'utf8'));
     return [...values].filter(([key]) => ['cluster.id', 'initial.scram.users'].includes(key));
   } catch {
-    // There is none, or the directory cannot be used at all, which the start tells.
+    // The file is missing, or the directory is unusable, which startup reports.
     return [];
   }
 }

@@ -1,4 +1,4 @@
-/** `--env`: the environment and the files of this container, read as the images of Kafka do. */
+/** `--env`: reads the container's environment and files as the Kafka images do. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { IMAGE_ADDRESS } from '../../config/environment/apache';
@@ -29,7 +29,7 @@ export function containerSettings(
   if (problems.length > 0) throw new UsageError(problems.join('\n'));
   const settings = new Map(environment.settings);
   const key = 'advertised.listeners';
-  // With another port, clients are told the address that they have reached.
+  // With a different port, advertise the address that each client connected to.
   if (port !== undefined && settings.get(key) === IMAGE_ADDRESS && !environment.variableOf.has(key))
     settings.delete(key);
   return { ...environment, settings };
@@ -39,13 +39,13 @@ function fileOrNull(path: string): Uint8Array | null {
   try {
     return statSync(path).isFile() ? readFileSync(path) : null;
   } catch (error) {
-    // ENOTDIR: what should be a folder is a file.
+    // ENOTDIR: a parent in the path is a file.
     if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
     throw error;
   }
 }
 
-/** Images have a folder wherever a volume may be mounted; only the system knows where one is. */
+/** Images have a directory at every possible mount point, so only the system knows whether a volume is mounted. */
 function isVolume(path: string): boolean {
   const mounts = String(fileOrNull('/proc/self/mountinfo') ?? '').split('\n');
   return mounts.some((line) => line.split(' ')[4] === path);
@@ -66,7 +66,7 @@ function outputOf(command: string): string {
 
 const COMMAND_MS_MAX = 10_000;
 
-/** Scripts and test containers wait until one of these words of Kafka is in the log. */
+/** Scripts and test containers wait for one of these Kafka messages in the log. */
 export const kafkaStartupMessages = (nodeId: number): string =>
   [
     `Kafka-compatible startup messages: [KafkaServer id=${nodeId}] started (kafka.server.KafkaServer)`,

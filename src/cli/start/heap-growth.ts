@@ -1,7 +1,7 @@
 /**
- * Limits how much the heap may grow before V8 collects it: by much where it grows within seconds, by little
- * where that takes minutes. Otherwise an idle broker would grow to four times the memory it uses. Garbage
- * also holds memory of malloc, which would keep most of it for good: 3 MB more for each 10 million records.
+ * Limits how much the heap may grow before V8 collects it: a lot if it grows within seconds, a little if that
+ * takes minutes. Otherwise an idle broker would grow to four times the memory it uses. Garbage also holds
+ * malloc memory, most of which malloc would never release: 3 MB per 10 million records.
  */
 
 import { constants, PerformanceObserver } from 'node:perf_hooks';

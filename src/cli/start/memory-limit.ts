@@ -1,11 +1,11 @@
-/** Whether the memory that a container or a service manager allows is enough. */
+/** Checks whether the memory limit of a container or service manager is sufficient. */
 
-/** With less, the first megabytes of records end the process without a word. */
+/** With less, the process is silently killed after the first megabytes of records. */
 const MEMORY_MIB_MIN = 64;
 
 /**
- * What is wrong with a limit; null: nothing.
- * @param limitBytes  0: there is none.
+ * Returns the problem with a limit, or null.
+ * @param limitBytes  0: no limit.
  * @param processes   Brokers that share the limit.
  */
 export function memoryProblem(limitBytes: number, processes = 1): string | null {

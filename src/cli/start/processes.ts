@@ -1,6 +1,6 @@
 /**
- * `pyralog start --processes N`: the process of the command serves as the first broker, and keeps a process for
- * each other one. They run the same command line, and only the first one hears of signals.
+ * `pyralog start --processes N`: the main process runs the first broker and supervises a child process for
+ * each of the others. They run the same command line, and only the main process receives signals.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { realpathSync } from 'node:fs';
@@ -9,24 +9,24 @@ import { UsageError } from './arguments';
 
 /** Tells a process which of the brokers it is. */
 const INDEX_VARIABLE = 'PYRALOG_PROCESS';
-/** A broker that ends at once after each start must not take a core for itself. */
+/** Keeps a crash-looping broker from occupying a core. */
 const RESTART_MS = 500;
 
-/** Which broker this process is; 0 in the process of the command. */
+/** The index of this process's broker; 0 in the main process. */
 export const ownIndex = (): number =>
   process.send === undefined ? 0 : Number(process.env[INDEX_VARIABLE] ?? 0);
 
-/** In a process other than the first. */
+/** Called in child processes only. */
 export function obeyFirst(stop: () => void): void {
   process.on('message', stop);
-  // The first process was killed, and the next command needs this port and directory at once. Synced records stay,
-  // as after any crash.
+  // The main process was killed, and the next command needs this port and directory at once. Synced records
+  // survive, as after any crash.
   process.once('disconnect', () => process.exit(1));
-  // It may have ended while this process loaded its code: then that event is over.
+  // The main process may have exited while this one was loading, in which case the event was missed.
   if (!process.connected) process.exit(1);
 }
 
-/** In a process other than the first: its broker serves. */
+/** In a child process: reports that its broker is ready. */
 export const reportServing = (): void => void process.send!('serving', () => {});
 
 export class OtherProcesses {
@@ -46,19 +46,19 @@ export class OtherProcesses {
     this.#failed = failed;
   }
 
-  /** Starts brokers 1 to `count` - 1. Resolves when all of them serve. */
+  /** Starts brokers 1 to `count` - 1. Resolves when all of them are ready. */
   async start(count: number): Promise<void> {
     const start = (_: unknown, at: number) => new Promise<void>((serving) => this.#start(at + 1, serving));
     await Promise.all(Array.from({ length: count - 1 }, start));
   }
 
-  /** Resolves when all have ended. Rejects unless all have stopped in order. */
+  /** Resolves when all have exited. Rejects unless all shut down cleanly. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     const stop = (child: ChildProcess) =>
       new Promise<number | null>((ended) => {
         child.once('close', ended);
-        // The process may have ended this moment.
+        // The process may have just exited.
         child.send('stop', () => {});
       });
     const codes = await Promise.all([...this.#running].map(stop));
@@ -73,7 +73,7 @@ export class OtherProcesses {
       argv0: process.argv0,
       env: { ...process.env, [INDEX_VARIABLE]: String(index) },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      // Ctrl-C and a hangup of the terminal go to the whole group of the command.
+      // Ctrl-C and a terminal hangup go to the command's whole process group.
       detached: true,
       windowsHide: true,
     });
@@ -103,8 +103,8 @@ export class OtherProcesses {
 }
 
 /**
- * The single executable has itself in the place of a script, and takes no options of Node. Unlike `ownProgram` this
- * keeps the name of a link, which stands for the word `start` in `kafka-server-start`.
+ * The single executable has its own path in place of a script, and takes no Node options. Unlike
+ * `ownProgram`, this keeps the name of a link, since `kafka-server-start` implies the `start` command.
  */
 function ownArguments(): readonly string[] {
   const [node, script, ...words] = process.argv as [string, string];
@@ -120,7 +120,7 @@ function isSameFile(node: string, script: string): boolean {
   }
 }
 
-/** All processes have one log, in one format. A line that is no JSON comes from Node: the report of a crash. */
+/** All processes share one log and format. A line that is not JSON is a crash report from Node. */
 function passOn(line: string, logger: Logger): void {
   let entry: { readonly level?: unknown; readonly time?: unknown; readonly msg?: unknown } | null = null;
   try {

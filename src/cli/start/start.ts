@@ -74,7 +74,7 @@ export async function start(options: StartArguments): Promise<void> {
     );
     const configs = options.processes === undefined ? all : [all[index]!];
     const { config: first, needsAdmin } = configs[0]!;
-    // Seeds come in as a client does, and a node that is a controller only has none.
+    // Seed data is written through a client listener, which a controller-only node does not have.
     const hasSeeds = first.listeners.length > 0 && index === 0;
     const seeding = hasSeeds ? await seedingOf(options, process.env, logger) : null;
     const controls = controlsOf(options, first);
@@ -100,7 +100,7 @@ export async function start(options: StartArguments): Promise<void> {
           });
         }),
       );
-    // Clients use the cluster already, so that it goes on without the seeds.
+    // Clients are already using the cluster, so it keeps running if seeding fails.
     const seedLater = async (seeds: Seeding | null): Promise<void> =>
       seeds?.afterStart(first, brokers[0]!.listeners).catch((error: Error) => {
         for (const line of error.message.split('\n')) logger.error(line);
@@ -114,7 +114,7 @@ export async function start(options: StartArguments): Promise<void> {
       },
       places: configs.map(({ config }) => new DirectoryStorage(config.logDir)),
       async restart(change, needsSeeds) {
-        // Clients remember the cluster, also when the directory is empty now.
+        // Clients remember the cluster id, even if the directory is now empty.
         const { clusterId } = brokers[0]!;
         await Promise.all(brokers.map((broker) => broker.stop()));
         await change();
@@ -126,7 +126,7 @@ export async function start(options: StartArguments): Promise<void> {
     });
     clearTimeout(early);
     serving(started);
-    // Who waits for the line of the first broker finds all of them.
+    // A script that waits for the first broker's log line must find all brokers ready.
     await othersServe;
     for (const { clusterId, directory, listeners, nodeId } of started) {
       const at = listeners.map(addressText).join(', ');
@@ -156,7 +156,7 @@ async function seedingOf(
   return (await import('../../launch/seed/seeding')).Seeding.read(seed, hasWords ? words : null, logger);
 }
 
-/** null: the broker is not for tests. */
+/** null: test controls are disabled. */
 function controlsOf({ faults, testControls }: StartArguments, config: BrokerConfig): TestControls | null {
   if (testControls === undefined && faults === undefined) return null;
   if (!['', 'loopback', 'all', undefined].includes(testControls))
@@ -183,7 +183,7 @@ const testEndpointOf = (controls: TestControls, heard: string | undefined): Test
 
 type Exit = (code: number) => void;
 
-/** How long the end of the process waits for a reader of the log that stands still. */
+/** How long the exit waits for a stalled log reader. */
 const LAST_LINES_MS = 1_000;
 
 /** Returns a function that ends the process when the last lines of the log are written. */
@@ -248,7 +248,7 @@ function adminOf(
   };
 }
 
-/** Returns a function to call with the brokers once they serve. */
+/** Returns a function to call with the brokers once they are ready. */
 function stopOnRequest(
   logger: Logger,
   exit: Exit,
@@ -260,12 +260,12 @@ function stopOnRequest(
     Promise.all([...brokers, others].map((each) => each.stop())).then(
       () => {
         logger.info('Stopped');
-        // Connections that are still closing must not keep the process.
+        // Connections that are still closing must not keep the process alive.
         exit(0);
       },
       (error: unknown) => {
         logger.error(`Stop failed: ${String(error)}`);
-        // A failed disk may never answer; acknowledged data is in the journal.
+        // A failed disk may never respond; acknowledged data is in the journal.
         exit(1);
       },
     );
@@ -277,13 +277,13 @@ function stopOnRequest(
     if (decision === 'repeated') return;
     logger.info(`${reason}: stopping`);
     if (serving !== null) stopAll(serving);
-    // A start that is nearly done is stopped in order; one that has much to recover is ended, which loses nothing.
+    // A nearly complete startup is shut down gracefully; a long recovery is aborted, which loses nothing.
     else setTimeout(() => serving === null && process.exit(code), START_GRACE_MS);
   };
   const onSignal = (signal: NodeJS.Signals): void => stop(signal, 128 + constants.signals[signal], 'signal');
   process.on('SIGINT', onSignal);
   process.on('SIGTERM', onSignal);
-  // A service manager signals all processes, which is no second request.
+  // A service manager signals all processes, which must not count as a second request.
   if (ownIndex() > 0) obeyFirst(() => stop('Requested by node 0', 1, 'event'));
   let watch: NodeJS.Timeout | undefined;
   if (isRunByNpm(process.env.npm_lifecycle_script)) {
@@ -292,7 +292,7 @@ function stopOnRequest(
       if (parent.hasEnded(process.ppid)) stop('npm has ended', 128 + constants.signals.SIGTERM, 'event');
     }, PARENT_WATCH_MS);
   }
-  // After a hangup that is ignored, npm may end without the broker.
+  // After an ignored hangup, npm may exit while the broker keeps running.
   process.on('SIGHUP', isHangupIgnored(launch()) ? () => clearInterval(watch) : onSignal);
   return (brokers) => {
     serving = brokers;

@@ -1,4 +1,4 @@
-/** Which signals and events end `pyralog start`, and how: in order, or at once. */
+/** Which signals and events stop `pyralog start`, and whether gracefully or immediately. */
 
 /**
  * Signals that come this soon after the first are the same request: GNU timeout signals its child and then the
@@ -14,11 +14,11 @@ export class StopRequests {
   }
 
   /**
-   * `stop`: stop in order. `repeated`: the same request once more. `end`: the user asks again, so the process ends
-   * at once.
+   * `stop`: shut down gracefully. `repeated`: a duplicate of the same request. `end`: the user asked again,
+   * so the process exits at once.
    *
    * @param source  Only a signal can be the user's second request. An event, such as the exit of npm, may be
-   *   reported again and again, or follow from the first signal.
+   *   reported repeatedly, or result from the first signal.
    */
   decide(atMs: number, source: 'signal' | 'event' = 'signal'): 'stop' | 'repeated' | 'end' {
     if (this.#firstMs === null) {
@@ -29,9 +29,9 @@ export class StopRequests {
   }
 }
 
-/** What Linux and the shell tell about the way in which this process was started. */
+/** Information from Linux and the shell about how this process was started. */
 export interface Launch {
-  /** The variable `_`: bash and zsh put the path of the program there that they run. */
+  /** The variable `_`, which bash and zsh set to the path of the program that they run. */
   readonly program: string | undefined;
   /** `/proc/PID/status` of the parent process; '' where there is none. */
   readonly parentStatus: string;
@@ -43,9 +43,9 @@ const SIGHUP_BIT = 1n;
 const WRITE_ONLY = 1;
 
 /**
- * Whether SIGHUP was ignored when the process was started, as by `nohup`. Node forgets that: it gives each signal
- * its default action before any script runs. nohup leaves two traces: its own path, and instead of a terminal a
- * standard input that cannot be read. A shell that ignores the signal itself passes that on.
+ * Whether SIGHUP was ignored when the process was started, as by `nohup`. Node loses that: it resets each
+ * signal to its default action before any script runs. nohup leaves two traces: its own path, and an
+ * unreadable standard input in place of a terminal. A shell that ignores the signal itself passes that on.
  */
 export function isHangupIgnored({ program, parentStatus, standardInput }: Launch): boolean {
   if (program !== undefined && /(?:^|\/)nohup$/.test(program)) return true;
@@ -68,7 +68,7 @@ export function isRunByNpm(script: string | undefined): boolean {
   return script !== undefined && brokerAlone.test(script.replace(/["']/g, ''));
 }
 
-/** Notices the end of the parent process, by looking at its id from time to time. */
+/** Detects the exit of the parent process by polling the parent id. */
 export class ParentWatch {
   readonly #parentId: number;
   #isOrphan = false;
@@ -77,7 +77,10 @@ export class ParentWatch {
     this.#parentId = parentId;
   }
 
-  /** true from the second look on that finds another parent: an ignored SIGHUP to all is seen before that. */
+  /**
+   * true from the second poll that finds a different parent, so that an ignored SIGHUP to the group is seen
+   * first.
+   */
   hasEnded(parentId: number): boolean {
     const wasOrphan = this.#isOrphan;
     this.#isOrphan = parentId !== this.#parentId;

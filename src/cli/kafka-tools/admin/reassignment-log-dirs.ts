@@ -34,7 +34,7 @@ export interface Locations {
   readonly future: LogDirOf;
 }
 
-/** Asks those of the brokers that are up. */
+/** Queries only the brokers that are up. */
 export async function locateReplicas(cluster: Cluster, brokerIds: readonly number[]): Promise<Locations> {
   const [current, future] = [new Map<string, string>(), new Map<string, string>()];
   const { brokers } = await cluster.describe([]);

@@ -18,7 +18,7 @@ import { OptionError, type OptionTable, type ParsedOptions, text, whole } from '
 import type { Subcommand, ToolOfParts } from '../shell/subcommands';
 import { tabbedTable } from '../shell/terminal';
 
-/** @param work  Returns what to print. */
+/** @param work  Returns the text to print. */
 const part = (
   about: string,
   options: OptionTable,

@@ -62,7 +62,7 @@ export const configsTool: Tool = {
   },
 };
 
-/** Mistakes in the words are told without the words. */
+/** These usage errors are printed as a plain message. */
 const isPlain = (error: unknown): boolean =>
   error instanceof JavaError && /IllegalArgument|InvalidConfiguration/.test(error.exception);
 
@@ -75,7 +75,7 @@ const resourceTypes: Readonly<Partial<Record<ConfigType, (typeof ResourceType)[k
     groups: ResourceType.group,
   };
 
-/** One of them, as in `topic orders`. */
+/** The singular form, as in `topic orders`. */
 const singular = (type: ConfigType): string => type.slice(0, -1);
 
 async function changesOf(options: ConfigsArgs): Promise<readonly ConfigChange[]> {
@@ -155,7 +155,7 @@ async function describe(
   }
 }
 
-/** Those that exist; of brokers and their defaults. */
+/** The existing entities; for brokers, the defaults too. */
 async function namesOf(cluster: Cluster, type: ConfigType): Promise<readonly string[]> {
   if (type === 'topics') return (await cluster.describe(null)).topics.map(({ name }) => name).sort();
   if (type === 'client-metrics') return listConfigured(cluster, ResourceType.clientMetrics);
@@ -168,7 +168,7 @@ async function namesOf(cluster: Cluster, type: ConfigType): Promise<readonly str
   return type === 'brokers' ? [...ids, ''] : ids;
 }
 
-/** Whether a value was set for this entity, and not for all or in a file. */
+/** Whether a value was set for this entity, rather than as a default or in a file. */
 function isDynamic(type: ConfigType, name: string, source: number): boolean {
   const sources: Readonly<Partial<Record<ConfigType, string>>> = {
     topics: 'DYNAMIC_TOPIC_CONFIG',

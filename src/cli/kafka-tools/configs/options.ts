@@ -143,7 +143,7 @@ export function checkActions(options: ConfigsArgs): void {
     );
 }
 
-/** Divides at commas and equals signs outside of brackets, and removes the brackets. @throws JavaError */
+/** Splits at commas and equals signs outside brackets, and removes the brackets. @throws JavaError */
 export function settingsIn(message: string): ReadonlyMap<string, string> {
   const outside = '(?=[^\\]]*(?:\\[|$))';
   const pairs = message

@@ -22,7 +22,7 @@ const entityTypes: Readonly<Partial<Record<ConfigType, EntityType>>> = {
   ips: 'ip',
 };
 
-/** The user stands first. */
+/** The user comes first. */
 const entityOf = (entities: readonly Entity[]): readonly QuotaEntity[] =>
   entities.map(({ name, type }) => ({ type: entityTypes[type]!, name: name || null }));
 
@@ -68,7 +68,7 @@ export async function alterClientConfigs(
   await waited(alterQuotas(cluster, entity, changes.map(quotaOf)));
 }
 
-/** An answer that Java waits for: errors come wrapped. */
+/** Awaits a response and wraps errors, as a Java future does. */
 async function waited<T>(response: Promise<T>): Promise<T> {
   try {
     return await response;

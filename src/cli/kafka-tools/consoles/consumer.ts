@@ -71,7 +71,7 @@ export const consoleConsumerTool: Tool = {
       plan = await planOf(options, servers, terminal);
     } catch (error) {
       if (error instanceof UsageError || error instanceof OptionError) throw error;
-      // Kafka's tool reads the settings of the client when it has a log.
+      // Kafka's tool reads the client settings after logging is set up, so these errors are logged.
       const isLogged = error instanceof JavaError && error.exception === CONFIG_EXCEPTION;
       terminal.tell(isLogged ? failureLine(error) : traceText(error));
       return 1;
@@ -81,7 +81,7 @@ export const consoleConsumerTool: Tool = {
     try {
       return await read(cluster, options, reading, terminal, printer);
     } catch (error) {
-      // As with Kafka's tool, brokers that refuse the client end it like the last record.
+      // As in Kafka's tool, a rejected client exits the same way as after the last record.
       const isRefused = error instanceof AuthenticationError || error instanceof ResponseError;
       terminal.tell(isRefused ? endLine(traceText(error).trimEnd()) : failureLine(error));
       return isRefused ? 0 : 1;
@@ -130,7 +130,7 @@ class Printer {
     private readonly terminal: Terminal,
   ) {}
 
-  /** false: the output has no reader any more. @throws Error  for a record that cannot be printed */
+  /** false: the output was closed. @throws Error  for a record that cannot be printed */
   async show(records: readonly ReadRecord[]): Promise<boolean> {
     const parts: Buffer[] = [];
     let failure: unknown = null;

@@ -5,7 +5,7 @@ import { JavaError } from '../java/errors';
 
 export type Format = (record: ReadRecord) => Buffer;
 
-/** @param warn  Told what is ignored. */
+/** @param warn  Called for ignored properties. */
 type Make = (properties: ReadonlyMap<string, string>, warn: (text: string) => void) => Format;
 
 const formats: Readonly<Record<string, Make>> = {
@@ -14,7 +14,7 @@ const formats: Readonly<Record<string, Make>> = {
   NoOpMessageFormatter: () => () => Buffer.alloc(0),
 };
 
-/** @throws JavaError  for a class that is not known here */
+/** @throws JavaError  for an unsupported class */
 export function formatOf(
   className: string,
   properties: ReadonlyMap<string, string>,
@@ -29,7 +29,7 @@ export function formatOf(
   return formats[name]!(properties, warn);
 }
 
-/** Fields in the order of Kafka, each followed by the separator of keys, the last one by that of lines. */
+/** Fields in Kafka's order, separated by the key separator and terminated by the line separator. */
 function plainFormat(...[properties, warn]: Parameters<Make>): Format {
   const prints = (what: string): boolean => properties.get(`print.${what}`)?.trim().toLowerCase() === 'true';
   const text = (key: string, byDefault: string): Buffer => Buffer.from(properties.get(key) ?? byDefault);
@@ -57,7 +57,7 @@ function plainFormat(...[properties, warn]: Parameters<Make>): Format {
   field('partition', ({ partition }) => `Partition:${partition}`);
   field('offset', ({ offset }) => `Offset:${offset}`);
   field('delivery', () => 'Delivery:NOT_PRESENT');
-  // Kafka's tool never has it either.
+  // Kafka's tool never prints an epoch either.
   field('epoch', () => 'Epoch:NOT_PRESENT');
   field('headers', ({ headers }) => {
     if (headers.length === 0) return 'NO_HEADERS';

@@ -1,4 +1,4 @@
-/** Records from lines, as `kafka-console-producer` divides them: headers, key and value. */
+/** Splits lines into headers, key and value, as `kafka-console-producer` does. */
 
 import type { NewHeader } from '../../../../protocol/batch';
 import { JavaPattern } from '../../../text/regex/java-pattern';
@@ -10,7 +10,7 @@ export interface LineRecord {
   readonly headers: readonly NewHeader[];
 }
 
-/** What may be told with `--reader-property`, and its default. */
+/** The keys of `--reader-property`, with their defaults. */
 const defaults = {
   'parse.key': 'false',
   'key.separator': '\t',
@@ -33,7 +33,7 @@ export class LineReader {
   #line = 0;
   #headersSeparator: JavaPattern | null = null;
 
-  /** @throws JavaError  for separators that could not be told apart */
+  /** @throws JavaError  for ambiguous separators */
   constructor(properties: ReadonlyMap<string, string>) {
     this.#text = (key) => properties.get(key) ?? (defaults as Partial<Record<Key, string>>)[key];
     this.#is = (key) => this.#text(key)!.trim().toLowerCase() === 'true';
@@ -51,7 +51,7 @@ export class LineReader {
       if (this.#text(one) === this.#text(other)) throw refused(`${one} and ${other} may not be equal`);
   }
 
-  /** @throws JavaError  for a line without a separator that it must have */
+  /** @throws JavaError  for a line that lacks a required separator */
   take(bytes: Uint8Array): LineRecord {
     this.#line++;
     const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -65,7 +65,7 @@ export class LineReader {
     };
   }
 
-  /** What stands before the separator, and the rest. */
+  /** Returns the bytes before the separator, and the rest. */
   #cut(line: Buffer, rest: Buffer, enabled: Key, separator: Key): readonly [Buffer | null, Buffer] {
     if (!this.#is(enabled)) return [null, rest];
     const mark = Buffer.from(this.#text(separator)!);

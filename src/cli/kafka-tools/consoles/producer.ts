@@ -153,7 +153,7 @@ async function produce(options: ProducerArgs, servers: string, terminal: Termina
   }
 }
 
-/** While records are written the next ones gather in the pipe, and go out together. */
+/** While records are being written, further ones accumulate in the pipe and are sent together. */
 async function sendAll(
   reader: LineReader,
   sender: Sender,
@@ -185,7 +185,7 @@ async function sendAll(
 const REQUEST_SIZE_BYTES_MAX = 512 * 1024;
 const REQUEST_RECORDS_MAX = 10_000;
 
-/** Finds the topic with the first record; a record that cannot be written is told, and the next ones follow. */
+/** Looks up the topic on the first record. A record that cannot be written is reported, and sending continues. */
 class Sender {
   #isStarted = false;
 

@@ -1,4 +1,4 @@
-/** `kafka-consumer-groups --describe`: positions and lag, members, or states. */
+/** `kafka-consumer-groups --describe`: offsets and lag, members, or states. */
 import type { Cluster } from '../../../client/cluster';
 import {
   describeConsumerGroup,
@@ -33,7 +33,7 @@ export async function describeGroups(
   }
 }
 
-/** Says what is to be said of the state. false: there is nothing more to print. */
+/** Prints the notice for the group's state, if any. false: there is nothing more to print. */
 async function tellState({ group, state }: GroupDescription, terminal: Terminal): Promise<boolean> {
   if (state === 'Dead') {
     await printError(terminal, `Consumer group '${group}' does not exist.`);
@@ -113,7 +113,7 @@ async function printPositions(
   await terminal.print(`${[head, ...cells].map((row) => `\n${padded(row, widths)}`).join('')}\n`);
 }
 
-/** Partitions of the members, the busiest first, then those that have a position and no member. */
+/** The members' partitions, busiest member first, then those with a committed offset but no member. */
 function rowsOf(members: readonly MemberDescription[], committed: readonly TopicPartition[]): readonly Row[] {
   const byCount = [...members].sort((left, right) => countOf(right) - countOf(left));
   const held = byCount.flatMap((member) =>

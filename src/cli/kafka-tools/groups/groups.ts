@@ -50,12 +50,12 @@ export const consumerGroupsTool: Tool = {
     } finally {
       await cluster?.close();
     }
-    // Kafka's tool ends so after a failure too.
+    // Kafka's tool exits with 0 after a failure too.
     return 0;
   },
 };
 
-/** Kafka's tool tells by the action what it could not ask. */
+/** Kafka's tool names the failed call, which depends on the action. */
 async function awaitGroups(
   cluster: Cluster,
   options: GroupsArgs,

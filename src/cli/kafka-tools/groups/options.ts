@@ -43,10 +43,10 @@ export const groupOptions = {
   type: optional('type,...', 'List types, or only groups of these', { beside: ['list'] }),
 } as const;
 
-/** What the plan of a reset depends on. */
+/** The options that determine a reset plan. */
 export type ScenarioArgs = ParsedOptions<keyof typeof scenarios | 'group'>;
 
-/** In which order Kafka's tools look for a second one. */
+/** The order in which Kafka's tools check for conflicting scenarios. */
 const scenarioOrder = [
   'to-offset',
   'to-datetime',
@@ -67,7 +67,7 @@ export function excludeScenarios(options: ScenarioArgs): void {
 export type GroupsOption = keyof typeof groupOptions;
 export type GroupsArgs = ParsedOptions<GroupsOption>;
 
-/** Only groups of consumers, of both protocols. */
+/** Only consumer groups, of both protocols. */
 export async function consumerGroups(cluster: Cluster): Promise<readonly ListedGroup[]> {
   const groups = await listGroups(cluster);
   return groups.filter(
@@ -95,7 +95,7 @@ export function partitionsIn(word: string): readonly TopicPartition[] {
   });
 }
 
-/** Values of a list in any case; null: all. @throws UsageError */
+/** Parses a case-insensitive list; null: all values. @throws UsageError */
 export function filterOf(
   what: string,
   text: string | null,
@@ -112,6 +112,6 @@ export function filterOf(
   return new Set(chosen as string[]);
 }
 
-/** A failure is told on standard output, as Kafka does. */
+/** Failures are printed to standard output, as in Kafka. */
 export const printError = (terminal: Terminal, message: string): Promise<boolean> =>
   terminal.print(`\nError: ${message}\n`);

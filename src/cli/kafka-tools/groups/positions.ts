@@ -1,4 +1,4 @@
-/** `--delete-offsets` of the tools for groups. */
+/** `--delete-offsets` of the group tools. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
@@ -10,7 +10,7 @@ import { partitionsIn, printError } from './options';
 
 interface Chosen {
   readonly partitions?: readonly TopicPartition[];
-  /** Topics as they are written, also with partitions. */
+  /** Topic arguments as given, optionally with partitions. */
   readonly words: readonly string[];
 }
 
@@ -36,7 +36,7 @@ export async function deletePositions(
   try {
     const results = await deleteOffsets(cluster, group, partitions);
     rows.push(...results);
-    // Kafka's tool leaves out topics here that do not exist.
+    // Here Kafka's tool omits topics that do not exist.
     if (results.some(({ error }) => error !== null))
       await printError(terminal, 'Encountered some partition-level error, see the follow-up details.');
     else await terminal.print(`Request succeeded for deleting offsets from group ${group}.\n`);

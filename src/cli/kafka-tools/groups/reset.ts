@@ -1,4 +1,4 @@
-/** `kafka-consumer-groups --reset-offsets`: plans new positions, shows or exports them, and sets them. */
+/** `kafka-consumer-groups --reset-offsets`: plans new offsets, prints or exports them, and commits them. */
 import { readFile } from 'node:fs/promises';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
@@ -49,7 +49,7 @@ export async function resetOffsets(cluster: Cluster, options: GroupsArgs, termin
   await terminal.print(options.has('export') ? csvOf(plans, options) : tableOf(plans));
 }
 
-/** A group that does not exist is made by its new positions. */
+/** Committing the new offsets creates a group that does not exist. */
 async function stateOf(cluster: Cluster, group: string): Promise<string> {
   try {
     return (await describeConsumerGroup(cluster, group)).state;
@@ -71,7 +71,7 @@ export function tableOf(plans: Plans): string {
   return `${all.map((row) => `\n${padded(row, widths)}`).join('')}\n`;
 }
 
-/** The group is left out where there is one. */
+/** The group column is omitted for a single group. */
 export function csvOf(plans: Plans, options: ScenarioArgs): string {
   const isSingle = options.texts('group').length === 1;
   const lines = plans.flatMap(([group, moves]) =>
@@ -84,11 +84,11 @@ export function csvOf(plans: Plans, options: ScenarioArgs): string {
 
 const csvCell = (value: string | number): string => {
   const text = String(value);
-  // Kafka's writer does not look into longer ones.
+  // Kafka's CSV writer quotes longer values without inspecting them.
   return /[",\s]/.test(text) || text.length > 24 ? `"${text.replaceAll('"', '""')}"` : text;
 };
 
-/** Where each partition is to go on. */
+/** The new offset of each partition. */
 export async function planOf(
   cluster: Cluster,
   group: string,
@@ -154,7 +154,7 @@ async function scopeOf(
   return partitionsNamed(cluster, words);
 }
 
-/** Of words such as `orders` and `orders:0,1`. */
+/** Resolves arguments such as `orders` and `orders:0,1`. */
 export async function partitionsNamed(
   cluster: Cluster,
   args: readonly string[],
@@ -167,7 +167,7 @@ export async function partitionsNamed(
   return partitions;
 }
 
-/** Offsets outside of the log become its start or its end. */
+/** Clamps offsets to the start and end of the log. */
 async function within(
   cluster: Cluster,
   moves: readonly Move[],
@@ -185,7 +185,7 @@ async function within(
   });
 }
 
-/** Where no record is that late, the end. */
+/** Falls back to the end offset if no record is that recent. */
 async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

@@ -1,4 +1,4 @@
-/** Text of keys and values that are numbers and others, as Java prints them. */
+/** Formats numeric and other keys and values as Java prints them. */
 
 type Deserialize = (bytes: Buffer) => string;
 
@@ -25,7 +25,7 @@ const deserializers: Readonly<Record<string, Deserialize>> = {
   UUIDDeserializer: (bytes) => bytes.toString(),
 };
 
-/** null: the class is not known here. */
+/** null: the class is not supported. */
 export function deserializerOf(className: string): Deserialize | null {
   const [, name] = /^(?:org\.apache\.kafka\.common\.serialization\.)?(\w+)$/.exec(className) ?? [];
   return name !== undefined && Object.hasOwn(deserializers, name) ? deserializers[name]! : null;
@@ -54,7 +54,7 @@ export function doubleText(value: number): string {
   return text.includes('.') ? text : `${text}.0`;
 }
 
-/** The fewest digits that are the same number with 32 bits. */
+/** The shortest digits that round-trip as a 32-bit float. */
 function floatText(value: number): string {
   for (let digits = 1; digits < 9; digits++) {
     const short = Number(value.toPrecision(digits));

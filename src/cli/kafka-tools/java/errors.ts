@@ -1,8 +1,8 @@
-/** Errors as Kafka's Java clients name them: scripts look for these names and sentences. */
+/** Errors as Kafka's Java clients report them, because scripts match these class names and messages. */
 import { ErrorCode, errorName } from '../../../../protocol';
 import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../../client/errors';
 
-/** Exceptions whose names do not follow from that of the error. */
+/** Exceptions whose names cannot be derived from the error name. */
 const names: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_SERVER_ERROR]: 'UnknownServerException',
   [ErrorCode.CORRUPT_MESSAGE]: 'CorruptRecordException',
@@ -24,7 +24,7 @@ const names: Readonly<Record<number, string>> = {
   [ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED]: 'DelegationTokenAuthorizationException',
 };
 
-/** What the Java clients say where a broker sends the number alone. */
+/** The Java clients' default messages, used when a broker sends only the error code. */
 const sentences: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_SERVER_ERROR]: 'The server experienced an unexpected error when processing the request.',
   [ErrorCode.OFFSET_OUT_OF_RANGE]:
@@ -54,7 +54,7 @@ const sentences: Readonly<Record<number, string>> = {
     'Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.',
 };
 
-/** An error of the Java side that no broker sends: it has a class and a sentence. */
+/** A client-side Java exception with a class and a message. No broker sends it. */
 export class JavaError extends Error {
   override readonly name = 'JavaError';
 
@@ -75,7 +75,7 @@ export class TerseError extends Error {
 export const illegal = (message: string): JavaError =>
   new JavaError('java.lang.IllegalArgumentException', message);
 
-/** The sentence alone, without the class. */
+/** The message without the class. */
 export function sentenceOf(error: unknown): string {
   if (error instanceof ResponseError) return error.words ?? sentences[error.errorCode] ?? error.message;
   if (error instanceof AuthenticationError)
@@ -83,7 +83,7 @@ export function sentenceOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The class with its package. */
+/** The fully qualified class name. */
 export function exceptionOf(error: unknown): string {
   if (error instanceof JavaError) return error.exception;
   if (error instanceof ResponseError) {
@@ -99,14 +99,14 @@ export function exceptionOf(error: unknown): string {
   return 'java.lang.IllegalArgumentException';
 }
 
-/** An error that a future of Java has wrapped: its sentence begins with the class of the other. */
+/** An error wrapped by a Java future: its message begins with the class of the cause. */
 export const wrapped = (error: unknown): JavaError =>
   new JavaError('java.util.concurrent.ExecutionException', exceptionText(error));
 
-/** `class: sentence`, as Java prints an exception. */
+/** `class: message`, as Java prints an exception. */
 export const exceptionText = (error: unknown): string => `${exceptionOf(error)}: ${sentenceOf(error)}`;
 
-/** An error as Java prints it with its causes, without the lines of code. */
+/** An error and its causes as Java prints them, without stack frames. */
 export function traceText(error: unknown): string {
   const cause = causeOf(error);
   return `${exceptionText(error)}\n${cause === null ? '' : `Caused by: ${traceText(cause)}`}`;

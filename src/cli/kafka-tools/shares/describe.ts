@@ -9,7 +9,7 @@ import { chosenGroups, type ShareArgs } from './options';
 
 type Row = readonly (string | number)[];
 
-/** The least width of each column by its head. */
+/** Minimum width of each column, by heading. */
 type Columns = Readonly<Record<string, number>>;
 
 const verboseHeads: readonly string[] = ['LEADER-EPOCH', 'MEMBER-EPOCH', 'GROUP-EPOCH', 'ASSIGNMENT-EPOCH'];

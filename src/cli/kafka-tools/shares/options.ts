@@ -1,4 +1,4 @@
-/** The options of `kafka-share-groups`, which of them go together, and the groups that they name. */
+/** The options of `kafka-share-groups`, their valid combinations, and the groups that they name. */
 import type { Cluster } from '../../../client/cluster';
 import { type ListedGroup, listGroups } from '../../../client/groups';
 import { excludeScenarios, groupOptions } from '../groups/options';

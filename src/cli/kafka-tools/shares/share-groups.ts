@@ -1,4 +1,4 @@
-/** `kafka-share-groups`: groups whose members share partitions. */
+/** `kafka-share-groups`: administers share groups. */
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { deleteGroup } from '../../../client/groups';
@@ -41,7 +41,7 @@ export const shareGroupsTool: Tool = {
     } finally {
       await cluster?.close();
     }
-    // Kafka's tool ends with 0 after a failure, too.
+    // Kafka's tool exits with 0 after a failure too.
     return 0;
   },
 };
@@ -84,7 +84,7 @@ async function deleteGroups(cluster: Cluster, options: ShareArgs, terminal: Term
     await terminal.print(`\nThese share groups were deleted successfully: ${deleted.join(', ')}\n`);
 }
 
-/** A group that does not exist is made by its new positions. */
+/** Setting the new offsets creates a group that does not exist. */
 async function resetOffsets(cluster: Cluster, options: ShareArgs, terminal: Terminal): Promise<void> {
   const group = options.text('group')!;
   if (((await statesOf(cluster)).get(group) ?? 'Empty') !== 'Empty')

@@ -1,4 +1,4 @@
-/** The cluster that a tool speaks to: its addresses and settings, and the wait for a broker that starts. */
+/** Connects a tool to a cluster: addresses, client settings, and waiting for a broker that is starting. */
 import { readFile } from 'node:fs/promises';
 import { Cluster, pause } from '../../../client/cluster';
 import type { Address } from '../../../client/connection';
@@ -10,10 +10,13 @@ import { logLine, type Terminal } from './terminal';
 
 export type Settings = ReadonlyMap<string, string>;
 
-/** Names the brokers of commands that are given none. */
+/** Default bootstrap servers for commands that specify none. */
 const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
 
-/** `--zookeeper` and its like: brokers are asked now, and its address says nothing of theirs. */
+/**
+ * For `--zookeeper` and similar options: tools now talk to brokers, whose addresses cannot be derived from
+ * ZooKeeper's.
+ */
 export function bootstrapWithoutZookeeper(terminal: Terminal): string {
   const bootstrap = process.env[BOOTSTRAP_VARIABLE] || 'localhost:9092';
   terminal.tell(
@@ -55,7 +58,7 @@ export function parseServers(servers: string): readonly Address[] {
 
 /** How to connect with these settings. @throws JavaError */
 export async function securityOf(settings: Settings): Promise<ClientSecurity> {
-  // What images of Kafka give to Java, and to the tools that are called in them.
+  // The JAAS file that Kafka images pass to the JVM, and so to the tools run inside them.
   const jaasFile = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(process.env.KAFKA_OPTS ?? '')?.[1];
   try {
     return await clientSecurity(settings, jaasFile ?? null);
@@ -100,7 +103,8 @@ const unresolvable = (cause: unknown): JavaError =>
 
 const RETRY_PAUSE_MS = 100;
 
-/** Waits for a broker that does not answer yet, as Kafka's clients do. false: none came in time.
+/**
+ * Waits for a broker that does not respond yet, as Kafka's clients do. false: timed out.
  *
  * @throws JavaError  if none of the hosts exists
  */
@@ -129,7 +133,7 @@ export async function awaitBroker(
 
 const ADMIN = 'org.apache.kafka.clients.NetworkClient';
 
-/** A cluster for administration, which is not asked yet. @throws JavaError */
+/** Creates a cluster client for administration, without connecting yet. @throws JavaError */
 export async function adminOf(
   servers: string,
   settings: Settings,
@@ -147,7 +151,7 @@ export async function adminOf(
   }
 }
 
-/** Waits as long as Kafka's admin client does. @throws JavaError  if no broker answers in time */
+/** Waits as long as Kafka's admin client does. @throws JavaError  if no broker responds in time */
 export async function awaitAdmin(
   cluster: Cluster,
   terminal: Terminal,

@@ -1,19 +1,19 @@
 /**
- * The words of a command line as Kafka's tools read them: `--name value`, `--name=value`, also with one dash. Options
- * that are no option of the tool, or lack a value, are refused in the words that scripts know.
+ * Parses arguments as Kafka's tools do: `--name value` or `--name=value`, also with one dash. Unknown options
+ * and missing values are rejected with the messages that scripts expect.
  */
 
 export interface Option {
   /** `optional`: the value may be missing. `several`: all arguments up to the next option are values. */
   readonly takes: 'nothing' | 'text' | 'whole' | 'optional' | 'several';
-  /** What stands for the value in the help. */
+  /** Placeholder for the value in the help. */
   readonly value: string;
   readonly describe: string;
-  /** The option whose older name this is. */
+  /** The option for which this is a legacy alias. */
   readonly means?: string;
-  /** Why the option is not served. */
+  /** Why the option is not supported. */
   readonly refused?: string;
-  /** May only stand beside one of these. */
+  /** Valid only together with one of these options. */
   readonly beside?: readonly string[];
 }
 
@@ -52,12 +52,12 @@ export const several = (value: string, describe: string, more: More = {}): Optio
   ...more,
 });
 
-/** A mistake in the words: told with the list of options. */
+/** A usage error, printed with the list of options. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** The words are no command line of this tool. */
+/** The arguments cannot be parsed for this tool. */
 export class OptionError extends Error {
   override readonly name = 'OptionError';
 }
@@ -73,7 +73,7 @@ export class ParsedOptions<Name extends string = string> {
   readonly #order: (readonly [name: string, value: string | null])[] = [];
   readonly isEmpty: boolean;
   readonly words: readonly string[];
-  /** Words that are neither options nor their values. */
+  /** Arguments that are neither options nor their values. */
   readonly others: readonly string[];
 
   /** @throws OptionError */
@@ -130,12 +130,12 @@ export class ParsedOptions<Name extends string = string> {
     return (this.#values.get(name) ?? []).filter((value) => value !== null);
   }
 
-  /** Several options in the order of the words, each with its value. */
+  /** The given options with their values, in command-line order. */
   inOrder(...names: readonly Name[]): readonly (readonly [name: string, value: string | null])[] {
     return this.#order.filter(([name]) => (names as readonly string[]).includes(name));
   }
 
-  /** @throws OptionError  for text that is no whole number of `bits` bits */
+  /** @throws OptionError  if the text is not an integer of `bits` bits */
   whole(name: Name, bits: 32 | 64 = 32): number | null {
     const value = this.text(name);
     if (value === null) return null;
@@ -150,7 +150,7 @@ export class ParsedOptions<Name extends string = string> {
     const equals = word.indexOf('=');
     const dashes = word.startsWith('--') ? 2 : 1;
     const name = word.slice(dashes, equals < 0 ? undefined : equals);
-    // One dash may also stand before several options of one letter; no tool of Kafka has any.
+    // A single dash could also introduce several one-letter options, but no Kafka tool has any.
     if (!Object.hasOwn(this.#options, name))
       throw new OptionError(`${dashes === 1 ? name.slice(0, 1) : name} is not a recognized option`);
     return [name, equals < 0 ? null : word.slice(equals + 1)];

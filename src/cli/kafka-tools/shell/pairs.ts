@@ -1,4 +1,4 @@
-/** `name=value` words, as `--command-property` and its like take them. */
+/** Parses `name=value` arguments of `--command-property` and similar options. */
 export function pairsOf(args: readonly string[]): ReadonlyMap<string, string> {
   return new Map(
     args.map((word) => {

@@ -1,4 +1,4 @@
-/** Where a tool reads and writes. */
+/** The standard streams of a tool. */
 import { LineSplitter } from '../../commands/lines';
 import { tell, write } from '../../commands/output';
 
@@ -8,7 +8,7 @@ export interface Terminal {
   /** Writes to standard error. */
   tell(text: string): void;
   readonly input: AsyncIterable<Uint8Array>;
-  /** The input is typed at a terminal. */
+  /** Whether standard input is a terminal. */
   readonly isTyped: boolean;
 }
 
@@ -33,7 +33,10 @@ export function logLine(level: 'WARN' | 'ERROR', text: string, source: string): 
   return `[${date} ${time},${milliseconds}] ${level} ${text} (${source})\n`;
 }
 
-/** Cells as `%-10s` pads them, with one blank between. The last cell stays as it is, unless `width` has it. */
+/**
+ * Pads cells like `%-10s` and joins them with one space. The last cell is padded only if `widths` has an
+ * entry for it.
+ */
 export function padded(cells: readonly (string | number)[], widths: readonly number[]): string {
   return cells.map((cell, at) => String(cell).padEnd(widths[at] ?? 0)).join(' ');
 }

@@ -1,19 +1,19 @@
-/** What all tools have in common: their options, their help, and how they end. */
+/** Shared by all tools: option parsing, help and exit codes. */
 import { OptionError, type OptionTable, ParsedOptions, UsageError, usage } from './options';
 import { ownTerminal, type Terminal } from './terminal';
 
 export interface Tool {
-  /** One sentence for the head of the help. */
+  /** One-sentence summary at the top of the help. */
   readonly about: string;
   readonly options: OptionTable;
-  /** Called with words that are options of this tool. Returns the exit code. */
+  /** Called with the parsed options. Returns the exit code. */
   readonly run: (given: ParsedOptions, terminal: Terminal) => Promise<number>;
 }
 
 /** The version of Kafka that the tools follow. */
 export const KAFKA_VERSION = '4.4.0';
 
-/** Runs a tool with its words and returns its exit code. */
+/** Runs a tool with its arguments and returns its exit code. */
 export async function runTool(
   { about, options, run }: Tool,
   args: readonly string[],

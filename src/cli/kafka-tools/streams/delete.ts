@@ -1,4 +1,4 @@
-/** `kafka-streams-groups`: deletes groups, and topics that an application has for itself. */
+/** `kafka-streams-groups`: deletes groups and an application's internal topics. */
 import type { Cluster } from '../../../client/cluster';
 import { committedOffsets, deleteGroup } from '../../../client/groups';
 import type { TopicPartition } from '../../../client/offsets';
@@ -18,7 +18,7 @@ import {
 const INTERNAL =
   /(-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic|.-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/;
 
-/** Topics that the application has for itself, by their names too. */
+/** The application's internal topics, which must also have internal names. */
 export async function internalTopics(
   cluster: Cluster,
   group: string,
@@ -108,7 +108,7 @@ export async function deleteGroups(
     );
 }
 
-/** Partitions with a position, in topics that the application reads and others write. */
+/** The partitions of the application's input topics that have a committed offset. */
 export async function inputPartitions(cluster: Cluster, group: string): Promise<readonly TopicPartition[]> {
   const inputs = inputTopics(await describedInside(cluster, group));
   return (await committedOffsets(cluster, group))

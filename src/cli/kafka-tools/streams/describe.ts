@@ -27,7 +27,7 @@ async function tellState({ groupId, groupState }: StreamsDescription, terminal: 
   if (groupState === 'Empty') await printError(terminal, `Streams group '${groupId}' has no active members.`);
 }
 
-/** The first cells are as wide as their widest, but for `least`. */
+/** The leading columns are as wide as their widest cell, but no narrower than `least`. */
 const print = (
   terminal: Terminal,
   rows: readonly (readonly (string | number)[])[],
@@ -72,7 +72,7 @@ async function printMembers(
     );
     return;
   }
-  // Kafka leaves out the blank before the member.
+  // Kafka omits the space before the member.
   const cells = (topologyEpoch: string | number, memberId: string, width: number): string =>
     `${String(topologyEpoch).padEnd(15)}${memberId.padEnd(width)}`;
   const width = Math.max(15, ...members.map(({ memberId }) => memberId.length));
@@ -129,7 +129,7 @@ async function printState(
   await print(terminal, [head, row], [15, 25, 15, -25, ...(isVerbose ? [-15, -25] : [])]);
 }
 
-/** Of what active tasks read. Where nothing is committed yet, all records are to come. */
+/** Prints the lag of the active tasks' input. Without a committed offset, the whole log counts as lag. */
 async function printPositions(
   cluster: Cluster,
   group: StreamsDescription,
@@ -146,7 +146,7 @@ async function printPositions(
     groupId,
     topic,
     partition,
-    // Kafka pads the last column of this table alone.
+    // Kafka pads the last column only in this table.
     ...(isVerbose ? [offset ?? '-', leaderEpoch ?? '-', endOffset!, String(lag).padEnd(15)] : [lag!]),
   ]);
   const head = [

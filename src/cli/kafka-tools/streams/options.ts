@@ -61,7 +61,7 @@ export async function described(cluster: Cluster, group: string): Promise<Stream
   throw illegal('The broker does not serve streams groups.');
 }
 
-/** The same where Kafka's tool names both futures that a failure went through. @throws JavaError */
+/** Like `described`, but wraps a failure in two futures, as Kafka's tool does. @throws JavaError */
 export async function describedInside(cluster: Cluster, group: string): Promise<StreamsDescription> {
   try {
     return await described(cluster, group);
@@ -70,6 +70,6 @@ export async function describedInside(cluster: Cluster, group: string): Promise<
   }
 }
 
-/** Topics that the application reads and others write. */
+/** The application's external input topics. */
 export const inputTopics = ({ topology }: StreamsDescription): ReadonlySet<string> =>
   new Set((topology?.subtopologies ?? []).flatMap(({ sourceTopics }) => sourceTopics));

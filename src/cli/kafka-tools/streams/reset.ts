@@ -1,4 +1,4 @@
-/** `kafka-streams-groups --reset-offsets`: an application is to read its input again, or to leave some out. */
+/** `kafka-streams-groups --reset-offsets`: makes an application reprocess or skip input. */
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';

@@ -1,4 +1,4 @@
-/** `kafka-streams-groups`: applications of Kafka Streams whose tasks the broker assigns. */
+/** `kafka-streams-groups`: Kafka Streams applications whose tasks the broker assigns. */
 import type { Cluster } from '../../../client/cluster';
 import { excludeScenarios, filterOf, printError } from '../groups/options';
 import { deletePositions } from '../groups/positions';

@@ -1,4 +1,4 @@
-/** `kafka-topics --describe`: the layout of Kafka, which scripts cut at its tabs. */
+/** `kafka-topics --describe`, in Kafka's layout, which scripts split at the tabs. */
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
@@ -94,7 +94,7 @@ function partitionFilter(options: TopicsArgs, live: ReadonlySet<number>): Shows 
   return (...words) => filters.some((filter) => filter(...words));
 }
 
-/** Replicas that a move adds do not count until it is done. */
+/** Replicas that a reassignment adds do not count until it completes. */
 const factorOf = ({ replicas }: TopicPartition, move: Move | undefined): number =>
   replicas.length - (move?.adding.length ?? 0);
 
@@ -136,13 +136,13 @@ const reassignments = {
   response: ListPartitionReassignmentsResponse,
 };
 
-/** Replicas that are being moved, by topic and partition. */
+/** The reassignments in progress, by topic and partition. */
 async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const moves = new Map<string, Move>();
   const connection = await cluster.any();
   if (connection.versionOf(reassignments) === null) return moves;
   const { errorCode, topics } = await connection.send(reassignments, {});
-  // Who may not see them is shown the topics without them.
+  // A user without permission to list reassignments sees the topics without them.
   if (errorCode !== 0) return moves;
   for (const { name, partitions } of topics)
     for (const { addingReplicas: adding, partitionIndex, removingReplicas: removing, replicas } of partitions)
@@ -152,7 +152,7 @@ async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
 
 const description = { request: DescribeTopicPartitionsRequest, response: DescribeTopicPartitionsResponse };
 
-/** null: the broker does not tell. */
+/** null: the broker does not report them. */
 async function eligibleOf(
   cluster: Cluster,
   topics: readonly Topic[],
