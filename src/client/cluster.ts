@@ -45,7 +45,7 @@ export interface ClusterOptions extends ConnectionOptions {
   readonly usesControllers?: boolean;
 }
 
-/** The first pause is short, since most causes are over at once. Each one is twice as long as the last. */
+/** Exponential backoff. The first pause is short, since most causes clear at once. */
 const RETRY_PAUSE_MS_MIN = 5;
 const RETRY_PAUSE_MS_MAX = 100;
 
@@ -57,15 +57,15 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #connections = new Map<string, Promise<ClientConnection>>();
   #view: ClusterView | null = null;
-  /** Kept when the view is forgotten: one of them may outlive the bootstrap servers. */
+  /** Kept when the cached view is dropped: one of these brokers may outlive the bootstrap servers. */
   #brokers: ClusterView['brokers'] = [];
-  /** A broker has answered. */
+  /** Whether any broker has responded. */
   #isFound = false;
   /** Failed connection attempts, by address. */
   readonly #failures = new Map<string, number>();
   /**
-   * Counts retriable refusals. The next request goes to another broker, since one without contact
-   * to the others has old metadata.
+   * Counts retriable errors. The next request goes to another broker, since an isolated broker has stale
+   * metadata.
    */
   #refusals = 0;
 
@@ -107,7 +107,7 @@ export class Cluster {
   }
 
   /**
-   * A connection to the first bootstrap server that answers, or to another broker seen since; those that
+   * A connection to the first bootstrap server that responds, or to another broker seen since; those that
    * failed before come last. @throws BrokerConnectionError of an attempt
    */
   async #reachable(): Promise<ClientConnection> {
@@ -121,7 +121,7 @@ export class Cluster {
         return await this.#connect(address);
       } catch (error) {
         this.#failures.set(`${address.host}:${address.port}`, failures(address) + 1);
-        // A host that does not exist tells less than one that does not answer.
+        // An unknown host is a less informative error than a host that does not respond.
         const isWorse = error instanceof BrokerConnectionError && error.code === 'UNKNOWN_HOST';
         if (failure === undefined || !isWorse) failure = error;
       }
@@ -130,7 +130,7 @@ export class Cluster {
   }
 
   /**
-   * Present brokers and topics.
+   * Fetches the current brokers and topics.
    *
    * @param topics  null: all topics.
    */
@@ -205,7 +205,7 @@ export class Cluster {
     );
   }
 
-  /** Retries an operation on a topic, each time with its present leaders. One of them may not know it yet. */
+  /** Retries an operation on a topic, each time with its current leaders. A leader may not know the topic yet. */
   async retryingOn<T>(name: string, operation: (topic: Topic) => Promise<T>): Promise<T> {
     let isKnown = false;
     return this.retrying(
@@ -256,11 +256,11 @@ export class Cluster {
   }
 
   /**
-   * Retries `operation` within the timeout after retriable errors, and after the loss of a broker that has answered
-   * before.
+   * Retries `operation` within the timeout after retriable errors, and after the loss of a broker that has
+   * responded before.
    *
    * @param retriesUnknownTopics  For topics that are being created, or that the last broker may not know yet;
-   * elsewhere a missing topic is a final answer.
+   *   otherwise a missing topic is a permanent error.
    */
   async retrying<T>(
     operation: () => Promise<T>,

@@ -1,4 +1,4 @@
-/** Settings of topics, brokers, groups and others, as the cluster has them. */
+/** Describes and alters the settings of topics, brokers, groups and other resources. */
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
@@ -54,7 +54,7 @@ export const DEFAULT_CONFIG = 5;
 const describing = { request: DescribeConfigsRequest, response: DescribeConfigsResponse };
 const altering = { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse };
 
-/** In the order of `resources`. @throws ResponseError  for the first that is refused */
+/** In the order of `resources`. @throws ResponseError  for the first that is rejected */
 export async function describeConfigs(
   cluster: Cluster,
   resources: readonly Resource[],
@@ -151,7 +151,7 @@ const aboutOf = ({ name, type }: { readonly type: number; readonly name: string 
 
 type Connection = Awaited<ReturnType<Cluster['any']>>;
 
-/** A broker knows its own settings and no others'; the rest is known to all. */
+/** A broker's settings must be requested from that broker; any broker can serve the other resources. */
 async function byBroker(
   cluster: Cluster,
   resources: readonly Resource[],

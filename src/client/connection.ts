@@ -1,4 +1,4 @@
-/** A client's connection to one broker: negotiates versions; answers come in the order of the requests. */
+/** A client's connection to one broker. It negotiates versions; responses arrive in request order. */
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import {
@@ -23,7 +23,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** What a connection needs of a socket. */
+/** The socket operations that a connection uses. */
 export interface ClientSocket extends Duplex {
   setNoDelay(isOn: boolean): unknown;
   /** Closes when everything is sent. */
@@ -32,13 +32,13 @@ export interface ClientSocket extends Duplex {
 
 export interface ConnectionOptions {
   readonly clientId: string;
-  /** Milliseconds to connect, and to wait for an answer unless the request allows more. */
+  /** Timeout for connecting, and for a response unless the request allows more. */
   readonly timeoutMs: number;
   /** Connects to an address; by default over the network. */
   readonly dial?: (address: Address, timeoutMs: number) => Promise<ClientSocket>;
-  /** Says who the client is, on each new connection. @throws AuthenticationError, BrokerConnectionError */
+  /** Authenticates each new connection. @throws AuthenticationError, BrokerConnectionError */
   readonly login?: (connection: ClientConnection) => Promise<void>;
-  /** Finds out why a broker turned away a client that it has answered nothing yet. null: not known. */
+  /** Determines why a broker dropped the connection before its first response. null: unknown. */
   readonly diagnose?: (address: Address) => Promise<AuthenticationError | null>;
 }
 
@@ -62,7 +62,7 @@ const CORRELATION_ID_BYTES = 4;
  * as a size, is mostly above it.
  */
 const RESPONSE_SIZE_BYTES_MAX = 512 * 1024 * 1024;
-/** Sent before the broker's versions are known; every broker has an answer to it (KIP-511). */
+/** Sent before the broker's versions are known; every broker responds to it (KIP-511). */
 const API_VERSIONS_VERSION = 3;
 
 export class ClientConnection {
@@ -74,7 +74,7 @@ export class ClientConnection {
   #receivedBytes = 0;
   #correlationId = 0;
   #failure: BrokerConnectionError | null = null;
-  /** The broker has answered a request that only clients that it knows may send. */
+  /** The broker has responded to a request that requires authentication. */
   #isAccepted = false;
 
   private constructor(
@@ -119,7 +119,7 @@ export class ClientConnection {
   }
 
   /**
-   * @param waitMs  Time for which the broker may delay the answer on purpose, added to the timeout.
+   * @param waitMs  How long the broker may deliberately delay the response; added to the timeout.
    * @throws BrokerConnectionError, DecodeError
    */
   async send<Q extends Fields, S extends Fields>(
@@ -146,7 +146,7 @@ export class ClientConnection {
   }
 
   /**
-   * For acks 0, which has no answer. Resolves when the operating system has taken the request, so that a
+   * For acks 0, which has no response. Resolves when the operating system has taken the request, so that a
    * caller that awaits it sends no faster than the broker reads. @throws BrokerConnectionError
    */
   sendOnly<Q extends Fields, S extends Fields>(
@@ -166,7 +166,7 @@ export class ClientConnection {
     });
   }
 
-  /** Sent requests still go out; those that wait for an answer fail. */
+  /** Written requests are still flushed; those awaiting a response fail. */
   close(): void {
     this.#failure ??= new BrokerConnectionError('CLOSED', `${this.#at}: the connection is closed`);
     this.#failWaiting(this.#failure);
@@ -203,15 +203,15 @@ export class ClientConnection {
       }
       const timer = setTimeout(() => {
         const api = request.name.replace(/Request$/, '');
-        // Answers come in order, so later requests would wait behind this one.
+        // Responses arrive in order, so later requests would wait behind this one.
         this.#fail('TIMED_OUT', `no response to ${api} within ${timeoutMs} ms`);
       }, timeoutMs);
       this.#waiting.set(correlationId, {
         take: (frame) => {
           clearTimeout(timer);
           try {
-            // An ApiVersions answer may have an older format, which its first two bytes show; its
-            // header is the same in all versions.
+            // An ApiVersions response may have an older format, which its first two bytes show; its header is
+            // the same in all versions.
             const answered = versionAnswered(request.apiKey, frame, version);
             const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, answered));
             resolve(decode(response, answered, frame, bodyOffset));
@@ -287,7 +287,7 @@ export class ClientConnection {
   }
 }
 
-/** A broker that wants TLS or a login closes the connection, and so does one that has no TLS: it says no reason. */
+/** A broker closes the connection without a reason if it requires TLS or authentication, or does not support TLS. */
 async function explained(error: unknown, address: Address, options: ConnectionOptions): Promise<unknown> {
   const { code } = error as { readonly code?: string };
   return (code === 'CLOSED' || code === 'TLS' ? await options.diagnose?.(address) : null) ?? error;

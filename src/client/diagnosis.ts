@@ -1,11 +1,11 @@
-/** Why a broker turned a client away: brokers that want TLS or a login close the connection without a word. */
+/** Diagnoses a rejected connection: brokers that require TLS or authentication just close it. */
 import { addressText, SaslHandshakeRequest, SaslHandshakeResponse } from '../../protocol';
 import type { TlsSettings } from '../host/host';
 import { connectSecurely } from '../host/node/secure-server';
 import { type Address, ClientConnection } from './connection';
 import { AuthenticationError } from './errors';
 
-/** What the client does already. */
+/** The security features that the client already uses. */
 export interface SecurityFeatures {
   readonly hasTls: boolean;
   readonly logsIn: boolean;
@@ -13,7 +13,10 @@ export interface SecurityFeatures {
 
 const RESPONSE_MS_MAX = 2_000;
 
-/** Asks the broker in the ways that the client has not tried. Sends no secret. null: the reason is another one. */
+/**
+ * Probes the broker with the protocols that the client has not tried. Sends no secrets. null: the cause is
+ * something else.
+ */
 export async function diagnosis(
   address: Address,
   { hasTls, logsIn }: SecurityFeatures,
@@ -47,7 +50,10 @@ type ClientConnectionOptions = Parameters<typeof ClientConnection.open>[1];
 
 const handshake = { request: SaslHandshakeRequest, response: SaslHandshakeResponse };
 
-/** The mechanisms of a login; none where the broker wants no login. null: it does not answer this way. */
+/**
+ * The broker's SASL mechanisms; empty if it requires no authentication. null: it does not respond over this
+ * protocol.
+ */
 async function mechanismsOf(
   address: Address,
   dial: ClientConnectionOptions['dial'],
@@ -55,7 +61,7 @@ async function mechanismsOf(
   try {
     const options = { clientId: 'pyralog', timeoutMs: RESPONSE_MS_MAX, ...(dial ? { dial } : {}) };
     const connection = await ClientConnection.open(address, options);
-    // No mechanism has this name: the answer has the names of all.
+    // No mechanism has this name, so the response lists all enabled ones.
     const response = await connection.send(handshake, { mechanism: 'ANY' }).finally(() => connection.close());
     return response.mechanisms;
   } catch {
@@ -81,7 +87,7 @@ function speaksTls(address: Address): Promise<boolean> {
       socket.destroy();
     };
     socket.setTimeout(RESPONSE_MS_MAX, () => end(false));
-    // A certificate that is not accepted is one. Without TLS the socket fails, or its bytes make no sense.
+    // A rejected certificate still proves TLS. Without TLS the socket fails, or receives invalid bytes.
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) =>
       end(!/^E[A-Z]+$|WRONG_VERSION|PACKET_LENGTH|RECORD/.test(code)),
     );

@@ -1,7 +1,7 @@
 /** Errors of the client side; every message names its subject. */
 import { ErrorCode, errorName, errorOf } from '../../protocol';
 
-/** A broker answered with an error. `errorCode` is Kafka's number, `code` its name. */
+/** A broker responded with an error. `errorCode` is Kafka's number, `code` its name. */
 export class ResponseError extends Error {
   override readonly name = 'RefusedError';
   readonly code: string;
@@ -9,7 +9,7 @@ export class ResponseError extends Error {
   constructor(
     readonly errorCode: number,
     about: string,
-    /** What the broker says of it, if anything. */
+    /** The broker's error message, if any. */
     readonly words: string | null = null,
   ) {
     const code = errorName(errorCode);
@@ -17,13 +17,13 @@ export class ResponseError extends Error {
     this.code = code;
   }
 
-  /** Another try may succeed. */
+  /** A retry may succeed. */
   get isRetriable(): boolean {
     return errorOf(this.errorCode)?.retriable === true;
   }
 }
 
-/** A broker cannot be reached, closed the connection, did not answer in time, or lacks a needed version. */
+/** A broker is unreachable, closed the connection, timed out, or lacks a required API version. */
 export class BrokerConnectionError extends Error {
   override readonly name = 'BrokerConnectionError';
 
@@ -35,7 +35,7 @@ export class BrokerConnectionError extends Error {
   }
 }
 
-/** The broker does not accept who the client is, or the client whom it has reached. Another try does not help. */
+/** The broker rejected the client's identity, or the client rejected the broker's. Not retriable. */
 export class AuthenticationError extends Error {
   override readonly name = 'AuthenticationError';
 

@@ -1,4 +1,4 @@
-/** Groups of several protocols as one shape: members with the partitions that they have and are to have. */
+/** Describes groups of all protocols in one shape: members with their current and target assignments. */
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
@@ -22,7 +22,7 @@ export interface MemberDescription extends GroupMember {
   /** null in classic groups, as is `target`. */
   readonly epoch: number | null;
   readonly target: Assignment | null;
-  /** Whether it speaks the newer protocol; null: not known. */
+  /** Whether the member uses the newer protocol; null: unknown. */
   readonly isUpgraded: boolean | null;
 }
 
@@ -78,7 +78,7 @@ export async function describeShareGroup(cluster: Cluster, group: string): Promi
   throw new ResponseError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${group}`, `Group ${group} not found.`);
 }
 
-/** null: it is no group of the newer protocol. */
+/** null: the group does not use the newer protocol. */
 async function describeNewer(connection: ClientConnection, group: string): Promise<GroupDescription | null> {
   if (connection.versionOf(newer) === null) return null;
   const response = await connection.send(newer, { groupIds: [group], includeAuthorizedOperations: false });
@@ -108,7 +108,7 @@ async function describeNewer(connection: ClientConnection, group: string): Promi
   };
 }
 
-/** null: it is no streams group. A member has the partitions that its active tasks read. */
+/** null: not a streams group. A member's partitions are those that its active tasks read. */
 async function describeStreams(
   connection: ClientConnection,
   group: string,
@@ -139,13 +139,13 @@ async function describeStreams(
   };
 }
 
-/** null: it is no share group. */
+/** null: not a share group. */
 async function describeShares(connection: ClientConnection, group: string): Promise<GroupDescription | null> {
   if (connection.versionOf(shares) === null) return null;
   const requested = { groupIds: [group], includeAuthorizedOperations: false };
   const found = (await connection.send(shares, requested)).groups[0]!;
   const { errorCode, errorMessage } = found;
-  // Brokers that do not serve share groups have none.
+  // Brokers that do not support share groups have none.
   if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND || errorCode === ErrorCode.UNSUPPORTED_VERSION) return null;
   check(errorCode, `Group ${group}`, errorMessage);
   return {

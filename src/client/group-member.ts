@@ -97,7 +97,7 @@ export class GroupMember {
     }
   }
 
-  /** Lets the others take over at once. If it cannot be told now, they do so after the session timeout. */
+  /** Lets the other members take over at once. If the request fails, they do so after the session timeout. */
   async leave(): Promise<void> {
     if (this.#memberId === '') return;
     try {

@@ -56,7 +56,7 @@ export interface GroupMember {
   readonly assigned: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 }
 
-/** What a classic member was given; only groups of consumers tell. */
+/** The assignment of a classic member; it can be decoded only for consumer groups. */
 export function assignedOf(protocolType: string, assignment: Buffer): GroupMember['assigned'] {
   if (protocolType !== 'consumer' || assignment.length === 0) return [];
   return decodeConsumerProtocolAssignment(assignment).assignedPartitions;
@@ -115,7 +115,7 @@ export interface GroupMembership {
 /** Commits without membership are allowed while the group is empty. */
 export const noMembership: GroupMembership = { generationId: -1, memberId: '' };
 
-/** @throws ResponseError  for the first refused partition. */
+/** @throws ResponseError  for the first rejected partition. */
 export async function commitOffsets(
   cluster: Cluster,
   group: string,

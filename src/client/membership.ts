@@ -1,4 +1,4 @@
-/** The brokers and voters of a cluster, and where its replicas are. Every function throws RefusedError. */
+/** The brokers, voters and replica placement of a cluster. Every function throws ResponseError. */
 import type { Cluster, ClusterView, TopicPartition } from './cluster';
 import { BrokerConnectionError } from './errors';
 import { describeFeatures, updateFeatures } from './features';
@@ -14,7 +14,7 @@ import {
 
 export interface ClusterNode {
   readonly id: number;
-  /** null: a controller only. */
+  /** null for a controller-only node. */
   readonly address: string | null;
   readonly rack: string | null;
   readonly isAlive: boolean;
@@ -24,7 +24,7 @@ export interface ClusterNode {
 
 export interface PlacedPartition extends TopicPartition {
   readonly name: string;
-  /** Both are empty unless it moves. */
+  /** Both are empty unless a reassignment is in progress. */
   readonly adding: readonly number[];
   readonly removing: readonly number[];
   /** By broker, for those that are alive. */
@@ -48,7 +48,8 @@ const keyOf = (name: string, index: number): string => `${name}-${index}`;
  */
 export function describeLayout(cluster: Cluster, brokerTimeoutMs?: number): Promise<Layout> {
   return cluster.retrying(async () => {
-    // Before the replicas, so that a move which ends in between is not taken for an assignment.
+    // Fetched before the replicas, so that a reassignment that completes in between is not mistaken for an
+    // assignment.
     const before = await listMoves(cluster);
     const view = await cluster.describe(null);
     const moves = new Map([...before, ...(await listMoves(cluster))]);
@@ -129,7 +130,7 @@ async function describeNodes(
 ): Promise<Omit<Layout, 'view' | 'partitions' | 'spaces'>> {
   const { brokers } = await cluster.endpoints(true);
   const { currentVoters, leaderId, observers } = await describeQuorum(cluster);
-  // A node with a new disk is an observer, beside the voter that it was.
+  // A node with a new disk appears as an observer, in addition to its old voter entry.
   const members = [...observers, ...currentVoters];
   const ids = new Set([...brokers.map(({ id }) => id), ...members.map(({ replicaId }) => replicaId)]);
   const nodes = [...ids]

@@ -1,4 +1,4 @@
-/** Gives users a password, of which brokers get only what SCRAM needs. */
+/** Sets and removes user passwords. Brokers receive only the derived SCRAM credentials. */
 import type { ScramMechanism } from '../security/sasl/scram';
 import type { Cluster } from './cluster';
 import { alterCredentials } from './quotas';
@@ -6,7 +6,7 @@ import { randomOctets } from './random';
 
 const SALT_BYTES = 24;
 
-/** Their places are their numbers in Kafka's protocol, which begin with 1. */
+/** Ordered by their numbers in Kafka's protocol, which start at 1. */
 export const passwordMechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 export const mechanismCode = (mechanism: ScramMechanism): number => passwordMechanisms.indexOf(mechanism) + 1;
@@ -41,7 +41,7 @@ export async function setPassword(
   password: string,
   mechanisms: readonly ScramMechanism[],
 ): Promise<void> {
-  // One request for each, since Kafka takes a user only once in a request.
+  // One request per mechanism, since Kafka allows a user only once in a request.
   for (const mechanism of mechanisms) {
     const salted = await saltPassword(mechanism, password);
     const credential = { name: user, mechanism: mechanismCode(mechanism), ...salted };

@@ -33,7 +33,7 @@ export interface ProducerOptions {
   readonly isIdempotent?: boolean;
   /** Writes within the transactions of this session, which the caller commits. Needs acks -1. */
   readonly transaction?: TransactionSession | undefined;
-  /** Goes on where a producer with this id has ended; by default the broker gives a new id. */
+  /** Resumes an earlier producer with this id; by default the broker assigns a new id. */
   readonly identity?: {
     readonly producerId: number;
     /** Next sequence of each partition that it has written to. */
@@ -71,7 +71,7 @@ const tooLargeCodes: ReadonlySet<number> = new Set<number>([
   ErrorCode.RECORD_LIST_TOO_LARGE,
 ]);
 
-/** Most topics take about a megabyte: larger batches are sent only where the topic is known to take them. */
+/** Most topics accept about a megabyte, so the topic's limit is checked before a larger batch is sent. */
 const ASK_SIZE_BYTES = 1_000_000;
 
 export class Producer {
@@ -82,7 +82,7 @@ export class Producer {
   #producerEpoch = -1;
   readonly #sequences = new Map<number, number>();
   #turn = 0;
-  /** `max.message.bytes` of the topic, once it was asked for. */
+  /** `max.message.bytes` of the topic, once requested. */
   #sizeBytesMax: Promise<number> | null = null;
 
   constructor(cluster: Cluster, options: ProducerOptions) {
@@ -116,7 +116,7 @@ export class Producer {
       this.#producerEpoch = 0;
       for (const [index, sequence] of identity.sequences) this.#sequences.set(index, sequence);
     }
-    // Without idempotence a retry after a lost answer would write twice. It needs acks -1.
+    // Without idempotence, a retry after a lost response would write duplicates. It requires acks -1.
     else if (acks === -1 && isIdempotent) await this.#becomeIdempotent();
   }
 
@@ -143,7 +143,7 @@ export class Producer {
     return written.flat();
   }
 
-  /** The topic may take less than a batch has here: it is written in parts then. */
+  /** Splits the batch if it exceeds the topic's size limit. */
   async #writeOrDivide(partition: number, records: readonly ProducedRecord[]): Promise<readonly Written[]> {
     try {
       return [await this.#writeTo(partition, records)];
@@ -168,7 +168,7 @@ export class Producer {
       baseSequence,
       isTransactional: transaction !== undefined,
     });
-    // A broker closes the connection at a request that is far too large, and says nothing.
+    // A broker closes the connection without a response if a request is far too large.
     if (batch.length > ASK_SIZE_BYTES) await this.#checkSize(records[0]!, batch.length);
     let isKnown = true;
     const baseOffset = await this.#cluster.retrying(
@@ -192,13 +192,13 @@ export class Producer {
     return { partition, baseOffset, count: records.length };
   }
 
-  /** @throws RecordTooLargeError  if the topic takes no batch of this size. */
+  /** @throws RecordTooLargeError  if the size exceeds the topic's limit. */
   async #checkSize(record: ProducedRecord, sizeBytes: number): Promise<void> {
     const { topic } = this.#options;
     this.#sizeBytesMax ??= describeTopicConfig(this.#cluster, topic).then(
       (settings) =>
         Number(settings.find(({ key }) => key === 'max.message.bytes')?.value ?? Number.POSITIVE_INFINITY),
-      // A broker that does not tell its settings refuses the batch itself.
+      // If the settings cannot be read, leave it to the broker to reject the batch.
       () => Number.POSITIVE_INFINITY,
     );
     const sizeBytesMax = await this.#sizeBytesMax;

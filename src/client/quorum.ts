@@ -1,4 +1,4 @@
-/** The metadata quorum and the registrations of nodes. Every function throws RefusedError. */
+/** The metadata quorum and node registrations. Every function throws ResponseError. */
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,

@@ -55,7 +55,7 @@ const POLL_SIZE_BYTES_MAX = 1024 * 1024;
 
 type PartitionResult = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
 
-/** The answer for one partition, still compressed: decompressed, batches may be a thousand times larger. */
+/** The response for one partition, still compressed: decompressed batches may be a thousand times larger. */
 interface Fetched {
   readonly position: Position;
   readonly records: Buffer;
@@ -94,7 +94,7 @@ export class Reader {
       try {
         await this.#fetchAll();
       } catch (error) {
-        // What was known of the topics may have caused it.
+        // Stale topic metadata may be the cause.
         this.#cluster.forget();
         throw error;
       }
@@ -202,10 +202,7 @@ export class Reader {
     this.#fetched.push({ position, records, at: 0, aborted });
   }
 
-  /**
-   * After the start of the log has passed the position, continues there. A position
-   * behind the end is an error.
-   */
+  /** If the log start offset has passed the position, continues from there. A position beyond the end is an error. */
   async #moveIntoLog(position: Position, about: string): Promise<void> {
     const topic = await this.#cluster.topic(position.topic);
     const first = (await listOffsets(this.#cluster, topic, earliestTimestamp, [position.partition])).get(

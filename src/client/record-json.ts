@@ -13,7 +13,7 @@ const fields: ReadonlySet<string> = new Set([
   'headers',
 ]);
 
-/** Whether a line is an object with a value and no field that records do not have. Other JSON is text. */
+/** Whether a line is an object with a value and only record fields. Other JSON is treated as text. */
 export function isRecordJson(line: Buffer): boolean {
   if (line[0] !== 0x7b) return false;
   try {

@@ -1,4 +1,4 @@
-/** Where replicas are and who leads them: reassignments, leader elections and log directories. */
+/** Replica placement and leadership: reassignments, leader elections and log directories. */
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,

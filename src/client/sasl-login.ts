@@ -1,4 +1,4 @@
-/** Says to a broker who the client is. */
+/** Authenticates a client connection with SASL. */
 import {
   ErrorCode,
   SaslAuthenticateRequest,

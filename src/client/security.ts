@@ -1,4 +1,4 @@
-/** TLS and SASL of a client, from the settings that Java's clients take. */
+/** Configures a client's TLS and SASL from Java client settings. */
 import { readFileSync } from 'node:fs';
 import type { TlsSettings } from '../host/host';
 import { connectSecurely } from '../host/node/secure-server';
@@ -10,10 +10,10 @@ import { randomOctets } from './random';
 export type ClientSettings = ReadonlyMap<string, string>;
 export type ClientSecurity = Pick<ConnectionOptions, 'dial' | 'login' | 'diagnose'>;
 
-/** A user who stands in no setting. */
+/** Credentials that are given outside the settings. */
 export type Account = Pick<SaslLogin, 'user' | 'password'>;
 
-/** A setting that cannot be followed. The message names the key, never a password. */
+/** A setting that cannot be applied. The message names the key, never a password. */
 export class ClientSecurityError extends Error {
   override readonly name = 'ClientSecurityError';
   readonly code = 'CLIENT_SECURITY';
@@ -23,8 +23,8 @@ const protocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SAS
 const mechanisms: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 /**
- * @param jaasFile  Has the user where `sasl.jaas.config` is not set; null: there is none.
- * @param account  Counts before both.
+ * @param jaasFile  Supplies the user if `sasl.jaas.config` is not set; null: no file.
+ * @param account  Takes precedence over `sasl.jaas.config` and the JAAS file.
  * @throws ClientSecurityError
  */
 export async function clientSecurity(
@@ -49,7 +49,7 @@ export async function clientSecurity(
   };
 }
 
-// The code for keys and passwords is loaded where it is needed, since it would slow the start of all other clients.
+// The code for keys and passwords is loaded on demand, since it would slow the start of all other clients.
 
 async function tlsOf(settings: ClientSettings): Promise<TlsSettings> {
   const { readClientTls } = await import('../security/tls/client-settings');
@@ -80,7 +80,7 @@ const loginWith =
   };
 
 function saslOf(settings: ClientSettings, jaasFile: string | null, account: Account | null): SaslLogin {
-  // That of Java's clients, where none is named.
+  // The default of Java's clients.
   const mechanism = settings.get('sasl.mechanism') ?? 'GSSAPI';
   if (!mechanisms.includes(mechanism))
     throw new ClientSecurityError(

@@ -1,4 +1,4 @@
-/** Where groups are whose members share partitions (KIP-932). */
+/** Reads and changes the offsets of share groups (KIP-932). */
 import {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
@@ -29,7 +29,7 @@ export interface ShareOffset {
 export const shareOffsets = async (cluster: Cluster, group: string): Promise<readonly ShareOffset[]> =>
   (await sharePartitions(cluster, group)).filter(({ offset }) => offset >= 0);
 
-/** Also those that it has yet to read, with the offset -1. */
+/** Includes partitions that the group has not read yet, with offset -1. */
 export async function sharePartitions(cluster: Cluster, group: string): Promise<readonly ShareOffset[]> {
   return cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);
@@ -50,7 +50,7 @@ export async function sharePartitions(cluster: Cluster, group: string): Promise<
   });
 }
 
-/** @throws ResponseError  for the group as a whole, or for the first refused partition */
+/** @throws ResponseError  for the group as a whole, or for the first rejected partition */
 export async function moveShareGroup(
   cluster: Cluster,
   group: string,
@@ -77,9 +77,9 @@ export async function moveShareGroup(
 }
 
 /**
- * The group forgets all that it has done with these topics.
+ * Deletes the group's state for these topics.
  *
- * @returns The topics that were refused.
+ * @returns The topics that were rejected.
  * @throws ResponseError  for the group as a whole
  */
 export function deleteShareOffsets(

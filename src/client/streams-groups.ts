@@ -18,7 +18,7 @@ export type TaskIds = Described['members'][number]['assignment']['activeTasks'];
 
 const api = { request: StreamsGroupDescribeRequest, response: StreamsGroupDescribeResponse };
 
-/** null: the broker does not serve streams groups. @throws ResponseError  for a group that does not exist, too */
+/** null: the broker does not support streams groups. @throws ResponseError  also if the group does not exist */
 export async function describeStreamsGroup(
   connection: ClientConnection,
   group: string,

@@ -1,4 +1,4 @@
-/** Delegation tokens. Principals are written as `type:name`. Every function throws RefusedError. */
+/** Delegation tokens. Principals are written as `type:name`. Every function throws ResponseError. */
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,

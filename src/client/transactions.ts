@@ -1,4 +1,4 @@
-/** Inspects and aborts the transactions of other clients (KIP-664). Every function throws RefusedError. */
+/** Inspects and aborts the transactions of other clients (KIP-664). Every function throws ResponseError. */
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
@@ -23,7 +23,7 @@ export interface ListedTransaction {
   readonly state: string;
 }
 
-/** Asks every broker. Sorted by transactional id. */
+/** Queries every broker. Sorted by transactional id. */
 export function listTransactions(
   cluster: Cluster,
   filter: Partial<InputOf<typeof ListTransactionsRequest>> = {},
@@ -108,7 +108,7 @@ async function byLeader(
   return groups;
 }
 
-/** @param brokerId  The replica to ask; null: the leader of each partition. */
+/** @param brokerId  The replica to query; null: the leader of each partition. */
 export function describeProducers(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

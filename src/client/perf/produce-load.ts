@@ -47,7 +47,7 @@ interface Queued extends ProducedRecord {
 }
 
 interface PartitionQueue {
-  /** Only the last one still takes records. */
+  /** Only the last batch still accepts records. */
   readonly batches: { readonly records: Queued[]; sizeBytes: number }[];
   isSending: boolean;
   /** Ends the wait for more records. */
