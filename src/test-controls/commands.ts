@@ -1,6 +1,9 @@
-/** What a test can say over HTTP and on the command line. Data only: the command line loads no broker for it. */
+/**
+ * The test commands available over HTTP and on the command line. Data only, so that the CLI need not load the
+ * broker.
+ */
 
-/** `lines`: in a file on the command line, one JSON value in each line. */
+/** `lines`: on the command line, a file with one JSON value per line. */
 export type Kind = 'text' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines';
 
 export interface Value {
@@ -10,7 +13,7 @@ export interface Value {
 
 export interface TestCommand {
   readonly describe: string;
-  /** Value that may stand alone after the word on a command line; in brackets if it may be left out. */
+  /** The value that may follow the command as a positional argument; in brackets if optional. */
   readonly first?: string;
   readonly values: Readonly<Record<string, Value>>;
 }

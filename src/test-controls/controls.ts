@@ -1,7 +1,7 @@
 /**
- * What a test may order of the brokers of one process: time that moves, faults, saved states. One object for
- * all of them, since their clocks move together. The doors (a program, the admin port, the command line) only
- * pass words on to it.
+ * Test controls for the brokers of one process: time travel, fault injection and snapshots. One object serves
+ * all brokers, since their clocks move together. The entry points (the API, the admin port, the command line)
+ * only forward commands to it.
  */
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
@@ -19,7 +19,7 @@ import { Recorder } from './recording/recorder';
 import { type Replayed, replay } from './recording/replay';
 import type { TestWorld } from './storage';
 
-/** A word of a test that cannot be obeyed. */
+/** A test command that cannot be executed. */
 export class TestControlError extends Error {
   override readonly name = 'TestControlError';
   readonly code = 'TEST_CONTROL';
@@ -32,20 +32,20 @@ export interface Subject {
   readonly disk?: boolean | undefined;
 }
 
-/** How the hosts and handlers of brokers become those of a test. See `BrokerOptions`. */
+/** Wraps the hosts and handlers of brokers to put them under test control. See `BrokerOptions`. */
 export interface Controlled {
   logger(real: Logger): Logger;
   host(real: Host, nodeId: number): Host;
   handlers(real: readonly Handler[]): readonly Handler[];
 }
 
-/** Turns of the event loop without any work, after which nothing more follows from what was done. */
+/** After this many idle event loop turns, all follow-up work is considered done. */
 const STILL_TURNS = 3;
-/** So often clients are served while time moves. */
+/** While time advances, yield to clients after this many timers. */
 const TIMERS_PER_TURN = 200;
-/** Clients may keep a broker busy for good: time moves on then. */
+/** Clients may keep a broker busy forever, so time advances anyway after this long. */
 const BUSY_MS_MAX = 100;
-/** How long the disks may take to end what they have begun. */
+/** Timeout for pending disk operations to complete. */
 const QUIET_MS_MAX = 10_000;
 
 const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
@@ -56,13 +56,13 @@ export class TestControls implements Controlled {
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
   readonly #ports = new ControlledPorts();
   readonly #disks = new Map<number, ControlledDisk>();
-  /** By saved state: what the time was ahead by. */
+  /** The clock offset of each snapshot. */
   readonly #aheadMs = new Map<string, number>();
   #time: MovedTime | null = null;
   #real: Host | null = null;
   #world: TestWorld | null = null;
   #turnsPlanned = 0;
-  /** One word after the other. */
+  /** Serializes commands. */
   #last: Promise<unknown> = Promise.resolve();
 
   /** See `Controlled`. */
@@ -99,7 +99,7 @@ export class TestControls implements Controlled {
     return this.#history.logger(real);
   }
 
-  /** To be called once the brokers serve. */
+  /** Must be called once the brokers are ready. */
   serve(world: TestWorld): void {
     this.#world = world;
   }
@@ -119,7 +119,7 @@ export class TestControls implements Controlled {
     return this.#world;
   }
 
-  /** Returns the number by which `removeFault` knows it. */
+  /** Injects a fault and returns its id for `removeFault`. */
   fault(rule: unknown): number {
     return this.#faults.add(rule);
   }
@@ -128,12 +128,12 @@ export class TestControls implements Controlled {
     return this.#faults.list();
   }
 
-  /** Without a number, all of them. */
+  /** Without an id, removes all faults. */
   removeFault(id?: number): void {
     if (!this.#faults.remove(id) && id !== undefined) throw new TestControlError(`there is no fault ${id}`);
   }
 
-  /** Writes down from now on what clients ask. */
+  /** Starts recording client requests. */
   record(): void {
     this.#recorder.start();
   }
@@ -147,8 +147,8 @@ export class TestControls implements Controlled {
   }
 
   /**
-   * Sends recorded requests again, in their order.
-   * @param timed  Each at its time, instead of as soon as those before it are answered.
+   * Replays recorded requests in order.
+   * @param timed  Send each at its recorded time, instead of as soon as the preceding ones have completed.
    */
   replay(recording: readonly unknown[], timed = false): Promise<Replayed> {
     const { brokers } = this.#brokers;
@@ -162,7 +162,10 @@ export class TestControls implements Controlled {
     });
   }
 
-  /** What a group, a topic or a transaction waits for and what happened to it, or what takes the disk. */
+  /**
+   * Explains what a group, topic or transaction is waiting for and what happened to it, or what uses the disk
+   * space.
+   */
   async explain(subject: Subject): Promise<readonly string[]> {
     const context = { brokers: this.#brokers.brokers, history: this.#history, nowMs: this.now() };
     const { disk, group, topic, transaction } = subject;
@@ -191,8 +194,8 @@ export class TestControls implements Controlled {
   }
 
   /**
-   * Everything that is due within `duration` happens, one after the other, each with its own time and its
-   * consequences. Resolves when nothing more follows.
+   * Runs all timers that are due within `duration` in order, each at its own time and with its follow-up
+   * work. Resolves when the brokers are idle.
    */
   advance(duration: number | string): Promise<void> {
     const ms = durationMs(duration);
@@ -201,7 +204,7 @@ export class TestControls implements Controlled {
     return this.#next(() => this.#advance(ms));
   }
 
-  /** Deletes records that are too old or too many, without waiting for the next check. */
+  /** Applies time and size retention without waiting for the next check. */
   applyRetention(topic?: string): Promise<void> {
     return this.#next(async () => {
       this.#knownTopic(topic);
@@ -210,7 +213,7 @@ export class TestControls implements Controlled {
     });
   }
 
-  /** Compacts all records that are committed, whatever the settings of the topic say of when. */
+  /** Compacts all committed records, regardless of the topic's compaction thresholds. */
   compact(topic: string): Promise<void> {
     return this.#next(async () => {
       this.#knownTopic(topic);
@@ -221,7 +224,7 @@ export class TestControls implements Controlled {
     });
   }
 
-  /** Keeps what all brokers have stored, under a name. Clients notice nothing. */
+  /** Saves the data of all brokers under a name. Clients are not affected. */
   snapshot(name: string): Promise<void> {
     if (!stateName.test(name))
       throw new TestControlError(
@@ -246,7 +249,7 @@ export class TestControls implements Controlled {
     return this.#brokers.places[0]!.names();
   }
 
-  /** Brings back what was stored, and how far time was ahead. Clients see a broker that has started again. */
+  /** Restores the saved data and clock offset. Clients see a broker restart. */
   restore(name: string): Promise<void> {
     return this.#next(async () => {
       const names = await this.snapshots();
@@ -258,7 +261,7 @@ export class TestControls implements Controlled {
     });
   }
 
-  /** Delete all data and faults, and return to real time, without faults and with the real time. */
+  /** Deletes all data and faults, and returns to real time. */
   reset(): Promise<void> {
     return this.#next(async () => {
       this.#faults.remove();
@@ -278,7 +281,7 @@ export class TestControls implements Controlled {
     for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
   }
 
-  /** One after the other: two calls of `advance` at once move time by the sum of both. */
+  /** Serializes calls: two concurrent calls of `advance` move time by their sum. */
   #next<T>(run: () => Promise<T>): Promise<T> {
     const next = this.#last.then(run);
     this.#last = next.catch(() => {});
@@ -298,7 +301,7 @@ export class TestControls implements Controlled {
       const untilMs = clock.elapsedMs() + ms;
       await this.#still();
       for (let count = 1; clock.runNext(untilMs); count++) {
-        // Most timers only look whether there is something to do.
+        // Most timers only check whether there is work to do.
         await null;
         if (this.#isBusy || count % TIMERS_PER_TURN === 0) await this.#still();
       }
@@ -322,7 +325,7 @@ export class TestControls implements Controlled {
     return this.#turnsPlanned > 0 || [...this.#disks.values()].some(({ runningCount }) => runningCount > 0);
   }
 
-  /** With write caching, what clients wrote until now may not be on the disks yet. */
+  /** With write caching, earlier client writes may not be on disk yet. */
   async #flushed(): Promise<void> {
     const latestMs = this.#host.monotonic.nowMs() + BUSY_MS_MAX;
     const isDone = (): boolean => this.#brokers.brokers.map(({ upkeep }) => upkeep.flush()).every(Boolean);

@@ -1,6 +1,6 @@
 /**
- * The disk of a broker under test: counts what is under way, can be held, and obeys the rules of the test. All
- * operations of the real one end with a callback, so one place holds them all.
+ * The disk of a broker under test: counts pending operations, can be paused, and applies fault rules. All
+ * operations of the real disk complete through a callback, so one wrapper intercepts them all.
  */
 import { type Disk, DiskError, type DiskFile, type DiskSpace, isRecycledFile } from '../../storage';
 import type { MonotonicClock } from '../host/host';
@@ -10,7 +10,7 @@ type Callback = (error: DiskError | null, value?: unknown) => void;
 
 interface Operation {
   readonly name: string;
-  /** null: the disk itself. */
+  /** null for an operation on the disk itself. */
   readonly file: DiskFile | null;
   readonly words: readonly unknown[];
   run(done: Callback): void;
@@ -26,15 +26,15 @@ const onDisk = ['open', 'makeDirectory', 'list', 'rename', 'remove', 'syncDirect
 const onFile = ['read', 'write', 'sync', 'truncate', 'size', 'close'] as const;
 
 export class ControlledDisk {
-  /** For the broker. */
+  /** The wrapped disk that the broker uses. */
   readonly disk: Disk;
-  /** Files have a second name in a saved state: none may be written again for another purpose. */
+  /** Files are hard-linked into a snapshot, so none may be reused for another purpose. */
   sharesFiles = false;
   readonly #real: Disk;
   readonly #options: ControlledDiskOptions;
   #runningCount = 0;
   #held: (() => void)[] | null = null;
-  /** What was removed since the disk became full, and not used again. */
+  /** Bytes freed since the disk became full, and not yet reused. */
   #freedBytes = 0;
 
   constructor(real: Disk, options: ControlledDiskOptions) {
@@ -54,7 +54,7 @@ export class ControlledDisk {
     this.disk = own as unknown as Disk;
   }
 
-  /** Operations that have begun and not ended. */
+  /** Operations in progress. */
   get runningCount(): number {
     return this.#runningCount;
   }
@@ -106,7 +106,7 @@ export class ControlledDisk {
     else operation.run(end);
   }
 
-  /** What is there can be written again, and what is removed makes room. */
+  /** Existing bytes can be overwritten, and deletions free up space. */
   #runWhenFull(operation: Operation, end: Callback): void {
     const { file, name, words } = operation;
     if (name === 'space')

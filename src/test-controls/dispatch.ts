@@ -1,4 +1,4 @@
-/** Says the words of a test to the controls: a word and its values in, a value for JSON out. */
+/** Dispatches a test command and its values to the controls, and returns a result for JSON. */
 import { nearest } from '../text/suggest';
 import { type Kind, words } from './commands';
 import { TestControlError, type TestControls } from './controls';
@@ -43,7 +43,7 @@ export async function say(controls: TestControls, word: string, given: unknown):
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw new TestControlError(`${word}: expected an object with its arguments`);
   const values = given as Values;
-  // A rule explains its own words.
+  // A fault rule does its own validation.
   if (word !== 'fault') check(word, values);
   const response = (await deeds[word]!(controls, values)) as Answer | undefined;
   return response ?? { time: new Date(controls.now()).toISOString(), frozen: controls.isFrozen };

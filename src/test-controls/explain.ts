@@ -1,4 +1,4 @@
-/** Answers "why": what waits for what, in words, from the state of the brokers and from what happened before. */
+/** Explains in plain text what is waiting for what, from the state of the brokers and their history. */
 import { ErrorCode } from '../../protocol';
 import type { RunningBroker } from '../broker/broker';
 import { Cluster } from '../client/cluster';
@@ -100,7 +100,7 @@ async function groupLines(cluster: Cluster, group: string, context: ExplainConte
   });
   const isShared = described?.type === 'share';
   const positions = isShared ? [] : await committedOffsets(cluster, group);
-  // Older releases of Kafka call a group dead that does not exist.
+  // Older Kafka releases report a nonexistent group as Dead.
   const isThere = described !== null && described.state !== 'Dead';
   if (!isThere && positions.length === 0) return [`there is no group ${group}`];
   const members = described?.members ?? [];
@@ -142,7 +142,7 @@ async function groupLines(cluster: Cluster, group: string, context: ExplainConte
   return lines;
 }
 
-/** How far a share group is, and who holds the records that it waits for. */
+/** The progress of a share group, and the members that hold the records it is waiting for. */
 async function shareLines(cluster: Cluster, groupId: string, { brokers }: ExplainContext): Promise<string[]> {
   const lines: string[] = [];
   for (const { lag, offset, partition, topic } of await sharePartitions(cluster, groupId)) {

@@ -1,4 +1,4 @@
-/** Faults that a broker begins with: a YAML or JSON file with a list of rules. */
+/** Faults injected at startup: a YAML or JSON file with a list of rules. */
 import { TestControlError, type TestControls } from './controls';
 
 export function injectFaults(controls: TestControls, path: string, text: string): void {

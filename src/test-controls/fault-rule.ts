@@ -1,6 +1,6 @@
 /**
- * What a test orders to go wrong, as it says it: in an option, in JSON or in YAML. A rule names requests, says what
- * happens to them, and how often.
+ * Parses fault rules given in an option, in JSON or in YAML. A rule selects requests, and says what happens
+ * to them and how often.
  */
 import { apis, type ErrorCode, errorCodes } from '../../protocol';
 import { nearest } from '../text/suggest';
@@ -17,27 +17,27 @@ export interface FaultRule {
   readonly connection?: number;
   /** Only on this broker. */
   readonly node?: number;
-  /** Not of requests: the disk has no free space, its operations fail, or they take `delay` longer. */
+  /** Disk fault: the disk has no free space, its operations fail, or they take `delay` longer. */
   readonly disk?: 'full' | 'failing' | 'slow';
-  /** Not of requests: two brokers of this process hear each other no more (`silence`) or later (`delay`). */
+  /** Network fault: drops (`silence`) or delays (`delay`) traffic between two brokers of this process. */
   readonly link?: readonly [number, number];
 
-  /** Name of an error that is answered, and nothing is done. */
+  /** Name of the error to return instead of processing the request. */
   readonly error?: string;
-  /** The connection closes, and nothing is done. */
+  /** Close the connection without processing the request. */
   readonly close?: boolean;
-  /** No answer ever comes, and nothing is done. */
+  /** Neither process the request nor respond. */
   readonly silence?: boolean;
-  /** The work is done, and the connection closes instead of the answer. */
+  /** Process the request, then close the connection instead of responding. */
   readonly loseAnswer?: boolean;
-  /** The request begins later by so many milliseconds, or such as `2s`. */
+  /** Delay before the request is processed: milliseconds, or a duration such as `2s`. */
   readonly delay?: number | string;
-  /** The answer says that the client was throttled for this long. */
+  /** The throttle time to report in the response. */
   readonly throttle?: number | string;
 
-  /** The first so many requests pass. */
+  /** Number of matching requests to let through first. */
   readonly skip?: number;
-  /** So many requests are hit, then the rule is over; without it, all. */
+  /** Number of requests to affect before the rule expires; unlimited by default. */
   readonly times?: number;
   /** From 0 to 1, drawn from `seed`. */
   readonly probability?: number;
@@ -46,7 +46,7 @@ export interface FaultRule {
 
 export type FaultAction = 'error' | 'close' | 'silence' | 'loseAnswer' | 'none';
 
-/** A rule that was understood. */
+/** A parsed and validated rule. */
 export interface Fault {
   readonly subject: 'request' | 'disk' | 'link';
   /** null: every API. */
@@ -73,14 +73,14 @@ const names: readonly string[] = [
   'delay',
   'throttle',
 ];
-/** What goes with a fault that is not of requests. */
+/** The fields that are allowed in disk and network faults. */
 const namesOf = {
   disk: ['disk', 'node', 'delay', ...often],
   link: ['link', 'silence', 'delay'],
 } as const;
 const diskFaults: readonly unknown[] = ['full', 'failing', 'slow'];
 
-/** The fault, or one line for each mistake. */
+/** Returns the fault, or one line per error. */
 export function readFault(rule: unknown): Fault | readonly string[] {
   if (typeof rule !== 'object' || rule === null || Array.isArray(rule))
     return ["a fault is an object, such as { api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER' }"];

@@ -1,8 +1,8 @@
-/** The rules of a test, which requests they hit, and how often they did. */
+/** The active fault rules: matches them against requests and counts their hits. */
 import { type Fault, type FaultRule, readFault } from './fault-rule';
 import type { RequestInfo } from './request-facts';
 
-/** A request as rules see it. `facts` are made for the first rule that needs them. */
+/** A request as rules see it. `facts` are computed when the first rule needs them. */
 export interface SeenRequest {
   readonly apiKey: number;
   readonly clientId: string | null;
@@ -14,7 +14,7 @@ export interface SeenRequest {
 export interface OrderedFault {
   readonly id: number;
   readonly rule: FaultRule;
-  /** Requests, or operations of a disk, that it was for, those included that `skip` and `probability` spared. */
+  /** Matching requests or disk operations, including those spared by `skip` and `probability`. */
   readonly seen: number;
   readonly hits: number;
   readonly isOver: boolean;
@@ -28,7 +28,7 @@ interface Order {
   hits: number;
 }
 
-/** A rule has wrong words; the message has one line for each. */
+/** A rule is invalid; the message has one line per error. */
 export class FaultRuleError extends Error {
   override readonly name = 'FaultRuleError';
   readonly code = 'FAULT_RULE';
@@ -38,7 +38,7 @@ export class Faults {
   readonly #orders = new Map<number, Order>();
   #lastId = 0;
 
-  /** @returns the number by which it can be removed. */
+  /** @returns the id for `remove`. */
   add(rule: unknown): number {
     const fault = readFault(rule);
     if (!('deed' in fault)) throw new FaultRuleError(fault.join('\n'));
@@ -47,7 +47,7 @@ export class Faults {
     return id;
   }
 
-  /** Without an id, all. */
+  /** Without an id, removes all rules. */
   remove(id?: number): boolean {
     if (id !== undefined) return this.#orders.delete(id);
     const had = this.#orders.size > 0;

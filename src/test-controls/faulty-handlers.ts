@@ -1,4 +1,4 @@
-/** Handlers that obey the rules of a test, and are the real ones otherwise. */
+/** Wraps the real handlers to apply fault rules. */
 import type { FetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
 import type { MonotonicClock } from '../host/host';
@@ -23,7 +23,7 @@ export function faultyHandlers(handlers: readonly Handler[], options: FaultyOpti
   });
 }
 
-/** Keeps why records are refused. The answer does not wait for it. */
+/** Records why records were rejected, without delaying the response. */
 function noted(handler: Handler, { history }: FaultyOptions): Handler {
   const note = (clientId: string | null, { metadata }: BrokerServices, respond: Answer): void => {
     const nameOfTopic = (topicId: string): string => metadata.image.topicsById.get(topicId)?.name ?? topicId;

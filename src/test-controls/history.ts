@@ -1,4 +1,4 @@
-/** What happened, for questions of "why": the lines that brokers log and the records that they refuse. Bounded. */
+/** A bounded history for `explain`: the brokers' log lines and the records that they rejected. */
 import { ErrorCode, errorName, type ProduceResponse } from '../../protocol';
 import type { Logger } from '../telemetry/logger';
 
@@ -24,7 +24,7 @@ export class History {
     if (this.#events.length >= 2 * EVENTS_MAX) this.#events.splice(0, EVENTS_MAX);
   }
 
-  /** The brokers go back to a state in which none of it has happened. */
+  /** Called when the brokers are restored to a state before these events. */
   clear(): void {
     this.#events.length = 0;
   }
@@ -39,7 +39,7 @@ export class History {
       .map(({ atMs, words }) => `${new Date(atMs).toISOString()} ${words}`);
   }
 
-  /** Passes everything on, and keeps it. */
+  /** Forwards every entry, and records it. */
   logger(real: Logger): Logger {
     const at = (level: 'debug' | 'info' | 'warn' | 'error'): Logger['info'] => {
       return (first: string | object, message?: string): void => {
@@ -57,7 +57,7 @@ export class History {
     };
   }
 
-  /** @param nameOfTopic  From version 13 on, an answer names topics by id. */
+  /** @param nameOfTopic  From version 13 on, a response identifies topics by id. */
   refusedRecords(
     clientId: string | null,
     { responses }: Pick<ProduceResponse, 'responses'>,

@@ -1,6 +1,6 @@
 /**
- * The broker time of a test: it passes as real time does, and can be moved, stopped and continued. The
- * monotonic clock does not move with it, so that no connection and no election notices.
+ * Broker time under test control: it passes like real time, and can be advanced, paused and resumed. The
+ * monotonic clock is unaffected, so that connections and elections do not notice.
  */
 import type { BrokerTime, Timer } from '../host/host';
 
@@ -9,7 +9,7 @@ interface Waiting extends Timer {
   readonly run: () => void;
 }
 
-/** What both clocks of the real time showed at one moment. */
+/** A simultaneous reading of both real clocks. */
 interface Moment {
   readonly unixMs: number;
   readonly elapsedMs: number;
@@ -17,9 +17,9 @@ interface Moment {
 
 export class MovedTime implements BrokerTime {
   readonly #real: BrokerTime;
-  /** What the broker time is ahead of the real one, by clock: a stop must not let one run ahead of the other. */
+  /** The offset of broker time from real time, per clock: a pause must not let one drift from the other. */
   #ahead: Moment = { unixMs: 0, elapsedMs: 0 };
-  /** When time was stopped; null while it passes. */
+  /** When time was paused; null while it runs. */
   #stopped: Moment | null = null;
   /** Ascending by `dueMs`; timers of the same moment run in the order in which they were set. */
   readonly #waiting: Waiting[] = [];
@@ -65,7 +65,7 @@ export class MovedTime implements BrokerTime {
     this.#setTimer();
   }
 
-  /** Goes on from the moment at which time was stopped. */
+  /** Continues from the moment at which time was paused. */
   resume(): void {
     if (this.#stopped === null) return;
     const now = this.#realNow();
@@ -85,7 +85,7 @@ export class MovedTime implements BrokerTime {
     this.#setTimer();
   }
 
-  /** Moves to the next timer that is due until then and runs it; false if there is none. */
+  /** Advances to the next timer due by `untilMs` and runs it; false if there is none. */
   runNext(untilMs: number): boolean {
     const next = this.#waiting[0];
     if (next === undefined || next.dueMs > untilMs) return false;
@@ -101,12 +101,12 @@ export class MovedTime implements BrokerTime {
     this.#moveBy(ms, ms);
   }
 
-  /** What the broker time is ahead of the real one. */
+  /** How far broker time is ahead of real time. */
   get aheadMs(): number {
     return this.#ahead.elapsedMs;
   }
 
-  /** While no broker is running: one that saw time go back would be a fault. */
+  /** Call only while no broker is running: a broker must never see time go backwards. */
   setAhead(ms: number): void {
     this.#stopped = null;
     this.#ahead = { unixMs: ms, elapsedMs: ms };
@@ -127,7 +127,7 @@ export class MovedTime implements BrokerTime {
     return { unixMs: this.#real.nowMs(), elapsedMs: this.#real.elapsedMs() };
   }
 
-  /** One real timer, for the first that waits. */
+  /** Sets a single real timer for the earliest pending one. */
   #setTimer(): void {
     const first = this.#waiting[0];
     const isStill = first === undefined || this.isFrozen || this.#isMoving;

@@ -1,18 +1,18 @@
 /**
- * The network of brokers under test. A broker that starts again gets the same ports, so that clients find it, and the
- * links between two brokers obey the rules of the test. Each broker dials the others, so the side that dials
- * is enough.
+ * The network of brokers under test. A restarted broker gets the same ports, so that clients find it, and
+ * fault rules apply to the links between brokers. Each broker connects to the others, so wrapping the
+ * connecting side is enough.
  */
 import type { Listener, MonotonicClock, Network, Stream, StreamHandler } from '../host/host';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 
 export class ControlledPorts {
-  /** By broker and the order in which it listens: the port that the system chose. */
+  /** The port that the system assigned, by broker and listen order. */
   readonly #chosen = new Map<string, number>();
   readonly #nodes = new Map<number, number>();
 
-  /** @param nth  The how many-th address on which the broker listens. */
+  /** @param nth  Position of the address among those on which the broker listens. */
   portOf(nodeId: number, nth: number, wanted: number): number {
     return wanted === 0 ? (this.#chosen.get(`${nodeId} ${nth}`) ?? 0) : wanted;
   }
@@ -22,7 +22,7 @@ export class ControlledPorts {
     this.#nodes.set(port, nodeId);
   }
 
-  /** Number of the broker of this process that listens there, or null. */
+  /** The id of the broker in this process that listens on the port, or null. */
   nodeAt(port: number): number | null {
     return this.#nodes.get(port) ?? null;
   }
@@ -68,7 +68,7 @@ export function controlledNetwork(real: Network, options: ControlledNetworkOptio
   };
 }
 
-/** A stream that lost bytes cannot go on: it closes with the first that it would send or receive again. */
+/** A stream that dropped bytes cannot continue: it closes as soon as it would send or receive again. */
 class ControlledStream {
   readonly handler: StreamHandler;
   #real: Stream | null = null;

@@ -1,6 +1,6 @@
 /**
- * An error that a test orders for a Produce or a Fetch stands beside the partitions that the rule names, where clients
- * expect it, and the other partitions of the request are served. Any other request is refused as a whole.
+ * An error injected into a Produce or Fetch is reported on the partitions that the rule names, where clients
+ * expect it, and the other partitions are served normally. Any other request fails as a whole.
  */
 import {
   ErrorCode,
@@ -28,7 +28,7 @@ interface FetchedPartition {
   readonly partition: number;
 }
 
-/** What a Fetch reads: a request within a session names only what has changed. */
+/** All partitions that a Fetch reads: a request within a session lists only the changes. */
 export function fetchedPartitions(
   { sessionEpoch, sessionId, topics }: FetchRequest,
   { fetchSessions }: BrokerServices,
@@ -45,7 +45,7 @@ export function fetchedPartitions(
   return [...named, ...remembered.filter((one) => !isKnown(one))];
 }
 
-/** Refuses what `fault` names. */
+/** Fails the partitions that `fault` names. */
 export function refusePartitions(
   { errorCode, rule }: Fault,
   handler: Handler,
@@ -64,7 +64,7 @@ export function refusePartitions(
   return { response: handler.errorResponse(body, errorCode, context) };
 }
 
-/** Older versions have names alone, newer ones ids. */
+/** Older versions identify topics by name, newer ones by id. */
 function isSameTopic(one: TopicOfRequest, other: TopicOfRequest): boolean {
   if (one.topicId !== zeroUuid && one.topicId === other.topicId) return true;
   const name = one.name || one.topic || '';
@@ -97,7 +97,7 @@ function refuseBatches(
   });
   const served = part(false);
   const { responses: refused } = handler.errorResponse(part(true), errorCode, context) as ProduceResponse;
-  // A client that wants no answers learns of an error in no other way.
+  // A client that expects no response has no other way to learn of an error.
   const end = (response: unknown): unknown => {
     if (request.acks === 0 || typeof response !== 'object' || response === null) return 'close';
     const { responses } = response as ProduceResponse;
@@ -123,7 +123,7 @@ function refuseReads(
   context: RequestContext,
 ): Handled<unknown> {
   const refused = fetchedPartitions(request, context.broker).filter((one) => isHit(one, one.partition));
-  // The error is news, for which the client need not wait.
+  // Return the error at once, without waiting for records.
   return answeredBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
     if (typeof response !== 'object' || response === null || (response as FetchResponse).errorCode !== 0)
       return response;

@@ -1,10 +1,10 @@
 /**
- * What a request is about, for rules that name a topic, a group or a transaction. The schemas use the same
- * few names for them everywhere, so no API needs code of its own.
+ * Extracts the topics, groups and transactions of a request, for rules that name them. All schemas use the
+ * same few field names, so no API needs its own code.
  */
 
 export interface RequestInfo {
-  /** Partitions by topic; empty when the request names the topic alone. */
+  /** Partitions by topic; empty if the request names only the topic. */
   readonly topics: ReadonlyMap<string, ReadonlySet<number>>;
   readonly groups: ReadonlySet<string>;
   readonly transactions: ReadonlySet<string>;
@@ -14,7 +14,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const FIND_COORDINATOR_KEY = 10;
 
-/** @param nameOfTopic  Of a topic id; undefined when there is none. */
+/** @param nameOfTopic  Resolves a topic id; undefined if it is unknown. */
 export function factsOf(
   apiKey: number,
   body: unknown,

@@ -1,4 +1,4 @@
-/** Where the brokers of a test keep their data, and the states of it that the test saved. */
+/** The storage of brokers under test, and its snapshots. */
 import { constants } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,30 +7,30 @@ import type { RunningBroker } from '../broker/broker';
 
 export interface Place {
   names(): Promise<readonly string[]>;
-  /** Saves what there is now, while nothing writes. Replaces a state with the same name. */
+  /** Saves the current data; nothing may write meanwhile. Replaces a snapshot with the same name. */
   save(name: string): Promise<void>;
-  /** Exchanges the data while no broker uses it. null: there is none, as before the first start. */
+  /** Replaces the data while no broker uses it. null: no data, as before the first start. */
   put(name: string | null): Promise<void>;
 }
 
-/** The brokers of this process, which can start again on other data. */
+/** The brokers of this process, which can be restarted on different data. */
 export interface TestWorld {
   readonly brokers: readonly RunningBroker[];
   /** One for each broker. */
   readonly places: readonly Place[];
   /**
-   * Stops all, waits for `change`, and starts them on the same ports.
+   * Stops all brokers, waits for `change`, and restarts them on the same ports.
    *
-   * @param needsSeeds  A state that was saved has its seeds, or lost them on purpose.
+   * @param needsSeeds  Whether to seed again. A snapshot already has its seed data, or lost it on purpose.
    */
   restart(change: () => Promise<void>, needsSeeds: boolean): Promise<void>;
 }
 
-/** States and data share the memory of what is the same in both. */
+/** Snapshots and live data share the memory of unchanged content. */
 export class MemoryStorage implements Place {
   readonly #newDisk: () => MemoryDisk;
   readonly #states = new Map<string, MemoryDisk>();
-  /** A disk with the seeds alone, once there was one. */
+  /** A disk with only the seed data, once it has been captured. */
   #seeded: MemoryDisk | null = null;
   #disk: MemoryDisk;
 
@@ -51,7 +51,7 @@ export class MemoryStorage implements Place {
     this.#states.set(name, this.#disk.copy());
   }
 
-  /** Without a name: the seeds that were kept, or an empty disk. */
+  /** Without a name: the captured seed data, or an empty disk. */
   async put(name: string | null): Promise<void> {
     const state = name === null ? this.#seeded : this.#states.get(name)!;
     this.#disk = state?.copy() ?? this.#newDisk();
@@ -61,7 +61,7 @@ export class MemoryStorage implements Place {
     return this.#seeded !== null;
   }
 
-  /** The disk has the seeds and nothing else. */
+  /** Call while the disk contains only the seed data. */
   keepSeeds(): void {
     this.#seeded = this.#disk.copy();
   }
@@ -69,14 +69,14 @@ export class MemoryStorage implements Place {
 
 const STATES = 'states';
 const LOGS = 'logs';
-/** Not worth saving: space that is allocated again, and unfinished files. */
+/** Not worth saving: preallocated space and unfinished files. */
 const transient = /^(reserve|spare-.*|.*\.new)$/;
 const logDirectory = /^[\w-]{22,36}-\d+$/;
 const segmentFile = /^(\d{10})\.(?:data|rows)$/;
 
 /**
- * States are kept inside the data directory, so that they move with it. The directory may also hold files of the user,
- * which are neither copied nor removed.
+ * Snapshots are kept inside the data directory, so that they move with it. The directory may also hold the
+ * user's files, which are neither copied nor removed.
  */
 export class DirectoryStorage implements Place {
   constructor(readonly directory: string) {}

@@ -1,4 +1,4 @@
-/** The lines of a recording: requests as they came, and answers as they left. */
+/** The lines of a recording: requests and responses in the order in which they occurred. */
 import { errorName } from '../../../protocol';
 import type { JsonObject } from './readable';
 
@@ -15,14 +15,14 @@ export interface RequestLine {
   readonly redacted?: true;
 }
 
-/** What a later request may repeat: names and numbers that the broker has given out. */
+/** Names and ids issued by the broker, which a later request may repeat. */
 export type IssuedValues = Readonly<Record<string, string | number>>;
 
 export interface ResponseLine {
   readonly ms: number;
   /** Number of the request. */
   readonly answer: number;
-  /** Names of errors, each once. */
+  /** Distinct error names. */
   readonly errors: readonly string[];
   readonly given: IssuedValues;
 }

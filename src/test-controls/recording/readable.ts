@@ -1,6 +1,6 @@
 /**
- * Bodies of requests as values for JSON that a person can read and change, and back. Bytes are text where they are
- * text, and record batches are their records.
+ * Converts request bodies to and from readable, editable JSON. Bytes that are text become strings, and record
+ * batches become their records.
  */
 import {
   baseSequenceOf,
@@ -17,7 +17,7 @@ import {
 type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type JsonObject = Readonly<Record<string, Json>>;
 
-/** Puts another value in the place of one that a broker gave out, such as a producer id. */
+/** Substitutes a value that a broker issued, such as a producer id. */
 export type Translate = (field: string, value: unknown) => unknown;
 
 export function toJson(value: unknown, field = ''): Json {

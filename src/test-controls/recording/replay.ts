@@ -1,7 +1,6 @@
 /**
- * Sends what was recorded again. A request goes out when all that were answered before it was sent are
- * answered again, so that what clients did one after the other stays in its order, and what they did at once
- * happens at once.
+ * Replays a recording. A request is sent once all requests that had completed before it in the recording have
+ * completed again, so that sequential requests keep their order and concurrent ones stay concurrent.
  */
 import { type Api, apis, type Fields, type InputOf, type Message } from '../../../protocol';
 import { type Address, ClientConnection } from '../../client/connection';
@@ -11,7 +10,7 @@ import { fromJson, type Translate } from './readable';
 export interface ReplayOptions {
   /** Where broker `node` serves clients. */
   addressOf(node: number): Address;
-  /** Resolves when so many milliseconds have passed since the start; null: nothing waits for its time. */
+  /** Resolves `ms` milliseconds after the start; null for an untimed replay. */
   readonly until: ((ms: number) => Promise<void>) | null;
 }
 
@@ -29,7 +28,7 @@ export async function replay(lines: readonly Line[], options: ReplayOptions): Pr
   const connections = new Map<string, Promise<ClientConnection>>();
   const sent = new Map<number, { readonly line: RequestLine; readonly answer: Promise<unknown> }>();
   const differences: string[] = [];
-  /** What the broker gave out then, by field and value, to what it gives out now. */
+  /** Maps the values that the broker issued in the recording, by field and value, to those that it issues now. */
   const renamed = new Map<string, unknown>();
   const translate: Translate = (field, value) => renamed.get(`${field} ${value}`) ?? value;
   const connect = (line: RequestLine): Promise<ClientConnection> => {
