@@ -71,7 +71,7 @@ function describeToKafka(directory: string, { clusterId, directoryId, nodeId }: 
   if (!hasFile(directory, META) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
 }
 
-/** The lock is the first file that a broker makes: its error tells whether the directory can be written. */
+/** The lock is the first file that a broker creates, so its error shows whether the directory is writable. */
 function unlockable(directory: string, error: unknown): unknown {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'DIRECTORY_LOCKED') return error;
@@ -88,7 +88,7 @@ function unlockable(directory: string, error: unknown): unknown {
   return new DataDirectoryError(words, { cause: error });
 }
 
-/** Errors of the storage name files within the directory; this adds the path of the directory. */
+/** Storage errors name files relative to the directory; this adds the directory's path. */
 function namingDirectory(directory: string, error: unknown): unknown {
   const isExplained = error instanceof Error && (error as { code?: unknown }).code !== undefined;
   if (!isExplained || error.name === 'ListenError') return error;
@@ -98,7 +98,7 @@ function namingDirectory(directory: string, error: unknown): unknown {
 const hasFile = (directory: string, name: string): boolean =>
   statSync(join(directory, name), { throwIfNoEntry: false })?.isFile() === true;
 
-/** A directory that is formatted only has `meta.properties`, from which the start takes the id of the cluster. */
+/** A freshly formatted directory has only `meta.properties`, from which startup reads the cluster id. */
 const hasPartitionsOfKafka = (directory: string): boolean =>
   hasFile(directory, META) &&
   readdirSync(directory, { withFileTypes: true }).some(
@@ -109,7 +109,7 @@ function isOfKafkaAlone(directory: string): boolean {
   try {
     return !hasFile(directory, 'identity') && hasPartitionsOfKafka(directory);
   } catch (error) {
-    // A directory that may not be entered.
+    // No permission to enter the directory.
     throw unlockable(directory, error);
   }
 }
@@ -123,7 +123,7 @@ function makeDirectory(directory: string): void {
   }
 }
 
-/** Node's own option for this never returns where the system refuses every new directory, as in `/proc`. */
+/** Node's `recursive` option never returns where the system rejects every new directory, as in `/proc`. */
 function makeWithParents(directory: string): void {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return;
   const parent = dirname(directory);
@@ -131,7 +131,7 @@ function makeWithParents(directory: string): void {
   try {
     mkdirSync(directory);
   } catch (error) {
-    // Another broker may have made the same parent meanwhile.
+    // Another broker may have created the same parent concurrently.
     const isThere = statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true;
     if (!isThere) throw error;
   }

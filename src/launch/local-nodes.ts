@@ -16,7 +16,7 @@ export function localNodeOverrides(index: number, ports: readonly number[]): Rea
   ]);
 }
 
-/** Keys with which a file addresses one broker, or brokers on other machines. */
+/** Keys that are specific to one broker, or refer to brokers on other machines. */
 const ofOneBroker =
   /^(node\.id|broker\.id|process\.roles|listeners|advertised\.listeners|inter\.broker\.|controller\.)/;
 
@@ -33,7 +33,7 @@ export function forLocalNodes(
   return shared;
 }
 
-/** For brokers that are several in order to use the cores: more copies on the same disk would only take them again. */
+/** For brokers that run side by side to use more cores: extra replicas on the same disk would cancel the gain. */
 export const ONE_COPY: readonly string[] = [
   'default.replication.factor=1',
   'offsets.topic.replication.factor=1',

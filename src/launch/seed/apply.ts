@@ -1,6 +1,6 @@
 /**
- * Brings seeds into a cluster. What is there stays: a topic keeps its settings and its records, a group its
- * offsets. So the same seeds may come again with every start, and from several brokers at once.
+ * Applies seed data to a cluster. Existing state is kept: a topic keeps its settings and records, a group its
+ * offsets. The same seeds can therefore be applied on every start, and by several brokers at once.
  */
 import { DescribeProducersRequest, DescribeProducersResponse, ErrorCode } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch';
@@ -27,9 +27,9 @@ export interface SeedCounts {
 }
 
 /**
- * @param hasClients  Topics that others may use already stay after a failure. Otherwise those that are new are
- * deleted, so that corrected seeds begin anew.
- * @throws SeedError  for a seed that the cluster refuses.
+ * @param hasClients  Keep topics after a failure, since clients may already use them. Otherwise new topics
+ *   are deleted, so that corrected seeds start from scratch.
+ * @throws SeedError  for a seed that the cluster rejects.
  */
 export async function applySeeds(
   cluster: Cluster,
@@ -37,7 +37,8 @@ export async function applySeeds(
   hasClients: boolean,
 ): Promise<SeedCounts> {
   const wanted = new Map<string, SeedTopic>(topics);
-  // Records may come without their topic. It then has the partitions that they name, and else the broker's defaults.
+  // Records may name an undeclared topic. It gets the partitions that they name, and otherwise the broker's
+  // defaults.
   for (const [name, { records: list }] of records) {
     if (wanted.has(name)) continue;
     const partitions = list.reduce((most, { partition }) => Math.max(most, (partition ?? -2) + 1), -1);
@@ -55,7 +56,7 @@ export async function applySeeds(
   }
 }
 
-/** @param created  Gets the names of new topics. */
+/** @param created  Receives the names of new topics. */
 async function createMissing(
   cluster: Cluster,
   wanted: readonly SeedTopic[],
@@ -66,7 +67,7 @@ async function createMissing(
   const missing = wanted.filter(
     ({ name }) => !topics.some((topic) => topic.name === name && topic.errorCode === ErrorCode.NONE),
   );
-  // A file for three brokers is also tried with one.
+  // A file written for three brokers must also work with one.
   const possible = missing.map((topic) => ({
     ...topic,
     replicationFactor: Math.min(topic.replicationFactor, brokers.length),
@@ -80,7 +81,7 @@ async function createMissing(
   }
 }
 
-/** Ids that a broker gives begin at 0 and never get here. */
+/** Broker-assigned ids start at 0 and never reach this range. */
 const PRODUCER_IDS_FROM = 2 ** 52;
 const BATCH_SIZE_BYTES_MAX = 256 * 1024;
 const BATCH_RECORDS_MAX = 10_000;
@@ -109,8 +110,8 @@ async function writeMissing(cluster: Cluster, name: string, seeds: SeedRecords):
 }
 
 /**
- * Writes to a topic that never had records, or goes on where an earlier start has ended: the records of one file
- * always have the same producer id, by which the partitions tell how many they have.
+ * Writes to a topic that never had records, or resumes where an earlier start stopped: the records of one
+ * file always use the same producer id, so each partition's sequence shows how many it has.
  */
 async function writeOnce(
   cluster: Cluster,
@@ -145,7 +146,7 @@ async function writeOnce(
   return records.length - there;
 }
 
-/** The records of each partition: by their own number, by key, or in turns. */
+/** Assigns records to partitions: by explicit partition, by key, or round robin. */
 function placed(records: readonly SeedRecord[], topic: string, count: number): readonly SeedRecord[][] {
   const lists: SeedRecord[][] = Array.from({ length: count }, () => []);
   let turn = 0;
@@ -162,8 +163,8 @@ function placed(records: readonly SeedRecord[], topic: string, count: number): r
 }
 
 /**
- * Takes the next batch from a list. Its end depends on the records alone, so that the same batch of another broker is
- * known as such.
+ * Takes the next batch from a list. Its boundary depends only on the records, so that the same batch from
+ * another broker is recognized as a duplicate.
  */
 function takeBatch(list: SeedRecord[]): SeedRecord[] {
   let sizeBytes = 0;

@@ -1,4 +1,4 @@
-/** `--seed` and `KAFKA_CREATE_TOPICS`: what a broker is given before its clients come. */
+/** `--seed` and `KAFKA_CREATE_TOPICS`: data that is loaded into a broker before clients connect. */
 import { readFileSync, statSync } from 'node:fs';
 import type { BeforeClients } from '../../broker/broker';
 import { Cluster, type ClusterOptions } from '../../client/cluster';
@@ -12,7 +12,7 @@ import { noSeeds, readSeedObjects, readSeeds, readTopicSpecs, SeedError, type Se
 const SIZE_BYTES_MAX = 64 * 1024 * 1024;
 const TIMEOUT_MS = 30_000;
 
-/** Topics in a variable of the environment. */
+/** Topics from an environment variable. */
 export interface TopicSpecs {
   readonly variable: string;
   readonly text: string;
@@ -30,7 +30,10 @@ interface ListenerChoice {
   readonly listeners: readonly { readonly name: string; readonly securityProtocol: string }[];
 }
 
-/** One that takes a client without certificate and password; best that of the brokers, which all of them reach. */
+/**
+ * A listener that requires neither a certificate nor a password; preferably the inter-broker listener, which
+ * all brokers can reach.
+ */
 function openListener(config: ListenerChoice, bound: readonly BoundListener[]): BoundListener {
   const open = config.listeners.filter((one) => one.securityProtocol === 'PLAINTEXT').map(({ name }) => name);
   const name = open.find((one) => one === config.interBrokerListenerName) ?? open[0];
@@ -42,7 +45,7 @@ function openListener(config: ListenerChoice, bound: readonly BoundListener[]): 
 export class Seeding {
   readonly #seeds: Seeds;
   readonly #logger: Logger;
-  /** A broker that is alone has them since its last start. */
+  /** True if a single broker has been seeded since its last start. */
   #isDone = false;
 
   private constructor(seeds: Seeds, logger: Logger) {
@@ -50,7 +53,7 @@ export class Seeding {
     this.#logger = logger;
   }
 
-  /** @throws SeedError  for a file that cannot be read, and for its broken lines. */
+  /** @throws SeedError  for an unreadable file or invalid lines. */
   static read(files: readonly string[], words: TopicSpecs | null, logger: Logger): Seeding {
     const seeds = noSeeds();
     let sizeBytes = 0;
@@ -72,7 +75,7 @@ export class Seeding {
     return new Seeding(seeds, logger);
   }
 
-  /** Of a program: a file, or what its lines hold. @throws SeedError */
+  /** For embedding programs: a file, or the objects that its lines would hold. @throws SeedError */
   static of(seed: string | readonly object[], logger: Logger): Seeding {
     if (typeof seed === 'string') return Seeding.read([seed], null, logger);
     const seeds = noSeeds();
@@ -80,7 +83,7 @@ export class Seeding {
     return new Seeding(seeds, logger);
   }
 
-  /** For a broker that is alone: `connect` serves this process before any client. @throws SeedError */
+  /** For a single broker: `connect` serves this process before any client. @throws SeedError */
   readonly beforeClients: BeforeClients = async (connect) => {
     this.#isDone = false;
     const dial = (): Promise<InProcessSocket> =>
@@ -88,7 +91,7 @@ export class Seeding {
     await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false);
   };
 
-  /** For one of several brokers, which clients reach already. @throws SeedError */
+  /** For a broker in a cluster, which clients can already reach. @throws SeedError */
   async afterStart(config: ListenerChoice, bound: readonly BoundListener[]): Promise<void> {
     if (!this.#isDone) await this.#into({ bootstrap: [openListener(config, bound)] }, true);
   }
@@ -96,7 +99,7 @@ export class Seeding {
   async #into(options: Pick<ClusterOptions, 'bootstrap' | 'dial'>, hasClients: boolean): Promise<void> {
     const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...options });
     try {
-      // Others may have joined a broker that was configured alone.
+      // Other brokers may have joined a broker that was configured as standalone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
       const counts = await applySeeds(cluster, this.#seeds, hasClients);
       this.#isDone = !hasClients;

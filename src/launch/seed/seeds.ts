@@ -1,10 +1,10 @@
-/** What a new cluster begins with: topics, records and offsets of groups, one JSON object a line. */
+/** Seed data for a new cluster: topics, records and group offsets, one JSON object per line. */
 import { murmur2 } from '../../client/partitioner';
 import type { ProducedRecord } from '../../client/producer';
 import { recordOfJson } from '../../client/record-json';
 import type { NewTopic } from '../../client/topics';
 
-/** A mistake in a seed. The message begins with the file and the line. */
+/** An invalid seed. The message begins with the file and the line. */
 export class SeedError extends Error {
   override readonly name = 'SeedError';
   readonly code = 'SEED';
@@ -28,7 +28,7 @@ export interface SeedOffset extends Placed {
 /** The records of one topic in their order. */
 export interface SeedRecords {
   readonly records: SeedRecord[];
-  /** Of all their lines: the same for the same records. */
+  /** Checksum of all their lines; equal for equal records. */
   checksum: number;
 }
 
@@ -40,14 +40,14 @@ export interface Seeds {
 
 export const noSeeds = (): Seeds => ({ topics: new Map(), records: new Map(), offsets: [] });
 
-/** Broken lines that are told at once. */
+/** Maximum number of invalid lines to report at once. */
 const PROBLEMS_MAX = 10;
 
 /**
- * Adds the lines of a file. Empty lines and those that begin with `#` are left out.
+ * Adds the lines of a file. Empty lines and those that begin with `#` are skipped.
  *
  * @param nowMs  Timestamp of records without one.
- * @throws SeedError  for the first broken lines.
+ * @throws SeedError  for the first invalid lines.
  */
 export function readSeeds(seeds: Seeds, file: string, text: Buffer, nowMs: number): void {
   const problems: string[] = [];
@@ -74,8 +74,8 @@ export function readSeeds(seeds: Seeds, file: string, text: Buffer, nowMs: numbe
 }
 
 /**
- * Adds objects of a program, which are what the lines of a file hold. Keys and values may be bytes, too.
- * @throws SeedError  for the first broken ones.
+ * Adds objects in the same format as the lines of a file. Keys and values may also be bytes.
+ * @throws SeedError  for the first invalid objects.
  */
 export function readSeedObjects(seeds: Seeds, objects: readonly unknown[], nowMs: number): void {
   const problems: string[] = [];
@@ -169,14 +169,14 @@ function expectFields(object: Readonly<Record<string, unknown>>, known: readonly
 }
 
 /**
- * Adds topics in the form of `KAFKA_CREATE_TOPICS`: `name:partitions:replicas:policy`, of which the name
- * alone must be there.
+ * Adds topics in the format of `KAFKA_CREATE_TOPICS`: `name:partitions:replicas:policy`, where only the name
+ * is required.
  *
  * @param separators  Each of these characters ends a topic.
  * @throws SeedError
  */
 export function readTopicSpecs(seeds: Seeds, variable: string, text: string, separators: string): void {
-  // A compose file writes a line end for a shell, as $'\n'.
+  // Compose files write a newline in shell syntax, as $'\n'.
   const ends = new Set(separators.replaceAll('\\n', '\n'));
   const words = Array.from(text, (char) => (ends.has(char) ? '\n' : char)).join('');
   for (const word of words.split('\n').map((part) => part.trim())) {
