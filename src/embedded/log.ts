@@ -1,4 +1,4 @@
-/** Log entries of an embedded broker, for standard error or for a function of the program. */
+/** Sends the log entries of an embedded broker to standard error or to a callback. */
 
 import type { Logger } from '../telemetry/logger';
 import { LogOutput, StreamTarget } from '../telemetry/output';
@@ -11,7 +11,7 @@ interface Entry {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** As in the options: the least level for standard error, or who takes every entry. */
+/** As in the options: the minimum level for standard error, or a callback that receives every entry. */
 export type LogChoice = Level | 'silent' | ((entry: Entry) => void);
 
 const severity: Readonly<Record<Level | 'silent', number>> = {
@@ -40,7 +40,7 @@ function loggerTo(take: (entry: Entry) => void, least: number, bindings: object)
     try {
       take(entry);
     } catch (error) {
-      // The error belongs to the embedding program: it is thrown outside of the broker, which goes on.
+      // The error belongs to the embedding program: it is rethrown outside the broker, which keeps running.
       process.nextTick(() => {
         throw error;
       });

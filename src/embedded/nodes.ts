@@ -1,4 +1,4 @@
-/** The brokers of one `Broker` object: how they start, where their data is, and how they start again. */
+/** The brokers of one `Broker` object: their startup, storage and restarts. */
 import { join } from 'node:path';
 import { MemoryDisk } from '../../storage';
 import { type BeforeClients, type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
@@ -38,7 +38,7 @@ const MEMORY_JOURNAL_FILE_BYTES = 2 * 1024 * 1024;
 
 const PORT_ATTEMPTS = 5;
 
-/** Options or keys of the configuration are wrong. One line for each. */
+/** Invalid options or configuration keys, with one line per error. */
 export class InvalidOptionsError extends Error {}
 
 export class EmbeddedNodes implements TestWorld {
@@ -46,9 +46,9 @@ export class EmbeddedNodes implements TestWorld {
   readonly #options: NodesOptions;
   readonly #shared: Omit<StartOptions, 'config'>;
   readonly #seeding: Seeding | null;
-  /** Of nodes that form a cluster: they know each other's ports before they listen. */
+  /** For a cluster: its nodes must know each other's ports before they listen. */
   #ports: readonly number[] | null = null;
-  /** null until they start again, maybe on a directory that knows no cluster: clients remember its id. */
+  /** null until a restart, which may be on an empty directory while clients still remember the cluster id. */
   #clusterId: string | null = null;
   #brokers: readonly RunningBroker[] = [];
 
@@ -69,7 +69,7 @@ export class EmbeddedNodes implements TestWorld {
     if (problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
     const logger = loggerOf(options.log ?? 'error');
     const { seed } = options;
-    // Most programs have none, and do not pay for the client.
+    // Most programs have no seed data, and should not pay for loading the client.
     const seeding =
       seed === undefined ? null : (await import('../launch/seed/seeding')).Seeding.of(seed, logger);
     const all = new EmbeddedNodes(options, { controls, logger }, seeding);
@@ -93,7 +93,7 @@ export class EmbeddedNodes implements TestWorld {
     await Promise.all(this.#brokers.map((broker) => broker.stop()));
   }
 
-  /** A test may go back to the seeds before each of its cases, so one broker in memory keeps them. */
+  /** A test may reset to the seed data before each case, so a single in-memory broker caches it. */
   #seedingAgain(): Pick<Seeding, 'beforeClients' | 'afterStart'> | null {
     const place = this.places[0];
     const seeding = this.#seeding;
@@ -187,7 +187,7 @@ function startAt(place: Place, options: StartOptions): Promise<RunningBroker> {
 async function startInMemory(disk: MemoryDisk, options: StartOptions): Promise<RunningBroker> {
   const running = await startBroker({ host: nodeHost(disk), ...options });
   const stop = async (): Promise<void> => {
-    // The data ends with the broker, so writes that a full disk holds back need not wait.
+    // The data is discarded with the broker, so writes blocked by a full disk need not wait.
     disk.liftLimit();
     await running.stop().catch((error: { readonly code?: unknown }) => {
       if (error.code !== 'ENOSPC') throw error;
@@ -232,8 +232,8 @@ function configOf(options: NodesOptions): BrokerConfig {
   if (!isDirectory(options.storage) && !overrides.has('journal.file.bytes'))
     overrides.set('journal.file.bytes', String(MEMORY_JOURNAL_FILE_BYTES));
   const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides });
-  // Unlike a file, which may be shared with other brokers, these keys are for this
-  // one: an unknown key is a mistake.
+  // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
+  // an error.
   problems.push(...warnings.map((words) => words.replace(' is ignored.', '')), ...(errors ?? []));
   if (config === null || problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
   return config;

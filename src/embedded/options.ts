@@ -1,4 +1,4 @@
-/** What is wrong with the options of an embedded broker, in the words of the program that gives them. */
+/** Validates the options of an embedded broker. Errors use the option names of the API. */
 import { LOCAL_NODES_MAX } from '../launch/local-nodes';
 import { nearest } from '../text/suggest';
 
@@ -38,7 +38,7 @@ const rules: Readonly<Record<string, Rule>> = {
   testControls: { expected: 'true or false', allows: (value) => typeof value === 'boolean' },
 };
 
-/** One line for each problem. Options that are undefined are left out. */
+/** One line for each problem. Undefined options are skipped. */
 export function optionProblems(options: unknown): readonly string[] {
   if (!isPlainObject(options))
     return [`options: ${shown(options)}: expected an object such as { port: 9092 }`];
