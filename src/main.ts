@@ -73,9 +73,9 @@ const declareCompletion = (command: Argv) =>
   command.positional('shell', { choices: shells, demandOption: true, describe: 'Your shell' });
 
 /**
- * What the command line has, for suggestions and completion.
+ * The commands and options, for suggestions and completion.
  *
- * @param name  Only this command has its options; by default all have them.
+ * @param name  Load the options of this command only; by default those of all commands.
  */
 async function outline(name?: string): Promise<Outline> {
   const needsClient = name === undefined || clientCommands.some(([usage]) => nameOf(usage) === name);
@@ -99,7 +99,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     .scriptName('pyralog')
     .version(version)
     .alias('h', 'help')
-    // Mistakes are explained in English, as everything else.
+    // Usage errors are in English, like all other output.
     .detectLocale(false)
     .parserConfiguration({ 'dot-notation': false })
     .command(START, 'Start a broker', declareStart, async (argv) =>
@@ -133,7 +133,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     .parseAsync();
 }
 
-/** Tells a mistake in the words in one line. Any other error is a bug and keeps its stack. */
+/** Prints a usage error in one line. Any other error is a bug and keeps its stack. */
 async function explain(error: Error, args: readonly string[]): Promise<void> {
   process.exitCode = 1;
   if (error.name !== 'Error' && error.name !== 'YError') throw error;
@@ -153,7 +153,7 @@ function run(args: readonly string[]): Promise<void> {
 
 const words = process.argv.slice(2);
 const tool = calledTool([process.argv0, ...process.argv.slice(1)]);
-// Kafka's program begins with the file; other first words are for the tool.
+// Kafka's script takes the file first; any other first argument is handled by the tool.
 const isBroker = tool?.name === 'kafka-server-start' && /^[^-]/.test(tool.words[0] ?? '');
 if (isBroker) void run(['start', ...tool.words]);
 else if (tool !== null) void toolSide().then(({ runKafkaTool }) => runKafkaTool(tool.name, tool.words));
