@@ -1,13 +1,13 @@
-/** Who a client is, as ACLs name it: `User:alice`. */
+/** A client's identity, as ACLs name it: `User:alice`. */
 export interface Principal {
   readonly type: string;
   readonly name: string;
 }
 
-/** A client that has not proven another name. */
+/** The principal of an unauthenticated client. */
 export const anonymous: Principal = { type: 'User', name: 'ANONYMOUS' };
 
-/** Requests that the broker makes to itself may do everything. A client cannot be this object, whatever its name. */
+/** The broker's requests to itself have all permissions. No client can be this object, whatever its name. */
 export const thisBroker: Principal = { type: 'Broker', name: 'this' };
 
 /** The client on whose behalf an in-process connection acts. */

@@ -1,4 +1,4 @@
-/** What clients do, and to what: the numbers of Kafka's requests for ACLs. */
+/** Resource types and operations, numbered as in Kafka's ACL requests. */
 
 export const Resource = {
   topic: 2,
@@ -26,7 +26,7 @@ export const Operation = {
   twoPhaseCommit: 15,
 } as const;
 
-/** The only name of a cluster. */
+/** The name of the cluster resource. */
 export const CLUSTER_NAME = 'kafka-cluster';
 
 /** As Kafka writes them in its log. */
@@ -57,7 +57,7 @@ export const operationNames: Readonly<Record<number, string>> = {
 
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs } = Operation;
 
-/** The operations that a kind of resource has. */
+/** The operations that apply to each resource type. */
 export const operationsOf: Readonly<Record<number, readonly number[]>> = {
   [Resource.topic]: [read, write, create, Operation.delete, alter, describe, describeConfigs, alterConfigs],
   [Resource.group]: [read, Operation.delete, describe, describeConfigs, alterConfigs],

@@ -2,7 +2,10 @@
 const TOPICS_MAX = 64;
 const NAME_LENGTH_MAX = 249;
 
-/** What one client was allowed under one edition of the rules: producers and consumers ask for the same topics again. */
+/**
+ * Caches one client's allowed topics for one version of the ACLs, since producers and consumers request the
+ * same topics repeatedly.
+ */
 export class AllowedTopics {
   #edition = -1;
   /** By name, with a bit for each operation. */

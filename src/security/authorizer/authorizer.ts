@@ -1,4 +1,4 @@
-/** Decides who may do what, as Kafka's StandardAuthorizer (KIP-801). */
+/** Authorizes requests like Kafka's StandardAuthorizer (KIP-801). */
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
@@ -81,7 +81,7 @@ export class Authorizer {
     return {
       may: (operation, type, name) => decide(operation, type, name, true),
       sees: (operation, type, name) => decide(operation, type, name, false),
-      // As in Kafka, a name that no rule has stands for the resources without one.
+      // As in Kafka, a name that matches no rule represents the resources without rules.
       mayAny: (operation, type) =>
         decide(operation, type, 'hardcode', false) || this.#currentBook().allowsAny(client, operation, type),
     };

@@ -14,7 +14,10 @@ const IPV4_MAPPED_PREFIX = 0xffffn;
 /** As in Kafka, every host with a slash must be a range, and no other host is parsed. */
 export const isRange = (host: string): boolean => host.includes('/');
 
-/** Returns the range, or why the text is none. Accepts what Kafka does, also set bits after the prefix. */
+/**
+ * Returns the range, or why the text is invalid. Accepts the same input as Kafka, including set bits after
+ * the prefix.
+ */
 export function parseRange(host: string): AddressRange | string {
   const slashAt = host.indexOf('/');
   const [text, length] = [host.slice(0, slashAt), host.slice(slashAt + 1)];

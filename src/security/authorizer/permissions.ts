@@ -1,16 +1,16 @@
-/** What the client of one request may do. */
+/** The permissions of a request's client. */
 import { operationsOf } from './actions';
 
 export interface Permissions {
-  /** A refusal is logged: the client has asked for this resource. */
+  /** A denial is logged, because the client requested this resource explicitly. */
   may(operation: number, resourceType: number, name: string): boolean;
-  /** For lists, which leave out what the client may not see. */
+  /** For filtering lists, which omit resources that the client may not see. */
   sees(operation: number, resourceType: number, name: string): boolean;
-  /** To any resource of the type, also one that does not exist. */
+  /** Whether the operation is allowed on any resource of the type, even one that does not exist. */
   mayAny(operation: number, resourceType: number): boolean;
 }
 
-/** Without an authorizer. */
+/** Used when no authorizer is configured. */
 export const everyRight: Permissions = { may: () => true, sees: () => true, mayAny: () => true };
 
 /** The operations that the client may do, as a set of bits (KIP-430). */

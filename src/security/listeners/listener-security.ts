@@ -1,4 +1,4 @@
-/** How the listeners of a broker are protected: made of the configuration before anything else starts. */
+/** The security settings of a broker's listeners, built from the configuration before anything else starts. */
 import { integerValue } from '../../config/keys';
 import { listenerValue } from '../../config/listener-keys';
 import type { ListenerConfig } from '../../config/listeners';
@@ -13,7 +13,7 @@ import { brokersOnly, CertificateSession, type ClientSession, openSession } from
 
 export type ListenerSecurityOptions = MechanismOptions & { readonly host: Partial<Pick<Host, 'network'>> };
 
-/** Makes the session of a new connection. */
+/** Creates the session of a new connection. */
 export type OpenSession = (stream: Stream) => ClientSession;
 
 export class ListenerSecurity {
@@ -21,7 +21,7 @@ export class ListenerSecurity {
   readonly logins: LinkLogins;
   readonly #decoys: ScramDecoys;
   readonly #mechanisms: Mechanisms[] = [];
-  /** By name and port of the listener: the configuration is made anew when settings change. */
+  /** By listener name and port, because the configuration is rebuilt when settings change. */
   readonly #openers = new Map<string, OpenSession>();
 
   /** @throws RefusedSettingError */

@@ -4,7 +4,7 @@ import type { Stream } from '../../host/host';
 import { anonymous, type Principal } from '../principal';
 import type { ListenerSecurity } from './listener-security';
 
-/** The principal that this broker has at its peers, if they are configured as it is. */
+/** The principal under which peers see this broker, assuming that they have the same configuration. */
 export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): Principal {
   const login = security.logins.links;
   if (login !== null) return { type: 'User', name: login.user };

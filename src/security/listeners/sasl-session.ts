@@ -1,6 +1,6 @@
 /**
- * A connection to a listener with SASL: which requests it may make before it has authenticated, and for how
- * long after.
+ * The session of a SASL connection: which requests are allowed before authentication, and when the session
+ * expires.
  */
 import { ErrorCode } from '../../../protocol';
 import type { Host } from '../../host/host';
@@ -13,9 +13,9 @@ export interface SaslSessionOptions {
   /** By name. */
   readonly mechanisms: ReadonlyMap<string, Mechanism>;
   readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
-  /** Pause before the answer to a failed authentication. */
+  /** Delay before the response to a failed authentication. */
   readonly failureDelayMs: number;
-  /** Limit on a request before the client has authenticated. */
+  /** Request size limit before the client has authenticated. */
   readonly requestSizeBytesMax: number;
 }
 
@@ -23,10 +23,13 @@ const HANDSHAKE_KEY = 17;
 const API_VERSIONS_KEY = 18;
 const AUTHENTICATE_KEY = 36;
 
-/** Before the login only tokens of OAUTHBEARER are larger. It bounds the memory that strangers can take. */
+/**
+ * Bounds the memory that unauthenticated clients can use. Before authentication, only OAUTHBEARER tokens are
+ * larger.
+ */
 const UNAUTHENTICATED_SIZE_BYTES_MAX = 64 * 1024;
 
-/** A client may authenticate again only after this time. */
+/** Minimum time before a client may re-authenticate. */
 const AGAIN_MS = 1_000;
 
 /** A hundred years. Java's client converts the lifetime to nanoseconds, which must fit in 64 bits. */
@@ -38,16 +41,16 @@ export class SaslSession implements ClientSession, SaslDialogue {
   hasFailed = false;
   readonly sasl = this;
   readonly #options: SaslSessionOptions;
-  /** `asked`: it knows the versions, and has to choose a mechanism next. */
+  /** `asked`: the client has the API versions, and must choose a mechanism next. */
   #state: 'new' | 'asked' | 'exchange' | 'open' = 'new';
   #mechanism = '';
   #exchange: Exchange | null = null;
-  /** Tokens come without the header of a request, after version 0 of SaslHandshake. */
+  /** After SaslHandshake version 0, tokens arrive without a request header. */
   #isBare = false;
-  /** Of the elapsed time; null: the session has no end. */
+  /** Expiry on the elapsed-time clock; null: the session does not expire. */
   #endsMs: number | null = null;
   #againMs = Number.NEGATIVE_INFINITY;
-  /** Why the next token fails, whatever it is. */
+  /** If set, the next token fails for this reason, whatever it contains. */
   #doom: string | null = null;
 
   constructor(options: SaslSessionOptions) {
@@ -134,7 +137,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return { ...response, lifetimeMs: this.#begin(step.endsMs) };
   }
 
-  /** Sets the end of the session, by the age that is allowed and by the end of the credential. */
+  /** Sets the session's expiry from the maximum session age and the credential's expiry. */
   #begin(credentialEndsMs: number | null): number {
     const { host, mechanisms } = this.#options;
     const { sessionMsMax } = mechanisms.get(this.#mechanism)!;

@@ -1,4 +1,4 @@
-/** What one connection has proven about its client, and what it may ask for until then. */
+/** The authentication state of a connection, and the requests that it may send before it has authenticated. */
 import type { ErrorCode } from '../../../protocol';
 import type { Stream } from '../../host/host';
 import { anonymous, type Principal } from '../principal';
@@ -6,14 +6,14 @@ import type { Deferred } from '../sasl/exchange';
 import { distinguishedName } from '../tls/distinguished-name';
 import type { PrincipalRules } from '../tls/principal-rules';
 
-/** A request that ends its connection. */
+/** The rejection of a request, which closes its connection. */
 export interface Result {
   readonly reason: string;
-  /** The client gets this answer first; otherwise none. */
+  /** If set, the client gets this error before the close; otherwise no response. */
   readonly errorCode?: ErrorCode | undefined;
 }
 
-/** The answer to a SaslHandshake, and whether the connection closes after it. */
+/** The response to a SaslHandshake, and whether the connection closes after it. */
 export interface HandshakeResponse {
   readonly errorCode: ErrorCode;
   readonly mechanisms: readonly string[];
@@ -24,22 +24,22 @@ export interface TokenResponse {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
   readonly token: Buffer;
-  /** 0: without an end. */
+  /** 0: the session does not expire. */
   readonly lifetimeMs: number;
-  /** For the log, if the authentication has failed. The connection closes then. */
+  /** For the log, if authentication failed. The connection is then closed. */
   readonly failure: string | null;
 }
 
-/** How a client of a listener with SASL authenticates. */
+/** The authentication exchange on a SASL listener. */
 export interface SaslDialogue {
   readonly isExchanging: boolean;
   /** The connection closes after the response to the last token. */
   readonly hasFailed: boolean;
-  /** The next frame is a token, and no request. */
+  /** The next frame is a bare token, not a request. */
   readonly takesBareTokens: boolean;
-  /** Pause before the answer to a failed authentication. */
+  /** Delay before the response to a failed authentication. */
   readonly failureDelayMs: number;
-  /** The client knows which versions are served. */
+  /** Called once the client has received the supported API versions. */
   greeted(): void;
   handshake(mechanism: string, apiVersion: number): HandshakeResponse;
   /** Takes a token of the exchange that `handshake` has begun. No request may start while the result is deferred. */
@@ -48,11 +48,11 @@ export interface SaslDialogue {
 
 export interface ClientSession {
   readonly principal: Principal;
-  /** The client has a delegation token, with which it gets no others. */
+  /** The client authenticated with a delegation token, so it cannot obtain further tokens. */
   readonly isByToken?: boolean;
   /** null for a listener without SASL. */
   readonly sasl: SaslDialogue | null;
-  /** Limit on the size of the next request, beside that of the broker. */
+  /** Size limit for the next request, in addition to the broker's. */
   readonly requestSizeBytesMax: number;
   /** null: the request may start. */
   judge(apiKey: number): Result | null;
@@ -62,7 +62,7 @@ export interface ClientSession {
 export const isAuthenticated = (session: ClientSession): boolean =>
   session.sasl === null || session.principal !== anonymous;
 
-/** Of a listener without SASL and client certificates. */
+/** The session on a listener without SASL or client certificates. */
 export const openSession: ClientSession = {
   principal: anonymous,
   sasl: null,
@@ -77,7 +77,7 @@ export const inProcessSession = (principal: Principal): ClientSession => ({
   judge: (apiKey) => (apiKey < OWN_KEYS_MIN ? null : { reason: `API key ${apiKey} is reserved for brokers` }),
 });
 
-/** Of a listener that asks for client certificates. */
+/** The session on a listener that requests client certificates. */
 export class CertificateSession implements ClientSession {
   readonly sasl = null;
   readonly requestSizeBytesMax = Number.POSITIVE_INFINITY;
@@ -110,11 +110,11 @@ export class CertificateSession implements ClientSession {
   }
 }
 
-/** API keys with which other brokers log in; those of requests that only they have are above Kafka's. */
+/** The API keys with which other brokers authenticate. Broker-only requests have keys above Kafka's range. */
 const loginKeys: readonly number[] = [17, 36];
 const OWN_KEYS_MIN = 10_000;
 
-/** Without TLS only other brokers are served, as long as TLS is optional among them. */
+/** Accepts only other brokers on a connection without TLS, while TLS is optional between them. */
 export function brokersOnly(session: ClientSession, stream: Pick<Stream, 'hasTls'>): ClientSession {
   return {
     get principal() {

@@ -1,4 +1,4 @@
-/** The client's side of SASL: what it sends first, and what it answers. */
+/** The client side of SASL: the initial message and the responses to challenges. */
 import { timingSafeEqual } from 'node:crypto';
 import {
   clientProof,
@@ -22,13 +22,13 @@ export interface SaslLogin {
   readonly password: string;
   /** `user` is the id of a delegation token, `password` its HMAC in base64. For SCRAM. */
   readonly isToken?: boolean;
-  /** For SCRAM: the most that the server may ask for. The computation blocks the event loop. */
+  /** For SCRAM: the highest iteration count that the server may request. The computation blocks the event loop. */
   readonly iterationsMax?: number;
 }
 
 export interface ClientExchange {
   readonly first: Buffer;
-  /** null: nothing more is to be sent. @throws SaslError  The broker is not the one that knows the password. */
+  /** null: nothing more to send. @throws SaslError  if the broker fails to prove that it knows the password. */
   answer(token: Buffer): Buffer | null;
 }
 
@@ -45,7 +45,7 @@ export function clientExchange(login: SaslLogin, nonce: string): ClientExchange 
   if (mechanism === 'OAUTHBEARER') {
     return {
       first: Buffer.from(`n,,\x01auth=Bearer ${password}\x01\x01`),
-      // A broker that refuses the token says why, and waits for this answer.
+      // A broker that rejects the token sends the reason, and waits for this acknowledgement.
       answer: (token) => (token.length === 0 ? null : Buffer.from([1])),
     };
   }
@@ -67,7 +67,7 @@ function scramExchange(
     const first = parseServerFirst(token);
     if (first === null || !first.nonce.startsWith(nonce))
       throw new SaslError(`the broker does not follow ${mechanism}`);
-    // With fewer iterations, a false server could guess the password cheaply.
+    // With fewer iterations, a rogue server could brute-force the password cheaply.
     if (first.iterations < ITERATIONS_MIN || first.iterations > iterationsMax) {
       throw new SaslError(
         `the broker does not follow ${mechanism}: it asks for ${first.iterations} iterations, expected ${ITERATIONS_MIN} to ${iterationsMax}`,

@@ -1,14 +1,14 @@
-/** A token that stands for its owner for a while (KIP-48). Principals are written `User:alice`. */
+/** A temporary credential that acts as its owner (KIP-48). Principals are written `User:alice`. */
 export interface DelegationToken {
   readonly id: string;
   readonly owner: string;
-  /** Who asked for it. */
+  /** The principal that requested the token. */
   readonly requester: string;
-  /** Who may put off its end, beside the owner. */
+  /** The principals that may renew the token, besides the owner. */
   readonly renewers: readonly string[];
-  /** Unix milliseconds, as the others. */
+  /** Unix milliseconds, like the other times. */
   readonly issuedMs: number;
-  /** Cannot be put off beyond. */
+  /** The token cannot be renewed beyond this time. */
   readonly latestMs: number;
   readonly endsMs: number;
 }

@@ -1,6 +1,6 @@
 /**
- * The delegation tokens of a cluster. A token is the name of a user of SCRAM; its password is made of the name and the
- * secret that all brokers share, and is kept nowhere.
+ * The delegation tokens of a cluster. A token id is a SCRAM user name; its password is derived from the id
+ * and the secret that all brokers share, and is never stored.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { BrokerTime, Random } from '../../host/host';
@@ -20,7 +20,7 @@ export interface TokenLogin {
 }
 
 export interface DelegationTokensOptions {
-  /** `delegation.token.secret.key`; null: tokens are neither made nor taken. */
+  /** `delegation.token.secret.key`; null: tokens are neither issued nor accepted. */
   readonly secret: string | null;
   readonly random: Pick<Random, 'bytes'>;
   readonly time: Pick<BrokerTime, 'nowMs'>;
@@ -29,7 +29,7 @@ export interface DelegationTokensOptions {
 }
 
 const SALT_BYTES = 16;
-/** Credentials take some milliseconds to compute, so those that were used are kept. */
+/** Credentials take several milliseconds to compute, so used ones are cached. */
 const KEPT_COUNT = 1_000;
 
 export class DelegationTokens {
@@ -60,7 +60,7 @@ export class DelegationTokens {
     return undefined;
   }
 
-  /** undefined: there is no such token, or it is over. */
+  /** undefined: the token does not exist or has expired. */
   loginOf(mechanism: ScramMechanism, id: string): TokenLogin | undefined {
     const { random, time, tokens } = this.#options;
     const token = this.isEnabled ? tokens().get(id) : undefined;

@@ -1,4 +1,4 @@
-/** JAAS configurations: the language of `sasl.jaas.config` and of the files that Java reads. */
+/** Parses JAAS configurations: the syntax of `sasl.jaas.config` and of Java's JAAS files. */
 
 export interface LoginModule {
   readonly module: string;
@@ -11,7 +11,7 @@ export const OAUTH_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthB
 type Token = { readonly text: string; readonly isSign: boolean };
 
 const flags: readonly string[] = ['REQUIRED', 'REQUISITE', 'SUFFICIENT', 'OPTIONAL'];
-/** Escapes of quoted texts that Java knows; others stand for themselves. */
+/** The escapes that Java recognizes in quoted strings; other characters stand for themselves. */
 const escapes: Readonly<Record<string, string>> = {
   a: '\x07',
   b: '\b',
@@ -22,7 +22,7 @@ const escapes: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** The value of `sasl.jaas.config`. @throws with a reason that has none of its secrets. */
+/** Parses the value of `sasl.jaas.config`. @throws with a message that contains no secrets. */
 export function parseJaasLine(text: string): LoginModule {
   const tokens = new Tokens(text);
   const first = tokens.module();
@@ -30,7 +30,7 @@ export function parseJaasLine(text: string): LoginModule {
   return first;
 }
 
-/** A file: the login modules of each section. @throws with a reason that has none of its secrets. */
+/** Parses a file into the login modules of each section. @throws with a message that contains no secrets. */
 export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> {
   const tokens = new Tokens(text);
   const sections = new Map<string, readonly LoginModule[]>();
@@ -48,7 +48,7 @@ export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginM
 
 /** The value of an option, from the modules of one class. */
 export function optionsOf(modules: readonly LoginModule[], module: string): ReadonlyMap<string, string> {
-  // The first module that has an option counts.
+  // The first module that has an option wins.
   return new Map(
     modules
       .filter((one) => one.module === module)
@@ -98,7 +98,7 @@ class Tokens {
       const name = this.word('the name of an option');
       this.sign('=');
       const value = this.word(`a value for ${name}`);
-      // Java would fill in a property of its system, which does not exist here.
+      // Java would substitute a system property, and there are none here.
       if (/\$\{[^}]*\}/.test(value)) throw new Error(`${name} has a variable, and nothing fills it in`);
       options.set(name, value);
     }
@@ -108,7 +108,7 @@ class Tokens {
 
   #place(): string {
     const before = this.#tokens[this.#at - 1];
-    // What stands before a sign may be a secret.
+    // The token before a punctuation mark may be a secret.
     return before === undefined
       ? 'at the beginning'
       : before.isSign

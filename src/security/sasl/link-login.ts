@@ -23,7 +23,7 @@ const SALT_BYTES = 24;
 type Options = Pick<MechanismOptions, 'config' | 'host'>;
 type Listener = ClusterConfig['links'];
 
-/** `login` is null for a listener without SASL, and with a problem. */
+/** `login` is null for a listener without SASL, or if there is a problem. */
 interface Attempt {
   readonly login: SaslLogin | null;
   readonly problem: RefusedSettingError | null;
@@ -41,7 +41,7 @@ export function linkLogins(options: Options & Pick<MechanismOptions, 'logger'>):
   return { links: linkLogin(options), interBroker: interBrokerLogin(options) };
 }
 
-/** null: the others want no login, or there are none. @throws RefusedSettingError */
+/** null: the other brokers require no authentication, or there are none. @throws RefusedSettingError */
 export function linkLogin(options: Options): SaslLogin | null {
   const { config } = options;
   if (config.cluster === null) return null;

@@ -24,7 +24,7 @@ import { ScramExchange } from './scram-exchange';
 
 export interface Mechanism {
   begin(): Exchange;
-  /** Age at which a session has to authenticate again; 0: it has not. */
+  /** Session age at which the client must re-authenticate; 0: never. */
   readonly sessionMsMax: number;
 }
 
@@ -35,7 +35,7 @@ export interface MechanismOptions {
   credentialOf(mechanism: ScramMechanism, user: string): ScramCredential | undefined;
   /** The stored users, which the decoys for unknown users imitate. */
   scramUsers?(): ScramUsers | undefined;
-  /** Left out: there are no delegation tokens. */
+  /** If omitted, there are no delegation tokens. */
   tokenOf?(mechanism: ScramMechanism, id: string): TokenLogin | undefined;
 }
 
@@ -100,7 +100,7 @@ interface Place {
   readonly name: string;
   readonly value: Value;
   readonly decoys: ScramDecoys;
-  /** Collects what has to be closed. */
+  /** Collects the validators, which must be closed. */
   readonly validators: OAuthValidator[];
 }
 
@@ -140,7 +140,7 @@ function passwordsIn(options: ReadonlyMap<string, string>): ReadonlyMap<string, 
   return new Map(users.map(([name, password]) => [name.slice(USER_PREFIX.length), password]));
 }
 
-/** @throws RefusedSettingError  There are none. */
+/** @throws RefusedSettingError  if there are none. */
 export function loginModules(
   { listenerName, name }: Pick<Place, 'listenerName' | 'name'>,
   { config, host }: Pick<MechanismOptions, 'config' | 'host'>,

@@ -3,7 +3,7 @@
 import { type Deferred, type Exchange, failed, mapResult, nothing, type Step, shown } from './exchange';
 import { plainName } from './scram';
 
-/** Whom the token authenticates and until when, or why it is rejected. */
+/** The authenticated user and the expiry, or the reason for rejecting the token. */
 export type TokenResult =
   | { readonly user: string; readonly endsMs: number }
   | {

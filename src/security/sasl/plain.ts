@@ -31,7 +31,7 @@ function check(token: Buffer, passwords: ReadonlyMap<string, string>): Step {
   return { kind: 'done', token: nothing, user, endsMs: null };
 }
 
-/** Digests have the same length, so the time tells nothing about either text. */
+/** Digests have equal length, so the timing reveals nothing about either text. */
 function isEqual(one: string, other: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(one), digest(other));

@@ -23,7 +23,7 @@ interface Shape {
   readonly sizeBytes: number;
 }
 
-/** That of `pyralog user add`. */
+/** The shape that `pyralog user add` produces. */
 const DEFAULT_SHAPE: Shape = { iterations: ITERATIONS_MIN, form: 'binary', sizeBytes: 24 };
 const TOKEN_SHAPE: Shape = { iterations: ITERATIONS_MIN, form: 'binary', sizeBytes: 16 };
 /** Bounds the work of one login. */

@@ -1,4 +1,4 @@
-/** SCRAM from the broker's side. */
+/** The server side of SCRAM. */
 import type { Random } from '../../host/host';
 import type { TokenLogin } from './delegation-tokens';
 import { failed, type Step, type SyncExchange, shown } from './exchange';
@@ -19,7 +19,7 @@ export interface ScramOptions {
   readonly random: Pick<Random, 'bytes'>;
   readonly decoys: ScramDecoys;
   credentialOf(user: string): ScramCredential | undefined;
-  /** Of a delegation token. */
+  /** Looks up the login of a delegation token. */
   tokenOf(id: string): TokenLogin | undefined;
 }
 
@@ -31,7 +31,7 @@ export class ScramExchange implements SyncExchange {
     readonly first: ClientFirst;
     readonly credential: ScramCredential;
     readonly isKnown: boolean;
-    /** undefined: the client has a password of its own. */
+    /** undefined: the client uses a password, not a delegation token. */
     readonly login: TokenLogin | undefined;
     readonly nonce: string;
     readonly answer: string;

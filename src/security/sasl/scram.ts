@@ -11,7 +11,7 @@ export const scramMechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCR
 export const isScram = (mechanism: string): mechanism is ScramMechanism =>
   (scramMechanisms as readonly string[]).includes(mechanism);
 
-/** What a broker keeps of a password. */
+/** The credential that a broker stores instead of the password. */
 export interface ScramCredential {
   readonly salt: Buffer;
   readonly storedKey: Buffer;
@@ -75,7 +75,7 @@ export function isProven(
   return timingSafeEqual(createHash(digestOf(mechanism)).update(clientKey).digest(), storedKey);
 }
 
-/** With which a broker shows that it has the credential. */
+/** The signature with which a broker proves that it has the credential. */
 export const serverSignature = (
   mechanism: ScramMechanism,
   { serverKey }: Pick<ScramCredential, 'serverKey'>,
@@ -84,7 +84,7 @@ export const serverSignature = (
 
 const either = (one: Buffer, other: Buffer): Buffer => Buffer.from(one.map((byte, at) => byte ^ other[at]!));
 
-/** The form of a name in messages, where `,` and `=` have a meaning. */
+/** Escapes a name for messages, where `,` and `=` are special. */
 export const saslName = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C');
 
 export const plainName = (text: string): string => text.replaceAll('=2C', ',').replaceAll('=3D', '=');

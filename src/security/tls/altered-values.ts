@@ -12,7 +12,10 @@ const FILE_SIZE_BYTES_MAX = 16 << 20;
 
 const isOfProviders = ([name]: readonly [string, string]): boolean => name.startsWith('config.providers');
 
-/** Those of the file and of altered settings. Altered settings cannot evade a restriction in the file. */
+/**
+ * The provider settings from the file and from altered settings. Altered settings cannot evade a restriction
+ * in the file.
+ */
 function providerSettings({ dynamic, settings }: BrokerConfig): readonly (readonly [string, string])[] {
   const ofFile = [...settings].filter(isOfProviders);
   const isRestricted = ofFile.some(([name]) => /\.param\.(allowed\.paths|allowlist\.pattern)$/.test(name));
@@ -49,7 +52,7 @@ export function resolvedValue(
   return resolved;
 }
 
-/** Equal as long as the altered TLS settings of the listener are. */
+/** Changes only when the listener's altered TLS settings do. */
 export function alteredFingerprint({ dynamic }: BrokerConfig, listenerName: string): string {
   const prefix = listenerKey(listenerName, 'ssl.');
   return JSON.stringify([...dynamic.broker].filter(([name]) => name.startsWith(prefix)).sort());

@@ -22,7 +22,7 @@ export interface Subject {
 
 const KEY_BITS = 2048;
 const DAY_MS = 86_400_000;
-/** The authority must begin before what it signs, also on a machine whose clock is behind. */
+/** The CA must be valid before the certificates that it signs, even on a machine whose clock is behind. */
 const CLOCK_TOLERANCE_MS = 3_600_000;
 
 /** By the type of the authority's key, which may be one that the user has supplied. */

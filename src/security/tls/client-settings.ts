@@ -1,4 +1,4 @@
-/** TLS from the `ssl.*` keys, in the part that brokers and clients have in common, and TLS of a client. */
+/** Reads the `ssl.*` keys that brokers and clients share, and a client's TLS settings. */
 import { listElements } from '../../config/keys';
 import type { OwnersFiles, TlsSettings, TlsVersion } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
@@ -12,7 +12,7 @@ const clientDefaults: ReadonlyMap<string, string> = new Map([
   ['ssl.endpoint.identification.algorithm', 'https'],
 ]);
 
-/** Settings of a client. Without a truststore it trusts the authorities that Node knows. @throws RefusedSettingError */
+/** A client's TLS settings. Without a truststore it trusts Node's default CAs. @throws RefusedSettingError */
 export function readClientTls(
   settings: ReadonlyMap<string, string>,
   files: Pick<OwnersFiles, 'read'>,

@@ -1,4 +1,4 @@
-/** Texts in PEM, also as they stand in a properties file: on one line, with blanks in place of line ends. */
+/** Parses PEM, including the one-line form of properties files, with spaces instead of newlines. */
 
 export interface PemBlock {
   /** `CERTIFICATE`, `PRIVATE KEY` and others. */

@@ -16,7 +16,7 @@ import {
 } from './client-settings';
 import { type PrincipalRules, parsePrincipalRules } from './principal-rules';
 
-/** The files that the keys name. When one changes, the settings are to be read again. */
+/** The files that the keys name. When one changes, the settings must be reloaded. */
 export function tlsFiles(
   config: BrokerConfig,
   listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
@@ -33,7 +33,7 @@ export function tlsFiles(
   });
 }
 
-/** @param check  Tries the result. @throws RefusedSettingError */
+/** @param check  Validates the result. @throws RefusedSettingError */
 export function readTlsSettings(
   config: BrokerConfig,
   listener: Pick<ListenerConfig, 'name' | 'securityProtocol'>,
@@ -110,7 +110,7 @@ export function readPrincipalRules(
   return explained(key, () => parsePrincipalRules(text));
 }
 
-/** As in Kafka, a listener with SASL asks for certificates only if its own key says so. */
+/** As in Kafka, a SASL listener requests certificates only if its per-listener key is set. */
 function clientCertificatesOf(
   config: BrokerConfig,
   { name, securityProtocol }: Pick<ListenerConfig, 'name' | 'securityProtocol'>,

@@ -15,21 +15,20 @@ import { readPkcs12 } from './pkcs12';
 
 export interface OwnKey {
   readonly key: string;
-  /** The certificate of the key, then those of its authorities as far as they are known. */
+  /** The key's certificate, followed by as much of its CA chain as is known. */
   readonly certificates: string;
 }
 
-/** What a store holds. */
 interface Contents {
   readonly keys: readonly KeyObject[];
   readonly certificates: readonly X509Certificate[];
-  /** Those that Java trusts if the store is a truststore: not the authorities behind a key in it. */
+  /** The certificates that Java trusts in a truststore, which excludes the CA chain of a key in it. */
   readonly trusted: readonly X509Certificate[];
 }
 
 export interface Passwords {
   readonly store: string | null;
-  /** If null, that of the store. */
+  /** If null, the store password is used. */
   readonly key: string | null;
 }
 
@@ -82,7 +81,7 @@ function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Conte
   return { keys: keys.map((text) => pemKey(text, passwords)), certificates, trusted: certificates };
 }
 
-/** Replaces the errors of parsers and ciphers, which say nothing to a user and may quote the file. */
+/** Replaces parser and cipher errors, which mean nothing to a user and may quote the file. */
 function orFail<T>(reason: string, read: () => T): T {
   try {
     return read();

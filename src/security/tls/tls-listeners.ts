@@ -1,6 +1,4 @@
-/**
- * TLS of the listeners of a broker, and of its links. New certificates apply to new connections; open ones stay.
- */
+/** TLS for a broker's listeners and links. New certificates apply to new connections; existing ones stay open. */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
 import { listenerProtocols, overrideOf } from '../../config/listener-overrides';
@@ -26,9 +24,9 @@ export interface TlsListenersOptions {
 export class TlsListeners {
   /** By `keyOf`: the configuration is rebuilt when settings change. */
   readonly #listeners: ReadonlyMap<string, WatchedTls>;
-  /** By `keyOf`: those that take connections with TLS and without. */
+  /** By `keyOf`: the listeners that accept connections with and without TLS. */
   readonly #optional: ReadonlySet<string>;
-  /** null: this broker dials the others without TLS, or there are none. */
+  /** null: this broker connects to the others without TLS, or there are none. */
   readonly #links: WatchedTls | null;
   readonly #config: BrokerConfig;
 
@@ -38,7 +36,7 @@ export class TlsListeners {
     const { cluster, listeners } = options.config;
     const all = [...listeners, ...(cluster?.peerListener ? [cluster.peerListener] : [])];
     const isOptional = cluster !== null && options.config.bool('cluster.tls.optional');
-    // Where the brokers meet at a port of their own, clients elsewhere are not concerned.
+    // If brokers have a dedicated listener, the client listeners are unaffected.
     const mixed = !isOptional ? [] : cluster.peerListener ? [cluster.peerListener] : listeners;
     this.#optional = new Set(mixed.map(keyOf));
     const withTls = all.filter((listener) => hasTls(listener) || this.isOptional(listener));
@@ -61,7 +59,7 @@ export class TlsListeners {
     return this.#find(listener).rules;
   }
 
-  /** With which this broker dials the others. */
+  /** The settings with which this broker connects to the others. */
   linkSettings(): TlsSettings | null {
     this.#links?.watch(() => {});
     return this.#links?.settings ?? null;
@@ -84,9 +82,10 @@ export class TlsListeners {
   }
 
   /**
-   * Reads all settings and files again. A file that has worked and cannot be read now leaves the listener as it is.
+   * Reloads all settings and files. If a file that used to work cannot be read, the listener is left
+   * unchanged.
    *
-   * @param config  Is used instead of the broker's own configuration until the next call.
+   * @param config  Replaces the broker's own configuration until the next call.
    */
   reload(config?: BrokerConfig): void {
     for (const tls of this.#all()) tls.reconfigure(config);
