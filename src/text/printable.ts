@@ -1,6 +1,6 @@
-/** Text of users and clients on a terminal. */
+/** Makes text from users and clients safe to print on a terminal. */
 
-/** Control characters but line feeds and tabs, and the marks that reverse the direction of text. */
+/** Control characters except line feeds and tabs, and bidirectional formatting characters. */
 const CONTROL = /[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu;
 
 const escaped = (character: string): string => {
@@ -9,19 +9,19 @@ const escaped = (character: string): string => {
 };
 
 /**
- * Shows control characters as `\xHH` or `\uHHHH`: a name or a value may not clear the screen, change colours or hide
- * what was there.
+ * Escapes control characters as `\xHH` or `\uHHHH`, so that a name or value cannot clear the screen, change
+ * colours or hide earlier output.
  */
 export function printable(text: string): string {
   return text.replace(CONTROL, escaped);
 }
 
-/** The same for text that may not end its line or column. */
+/** Like `printable`, for text that must not break its line or column. */
 export function printableWord(text: string): string {
   return printable(text).replace(/[\n\t]/g, escaped);
 }
 
-/** JSON with the same value, in which a terminal finds no command. JSON itself escapes only some of them. */
+/** Equivalent JSON without terminal control characters. JSON itself escapes only some of them. */
 export function printableJson(json: string): string {
   return json.replace(CONTROL, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

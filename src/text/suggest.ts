@@ -1,6 +1,6 @@
-/** What a mistyped word may have meant. */
+/** Suggests corrections for mistyped words. */
 
-/** The most similar of `candidates`, else the only one that is a part of `word` or has it as a part; or null. */
+/** The most similar of `candidates`, else the only one that contains `word` or is contained in it; or null. */
 export function nearest(word: string, candidates: Iterable<string>): string | null {
   const all = [...candidates];
   const similar = mostSimilar(word, all);
@@ -9,17 +9,17 @@ export function nearest(word: string, candidates: Iterable<string>): string | nu
   return longer === undefined || another !== undefined ? null : longer;
 }
 
-/** `NOT_LEADER` begins `NOT_LEADER_OR_FOLLOWER`, and `admin` begins `admin-port`. */
+/** `NOT_LEADER` is a prefix of `NOT_LEADER_OR_FOLLOWER`, and `admin` of `admin-port`. */
 const begins = (whole: string, part: string): boolean =>
   part !== '' && whole.startsWith(part) && /^[-_.]/.test(whole.slice(part.length));
 
 function mostSimilar(word: string, candidates: readonly string[]): string | null {
   let best: string | null = null;
-  // One mistake in a short word, one more for each three letters.
+  // Allow one typo in a short word, and one more for every three letters.
   let least = 1 + Math.floor(word.length / 3);
   for (const candidate of candidates) {
     const count = differences(word, candidate);
-    // A word that shares no letter with the candidate is no mistyped form of it.
+    // A word that shares no letter with the candidate is not a typo of it.
     if (count > least || count >= candidate.length || (best !== null && count === least)) continue;
     best = candidate;
     least = count;
@@ -27,7 +27,7 @@ function mostSimilar(word: string, candidates: readonly string[]): string | null
   return best;
 }
 
-/** Letters that are missing, surplus, different or exchanged with their neighbour (Damerau and Levenshtein). */
+/** Damerau-Levenshtein distance: counts insertions, deletions, substitutions and adjacent transpositions. */
 function differences(left: string, right: string): number {
   let before: number[] = [];
   let last = Array.from({ length: right.length + 1 }, (_, at) => at);

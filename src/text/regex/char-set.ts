@@ -71,7 +71,7 @@ export function withAsciiCases([first, last]: Range): CharSet {
 /**
  * The inside of a bracket expression; null if the set needs more than one.
  *
- * @param codePoint  Formats a character that is no letter or digit.
+ * @param codePoint  Formats a character that is not a letter or digit.
  */
 export function bracketText(
   set: CharSet,
