@@ -54,7 +54,7 @@ export class ListenerSecurity {
   #openerOf(listener: ListenerConfig, options: ListenerSecurityOptions): OpenSession {
     const open = this.#openerOfAll(listener, options);
     if (!hasTls(listener) || !this.tls.isOptional(listener)) return open;
-    options.logger.warn(`Listener ${listener.name} takes brokers without TLS: cluster.tls.optional`);
+    options.logger.warn(`Listener ${listener.name} accepts brokers without TLS: cluster.tls.optional`);
     return (stream) => brokersOnly(open(stream), stream);
   }
 

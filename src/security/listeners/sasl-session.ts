@@ -84,7 +84,8 @@ export class SaslSession implements ClientSession, SaslDialogue {
       open: !this.#isOver || apiKey === HANDSHAKE_KEY,
     }[this.#state];
     if (isExpected) return null;
-    if (this.#state === 'open') return { reason: `the session of ${principalText(this.principal)} is over` };
+    if (this.#state === 'open')
+      return { reason: `the session of ${principalText(this.principal)} has expired` };
     const errorCode = this.#state === 'exchange' ? ErrorCode.ILLEGAL_SASL_STATE : undefined;
     return { reason: `a request with API key ${apiKey} before authentication`, errorCode };
   }

@@ -130,7 +130,7 @@ export function brokersOnly(session: ClientSession, stream: Pick<Stream, 'hasTls
     judge(apiKey) {
       const isOfBrokers = apiKey >= OWN_KEYS_MIN || loginKeys.includes(apiKey);
       if (stream.hasTls === false && !isOfBrokers)
-        return { reason: 'a client without TLS, which only brokers may leave out' };
+        return { reason: 'a client without TLS, which is optional only for brokers' };
       return session.judge(apiKey);
     },
   };

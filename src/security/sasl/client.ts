@@ -50,7 +50,7 @@ export function clientExchange(login: SaslLogin, nonce: string): ClientExchange 
     };
   }
   if (isScram(mechanism)) return scramExchange(mechanism, login, nonce);
-  throw new SaslError(`SASL mechanism ${mechanism} is not known here`);
+  throw new SaslError(`SASL mechanism ${mechanism} is not supported`);
 }
 
 /** A broker that demands more would keep the client busy. */
@@ -89,7 +89,7 @@ function scramExchange(
       if (expected === null) return prove(token);
       const signature = Buffer.from(/^v=([^,]+)/.exec(token.toString())?.[1] ?? '', 'base64');
       if (signature.length !== expected.length || !timingSafeEqual(signature, expected))
-        throw new SaslError('the broker does not know the password: it may be another one');
+        throw new SaslError('the broker did not prove that it knows the password: it may be an impostor');
       return null;
     },
   };

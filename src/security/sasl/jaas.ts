@@ -99,7 +99,7 @@ class Tokens {
       this.sign('=');
       const value = this.word(`a value for ${name}`);
       // Java would substitute a system property, and there are none here.
-      if (/\$\{[^}]*\}/.test(value)) throw new Error(`${name} has a variable, and nothing fills it in`);
+      if (/\$\{[^}]*\}/.test(value)) throw new Error(`${name} contains a variable that cannot be resolved`);
       options.set(name, value);
     }
     this.sign(';');

@@ -44,7 +44,7 @@ export function oauthValidator(options: OAuthOptions): OAuthValidator {
   if (value(HANDLER_KEY)?.trim() === UNSECURED_HANDLER) {
     const rules = unsecuredRules(options.jaasOptions);
     logger.warn(
-      `Listener ${listenerName}: OAUTHBEARER accepts unsecured tokens, with which a client may take any name`,
+      `Listener ${listenerName}: OAUTHBEARER accepts unsecured tokens, with which a client can claim any identity`,
     );
     return { validate: (token) => checkUnsecuredToken(token, rules, host.brokerTime.nowMs()), close() {} };
   }
@@ -145,5 +145,5 @@ function unsecuredRules(options: ReadonlyMap<string, string>): UnsecuredRules {
 
 function wholeNumber(name: string, text: string): number {
   if (/^\+?\d{1,15}$/.test(text.trim())) return Number(text);
-  throw new RefusedSettingError(`${name}=${text}: expected a whole number that is not negative`);
+  throw new RefusedSettingError(`${name}=${text}: expected a non-negative integer`);
 }

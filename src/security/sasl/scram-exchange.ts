@@ -74,7 +74,7 @@ export class ScramExchange implements SyncExchange {
     if (final === null) return failed('its final message is malformed');
     // librdkafka before 2.6.1 repeats its own part. The proof covers the broker's part in either form.
     if (final.nonce !== nonce && final.nonce !== first.nonce + nonce)
-      return failed('its final message has another nonce');
+      return failed('its final message has the wrong nonce');
     const exchange = `${first.bare},${answer},${final.withoutProof}`;
     const isRight = isProven(mechanism, credential, exchange, final.proof);
     if (!isKnown || !isRight) return failed(`user ${shown(first.user)} or the password is wrong`);

@@ -44,7 +44,7 @@ export function readTlsSettings(
   const own = readKey(value, files);
   if (own === null) {
     throw new RefusedSettingError(
-      `Listener ${listener.name} has TLS, and no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
+      `Listener ${listener.name} uses TLS but has no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
     );
   }
   const settings: TlsSettings = {

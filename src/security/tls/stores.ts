@@ -73,7 +73,7 @@ function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Conte
   if (magic === JKS_MAGIC || magic === JCEKS_MAGIC) return fromJks(store, passwords, withKeys);
   if (store[0] === SEQUENCE) return fromPkcs12(store, passwords);
   const blocks = pemBlocks(store.toString('latin1'));
-  if (blocks.length === 0) throw new Error('it is none of PKCS12, JKS and PEM');
+  if (blocks.length === 0) throw new Error('it is not in PKCS12, JKS or PEM format');
   const texts = (which: (label: string) => boolean): readonly string[] =>
     blocks.filter(({ label }) => which(label)).map(({ text }) => text);
   const keys = withKeys ? texts((label) => label.endsWith('PRIVATE KEY')) : [];

@@ -274,7 +274,7 @@ class Parser {
     const hex = this.#take(/x([\da-fA-F]{2})|x\{([\da-fA-F]+)\}|u([\da-fA-F]{4})/y);
     if (hex !== null) {
       const value = Number.parseInt(hex[1] ?? hex[2] ?? hex[3]!, 16);
-      if (value > CODE_POINT_MAX) throw new PatternError(`\\${hex[0]} is no code point`);
+      if (value > CODE_POINT_MAX) throw new PatternError(`\\${hex[0]} is not a valid code point`);
       return value;
     }
     const property = this.#take(/([pP])(?:\{([^}]*)\}|([A-Z]))/y);

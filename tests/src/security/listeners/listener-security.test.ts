@@ -49,7 +49,7 @@ test('where TLS is optional among brokers, clients need it', () => {
     security
       .sessionsOf(listener!)({ hasTls } as Stream)
       .judge(apiKey)?.reason;
-  const refusal = 'a client without TLS, which only brokers may leave out';
+  const refusal = 'a client without TLS, which is optional only for brokers';
   expect([judge(true, 3), judge(false, 3), judge(false, 18), judge(false, 10_000)]).toEqual([
     undefined,
     refusal,

@@ -40,7 +40,7 @@ test('a session ends at its age, unless the client authenticates again in time',
   await elapse(world, 2_000, 100);
   expect(await serves(broker, idle)).toBe(false);
   expect(await serves(broker, lively)).toBe(true);
-  expect(broker.lines.at(-1)).toMatch('the session of User:alice is over');
+  expect(broker.lines.at(-1)).toMatch('the session of User:alice has expired');
 });
 
 test('the user stays the same, and the mechanism too', async () => {

@@ -34,7 +34,7 @@ test.each([
   const signature = serverSignature(MECHANISM, credential, exchange).toString('base64');
   const end = (): Buffer | null => answer(Buffer.from(`v=${signature}`));
   if (isRight) expect(end()).toBeNull();
-  else expect(end).toThrow('the broker does not know the password');
+  else expect(end).toThrow('the broker did not prove that it knows the password');
 });
 
 test.each(['r=of-another,s=c2FsdA==,i=4096', 'r=nonce.more,s=c2FsdA==,i=999999999', 'e=other-error'])(

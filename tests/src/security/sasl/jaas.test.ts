@@ -30,7 +30,7 @@ test.each([
   ['m foo a="secret";', 'expected one of required, requisite, sufficient, optional after m'],
   ['m required a="secret;', 'a quotation mark is not closed'],
   ['m required a="secret" b;', 'expected = after a word'],
-  [`m required a="$\{secret}";`, 'a has a variable, and nothing fills it in'],
+  [`m required a="$\{secret}";`, 'a contains a variable that cannot be resolved'],
   ['', 'expected the class of a login module at the beginning'],
 ])('refuses %s, and does not repeat secrets', (text, words) => {
   expect(() => parseJaasLine(text)).toThrow(words);

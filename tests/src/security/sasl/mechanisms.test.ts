@@ -98,7 +98,7 @@ test('unsecured tokens have to be asked for by name', () => {
   const named = { ...bearer, ...jaas, [handler]: `${name}.OAuthBearerUnsecuredValidatorCallbackHandler` };
   expect(enabled(named, lines)).toBe('OAUTHBEARER 0');
   expect(lines).toEqual([
-    'warn Listener SASL_SSL: OAUTHBEARER accepts unsecured tokens, with which a client may take any name',
+    'warn Listener SASL_SSL: OAUTHBEARER accepts unsecured tokens, with which a client can claim any identity',
   ]);
 });
 

@@ -79,7 +79,7 @@ test('names what is missing or wrong', () => {
       .map(([name, text]) => `${name}: ${text.replace(/=\/.*\//, '=.../')}`)
       .join('\n'),
   ).toMatchInlineSnapshot(`
-"none: Listener SSL has TLS, and no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain
+"none: Listener SSL uses TLS but has no certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain
 no file: ssl.keystore.location=.../nowhere.p12'
 no certificate: ssl.keystore.key needs ssl.keystore.certificate.chain
 no key: ssl.keystore.location=.../ca.pem: it has no private key
