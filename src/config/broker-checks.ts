@@ -16,7 +16,7 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
     const key = keys.find((name) => value(name) !== null)!;
     const text = value(key)!;
     if (integerValue(text) >= low || (isUnlimited && integerValue(text) === -1)) return;
-    const expected = `${isUnlimited ? '-1, which is for ever, or ' : ''}at least ${low}`;
+    const expected = `${isUnlimited ? '-1 (unlimited) or ' : ''}at least ${low}`;
     problems.push(`Invalid value ${text} for configuration ${key}: expected ${expected}`);
   };
   least(['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'], 1, true);
@@ -36,7 +36,7 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
   }
   const drained = value(DRAINED_BROKERS) ?? '';
   if (!listElements(drained).every((id) => /^\d+$/.test(id)))
-    problems.push(`Invalid value ${drained} for configuration ${DRAINED_BROKERS}: expected ids of brokers`);
+    problems.push(`Invalid value ${drained} for configuration ${DRAINED_BROKERS}: expected broker ids`);
   for (const kind of groupKinds) {
     const key = `group.${kind}.assignment.interval.ms`;
     const wrong = outsideOf(key, value(key)!, `group.${kind}`, 'assignment.interval.ms', value);

@@ -187,7 +187,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   const coordinator = settings.get('zookeeper.connect');
   if (coordinator !== undefined && built.config?.cluster === null) {
     warnings.push(
-      `zookeeper.connect=${coordinator} is ignored: this broker is a cluster of its own. Brokers of one cluster name each other in controller.quorum.voters.`,
+      `zookeeper.connect=${coordinator} is ignored: this broker is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.`,
     );
   }
   return { ...built, ...notes };
@@ -204,7 +204,9 @@ function withNodeId(layer: ReadonlyMap<string, string>, errors: string[]): Reado
   const id = nodeId ?? brokerId;
   if (id === undefined) return layer;
   if (nodeId !== undefined && brokerId !== undefined && nodeId.trim() !== brokerId.trim())
-    errors.push(`broker.id=${brokerId} beside node.id=${nodeId}: both name this broker, expected one value`);
+    errors.push(
+      `broker.id=${brokerId} conflicts with node.id=${nodeId}: both set the broker id and must be equal`,
+    );
   return new Map([...layer, ['node.id', id], ['broker.id', id]]);
 }
 
@@ -291,7 +293,7 @@ function buildConfig(
   const directories = listElements(set.get('log.dirs') ?? value('log.dir') ?? '');
   if (directories.length !== 1) {
     errors.push(
-      `log.dirs=${directories.join(',')}: exactly one data directory is served, ${directories.length} are named.`,
+      `log.dirs=${directories.join(',')}: only one data directory is supported, ${directories.length} are named.`,
     );
   }
   const idKey = ['node.id', 'broker.id'].find((key) => set.has(key));

@@ -101,7 +101,7 @@ function entryOf(
 function documentation(): ReadonlyMap<string, string> {
   const texts = new Map(brokerKeyTexts());
   for (const { synonym, documentation: text } of topicKeys) {
-    if (synonym !== null) texts.set(synonym, `Default of topics that do not say otherwise. ${text}`);
+    if (synonym !== null) texts.set(synonym, `Default for topics that do not override it. ${text}`);
   }
   return texts;
 }

@@ -28,7 +28,7 @@ export function parseFirstUser(text: string): FirstUser {
     inner.split(',').map((part) => {
       const [name, value = ''] = splitAt(part, part.indexOf('='));
       // Do not quote the text: it may be the rest of a password.
-      if (!fields.includes(name)) throw new Error(`expected ${fields.join(', ')}, with a comma between them`);
+      if (!fields.includes(name)) throw new Error(`expected ${fields.join(', ')}, separated by commas`);
       return [name, value.replace(/^"(.*)"$/s, '$1')];
     }),
   );

@@ -212,7 +212,7 @@ export function groupConfigValue(
 function whatIsUnfit(name: string, value: string, broker: BrokerConfig): string | null {
   if (name === 'streams.assignor.name') {
     const known = listElements(broker.value('group.streams.assignors')!);
-    if (!known.includes(value)) return `${name} is ${value}, but there are only ${known.join(', ')}`;
+    if (!known.includes(value)) return `${name} is ${value}, but must be one of ${known.join(', ')}`;
   }
   const elements = name === 'streams.rack.aware.assignment.tags' ? listElements(value) : [];
   return new Set(elements).size < elements.length ? `${name} names a tag twice: ${value}` : null;

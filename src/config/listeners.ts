@@ -41,7 +41,7 @@ export function parseListeners(value: (key: string) => string | null): ParsedLis
   const problems: string[] = [];
   const invalid: Invalid = (key, text, expected) => {
     const unfilled = /\$\{[^}]*\}/.exec(text)?.[0];
-    const reason = unfilled === undefined ? '' : `; nothing has filled in ${unfilled}`;
+    const reason = unfilled === undefined ? '' : `; unresolved variable ${unfilled}`;
     problems.push(`Invalid value ${text} for configuration ${key}: ${expected}${reason}`);
   };
   const protocols = parseProtocols(value('listener.security.protocol.map') ?? '', invalid);
@@ -142,10 +142,11 @@ function checkAdvertised(
   invalid: Invalid,
 ): void {
   const key = 'advertised.listeners';
-  if (advertised.length === 0) invalid(key, '', 'expected NAME://host:port, or no such key');
+  if (advertised.length === 0) invalid(key, '', 'expected NAME://host:port, or leave the key unset');
   for (const { name, host, port } of advertised) {
     const text = `${name}://${host}:${port}`;
-    if (host === '0.0.0.0' || host === '::') invalid(key, text, 'clients cannot reach an any-address');
+    if (host === '0.0.0.0' || host === '::')
+      invalid(key, text, 'clients cannot connect to a wildcard address');
     else if (!names.includes(name)) invalid(key, text, `listeners has no ${name}, only ${names.join(', ')}`);
   }
 }
@@ -202,7 +203,7 @@ function parseList(
     const securityProtocol = protocolOf(name);
     if (securityProtocol === null) invalid(key, text, `${name} is not in listener.security.protocol.map`);
     else if (parsed.some((other) => other.name === name))
-      invalid(key, text, `listener name ${name} stands twice`);
+      invalid(key, text, `duplicate listener name ${name}`);
     else parsed.push({ name, securityProtocol, host: match[2]!, port });
   }
   return parsed;

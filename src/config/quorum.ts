@@ -114,7 +114,7 @@ export function parseCluster(
     } else if (voters.some((other) => other.nodeId === Number(match[1]))) {
       invalid('controller.quorum.voters', text, 'each node id once');
     } else if (anyAddresses.includes(address.host) && Number(match[1]) !== nodeId) {
-      invalid('controller.quorum.voters', text, 'an address at which this broker can reach that one');
+      invalid('controller.quorum.voters', text, 'an address at which this broker can reach the voter');
     } else voters.push({ nodeId: Number(match[1]), ...address });
   }
   const bootstrapServers: BrokerAddress[] = [];
@@ -173,7 +173,7 @@ export function parseCluster(
   // non-voting broker, which opens the connections to the controllers itself.
   if (!isDiallable && !(interBroker?.isStronger && interBroker.isSelected && !isVoter)) {
     problems.push(
-      `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers reach each other at both, which needs one protocol`,
+      `${links.name} has ${links.securityProtocol}, and ${own.name} ${own.securityProtocol}: brokers connect to each other on both, so they must use the same protocol`,
     );
   }
   const isOwn = ({ host, port }: BrokerAddress): boolean =>

@@ -133,7 +133,7 @@ function checkTogether(values: ReadonlyMap<string, string>, broker: BrokerConfig
     }
   }
   if (booleanValue(values.get('remote.storage.enable') ?? 'false')) {
-    return 'Invalid value true for configuration remote.storage.enable: tiered storage is not served';
+    return 'Invalid value true for configuration remote.storage.enable: tiered storage is not supported';
   }
   // As in Kafka, a topic without its own settings is not rejected because of the broker's.
   if (values.size === 0) return null;

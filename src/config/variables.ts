@@ -62,7 +62,7 @@ export function fillVariables(settings: ReadonlyMap<string, string>, sources: Co
     const className = settings.get(`${prefix}.class`)?.trim() ?? '';
     const open = Object.hasOwn(classes, className) ? classes[className]! : null;
     if (open === null)
-      throw new Error(`${prefix}.class=${className} is none of ${Object.keys(classes).join(', ')}`);
+      throw new Error(`${prefix}.class=${className} is not one of ${Object.keys(classes).join(', ')}`);
     const value = open(sources, (param) => settings.get(`${prefix}.param.${param}`))(path, key);
     if (value === undefined) throw new Error(`${name} has no ${key}`);
     return value;

@@ -28,7 +28,7 @@ export function withSecrets(
     const bytes = file(path);
     // As with the images, a file that no listener needs may be missing.
     if (bytes === null && tlsListeners(found.settings).length > 0)
-      problems.push(`${variable}=${name}: there is no file ${path}`);
+      problems.push(`${variable}=${name}: file not found: ${path}`);
     else addSetting(found, setting, passwords.has(variable) ? textOf(bytes) : path, variable);
   }
   const unknown = found.unknown.filter((name) => !stores.has(name) && !passwords.has(name));
@@ -65,7 +65,7 @@ export function valueOrFile({ file, variables }: ContainerSources, name: string,
   const path = variables.get(`${name}_FILE`) ?? '';
   if (path === '') return variables.get(name) ?? '';
   const bytes = file(path);
-  if (bytes === null) problems.push(`${name}_FILE: there is no file ${path}`);
+  if (bytes === null) problems.push(`${name}_FILE: file not found: ${path}`);
   return textOf(bytes);
 }
 
@@ -94,7 +94,9 @@ export function addMountedCertificates(
     const paths = placesOf(name);
     const path = paths.find((one) => file(one) !== null);
     if (path === undefined)
-      problems.push(`Listener ${listeners[0]} has TLS, and there is no file ${paths.join(' or ')}`);
+      problems.push(
+        `Listener ${listeners[0]} uses TLS, but its key store was not found at ${paths.join(' or ')}`,
+      );
     return path ?? '';
   };
   add('ssl.client.auth', variables.get('KAFKA_TLS_CLIENT_AUTH') || 'required', 'KAFKA_TLS_CLIENT_AUTH');

@@ -57,7 +57,7 @@ export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrok
     { length: count > 1 ? Math.min(count, VOTERS_MAX) : VOTERS_MAX },
     (_, index) => `${first + index}@${name ?? 'kafka'}${first + index}:9093`,
   ).join();
-  const single = 'A single one starts without zookeeper.connect.';
+  const single = 'For a single broker, remove zookeeper.connect.';
   // Only broker 0 can tell whether the ids start at 0 or 1.
   if (name !== null && count > 1 && id !== 0) {
     const message = `${sign}: this is one of several brokers. They find each other without ZooKeeper, as if each had controller.quorum.voters=${voters}. ${single}`;
@@ -67,7 +67,7 @@ export function otherBrokers({ settings, variableOf }: ImageSettings): OtherBrok
     voters: null,
     warnings: [],
     problems: [
-      `${sign}: this is one of several brokers, which do not find each other through ZooKeeper. (${single}) Set on each, with the ids and host names of yours:`,
+      `${sign}: this is one of several brokers, which do not find each other through ZooKeeper. (${single}) Set the following on each broker, using your own ids and host names:`,
       `${idKey}=${id}`,
       `controller.quorum.voters=${voters}`,
     ],

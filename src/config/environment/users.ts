@@ -77,7 +77,7 @@ export function addUsers(
     const users = [...(isOfControllers ? [] : clients.users), ...(logins?.users ?? [])];
     const { variables } = isOfControllers ? controllers : clients;
     if (users.length > 0) add(key, plainModule(users, login), variables[0]);
-    else problems.push(`Listener ${listener} has SASL and no users: set ${variables.join(' and ')}`);
+    else problems.push(`Listener ${listener} uses SASL but has no users: set ${variables.join(' and ')}`);
   }
   const first = listElements(settings.get('sasl.enabled.mechanisms')!)
     .filter(isScram)

@@ -114,10 +114,10 @@ export function outputOf({ run, variables }: ContainerSources, name: string, war
   if (command === '') return '';
   try {
     const text = run(command);
-    if (text === '') warnings.push(`${name} prints nothing`);
+    if (text === '') warnings.push(`${name} printed nothing`);
     return text;
   } catch (error) {
-    warnings.push(`${name} fails: ${(error as Error).message}`);
+    warnings.push(`${name} failed: ${(error as Error).message}`);
     return '';
   }
 }

@@ -54,7 +54,7 @@ test('refuses several data directories and invalid listeners', () => {
     listeners: 'PLAINTEXT://:99999,nonsense',
   });
   expect(errors).toEqual([
-    'log.dirs=/a,/b: exactly one data directory is served, 2 are named.',
+    'log.dirs=/a,/b: only one data directory is supported, 2 are named.',
     'Invalid value PLAINTEXT://:99999 for configuration listeners: expected NAME://host:port with a port from 0 to 65535',
     'Invalid value nonsense for configuration listeners: expected NAME://host:port with a port from 0 to 65535',
   ]);
@@ -63,7 +63,7 @@ test('refuses several data directories and invalid listeners', () => {
 test('a wildcard address cannot be advertised', () => {
   const { errors } = load({ 'log.dirs': '/a', 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9092' });
   expect(errors).toEqual([
-    'Invalid value PLAINTEXT://0.0.0.0:9092 for configuration advertised.listeners: clients cannot reach an any-address',
+    'Invalid value PLAINTEXT://0.0.0.0:9092 for configuration advertised.listeners: clients cannot connect to a wildcard address',
   ]);
 });
 
@@ -83,7 +83,7 @@ test('overrides replace values of the file; a start without a file uses the samp
 
 test('node.id and broker.id of one source agree, and an override replaces both', () => {
   expect(load({ 'node.id': '5', 'broker.id': '0' }).errors).toEqual([
-    'broker.id=0 beside node.id=5: both name this broker, expected one value',
+    'broker.id=0 conflicts with node.id=5: both set the broker id and must be equal',
   ]);
   expect(load({ 'broker.id': '0' }, { 'node.id': '5' }).config?.nodeId).toBe(5);
   expect(defaultBrokerConfig({ 'broker.id': '7' }).nodeId).toBe(7);
@@ -113,7 +113,7 @@ test('a protection that is not served refuses the start and says so in one line'
 
 test('the passwords of first users are not repeated', () => {
   expect(load({ 'initial.scram.users': 'SCRAM-SHA-256=[name=ann,pass=secret]' }).errors).toEqual([
-    'Invalid value for configuration initial.scram.users: expected name, salt, iterations, password, saltedpassword, with a comma between them',
+    'Invalid value for configuration initial.scram.users: expected name, salt, iterations, password, saltedpassword, separated by commas',
   ]);
 });
 
@@ -131,7 +131,7 @@ test('says what has no effect', () => {
     'listener.name.plaintext.num.network.threads',
   ]);
   expect(warnings).toEqual([
-    'zookeeper.connect=zoo1:2181,zoo2:2181 is ignored: this broker is a cluster of its own. Brokers of one cluster name each other in controller.quorum.voters.',
+    'zookeeper.connect=zoo1:2181,zoo2:2181 is ignored: this broker is a cluster of its own. To form a cluster, list the brokers in controller.quorum.voters.',
   ]);
 });
 

@@ -35,7 +35,7 @@ test('a mistake is told without what may be a password', () => {
 [
   "expected SCRAM-SHA-256=[name=NAME,password=SECRET], or the same with SCRAM-SHA-512",
   "expected SCRAM-SHA-256=[name=NAME,password=SECRET], or the same with SCRAM-SHA-512",
-  "expected name, salt, iterations, password, saltedpassword, with a comma between them",
+  "expected name, salt, iterations, password, saltedpassword, separated by commas",
   "expected SCRAM-SHA-256=[name=NAME,password=SECRET], or the same with SCRAM-SHA-512",
   "You must supply 'name' to add-scram",
   "You must supply one of 'password' or 'saltedpassword' to add-scram",

@@ -56,9 +56,9 @@ test('refuses names and addresses that would mislead clients', () => {
       .map(([name, text]) => `${name}: ${text}`)
       .join('\n'),
   ).toMatchInlineSnapshot(`
-"advertised: empty: Invalid value  for configuration advertised.listeners: expected NAME://host:port, or no such key
+"advertised: empty: Invalid value  for configuration advertised.listeners: expected NAME://host:port, or leave the key unset
 advertised: no such listener: Invalid value PLAINTEXT://kafka:9092 for configuration advertised.listeners: listeners has no PLAINTEXT, only INTERNAL, EXTERNAL
-advertised: a variable: Invalid value PLAINTEXT://\${HOST_IP}:9092 for configuration advertised.listeners: expected NAME://host:port with a port from 0 to 65535; nothing has filled in \${HOST_IP}
+advertised: a variable: Invalid value PLAINTEXT://\${HOST_IP}:9092 for configuration advertised.listeners: expected NAME://host:port with a port from 0 to 65535; unresolved variable \${HOST_IP}
 inter-broker: no such listener: Invalid value REPLICATION for configuration inter.broker.listener.name: expected one of INTERNAL, EXTERNAL
 no protocol: Invalid value INTERNAL://:9092 for configuration listeners: INTERNAL is not in listener.security.protocol.map
 Invalid value EXTERNAL://:9094 for configuration listeners: EXTERNAL is not in listener.security.protocol.map

@@ -79,7 +79,7 @@ test('all brokers are dialled with one protocol', () => {
     links: { name: 'CONTROLLER', securityProtocol: 'SSL' },
   });
   expect(load({ ...both, listeners: 'PLAINTEXT://:9092' }).errors).toEqual([
-    'CONTROLLER has SSL, and PLAINTEXT PLAINTEXT: brokers reach each other at both, which needs one protocol',
+    'CONTROLLER has SSL, and PLAINTEXT PLAINTEXT: brokers connect to each other on both, so they must use the same protocol',
   ]);
 });
 

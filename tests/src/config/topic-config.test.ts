@@ -42,7 +42,7 @@ test('refuses unknown keys, null and invalid values, with the key in the message
   );
   expect(check({ 'segment.bytes': '1000' })).toContain('at least 1048576');
   expect(check({ 'min.cleanable.dirty.ratio': '1.5' })).toContain('no more than 1');
-  expect(check({ 'remote.storage.enable': 'true' })).toContain('tiered storage is not served');
+  expect(check({ 'remote.storage.enable': 'true' })).toContain('tiered storage is not supported');
   expect(check({ 'leader.replication.throttled.replicas': 'x' })).toContain('partition:broker pairs');
   expect(check({ 'min.compaction.lag.ms': '10', 'max.compaction.lag.ms': '5' })).toContain(
     'max.compaction.lag.ms',

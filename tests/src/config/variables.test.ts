@@ -58,7 +58,7 @@ test('a variable that nothing fills in is named, and limits of a provider hold',
   );
   expect(
     errors({ 'config.providers.env.class': 'com.example.Vault', 'broker.rack': `$\{env:X}` })?.[0],
-  ).toContain('config.providers.env.class=com.example.Vault is none of org.apache.kafka');
+  ).toContain('config.providers.env.class=com.example.Vault is not one of org.apache.kafka');
 });
 
 test('an allowlist.pattern that would backtrack for ever is an error', () => {

@@ -18,7 +18,7 @@ test('the commands of variables run, and one that fails is named without its wor
   expect(read!.settings.get('advertised.listeners')).toBe('PLAINTEXT://queue-7:9092');
   expect(lines).toEqual([
     'info Reading settings from the environment, with the conventions of the wurstmeister image',
-    'warn RACK_COMMAND fails: exit code 3',
+    'warn RACK_COMMAND failed: exit code 3',
     'warn Ignoring variables that match no setting: KAFKA_NUM_PARTITON',
   ]);
 });
