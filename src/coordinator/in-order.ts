@@ -1,7 +1,7 @@
 /** Each pending write holds a batch and a ticket, which are a hundred times the size of its item in the request. */
 const PENDING_MAX = 2_000;
 
-/** Calls `ask` for each item, for a bounded number at a time, and then `done` with the results in the items' order. */
+/** Calls `ask` for each item with bounded concurrency, then `done` with the results in the items' order. */
 export function inOrder<Item, Answer>(
   items: readonly Item[],
   ask: (item: Item, answered: (response: Answer) => void) => void,

@@ -64,7 +64,7 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
     if (runtime.isReady) ready();
   }
 
-  /** This node no longer has that partition; without one, the topic was deleted, and all state with it. */
+  /** This node no longer hosts the partition. Without an index, the topic was deleted, and all state with it. */
   detach(partitionIndex?: number): void {
     if (partitionIndex !== undefined) {
       const shard = this.#shards[partitionIndex];

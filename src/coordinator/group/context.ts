@@ -8,7 +8,10 @@ import type { Logger } from '../../telemetry/logger';
 import type { DeadlineHeap } from '../deadlines';
 import type { GroupSettings } from './settings';
 
-/** Result of an operation whose effects depend on the fate of its records, such as an answer or an assignment. */
+/**
+ * Result of an operation whose effects, such as a response or an assignment, depend on whether its records
+ * commit.
+ */
 export interface Step {
   readonly records: readonly MachineRecord[];
   /** Called once: NONE when the records are committed, else the error. */
@@ -24,14 +27,14 @@ export interface Step {
 export interface Change<Answer> {
   readonly records: readonly MachineRecord[];
   readonly response: Answer;
-  /** Called after the records have been replayed: time limits of members begin. */
+  /** Called after the records have been replayed, to start member timeouts. */
   readonly replayed: () => void;
 }
 
 export const nothingToWrite: Step = { records: [], settled: () => {} };
 
 export interface GroupContext {
-  /** The values that count now. */
+  /** The current broker configuration. */
   readonly config: BrokerConfig;
   readonly settings: GroupSettings;
   readonly deadlines: DeadlineHeap;

@@ -53,7 +53,7 @@ export interface GroupOperationsOptions {
   readonly logger: Logger;
   /** Not called before the first partition is attached. */
   readonly image: () => MetadataImage;
-  /** Of this coordinator alone, in broker time. */
+  /** Used only by this coordinator, in broker time. */
   readonly deadlines: DeadlineHeap;
 }
 
@@ -71,7 +71,7 @@ const noOffsets: ReadonlyMap<string, ReadonlyMap<number, { readonly offset: numb
 /** Operations on groups change them before they return: see `Step`. */
 const alreadyApplied = (): void => {};
 
-/** Runs operations on groups, and answers what is asked of all of them alike. */
+/** Runs operations on groups, and handles the requests that are common to all group types. */
 export class GroupOperations implements CommonGroups {
   readonly settings: GroupSettings;
   readonly memory: GroupMemory;
@@ -131,7 +131,7 @@ export class GroupOperations implements CommonGroups {
     }
   }
 
-  /** The broker stops: waiting members are sent to the next coordinator, and no deadline expires any more. */
+  /** For shutdown: sends waiting members to the next coordinator and stops all deadlines. */
   stopWaiting(): void {
     this.#isStopping = true;
     this.#sweepTimer?.cancel();
@@ -229,7 +229,7 @@ export class GroupOperations implements CommonGroups {
     );
   }
 
-  /** Deletes what a group has elsewhere. With an error, the group stays. */
+  /** Deletes the group's state outside this log. On an error, the group is not deleted. */
   protected beforeDeletion(_groupId: string, done: (errorCode: ErrorCode) => void): void {
     done(ErrorCode.NONE);
   }
@@ -308,15 +308,15 @@ export class GroupOperations implements CommonGroups {
     return this.#shards.shardOf(groupId)?.runtime;
   }
 
-  /** The error for a request that cannot reach the machine of its group. */
+  /** The error for a request that cannot reach its group's state machine. */
   unservedError(groupId: string): ErrorCode {
     if (this.#isStopping) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     return groupId === '' ? ErrorCode.INVALID_GROUP_ID : ErrorCode.NOT_COORDINATOR;
   }
 
   /**
-   * Runs an operation on the shard of a group. `done` gets its answer when its records are committed; `refuse`
-   * the error of an operation that did not run, or whose records the log did not keep.
+   * Runs an operation on the shard of a group. `done` gets the response once its records are committed;
+   * `refuse` gets the error if the operation did not run or its records were not committed.
    */
   operate<Answer>(
     groupId: string,
@@ -335,7 +335,7 @@ export class GroupOperations implements CommonGroups {
     });
   }
 
-  /** The same for an operation that leaves all changes to its records. */
+  /** Like `operate`, for an operation whose changes are all applied by replaying its records. */
   change<Answer>(
     groupId: string,
     operation: (shard: GroupShard, nowMs: number) => Change<Answer>,
@@ -395,7 +395,7 @@ function commitGrowthBytes({ groups, offsets }: GroupShard, request: CommitOffse
   return bytes;
 }
 
-/** Applies records as a follower does. Without records, the runtime does not ask for it. */
+/** Applies records as a follower does. The runtime does not call this if there are no records. */
 function replaying(
   shard: GroupShard,
   records: readonly MachineRecord[],

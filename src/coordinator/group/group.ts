@@ -1,4 +1,4 @@
-/** What every kind of group can be asked, and how its state is read from the log. */
+/** The interface that all group types implement, and how their state is replayed from the log. */
 
 import type { ErrorCode, GroupRecord, GroupRecordName } from '../../../protocol';
 import type { Retaining } from '../../config/memory-estimate';
@@ -12,33 +12,33 @@ export interface Group extends Retaining {
   readonly type: GroupType;
   /** null: it never had members, only committed offsets. */
   readonly protocolType: string | null;
-  /** As in the answers to ListGroups. */
+  /** As in ListGroups responses. */
   readonly state: string;
   readonly memberCount: number;
   readonly members: ReadonlyMap<string, unknown>;
 
-  /** May this client commit offsets? A member that may has given a sign of life. */
+  /** May this client commit offsets? An accepted commit also shows that the member is alive. */
   admitCommit(context: GroupContext, request: CommitOffsets): ErrorCode;
   /** May this client read the offsets? */
   checkFetch(request: FetchOffsets): ErrorCode;
-  /** May offsets be deleted? Those of subscribed topics are refused one by one. */
+  /** May offsets be deleted? Offsets of subscribed topics are rejected individually. */
   checkOffsetDeletion(): ErrorCode;
   checkDeletion(): ErrorCode;
   isSubscribed(topicName: string): boolean;
   /** Broker time from which the retention time of an offset counts; null while the group may still need it. */
   retainedSinceMs(committed: CommittedOffset): number | null;
-  /** Without offsets it is of no use to anybody, and is deleted. */
+  /** The group can be deleted once it has no offsets. */
   readonly isDisposable: boolean;
   /** Records that delete the group, but not its offsets. */
   tombstones(): readonly MachineRecord[];
 
-  /** Answers all waiting requests with an error, after which clients look for the next coordinator. */
+  /** Fails all waiting requests with an error, after which clients look for the next coordinator. */
   respondToWaiting(errorCode: ErrorCode): void;
-  /** The group is gone or led elsewhere: its deadlines end. `respondToWaiting` follows. */
+  /** The group was deleted or has another coordinator: cancels its deadlines. `respondToWaiting` is called next. */
   stop(context: GroupContext): void;
 }
 
-/** Groups by id, as the records of a kind change them. */
+/** Groups by id, updated by replaying records. */
 export interface GroupTable {
   readonly context: GroupContext;
   readonly groups: ReadonlyMap<string, Group>;
@@ -53,8 +53,11 @@ export interface GroupKind {
   readonly records: readonly GroupRecordName[];
   /** Applies one of these records. Must not fail on records that this broker wrote. Buffers must be copied. */
   replay(table: GroupTable, record: GroupRecord): void;
-  /** This node leads and has replayed everything: time limits of members begin now. */
+  /** This node leads and has replayed the whole log: starts the member timeouts. */
   lead(table: GroupTable, group: Group): void;
-  /** Records by which a group forgets deleted topics, apart from its committed offsets. Empty if it has none of them. */
+  /**
+   * Records that remove deleted topics from a group, apart from its committed offsets. Empty if it has none
+   * of them.
+   */
   forget?(group: Group, topicIds: ReadonlySet<string>): readonly MachineRecord[];
 }

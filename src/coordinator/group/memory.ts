@@ -3,7 +3,7 @@ import { MemoryLimit, type MemoryLimitOptions } from '../../config/memory-limits
 import type { MonotonicClock } from '../../host/host';
 import type { GroupShard } from './shard';
 
-/** Near the limit, each shard measures so much of its groups at a time, at a rate that costs little CPU time. */
+/** Near the limit, each shard remeasures this many bytes of its groups at a time, at a rate that costs little CPU. */
 const REFRESH_BYTES = 256 * 1024;
 const REFRESH_BYTES_PER_MS = 10_000;
 

@@ -20,7 +20,7 @@ import type {
 export type TopicOffsets = ReadonlyMap<number, CommittedOffset>;
 export type GroupOffsets = ReadonlyMap<string, TopicOffsets>;
 
-/** A map with its key in the map above it. */
+/** Estimated size of a nested map, including its key in the parent map. */
 const mapBytes = (key: string): number => 240 + stringBytes(key);
 const offsetBytes = (metadata: string | undefined): number =>
   metadata === undefined ? 0 : 160 + stringBytes(metadata);
@@ -30,7 +30,7 @@ export class OffsetStore {
   readonly #groups = new Map<string, Map<string, Map<number, CommittedOffset>>>();
   #sizeBytes = 0;
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
@@ -75,7 +75,7 @@ export class OffsetStore {
     this.#sizeBytes = 0;
   }
 
-  /** By how much a commit would grow the store, at most. 0 for one that replaces offsets with as much metadata. */
+  /** Upper bound on how much a commit grows the store. 0 if it replaces offsets with as much metadata. */
   growthBytes({ groupId, topics }: CommitOffsets): number {
     const known = this.#groups.get(groupId);
     let bytes = known === undefined ? mapBytes(groupId) : 0;
@@ -174,7 +174,7 @@ export function commitOffsets(
   };
 }
 
-/** A group that is not there is created for a client without membership. */
+/** A missing group is created if the client commits without being a member. */
 function checkCommit(context: GroupContext, group: Group | undefined, request: CommitOffsets): ErrorCode {
   if (group !== undefined) return group.admitCommit(context, request);
   if (request.generationId < 0) return ErrorCode.NONE;
@@ -257,7 +257,7 @@ const unstable = (partitionIndex: number): ReturnType<typeof fetched> => ({
   errorCode: ErrorCode.UNSTABLE_OFFSET_COMMIT,
 });
 
-/** Offsets of topics to which members subscribe are refused one by one. */
+/** Offsets of subscribed topics are rejected individually. */
 export function deleteOffsets(
   { groups, offsets, pendingOffsets }: OffsetState,
   { groupId, topics }: DeleteOffsets,

@@ -27,7 +27,7 @@ export class PendingOffsets {
   readonly #byGroup = new Map<string, Map<string, Set<number>>>();
   #sizeBytes = 0;
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }

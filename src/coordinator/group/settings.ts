@@ -10,7 +10,7 @@ export interface GroupSettings {
   readonly offsetMetadataLengthMax: number;
   readonly offsetsRetentionMs: number;
   readonly retentionCheckIntervalMs: number;
-  /** Time limit for the commit of a request's records. */
+  /** Timeout for committing a request's records. */
   readonly commitTimeoutMs: number;
 }
 

@@ -36,12 +36,12 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     this.#byRecord = new Map(all.flatMap((kind) => kind.records.map((name) => [name, kind] as const)));
   }
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     return this.sizes.totalBytes + this.offsets.sizeBytes + this.pendingOffsets.sizeBytes;
   }
 
-  /** Skips records of kinds that are not served, and of newer brokers. */
+  /** Skips records of unsupported group types and of newer brokers. */
   replay({ key, value }: MachineRecord, offset: number, producerId: number): void {
     if (key === null) return;
     const record = decodeGroupRecord(key, value);
@@ -97,7 +97,10 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
     for (const group of [...this.groups.values()]) this.#byType.get(group.type)?.lead(this, group);
   }
 
-  /** Records by which groups forget deleted topics, beside their offsets. At most `recordsMax`, in about. */
+  /**
+   * Records that remove deleted topics from groups, apart from their offsets. `recordsMax` is an approximate
+   * limit.
+   */
   forget(topicIds: ReadonlySet<string>, recordsMax: number): readonly MachineRecord[] {
     const records: MachineRecord[] = [];
     for (const group of this.groups.values()) {

@@ -40,7 +40,7 @@ export class GroupSizes {
     this.#totalBytes = 0;
   }
 
-  /** The group has changed, and may have grown by about so much. */
+  /** The group has changed, and may have grown by about `bytes`. */
   changed(group: Group | undefined, bytes: number): void {
     const size = group && this.#sizes.get(group);
     if (size === undefined) return;

@@ -42,7 +42,7 @@ function sweepFrom(
   );
 }
 
-/** Groups forget deleted topics, and the offsets that they committed for them. */
+/** Removes deleted topics, and the offsets committed for them, from all groups. */
 export function forgetTopics(
   runtime: Runtime<GroupShard>,
   topics: readonly DeletedTopicName[],

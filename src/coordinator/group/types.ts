@@ -5,7 +5,7 @@
  * deletion, listing and deadlines, and runs operations on them (`coordinator.ts`). It knows no protocol. Each
  * kind is a folder beside it:
  *
- * 1. `types.ts`: the requests and answers of its protocol, and an interface with one call for each.
+ * 1. `types.ts`: the requests and responses of its protocol, and an interface with one call for each.
  * 2. A class that implements `Group` (`group.ts`): state, members, and what this kind allows.
  * 3. A `GroupKind`: the names of its records in `__consumer_offsets`, and how each changes the group.
  * Operations return
@@ -14,19 +14,19 @@
  * that begin
  *    in `lead`, when this broker begins to lead, and in `replayed` of each change.
  * 4. A class that implements its interface over `GroupOperations` (`coordinator.ts`): `change` finds the shard of a
- *    group, runs an operation there, and answers when its records are committed. `consumer/requests.ts` is an
+ *    group, runs an operation there, and responds when its records are committed. `consumer/requests.ts` is an
  * example.
  * 5. A line in `all/coordinator.ts` for the kind and one for the class, its folder in
  * `tests/tidy/layers.ts`, a
  *    handler for each API key, and last the level of its feature in `src/metadata/features.ts`.
  *
- * Kinds whose partitions the broker assigns share `assignors/` (who gets which partitions) and `modern/` (sessions,
+ * Kinds whose partitions the broker assigns share `assignors/` (partition assignment) and `modern/` (sessions,
  * settings of one group, and what the group knows of its topics).
  */
 import type { ErrorCode } from '../../../protocol';
 import type { RecordsTransaction, RespondWhen, TransactionEnd } from '../../replicated/machine';
 
-/** As in the answers to ListGroups. */
+/** As in ListGroups responses. */
 export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
 
 /** A request that may wait for other members. */
@@ -60,7 +60,7 @@ export interface CommitOffsets {
   readonly canMissGroup: boolean;
   /** The offsets take effect when this transaction commits (KIP-98). */
   readonly transaction?: RecordsTransaction | undefined;
-  /** Only partitions that exist: the handler answers for the others. */
+  /** Only partitions that exist: the handler reports errors for the others. */
   readonly topics: readonly {
     readonly name: string;
     /** Stored with the offsets; the zero id if unknown. */
@@ -71,7 +71,7 @@ export interface CommitOffsets {
       /** -1: unknown. */
       readonly committedLeaderEpoch: number;
       readonly committedMetadata: string | null;
-      /** The offset belongs to a deleted topic of that name. It is accepted, and as gone as that topic. */
+      /** The offset belongs to a deleted topic of that name. The commit succeeds, but the offset is discarded. */
       readonly isOutdated?: boolean;
     }[];
   }[];
@@ -166,7 +166,7 @@ export interface GroupView {
 /**
  * What handlers, the admin port and the command line ask of all groups, whatever their kind.
  *
- * Every call answers exactly once through `done`, in Kafka's error codes, possibly before it returns. The
+ * Every method calls `done` exactly once, with Kafka's error codes, possibly before it returns. The
  * response is given when the state behind it is committed. Every call can return NOT_COORDINATOR (this node
  * does not lead the group's partition of `__consumer_offsets`, or the topic does not exist yet),
  * COORDINATOR_LOAD_IN_PROGRESS (it is still reading that partition), COORDINATOR_NOT_AVAILABLE (the log

@@ -1,7 +1,7 @@
 /** Lists of state batches: ascending, and without overlaps. */
 import type { StateBatch } from './types';
 
-/** Of two states of a record, the one with more deliveries is the later one, and then the more final one. */
+/** The state with the higher delivery count is the later one; on a tie, the more final delivery state. */
 function isLater(one: StateBatch, other: StateBatch): boolean {
   if (one.deliveryCount !== other.deliveryCount) return one.deliveryCount > other.deliveryCount;
   return one.deliveryState > other.deliveryState;
@@ -12,7 +12,7 @@ const isNext = (one: StateBatch, other: StateBatch): boolean =>
   one.deliveryState === other.deliveryState &&
   one.deliveryCount === other.deliveryCount;
 
-/** Index of the first batch that ends at `offset` or behind it. */
+/** Index of the first batch that ends at or after `offset`. */
 function firstEndingFrom(batches: readonly StateBatch[], offset: number): number {
   let low = 0;
   let high = batches.length;
@@ -24,7 +24,7 @@ function firstEndingFrom(batches: readonly StateBatch[], offset: number): number
   return low;
 }
 
-/** Where it overlaps with what the list has, the later state stays. Batches that continue each other are joined. */
+/** Where batches overlap, the later state wins. Adjacent batches with the same state are merged. */
 export function addBatch(batches: StateBatch[], batch: StateBatch): void {
   const { firstOffset, lastOffset } = batch;
   const from = firstEndingFrom(batches, firstOffset - 1);
@@ -56,7 +56,7 @@ export function addBatch(batches: StateBatch[], batch: StateBatch): void {
   batches.splice(from, to - from, ...pieces);
 }
 
-/** Forgets what lies before the start. */
+/** Drops everything before `startOffset`. */
 export function cutBefore(batches: StateBatch[], startOffset: number): void {
   const kept = firstEndingFrom(batches, startOffset);
   batches.splice(0, kept);
@@ -65,7 +65,7 @@ export function cutBefore(batches: StateBatch[], startOffset: number): void {
     batches[0] = { ...first, firstOffset: startOffset };
 }
 
-/** Batches in any order as such a list. */
+/** Merges batches in any order into an ascending list without overlaps. */
 export function combined(batches: readonly StateBatch[], startOffset: number): StateBatch[] {
   const result: StateBatch[] = [];
   for (const batch of batches) addBatch(result, batch);

@@ -1,4 +1,4 @@
-/** Keeps `__share_group_state` small: what lies before the last snapshot of every state is deleted. */
+/** Keeps `__share_group_state` small by deleting the records that precede the latest snapshots of all states. */
 import type { MachineRecord, Runtime } from '../../replicated/machine';
 import type { PrunedLog } from '../../replicated/runtime';
 import { type ShareStateShard, snapshotRecord } from './shard';
@@ -7,7 +7,7 @@ import { type ShareStateShard, snapshotRecord } from './shard';
 const RECORDS_MAX = 500;
 const DELETE_TIMEOUT_MS = 30_000;
 
-/** States that rarely change would keep the log from being cut: they get a new snapshot now and then. */
+/** Idle states would prevent the log from being pruned, so they get a new snapshot periodically. */
 export function snapshotResting(
   runtime: Runtime<ShareStateShard>,
   restingMs: number,
@@ -18,7 +18,7 @@ export function snapshotResting(
     (shard, nowMs) => {
       const records: MachineRecord[] = [];
       const states = [...shard.all()];
-      // With nothing but snapshots of resting states in the log, there is nothing to cut.
+      // If the log has only snapshots of idle states, there is nothing to prune.
       if (states.every(({ createdMs, writtenMs }) => createdMs !== writtenMs))
         return { records, response: null };
       for (const state of states) {

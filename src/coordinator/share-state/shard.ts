@@ -10,18 +10,18 @@ export interface KeptState {
   readonly snapshotEpoch: number;
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
-  /** Highest epoch of a leader that has read or changed the state: earlier leaders are refused. */
+  /** Highest epoch of a leader that has read or changed the state. Earlier leaders are fenced. */
   readonly newestLeaderEpoch: number;
   readonly startOffset: number;
-  /** -1: not known, because there is no start yet. */
+  /** -1: unknown, because there is no start offset yet. */
   readonly deliveryCompleteCount: number;
   readonly batches: readonly StateBatch[];
   readonly createdMs: number;
   /** When the last snapshot was written. */
   readonly writtenMs: number;
-  /** Offset of the last snapshot. What was written about this state before that is of no use any more. */
+  /** Offset of the latest snapshot. Earlier records of this state are obsolete. */
   readonly snapshotOffset: number;
-  /** Since the last snapshot. */
+  /** Number of updates since the latest snapshot. */
   readonly updateCount: number;
 }
 
@@ -44,7 +44,7 @@ export class ShareStateShard implements Machine {
   readonly #states = new Map<string, OwnState>();
   #sizeBytes = 0;
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
@@ -70,7 +70,7 @@ export class ShareStateShard implements Machine {
     this.#sizeBytes += bytesOf(this.get(record.key));
   }
 
-  /** An update without its snapshot stands for one, as in Kafka. */
+  /** As in Kafka, an update without a preceding snapshot is treated as a snapshot. */
   #apply(record: ShareStateRecord, offset: number): void {
     const place: SharePartitionId = record.key;
     const known = this.#states.get(keyOf(place));
@@ -141,7 +141,7 @@ export function snapshotRecord(state: Snapshot): MachineRecord {
 export const tombstone = (place: SharePartitionId): MachineRecord =>
   encodeShareStateRecord('ShareSnapshot', place, null);
 
-/** What changes in a state: an update, or a snapshot when there have been so many updates since the last one. */
+/** The record for a state change: an update, or a snapshot after enough updates since the last one. */
 export function changeRecord(
   state: KeptState,
   change: Omit<StateCalls['write']['asked'], 'stateEpoch'>,
@@ -172,7 +172,7 @@ export function changeRecord(
   });
 }
 
-/** Writes of one leader may arrive in another order: the start never goes back, and the count belongs to it. */
+/** A leader's writes may be reordered. The start offset never decreases, and the count must correspond to it. */
 function completeCount(
   state: KeptState,
   { deliveryCompleteCount, startOffset }: Omit<StateCalls['write']['asked'], 'stateEpoch'>,

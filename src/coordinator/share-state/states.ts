@@ -1,4 +1,4 @@
-/** The states whose partitions of `__share_group_state` this node leads. */
+/** The share coordinator, for the partitions of `__share_group_state` that this node leads. */
 
 import { ErrorCode, errorOf } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
@@ -97,7 +97,7 @@ export class LocalShareStates implements ShareStates {
     this.#shards.detach(partitionIndex);
   }
 
-  /** Topics were deleted, and with them all that groups have done with their records. */
+  /** Deletes the share states of deleted topics. */
   forgetTopics(topicIds: ReadonlySet<string>): void {
     for (const { runtime } of this.#shards) {
       if (!runtime.isReady) continue;

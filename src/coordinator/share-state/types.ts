@@ -1,6 +1,6 @@
 /**
- * What a share group has done with the records of one partition, kept in `__share_group_state` (KIP-932). The broker
- * that leads the partition asks for it and changes it; the group's coordinator begins and deletes it.
+ * A share group's delivery state for one partition, stored in `__share_group_state` (KIP-932). The partition
+ * leader reads and writes it; the group coordinator initializes and deletes it.
  */
 import type { ErrorCode } from '../../../protocol';
 
@@ -10,7 +10,10 @@ export interface SharePartitionId {
   readonly partition: number;
 }
 
-/** As in its records. A record that a member holds is not stored: after a failure it is available again. */
+/**
+ * The codes in the stored records. The acquired state is not stored: after a failure the record is available
+ * again.
+ */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const;
 
 export interface StateBatch {
@@ -21,21 +24,24 @@ export interface StateBatch {
   readonly deliveryCount: number;
 }
 
-/** -1: the leader of the partition finds the start, as `share.auto.offset.reset` says. */
+/** -1: the partition leader determines the start offset from `share.auto.offset.reset`. */
 export const NO_START = -1;
 
-/** Each call with what it takes and returns. */
+/** The request and response type of each call. */
 export interface StateCalls {
   initialize: {
     readonly asked: {
       readonly stateEpoch: number;
       readonly startOffset: number;
-      /** A state with this epoch stays as it is: the question may be a repetition, and the group goes on meanwhile. */
+      /**
+       * Leaves a state that already has this epoch unchanged: the request may be a retry, and the group may
+       * have advanced.
+       */
       readonly keepsBegun: boolean;
     };
     readonly answer: null;
   };
-  /** From then on, earlier leaders can change nothing. */
+  /** A read fences earlier leaders. */
   read: {
     readonly asked: { readonly leaderEpoch: number };
     readonly answer: {
@@ -49,7 +55,7 @@ export interface StateCalls {
       readonly stateEpoch: number;
       readonly leaderEpoch: number;
       readonly startOffset: number;
-      /** Records behind the start that need no delivery any more. */
+      /** Number of records after the start offset that need no further delivery. */
       readonly deliveryCompleteCount: number;
       readonly batches: readonly StateBatch[];
     };

@@ -114,7 +114,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     this.#shards.detach(partitionIndex);
   }
 
-  /** The broker stops: waits and timers end. The next coordinator ends the prepared transactions. */
+  /** For shutdown: ends waits and timers. The next coordinator completes the prepared transactions. */
   stopWaiting(): void {
     this.#isStopping = true;
     for (const timer of this.#timers) timer.cancel();
@@ -320,8 +320,8 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   }
 
   /**
-   * Has every log of the transaction its only copy on this disk? Its markers may then be written with the
-   * decision: the journal never keeps them without it.
+   * Is the only replica of every log in the transaction on this disk? If so, the markers may be written
+   * together with the decision, because the journal never persists them without it.
    */
   #isEndedHere({ log }: Led, transaction: Transaction): boolean {
     if (!isPrepared(transaction) || !log.isOnlyCopy) return false;
@@ -436,7 +436,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   }
 }
 
-/** Pause before a refused record is proposed again. */
+/** Backoff before a rejected record is proposed again. */
 const LOG_PAUSE_MS = 500;
 
 const refusedProducer = (errorCode: ErrorCode): InitialisedProducer => ({

@@ -9,8 +9,8 @@ import type { TransactionBrokers } from './brokers';
 import type { ProducerIdentity, TopicPartition } from './types';
 
 /**
- * What the client understands, by the version of its request. `adds`: its partitions are added by the write.
- * Others have sent AddPartitionsToTxn before, which is verified here, and know different error codes.
+ * Client capabilities by request version. `adds`: the write adds its partitions implicitly. The other clients
+ * have sent AddPartitionsToTxn first, which is verified here, and differ in the error codes that they know.
  */
 export type JoiningClient = 'adds' | 'knows-abortable' | 'knows-invalid-state';
 
@@ -18,7 +18,7 @@ export interface JoinTransaction extends ProducerIdentity {
   readonly transactionalId: string;
   readonly partitions: readonly TopicPartition[];
   readonly client: JoiningClient;
-  /** `placed`: no partition has another copy. */
+  /** `placed`: no partition has another replica. */
   readonly respondWhen: RespondWhen;
 }
 

@@ -1,4 +1,4 @@
-/** Writes the markers of a decided transaction to its partitions, with retries until each has its own. */
+/** Writes the markers of a decided transaction, retrying until every partition has one. */
 import { ErrorCode, type WriteTxnMarkersRequest } from '../../../protocol';
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { RespondWhen } from '../../replicated/machine';
@@ -13,7 +13,7 @@ export interface MarkersContext {
   readonly brokers: TransactionBrokers;
   readonly clock: MonotonicClock;
   readonly logger: Logger;
-  /** Pause before the first retry; each further pause is twice as long. */
+  /** Backoff before the first retry; it doubles with each further retry. */
   readonly retryMs: number;
   readonly respondWhen: RespondWhen;
 }

@@ -8,9 +8,9 @@ export interface TransactionSettings {
   readonly idExpirationIntervalMs: number;
   /** How long a producer's next transaction may wait for the markers of the previous one. */
   readonly maxWaitMs: number;
-  /** Pause before markers or records of the log are retried. */
+  /** Backoff before retrying markers or log writes. */
   readonly retryMs: number;
-  /** Time limit for the commit of a step. */
+  /** Timeout for committing a state transition. */
   readonly logTimeoutMs: number;
 }
 

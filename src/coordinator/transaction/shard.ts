@@ -16,14 +16,14 @@ export class TransactionShard implements Machine {
   readonly #openSinceMs = new Map<string, number>();
   #sizeBytes = 0;
 
-  /** An estimate of its memory. */
+  /** Estimated memory use. */
   get sizeBytes(): number {
     return this.#sizeBytes;
   }
 
   /**
-   * This node has become the coordinator. The log alone says how long a transaction has been open: if its
-   * timeout began anew with each coordinator, one fail-over after the other would keep it open.
+   * This node has become the coordinator. A transaction's age is taken from the log: if its timeout restarted
+   * with each coordinator, repeated failovers would keep it open.
    */
   lead(nowMs: number, elapsedMs: number): void {
     for (const { startMs, state, transactionalId } of this.transactions.values()) {
@@ -32,7 +32,7 @@ export class TransactionShard implements Machine {
     }
   }
 
-  /** The coordinator has taken a step of a transaction. */
+  /** Applies a state transition that this coordinator made. */
   take(next: Transaction, elapsedMs: number): void {
     const { state, transactionalId } = next;
     this.#store(transactionalId, next);

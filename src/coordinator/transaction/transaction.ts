@@ -95,7 +95,7 @@ export function completed(from: Transaction, nowMs: number): Transaction {
   });
 }
 
-/** An estimate of its memory; 0 for none. */
+/** Estimated memory use; 0 for undefined. */
 export function transactionBytes(transaction: Transaction | undefined): number {
   if (transaction === undefined) return 0;
   let bytes = 500 + 2 * transaction.transactionalId.length;

@@ -1,7 +1,7 @@
 /**
  * Interface of the transaction coordinator for handlers and the admin port.
  *
- * Every call answers exactly once through `done`, in Kafka's error codes, possibly before it returns. The
+ * Every method calls `done` exactly once, with Kafka's error codes, possibly before it returns. The
  * response is given when the state behind it is committed. Every call can return NOT_COORDINATOR (this node
  * does not lead the id's partition of `__transaction_state`, or the topic does not exist yet),
  * COORDINATOR_LOAD_IN_PROGRESS (it is still reading that partition) and COORDINATOR_NOT_AVAILABLE (the log

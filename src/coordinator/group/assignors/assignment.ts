@@ -1,4 +1,4 @@
-/** What assignors are given and what they return. The same for all kinds of groups whose broker assigns. */
+/** Input and output of assignors, shared by all group types whose assignment the broker computes. */
 
 /** Ascending partitions by topic id; none is empty. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;

@@ -1,6 +1,6 @@
 /**
- * The order in which a hash table of Java lists its keys. Kafka's assignors go through members and topics in
- * that order, and give the same partitions to the same members only where it is kept.
+ * The iteration order of Java's hash tables. Kafka's assignors visit members and topics in that order, so it
+ * must be reproduced to give the same partitions to the same members.
  */
 
 /** Java's hash of a string. */
@@ -23,19 +23,20 @@ export const numberHash = (value: number): number => value | 0;
 const CAPACITY_MIN = 16;
 const LOAD_MAX = 0.75;
 
-/** Keys that were put into the table one by one. Those with the same place keep their order. */
+/** Order of keys that were inserted one by one. Keys in the same bucket keep their insertion order. */
 export function inHashOrder<Key>(keys: Iterable<Key>, hashOf: (key: Key) => number): Key[] {
   return ordered([...keys], hashOf, 0);
 }
 
-/** Keys of a set that was made of another collection: Java then reserves place for one more. */
+/** Order of a set that was copied from another collection, for which Java reserves room for one more key. */
 export function inCopiedOrder<Key>(keys: Iterable<Key>, hashOf: (key: Key) => number): Key[] {
   return ordered([...keys], hashOf, 1);
 }
 
 /**
- * Keys of a table that was made for a number of them, and filled with `computeIfAbsent`: a call for each of `calls`.
- * Such a table grows at the call after the one that overfilled it, and lists keys with the same place last first.
+ * Order of a presized table that was filled with one `computeIfAbsent` call for each of `calls`. Such a table
+ * grows on the call after the one that overfilled it, and lists the keys of a bucket in reverse insertion
+ * order.
  */
 export function inComputedOrder<Key>(
   calls: Iterable<Key>,

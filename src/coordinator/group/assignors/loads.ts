@@ -1,9 +1,9 @@
-/** The subscribers of one topic by their load: who is to get a partition next, and who is to give one up. */
+/** The subscribers of one topic, ordered by load, to choose the next receiver and donor of a partition. */
 export class Loads {
   /** Members, the least loaded first; their loads change while this is in use. */
   readonly #members: number[];
   readonly #loadOf: (member: number) => number;
-  /** Members below this place have had their turn at `#lowest`. */
+  /** Members below this index have had their turn at `#lowest`. */
   #lowEnd = 0;
   #lowNext = 0;
   #lowest: number;
@@ -24,12 +24,12 @@ export class Loads {
     this.#highNext = length - 1;
   }
 
-  /** Between the members with the most and the fewest partitions. */
+  /** Difference in partition count between the most and the least loaded member. */
   get difference(): number {
     return this.#loadAt(this.#members.length - 1) - this.#loadAt(0);
   }
 
-  /** Is there nothing to gain by a partition that moves from the last giver to the last taker? */
+  /** Would moving a partition from the last donor to the last receiver fail to improve the balance? */
   get isEven(): boolean {
     return this.#highest - this.#lowest <= 1;
   }

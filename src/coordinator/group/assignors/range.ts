@@ -1,10 +1,13 @@
-/** `range`: neighbouring partitions of each topic go to one member, so that topics with equal keys stay together. */
+/**
+ * The `range` assignor: each member gets consecutive partitions of each topic, so co-partitioned topics stay
+ * together.
+ */
 import type { Assigned, GroupToAssign, MemberToAssign } from './assignment';
 
 interface Shares {
   readonly partitionCount: number;
   memberCount: number;
-  /** Members that have had their share. */
+  /** Number of members that already have their range. */
   served: number;
 }
 
@@ -26,7 +29,7 @@ export function assignRanges({ members, partitionCountOf }: GroupToAssign): Assi
   );
 }
 
-/** The first members get one more if the partitions are no multiple of the members. */
+/** The first members get one extra partition if the partitions do not divide evenly. */
 function nextRange(shares: Shares): readonly number[] {
   const { memberCount, partitionCount, served } = shares;
   shares.served++;

@@ -1,6 +1,6 @@
 /**
- * `simple`, for groups whose members share partitions: each member gets as many partitions as the others, each
- * partition as many members, and they keep what they have as far as that allows.
+ * The `simple` assignor for share groups: members get equal numbers of partitions and partitions equal
+ * numbers of members. Current assignments are kept where possible.
  */
 import { type Assigned, Draft, type MemberToAssign } from './assignment';
 import { inComputedOrder, inHashOrder, numberHash, uuidHash } from './hash-order';
@@ -10,7 +10,7 @@ export interface GroupToShare {
   readonly members: readonly MemberToAssign[];
   /** Do all members subscribe to the same topics? */
   readonly isAlike: boolean;
-  /** Those that may be assigned, ascending. */
+  /** The assignable partitions, ascending. */
   partitionsOf(topicId: string): readonly number[];
 }
 
@@ -30,7 +30,7 @@ interface Pool {
 const hashOfPlace = ({ partition, topicId }: Place): number =>
   (Math.imul(uuidHash(topicId), 31) + partition) | 0;
 
-/** Members with different subscriptions share each topic by itself. */
+/** If subscriptions differ, each topic is assigned separately. */
 export function assignSimply(group: GroupToShare): Assigned {
   const { isAlike, members, partitionsOf } = group;
   const placesOf = (topicId: string): Place[] =>
@@ -59,7 +59,7 @@ export function assignSimply(group: GroupToShare): Assigned {
   return new Map(members.map(({ memberId }, at) => [memberId, drafts[at]!.done()]));
 }
 
-/** Who gets which partitions of a pool. */
+/** Distributes the partitions of a pool among its members. */
 function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, ReadonlySet<Place>> {
   const { hashOf, members, places } = pool;
   const known = new Map(places.map((place) => [`${place.topicId}/${place.partition}`, place]));
@@ -106,13 +106,13 @@ function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, 
 interface Shares {
   readonly held: ReadonlyMap<number, Set<Place>>;
   readonly holders: ReadonlyMap<Place, Set<number>>;
-  /** Members of each partition. */
+  /** Number of members per partition. */
   readonly sharing: number;
-  /** Partitions of each member. */
+  /** Number of partitions per member. */
   readonly wanted: ReadonlyMap<number, number>;
 }
 
-/** Members that have too little take turns. */
+/** Assigns round-robin to members that have too few partitions. */
 function fill(places: readonly Place[], { held, holders, sharing, wanted }: Shares): void {
   let takers = [...held.keys()].filter((at) => held.get(at)!.size < wanted.get(at)!);
   let next = 0;

@@ -8,7 +8,7 @@ const NOBODY = -1;
 
 interface Topic {
   readonly id: string;
-  /** Places in the list of members. */
+  /** Indexes into the list of members. */
   readonly subscribers: number[];
   /** The member of each partition. */
   readonly owners: number[];
@@ -21,7 +21,7 @@ export function assignMixed({ members, partitionCountOf }: GroupToAssign): Assig
 class Mixed {
   readonly #members: readonly MemberToAssign[];
   readonly #drafts: readonly Draft[];
-  /** Partitions of each member. */
+  /** Number of partitions per member. */
   readonly #loads: number[];
   readonly #topics = new Map<string, Topic>();
 
@@ -72,7 +72,7 @@ class Mixed {
     }
   }
 
-  /** Until a whole round moves nothing. */
+  /** Repeats until a whole round moves nothing. */
   #balance(topics: readonly Topic[]): void {
     let last: Topic | null = null;
     for (let round = 0; round < ROUNDS_MAX; round++) {

@@ -1,4 +1,4 @@
-/** `uniform`: members get equal numbers of partitions, and keep what they have as far as that allows. */
+/** The `uniform` assignor: members get equal numbers of partitions, and keep their current ones where possible. */
 import { type Assigned, Draft, type GroupToAssign } from './assignment';
 import { inCopiedOrder, inHashOrder, numberHash, uuidHash } from './hash-order';
 import { assignMixed } from './uniform-mixed';
@@ -13,7 +13,7 @@ function assignAlike({ members, partitionCountOf }: GroupToAssign): Assigned {
   const free = freePartitions(members, topicIds, partitionCountOf);
   const total = topicIds.reduce((sum, topicId) => sum + partitionCountOf(topicId), 0);
   const least = Math.floor(total / members.length);
-  /** So many members have one more than the others. */
+  /** Number of members that get one extra partition. */
   let extra = total % members.length;
   const isWanted = new Set(topicIds);
   const drafts = members.map(({ assigned }) => {
@@ -40,7 +40,7 @@ function assignAlike({ members, partitionCountOf }: GroupToAssign): Assigned {
   const unfilled = drafts.filter(({ count }) => count <= least);
   let next = 0;
   for (const [at, { count, draft }] of unfilled.entries()) {
-    // The last ones get what is left over.
+    // The last members get the remainder.
     const end = next + least - count + (unfilled.length - at <= extra ? 1 : 0);
     for (const [topicId, partition] of free.slice(next, end)) draft.add(topicId, partition);
     next = end;

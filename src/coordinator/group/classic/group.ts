@@ -35,7 +35,7 @@ export class ClassicGroup implements Group {
   readonly type = 'classic';
   readonly groupId: string;
   state: ClassicGroupState = 'Empty';
-  /** The state before; an initial rebalance comes from `Empty`. */
+  /** The previous state; an initial rebalance starts from `Empty`. */
   previousState: ClassicGroupState = 'Dead';
   /** Broker time of the last change of state; -1: unknown. */
   stateTimestampMs: number;
@@ -45,7 +45,7 @@ export class ClassicGroup implements Group {
   generationId = 0;
   leaderId: string | null = null;
   readonly members = new Map<string, ClassicMember>();
-  /** Member ids that were assigned but not used yet, with the time limit of each; null: none. */
+  /** Member ids that were assigned but not used yet, each with its timeout; null: none. */
   #pending: Map<string, Deadline> | null = null;
   parkedJoinCount = 0;
   /** null: unknown. Topics then count as subscribed if the members are consumers. */

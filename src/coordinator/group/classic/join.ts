@@ -54,7 +54,7 @@ export function joinGroup(
   const group = new ClassicGroup(groupId, context.nowMs());
   table.put(group);
   const record = newGroupRecord(group);
-  // A member id or a refusal is held back until the log has the new group.
+  // A response with a member id or an error is held back until the new group is in the log.
   let early: JoinedGroup | null = null;
   let isEarly = true;
   const step = joinAsNew(context, group, request, (joined) => {
@@ -77,7 +77,7 @@ export function joinGroup(
   };
 }
 
-/** The log refused a new group: its waiting members get the error and retry. */
+/** The write of a new group failed: its waiting members get the error and retry. */
 function withdraw(context: GroupContext, group: ClassicGroup, errorCode: ErrorCode): void {
   if (group.state === 'Dead') return;
   for (const member of [...group.members.values()]) removeMember(context, group, member, errorCode);

@@ -15,7 +15,7 @@ export const classicKind: GroupKind = {
     if (record.name !== 'GroupMetadata') return;
     const { group: groupId } = record.key;
     if (record.value === null) {
-      // A consumer group may have taken its place.
+      // A consumer group may have replaced it.
       if (table.groups.get(groupId)?.type === 'classic') table.remove(groupId);
     } else table.put(groupOf(groupId, record.value));
   },

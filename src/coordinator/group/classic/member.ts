@@ -23,7 +23,7 @@ export class ClassicMember implements GroupClient {
   readonly clientHost: string;
   rebalanceTimeoutMs: number;
   sessionTimeoutMs: number;
-  /** The preferred one first; names are unique. */
+  /** In order of preference; names are unique. */
   protocols: readonly MemberProtocol[];
   assignment: Buffer = EMPTY_ASSIGNMENT;
   /** Not yet part of a generation: its session can expire even while it waits. */

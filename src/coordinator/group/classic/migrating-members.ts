@@ -13,7 +13,7 @@ import type {
 } from './types';
 
 export interface MigratingClassicMembers {
-  /** Are requests of the classic protocol on this group for `join`, `sync`, `heartbeat` and `leave`? */
+  /** Does this object handle the classic `join`, `sync`, `heartbeat` and `leave` requests for the group? */
   serves(group: Group | undefined): boolean;
   join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGroup) => void): Step;
   sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGroup) => void): Step;

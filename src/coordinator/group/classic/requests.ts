@@ -190,7 +190,7 @@ function groupOf({ groups }: GroupShard, groupId: string): ClassicGroup | undefi
 
 const nothing = (): Outcome<null> => ({ ...nothingToWrite, response: null });
 
-/** A response that is dropped if the client disconnects before. */
+/** A pending response, dropped if the client disconnects first. */
 class Parked<Answer> implements ParkedRequest {
   readonly #done: (response: Answer) => void;
   #isCancelled = false;

@@ -1,4 +1,4 @@
-/** What clients of the classic protocol ask for and get: the leader of the group assigns the partitions. */
+/** Requests and responses of the classic protocol, in which the group leader assigns the partitions. */
 import type { ErrorCode } from '../../../../protocol';
 import type { GroupClient, ParkedRequest } from '../types';
 
@@ -8,7 +8,7 @@ export interface JoinGroup extends GroupClient {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly protocolType: string;
-  /** The preferred one first. */
+  /** In order of preference. */
   readonly protocols: readonly { readonly name: string; readonly metadata: Buffer }[];
   readonly sessionTimeoutMs: number;
   /** -1 (version 0): the session timeout applies. */
@@ -114,7 +114,7 @@ export interface DescribedGroup {
   }[];
 }
 
-/** Every call answers exactly once through `done`: see `CommonGroups`. */
+/** Every method calls `done` exactly once: see `CommonGroups`. */
 export interface ClassicGroups {
   /** Waits until all members have joined, up to the rebalance timeout. */
   join(request: JoinGroup, done: (response: JoinedGroup) => void): ParkedRequest;

@@ -1,6 +1,6 @@
 /**
- * What a heartbeat, or a JoinGroup of a classic member, does to a consumer group: new data of the member may begin an
- * epoch, an epoch needs targets, and the member moves towards its own.
+ * Applies a heartbeat, or a classic member's JoinGroup, to a consumer group: changed member metadata may bump
+ * the group epoch, a new epoch needs a target assignment, and the member is reconciled towards its target.
  */
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
@@ -22,11 +22,11 @@ export interface Advanced {
   readonly member: ConsumerMember;
   readonly records: readonly MachineRecord[];
   readonly hasSubscriptionChanged: boolean;
-  /** The member has another epoch or other partitions. */
+  /** The member's epoch or partitions changed. */
   readonly hasMoved: boolean;
-  /** Its topics have been compared with those of the group. */
+  /** The image whose topics were compared with the group's. */
   readonly checkedImage: MetadataImage | null;
-  /** There are expressions, which may be due. */
+  /** The group has regular expressions, which may be due for a refresh. */
   readonly mayMatch: boolean;
 }
 
@@ -49,7 +49,7 @@ export function advance(
   if (pattern instanceof Refusal) return pattern;
   records.push(...pattern.records);
 
-  // Most heartbeats say nothing new, and must not cost more in a large group.
+  // Most heartbeats change nothing, and their cost must not grow with the size of the group.
   const isKnown = isSame && group.members.get(before.memberId) === before;
   const members = isKnown ? group.members : membersWith(group, changed);
   let epoch = group.epoch;
@@ -97,7 +97,7 @@ export function advance(
 
 interface PatternChange {
   readonly hasChanged: boolean;
-  /** Its topics are known already, so that the group can be assigned anew at once. */
+  /** The matching topics are already known, so a new assignment can be computed immediately. */
   readonly isKnown: boolean;
   readonly records: readonly MachineRecord[];
 }

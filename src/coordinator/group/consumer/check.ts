@@ -1,4 +1,4 @@
-/** What a heartbeat must have, whatever the state of its group. */
+/** Heartbeat validation that does not depend on the group's state. */
 import { ErrorCode } from '../../../../protocol';
 import type { GroupContext } from '../context';
 import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
@@ -35,7 +35,7 @@ function whatIsWrong(request: ConsumerHeartbeat): string | null {
     : null;
 }
 
-/** A member that joins says everything about itself. */
+/** A joining member must send all required fields. */
 function whatIsMissing(request: ConsumerHeartbeat): string | null {
   const { rebalanceTimeoutMs, subscribedTopicNames, subscribedTopicRegex, topicPartitions } = request;
   if (rebalanceTimeoutMs === -1) return 'A member that joins must say its rebalance timeout.';

@@ -1,4 +1,7 @@
-/** Members of consumer groups that still speak the classic protocol (KIP-848). The broker assigns to them too. */
+/**
+ * Consumer group members that still use the classic protocol (KIP-848). The broker computes their assignments
+ * too.
+ */
 
 import {
   type ConsumerProtocolSubscription,
@@ -113,7 +116,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
   };
 }
 
-/** Has the member a protocol that all other classic members know? */
+/** Does the member have a protocol that all other classic members support? */
 function supports({ members }: ConsumerGroup, { protocols, protocolType }: JoinGroup): boolean {
   if (protocolType !== PROTOCOL_TYPE) return false;
   const others = [...members.values()].flatMap(({ classic }) =>
@@ -172,7 +175,7 @@ function ownedOf({ ownedPartitions }: ConsumerProtocolSubscription, { topicsByNa
   });
 }
 
-/** The member that sent a request, if it speaks the classic protocol and has the present generation. */
+/** The sender of a request, if it uses the classic protocol and has the current generation. */
 function classicMember(
   group: ConsumerGroup,
   request: {
@@ -187,7 +190,7 @@ function classicMember(
   return member.memberEpoch === request.generationId ? member : ErrorCode.ILLEGAL_GENERATION;
 }
 
-/** A member that does not follow the group to its next epoch in time is out. */
+/** Removes a member that does not rejoin for the group's next epoch in time. */
 function limitJoin(
   table: GroupTable,
   group: ConsumerGroup,
@@ -213,7 +216,7 @@ function sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGro
   if (protocolName !== null && protocolName !== protocol!.name) {
     return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   }
-  // A member that has yet to give up partitions joins again by itself.
+  // A member with partitions pending revocation rejoins by itself.
   if (group.assignmentEpoch > member.memberEpoch && member.state !== 'unrevoked') {
     limitJoin(table, group, member);
     return refuse(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -234,7 +237,10 @@ function sync(table: GroupTable, request: SyncGroup, respond: (synced: SyncedGro
   };
 }
 
-/** The member is to join again: for a new epoch, to give up partitions, or because others have given up theirs. */
+/**
+ * Tells the member to rejoin: for a new epoch, to revoke partitions, or because other members have revoked
+ * theirs.
+ */
 function heartbeat(table: GroupTable, request: GroupHeartbeat): ErrorCode {
   const group = groupOf(table, request.groupId);
   const member = classicMember(group, request);

@@ -7,7 +7,7 @@ import { type ConsumerMember, epochOf, newMember } from './member';
 import { groupTombstones } from './records';
 import type { ConsumerGroupState } from './types';
 
-/** The topics that matched an expression, in the metadata up to `version`. */
+/** The topics that matched a regular expression, as of metadata `version`. */
 export interface MatchedTopics {
   readonly topics: readonly string[];
   readonly version: number;
@@ -24,14 +24,14 @@ export class ConsumerGroup extends ReconcilingGroup<ConsumerMember, Assignment> 
   readonly matches = new Map<string, MatchedTopics>();
   /** The metadata with which `topicsHash` was last compared; null: not by this coordinator. */
   checkedImage: MetadataImage | null = null;
-  /** A search for the topics of expressions is running. */
+  /** Regular expressions are being resolved to topics. */
   isMatching = false;
-  /** Topics that were there at the last search; null: none was made by this coordinator. */
+  /** The topics that existed at the last search; null if this coordinator has not searched yet. */
   matchedTopics: MetadataImage['topicsByName'] | null = null;
-  /** Who has each partition, by topic id. */
+  /** The owner of each partition, by topic id. */
   readonly #owners = new Map<string, Map<number, string>>();
   #subscribed: ReadonlySet<string> | null = null;
-  /** Members that subscribe to an expression. */
+  /** Number of members that subscribe to a regular expression. */
   #patternCount = 0;
 
   get hasPatterns(): boolean {
@@ -90,7 +90,7 @@ export class ConsumerGroup extends ReconcilingGroup<ConsumerMember, Assignment> 
     this.#subscribed = null;
   }
 
-  /** Names of the topics, existing or not, with those that match an expression. */
+  /** Subscribed topic names, whether or not the topics exist, including regular expression matches. */
   get subscribedTopics(): ReadonlySet<string> {
     this.#subscribed ??= new Set([...this.members.values()].flatMap((member) => this.topicNamesOf(member)));
     return this.#subscribed;

@@ -1,4 +1,7 @@
-/** ConsumerGroupHeartbeat: a member joins, stays, changes, or leaves, and learns what it is assigned. */
+/**
+ * ConsumerGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its
+ * assignment.
+ */
 import { ErrorCode } from '../../../../protocol';
 import { randomUuid, uuidToBase64 } from '../../../metadata/topic-id';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -111,7 +114,7 @@ interface Found {
   readonly isUpgrade: boolean;
 }
 
-/** A new member creates the group, or makes a consumer group of a classic one. */
+/** A new member creates the group, or upgrades a classic group to a consumer group. */
 function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat): Found | Refusal {
   const group = table.groups.get(groupId);
   if (group instanceof ConsumerGroup) return { group, records: [], isUpgrade: false };
@@ -124,7 +127,7 @@ function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat
   const upgrade = upgraded(table.context, group);
   if (upgrade instanceof Refusal) return upgrade;
   table.context.logger.info(`Group ${groupId} becomes a consumer group.`);
-  // Its members learn of the rebalance when they ask again.
+  // Its members learn of the rebalance when they retry.
   group.respondToWaiting(ErrorCode.REBALANCE_IN_PROGRESS);
   return { ...upgrade, isUpgrade: true };
 }
@@ -146,7 +149,7 @@ function join(group: ConsumerGroup, { instanceId }: ConsumerHeartbeat, memberId:
   return replaceStatic(group, known, memberId);
 }
 
-/** A static member comes back with another id, and keeps what it has. */
+/** A static member rejoins with a new member id and keeps its assignment. */
 export function replaceStatic(group: ConsumerGroup, known: ConsumerMember, memberId: string): Entered {
   const { groupId } = group;
   const member = { ...known, memberId, memberEpoch: 0, previousEpoch: 0 };
@@ -173,7 +176,7 @@ function present(group: ConsumerGroup, request: ConsumerHeartbeat): Entered | Re
   if (member.state === 'unknown' && topicPartitions?.length !== 0)
     return fence('its state is not known here');
   if (memberEpoch === member.memberEpoch) return { member, records: [] };
-  // The answer with the new epoch may have been lost.
+  // The response with the new epoch may have been lost.
   const isRepeated =
     memberEpoch < member.memberEpoch &&
     memberEpoch === member.previousEpoch &&
@@ -185,7 +188,7 @@ function present(group: ConsumerGroup, request: ConsumerHeartbeat): Entered | Re
   return fence(`it has the epoch ${memberEpoch} instead of ${member.memberEpoch}`);
 }
 
-/** null keeps what the member said before. */
+/** A null field keeps the member's previous value. */
 function changed(member: ConsumerMember, request: ConsumerHeartbeat): ConsumerMember {
   const { rebalanceTimeoutMs, subscribedTopicNames } = request;
   const profile: MemberProfile = {

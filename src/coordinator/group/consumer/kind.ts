@@ -22,7 +22,7 @@ export const consumerKind: GroupKind = {
   },
 };
 
-/** After a compaction, records of a group may come in any order, and tombstones without what they delete. */
+/** After compaction, a group's records may come in any order, and tombstones without the records they delete. */
 function replay(table: GroupTable, record: GroupRecord): void {
   if (!isOfConsumers(record)) return;
   const { groupId } = record.key;
@@ -81,7 +81,7 @@ type ConsumerRecord = Extract<
 const isOfConsumers = (record: GroupRecord): record is ConsumerRecord =>
   consumerKind.records.includes(record.name);
 
-/** Takes the place of a classic group, which has only committed offsets or whose tombstone was compacted away. */
+/** Replaces a classic group that has only committed offsets or whose tombstone was compacted away. */
 function created(table: GroupTable, groupId: string): ConsumerGroup {
   const group = new ConsumerGroup(groupId);
   table.put(group);

@@ -1,4 +1,4 @@
-/** Members leave a consumer group, or are put out of it. */
+/** Removes members from a consumer group, when they leave or are fenced. */
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
@@ -13,7 +13,7 @@ import { canDowngrade, downgradeRecords, startClassic } from './migrate';
 import { currentRecord, epochRecord, memberTombstones, patternRecord, targetEpochRecord } from './records';
 import type { ConsumerHeartbeat } from './types';
 
-/** The others get new targets with their next heartbeat, or go on as a classic group. */
+/** The remaining members get new targets with their next heartbeat, or continue as a classic group. */
 export function removeMembers(
   table: GroupTable,
   group: ConsumerGroup,
@@ -39,7 +39,7 @@ export function removeMembers(
   const topics = left.flatMap((member) => group.topicNamesOf(member));
   const epoch = group.epoch + 1;
   records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image())));
-  // No member is left that could ask for new targets.
+  // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));
   return {
     records,
@@ -49,7 +49,7 @@ export function removeMembers(
   };
 }
 
-/** A static member may come back with another id until its session ends, and keeps its partitions. */
+/** A static member keeps its partitions, and may rejoin with a new member id until its session expires. */
 export function leave(
   table: GroupTable,
   group: ConsumerGroup,

@@ -1,17 +1,17 @@
-/** A member of a consumer group, and what it has. Never changed, only replaced. */
+/** A consumer group member and its assignment. Immutable: a change replaces the object. */
 import { OWNS_NOTHING, type Owned, sameOwned } from '../modern/owned';
 import type { MemberState } from '../modern/reconciling-group';
 import { sameNames } from '../modern/topics';
 import type { GroupClient } from '../types';
 
-/** Of a member that speaks the classic protocol, while the group migrates. */
+/** Metadata of a member that uses the classic protocol while the group migrates. */
 export interface ClassicSide {
   readonly sessionTimeoutMs: number;
-  /** The preferred one first. */
+  /** In order of preference. */
   readonly supportedProtocols: readonly { readonly name: string; readonly metadata: Buffer }[];
 }
 
-/** What a member says about itself. */
+/** The metadata that a member reports about itself. */
 export interface MemberProfile extends GroupClient {
   readonly instanceId: string | null;
   readonly rackId: string | null;
@@ -26,12 +26,12 @@ export interface MemberProfile extends GroupClient {
 
 export interface ConsumerMember extends MemberProfile {
   readonly memberId: string;
-  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that is away. */
+  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that has left temporarily. */
   readonly memberEpoch: number;
   readonly previousEpoch: number;
   readonly state: MemberState;
   readonly assigned: Owned;
-  /** Partitions that it must give up, and has not. */
+  /** Partitions pending revocation. */
   readonly revoking: Owned;
 }
 
@@ -79,7 +79,7 @@ function sameClassicSide(one: ClassicSide | null, other: ClassicSide | null): bo
   });
 }
 
-/** Is the member as far on its way to its target? */
+/** Are both at the same stage of reconciliation? */
 export function samePlace(one: ConsumerMember, other: ConsumerMember): boolean {
   return (
     one === other ||
@@ -91,7 +91,7 @@ export function samePlace(one: ConsumerMember, other: ConsumerMember): boolean {
   );
 }
 
-/** The epoch since which the member has a partition; undefined if it does not have it. */
+/** The epoch at which the member was assigned a partition; undefined if it does not own it. */
 export function epochOf(
   { assigned, revoking }: ConsumerMember,
   topicId: string,

@@ -1,7 +1,7 @@
 /**
- * Groups that move from one protocol to the other while they work (KIP-848). A group becomes a consumer group when
- * the first member of that protocol joins, and a classic one when the last leaves. In between, its other members
- * speak the classic protocol with the consumer group.
+ * Online migration between group protocols (KIP-848). A group is upgraded to a consumer group when the first
+ * member with that protocol joins, and downgraded to a classic group when the last one leaves. In between,
+ * its other members use the classic protocol with the consumer group.
  */
 import assert from 'node:assert/strict';
 import {
@@ -37,7 +37,7 @@ function isAllowed({ config }: GroupContext, direction: Direction): boolean {
   return policy === 'bidirectional' || policy === direction;
 }
 
-/** A consumer group with the members and assignments of a classic one, and the records that make it so. */
+/** A consumer group with the members and assignments of a classic group, and the records of the upgrade. */
 export function upgraded(
   context: GroupContext,
   classic: ClassicGroup,
@@ -83,7 +83,7 @@ function withoutEpochs(owned: Owned): Assignment {
   return new Map([...owned].map(([topicId, partitions]) => [topicId, [...partitions.keys()]]));
 }
 
-/** null if the member has had none yet. @throws DecodeError */
+/** null if the member has no assignment yet. @throws DecodeError */
 function assignmentOf({ assignment }: ClassicMember): ConsumerProtocolAssignment | null {
   return assignment.length === 0 ? null : decodeConsumerProtocolAssignment(assignment);
 }
@@ -124,9 +124,7 @@ function consumerOf(
   };
 }
 
-/**
- * Can the group be a classic one after these members have left? `joining` takes the place of a static member.
- */
+/** Can the group be downgraded once these members have left? `joining` replaces a static member. */
 export function canDowngrade(
   { context }: GroupTable,
   group: ConsumerGroup,
@@ -143,8 +141,8 @@ export function canDowngrade(
 }
 
 /**
- * Records that make a classic group of a consumer group. Each member keeps what it has. That may be less or more
- * than its target, so the group has no leader yet, and its coordinator begins with a rebalance.
+ * Records that downgrade a consumer group to a classic group. Each member keeps its current assignment, which
+ * may differ from its target, so the group has no leader yet and its coordinator starts with a rebalance.
  */
 export function downgradeRecords(
   { context }: GroupTable,
@@ -194,7 +192,7 @@ export function writtenAssignment(
   return encodeConsumerProtocolAssignment({ assignedPartitions }, Math.min(Math.max(version, 0), 3));
 }
 
-/** The records of a downgrade have been replayed: sessions begin, and members are asked to join again. */
+/** Called after a downgrade has been replayed: starts the sessions and asks members to rejoin. */
 export function startClassic({ context, groups }: GroupTable, groupId: string): void {
   const group = groups.get(groupId);
   if (!(group instanceof ClassicGroup)) return;

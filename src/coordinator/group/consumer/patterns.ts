@@ -1,4 +1,4 @@
-/** Finds the topics that match the expressions of a group, beside its heartbeats. */
+/** Resolves a group's regular expressions to topics, asynchronously to its heartbeats. */
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
@@ -8,7 +8,7 @@ import type { ConsumerGroup } from './group';
 import { epochRecord, patternRecord } from './records';
 import type { ConsumerHeartbeat } from './types';
 
-/** The pause between two searches of one group. */
+/** Minimum interval between two searches for one group. */
 const PAUSE_MS = 10_000;
 
 interface Search {
@@ -19,14 +19,15 @@ interface Search {
   readonly names: readonly string[];
   readonly version: number;
   readonly timestampMs: number;
-  /** Where the next turn continues. */
+  /** Where the search resumes in the next event loop turn. */
   nextPattern: number;
   nextName: number;
 }
 
 /**
- * Starts a search if the group has an expression without topics, or topics may have appeared, or the last search is
- * too old. As in Kafka, the rights of the member whose heartbeat starts it count for all. All expressions are searched for together, so that they cause one rebalance.
+ * Starts a search if the group has an unresolved regular expression, topics may have been created, or the
+ * last search is too old. As in Kafka, the permissions of the member whose heartbeat starts it apply to all
+ * members. All expressions are resolved together, so that they cause only one rebalance.
  */
 export function matchPatterns(
   table: GroupTable,
@@ -80,13 +81,13 @@ function searchOn(table: GroupTable, group: ConsumerGroup, search: Search): void
   context.deadlines.inOwnTurn(() => context.run(goOn));
 }
 
-/** Does the work of one turn. Returns whether the search is complete. */
+/** Runs the search for one event loop turn. Returns whether it is complete. */
 function matchOn(group: ConsumerGroup, search: Search): boolean {
   const { names, patterns } = search;
   const { text, topics } = patterns[search.nextPattern]!;
   const pattern = compilePattern(text);
   if (typeof pattern === 'string') {
-    // An older version, without the limit on size, has accepted it. Its members keep their topics.
+    // An older release without the size limit accepted this expression. Its members keep their topics.
     for (const name of group.matches.get(text)?.topics ?? []) topics.push(name);
   } else {
     search.nextName = matchForOneTurn(pattern, names, search.nextName, (name) => topics.push(name));
@@ -96,7 +97,7 @@ function matchOn(group: ConsumerGroup, search: Search): boolean {
   return ++search.nextPattern === patterns.length;
 }
 
-/** Other topics than before begin a new epoch. */
+/** Stores the matches. A change in the matched topics bumps the group epoch. */
 function keep(
   { context }: GroupTable,
   group: ConsumerGroup,

@@ -1,4 +1,4 @@
-/** How a member moves from what it has to its target: first it gives up partitions, then it gets others. */
+/** Reconciles a member's assignment with its target: it first revokes partitions, then receives new ones. */
 import type { Assignment } from '../assignors/assignment';
 import { OWNS_NOTHING, type Owned } from '../modern/owned';
 import type { ConsumerMember } from './member';
@@ -6,16 +6,16 @@ import type { ConsumerMember } from './member';
 export interface ReconcileTarget {
   readonly epoch: number;
   readonly target: Assignment;
-  /** Ids of the topics that the member subscribes to now. Others are taken from it even before the next target. */
+  /** Ids of the currently subscribed topics. Other topics are revoked even before the next target is computed. */
   readonly topicIds: ReadonlySet<string>;
   readonly hasSubscriptionChanged: boolean;
-  /** Does no member have this partition? */
+  /** Is this partition unowned? */
   isFree(topicId: string, partition: number): boolean;
-  /** What the member said it has; null if it said nothing. */
+  /** The partitions that the member reported as owned; null if it sent none. */
   readonly owned: readonly { readonly topicId: string; readonly partitions: readonly number[] }[] | null;
 }
 
-/** Returns the same member if it cannot move now. */
+/** Returns the same member if it cannot make progress yet. */
 export function reconcile(member: ConsumerMember, target: ReconcileTarget): ConsumerMember {
   switch (member.state) {
     case 'stable':
@@ -31,7 +31,7 @@ export function reconcile(member: ConsumerMember, target: ReconcileTarget): Cons
   }
 }
 
-/** Without a report, the member may still have all of them. */
+/** Without a report, the member may still own all of them. */
 function ownsAny({ owned }: ReconcileTarget, revoking: Owned): boolean {
   if (owned === null) return true;
   return owned.some(({ partitions, topicId }) => {
@@ -40,7 +40,7 @@ function ownsAny({ owned }: ReconcileTarget, revoking: Owned): boolean {
   });
 }
 
-/** Takes topics away to which the member no longer subscribes. */
+/** Revokes topics to which the member no longer subscribes. */
 function withoutOtherTopics(member: ConsumerMember, target: ReconcileTarget): ConsumerMember {
   const others = [...member.assigned].filter(([topicId]) => !target.topicIds.has(topicId));
   if (others.length === 0) return member;
@@ -55,7 +55,7 @@ function withoutOtherTopics(member: ConsumerMember, target: ReconcileTarget): Co
     : { ...member, ...sameEpoch, assigned };
 }
 
-/** @param epoch  The member's while it still has partitions to give up. */
+/** @param epoch  The epoch that the member keeps while it has partitions to revoke. */
 function next(member: ConsumerMember, reconcileTarget: ReconcileTarget, epoch: number): ConsumerMember {
   const kept = new Map<string, Map<number, number>>();
   const revoking = new Map<string, Map<number, number>>();
@@ -73,7 +73,7 @@ function next(member: ConsumerMember, reconcileTarget: ReconcileTarget, epoch: n
     if (!reconcileTarget.topicIds.has(topicId)) continue;
     for (const partition of partitions) {
       if (member.assigned.get(topicId)?.has(partition) === true) continue;
-      // What the member has just given up may be for it again.
+      // A partition that the member has just revoked may be assigned to it again.
       const isFree =
         reconcileTarget.isFree(topicId, partition) || member.revoking.get(topicId)?.has(partition) === true;
       if (isFree) add(kept, topicId, partition, reconcileTarget.epoch);

@@ -115,7 +115,7 @@ export function currentOf(value: ValueOf<'ConsumerGroupCurrentMemberAssignment'>
   };
 }
 
-/** Kafka before 4.3 wrote no epochs: the member's is then the only one that is known. */
+/** Kafka before 4.3 wrote no assignment epochs; the member epoch is used instead. */
 function readOwned(
   topics: ValueOf<'ConsumerGroupCurrentMemberAssignment'>['assignedPartitions'],
   memberEpoch: number,
@@ -152,7 +152,7 @@ export function memberTombstones(groupId: string, memberId: string): readonly Ma
   ];
 }
 
-/** Deletes a group with all that belongs to it, but for its offsets. */
+/** Deletes a group and all its records, except its offsets. */
 export function groupTombstones(
   groupId: string,
   memberIds: readonly string[],

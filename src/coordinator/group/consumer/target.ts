@@ -1,4 +1,4 @@
-/** The target assignment of a consumer group, for its present epoch. */
+/** The target assignment of a consumer group for its current epoch. */
 import type { BrokerConfig } from '../../../config/broker-config';
 import { listElements } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -12,7 +12,10 @@ import type { ConsumerGroup } from './group';
 import type { ConsumerMember } from './member';
 import { targetEpochRecord, targetRecord } from './records';
 
-/** Names of `group.consumer.assignors`, which may be given as Kafka's classes. Other classes cannot run here. */
+/**
+ * The assignors in `group.consumer.assignors`, which may be given as Kafka's class names. Other classes
+ * cannot run here.
+ */
 export function servedAssignors(config: BrokerConfig): readonly string[] {
   const names = listElements(config.value('group.consumer.assignors')!)
     .map((name) => classNames.get(name) ?? name)
@@ -26,7 +29,7 @@ const classNames: ReadonlyMap<string, string> = new Map([
   [`${KAFKA_CLASSES}.RangeAssignor`, 'range'],
 ]);
 
-/** The assignor that most members ask for, else the broker's first. */
+/** The assignor that most members request, else the broker's first. */
 export function assignorOf({ config }: GroupContext, members: ReadonlyMap<string, ConsumerMember>): string {
   const votes = new Map<string, number>();
   for (const { serverAssignor } of members.values()) {
@@ -78,7 +81,10 @@ export function newTargets(
   return { targets: assigned, records };
 }
 
-/** As in Kafka, one who subscribes to names as well as to an expression counts as different from all others. */
+/**
+ * As in Kafka, a member that subscribes to both names and a regular expression counts as different from all
+ * others.
+ */
 function areAlike([first, ...others]: readonly ConsumerMember[]): boolean {
   const { subscribedTopicNames: names, subscribedTopicRegex: pattern } = first!;
   if (pattern !== '' && names.length > 0) return false;

@@ -1,30 +1,30 @@
-/** What members of the consumer protocol ask for and get: the broker assigns the partitions (KIP-848). */
+/** Requests and responses of the consumer protocol, in which the broker assigns the partitions (KIP-848). */
 import type { ErrorCode } from '../../../../protocol';
 import type { Assignment } from '../assignors/assignment';
 import type { GroupClient } from '../types';
 
-/** null: as before. */
+/** A null field is unchanged since the last heartbeat. */
 export interface ConsumerHeartbeat extends GroupClient {
   readonly groupId: string;
   /** Chosen by the member; empty in version 0 for a new one. */
   readonly memberId: string;
-  /** 0 joins, -1 leaves, -2 leaves for a while as a static member. */
+  /** 0 to join, -1 to leave, -2 for a static member to leave temporarily. */
   readonly memberEpoch: number;
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** -1: as before. */
+  /** -1: unchanged. */
   readonly rebalanceTimeoutMs: number;
   readonly subscribedTopicNames: readonly string[] | null;
-  /** As RE2 takes it; empty: none. */
+  /** In RE2 syntax; empty: none. */
   readonly subscribedTopicRegex: string | null;
   readonly serverAssignor: string | null;
-  /** What the member has now. */
+  /** The partitions that the member currently owns. */
   readonly topicPartitions:
     | readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
     | null;
   /** Version 0: the broker chooses an id for a new member that has none. */
   readonly canLackMemberId: boolean;
-  /** An expression finds only topics that the member has a right to see. */
+  /** A regular expression matches only topics that the member is authorized to see. */
   seesTopic(name: string): boolean;
 }
 
@@ -62,13 +62,13 @@ export interface DescribedConsumer {
   readonly clientHost: string;
   readonly subscribedTopicNames: readonly string[];
   readonly subscribedTopicRegex: string;
-  /** Also what it has yet to give up. */
+  /** Includes partitions pending revocation. */
   readonly assignment: Assignment;
   readonly targetAssignment: Assignment;
   readonly isClassic: boolean;
 }
 
-/** Every call answers exactly once through `done`: see `CommonGroups`. */
+/** Every method calls `done` exactly once: see `CommonGroups`. */
 export interface ConsumerGroups {
   heartbeat(request: ConsumerHeartbeat, done: (response: ConsumerHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */

@@ -1,4 +1,4 @@
-/** What a member has, and since when. Topic ids stand for whatever is assigned in parts, such as subtopologies. */
+/** A member's assignment with assignment epochs. Streams groups use subtopology ids in place of topic ids. */
 import type { Assignment } from '../assignors/assignment';
 
 /** The epoch since which the member has each partition, by topic id. No inner map is empty. */

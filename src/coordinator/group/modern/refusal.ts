@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../../protocol';
 
-/** Why a request of a member is refused. */
+/** The error for a member's rejected request. */
 export class Refusal {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;

@@ -14,7 +14,7 @@ interface Heartbeat {
   readonly clientId: string;
 }
 
-/** What a group keeps of a heartbeat. Each is null or absent unless it has changed. */
+/** The heartbeat fields that a group stores. Each is null or absent unless it has changed. */
 const STORED_FIELDS = [
   'subscribedTopicNames',
   'subscribedTopicRegex',

@@ -1,4 +1,4 @@
-/** Settings of groups whose members are told them, such as their session timeout. */
+/** Per-group settings that the broker sends to members, such as the session timeout. */
 import { ResourceType } from '../../../config/config-entry';
 import { groupConfigValue } from '../../../config/group-config';
 import { integerValue } from '../../../config/keys';
@@ -6,10 +6,10 @@ import { configsOf } from '../../../metadata/image';
 import type { GroupContext } from '../context';
 
 /**
- * The group's own value of a setting with the type INT, else the broker's. The broker's bounds may have become
- * tighter since the group got its value, and then count.
+ * The group's own value of an INT setting, else the broker's. The value is clamped to the broker's bounds,
+ * which may have been tightened since it was set.
  *
- * @param name  As of a group, such as `consumer.session.timeout.ms`.
+ * @param name  The group-level name, such as `consumer.session.timeout.ms`.
  */
 export function groupSetting(
   { config, image }: Pick<GroupContext, 'config' | 'image'>,

@@ -1,4 +1,4 @@
-/** The topics that members of a group subscribe to, as the present metadata has them. */
+/** Looks up a group's subscribed topics in the current metadata. */
 import type { MetadataImage, TopicImage } from '../../../metadata/types';
 
 /** Ids of the topics that exist. */

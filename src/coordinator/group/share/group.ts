@@ -19,7 +19,7 @@ export class ShareGroup extends ModernGroup<ShareMember, Assignment> {
   topics: GroupTopics = NO_TOPICS;
   /** The metadata with which `topicsHash` was last compared; null: not by this coordinator. */
   checkedImage: MetadataImage | null = null;
-  /** Since when this coordinator waits for the states of `topics.initializing`; null: it does not. */
+  /** When this coordinator began waiting for the states of `topics.initializing`; null if it is not waiting. */
   #beginningSinceMs: number | null = null;
 
   override retained(): readonly unknown[] {
@@ -30,17 +30,17 @@ export class ShareGroup extends ModernGroup<ShareMember, Assignment> {
     return this.memberCount === 0 ? 'Empty' : 'Stable';
   }
 
-  /** It stays until a client deletes it: nothing else says where it has got to. */
+  /** A share group stays until a client deletes it, because nothing else records its progress. */
   get isDisposable(): boolean {
     return false;
   }
 
-  /** The states of partitions begin, or have begun. */
+  /** Records that the initialization of share states has started, or (null) finished. */
   waitForStates(sinceMs: number | null): void {
     this.#beginningSinceMs = sinceMs;
   }
 
-  /** After this time they are begun again. A wall clock that was set back does not prolong it. */
+  /** After `retryMs`, initialization is retried. A wall clock that was set back does not extend the wait. */
   isWaitingForStates(nowMs: number, retryMs: number): boolean {
     const sinceMs = this.#beginningSinceMs;
     return sinceMs !== null && nowMs >= sinceMs && nowMs - sinceMs < retryMs;
@@ -56,7 +56,7 @@ export class ShareGroup extends ModernGroup<ShareMember, Assignment> {
     return false;
   }
 
-  /** It has no committed offsets: to those who commit or delete them, it does not exist. */
+  /** A share group has no committed offsets: for requests that commit or delete them, it does not exist. */
   admitCommit(): ErrorCode {
     return ErrorCode.GROUP_ID_NOT_FOUND;
   }

@@ -1,4 +1,7 @@
-/** ShareGroupHeartbeat: a member joins, stays, changes, or leaves, and learns what it may read. */
+/**
+ * ShareGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its
+ * assignment.
+ */
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
@@ -22,7 +25,7 @@ import { timeouts } from './timeouts';
 import { joined, notBegun } from './topics';
 import type { ShareHeartbeat, ShareHeartbeatResponse } from './types';
 
-/** States in `__share_group_state` that are to begin. */
+/** States to initialize in `__share_group_state`. */
 export interface StatesToBegin {
   readonly groupId: string;
   readonly stateEpoch: number;
@@ -145,7 +148,7 @@ function groupFor(table: GroupTable, { groupId, memberEpoch }: ShareHeartbeat): 
   return group === undefined && memberEpoch === 0 ? new ShareGroup(groupId) : unknownGroup(groupId);
 }
 
-/** The answer with the newest epoch may have been lost: the one before is good too. */
+/** The response with the latest epoch may have been lost, so the previous epoch is accepted too. */
 function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): ShareMember | Refusal {
   const member = knownMember(group, memberId, null);
   if (member instanceof Refusal) return member;
@@ -157,7 +160,7 @@ function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): 
   );
 }
 
-/** null keeps what the member said before. */
+/** A null field keeps the member's previous value. */
 function changed(member: ShareMember, request: ShareHeartbeat): ShareMember {
   const { clientHost, clientId, rackId, subscribedTopicNames } = request;
   return {
@@ -198,7 +201,7 @@ function reconcileTargetOf(
   return { epoch, target: targets.get(member.memberId) ?? NOTHING, records };
 }
 
-/** The member has its target at once, but for topics that it has unsubscribed from. */
+/** The member gets its target immediately, except for topics that it has unsubscribed from. */
 function moved(
   member: ShareMember,
   { epoch, target }: ReconcileTarget,
@@ -213,8 +216,8 @@ function moved(
 }
 
 /**
- * Partitions that the group has not begun to read. A broker that stopped between the record and the states leaves
- * them to the next heartbeat, and so does one whose states do not answer.
+ * Finds partitions whose share state is not initialized. If the broker stopped between writing the record and
+ * initializing the states, or the share coordinator does not respond, a later heartbeat retries.
  */
 function beginStates(
   { config, image }: GroupContext,

@@ -36,7 +36,7 @@ const assignmentOf = (
   topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
 ): Assignment => new Map(topics.map(({ partitions, topicId }) => [topicId, partitions]));
 
-/** After a compaction, records of a group may come in any order, and tombstones without what they delete. */
+/** After compaction, a group's records may come in any order, and tombstones without the records they delete. */
 function replay(table: GroupTable, record: GroupRecord): void {
   if (!isOfShares(record)) return;
   const { groupId } = record.key;

@@ -4,7 +4,7 @@ import type { ShareGroup } from './group';
 import type { ShareMember } from './member';
 import { epochRecord, memberTombstones, targetEpochRecord } from './records';
 
-/** The others get new targets with their next heartbeat. */
+/** The remaining members get new targets with their next heartbeat. */
 export function removeMember(
   context: GroupContext,
   group: ShareGroup,
@@ -18,7 +18,7 @@ export function removeMember(
     context.image(),
   );
   const records = [...memberTombstones(groupId, memberId), epochRecord(groupId, epoch, hash)];
-  // No member is left that could ask for new targets.
+  // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));
   return { records, replayed: () => group.deadlines.remove(context, memberId) };
 }

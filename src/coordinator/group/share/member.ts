@@ -1,4 +1,4 @@
-/** A member of a share group. Never changed, only replaced. */
+/** A share group member. Immutable: a change replaces the object. */
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import { sameNames } from '../modern/topics';
 import type { GroupClient } from '../types';

@@ -1,4 +1,4 @@
-/** Changes of the offsets of a share group: what is asked of its states, and what the group then knows of them. */
+/** Changes to a share group's offsets: the requests for its share states, and the records of their results. */
 import { ErrorCode, errorOf, zeroUuid } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { SharePartitionId } from '../../share-state/types';
@@ -26,7 +26,7 @@ function isEmpty(group: ShareGroup): Refusal | null {
   return errorCode === ErrorCode.NONE ? null : new Refusal(errorCode, textOf(errorCode) ?? '');
 }
 
-/** The states of these partitions have begun: members may be given them. The others are begun with the next heartbeat. */
+/** Marks these partitions as initialized, so they can be assigned. The next heartbeat initializes the others. */
 export function begun(table: GroupTable, groupId: string, places: Assignment): Change<null> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(null);
@@ -105,7 +105,7 @@ export interface Deletion {
   readonly topicIds: ReadonlyMap<string, string | null>;
 }
 
-/** The partitions of topics that a group gives up; all of them without `names`. */
+/** The partitions of the topics to delete from a group; of all its topics without `names`. */
 function placesIn(
   { groupId, topics }: ShareGroup,
   image: MetadataImage,
@@ -115,7 +115,7 @@ function placesIn(
   const places: SharePartitionId[] = [];
   for (const topicId of new Set([...all.keys(), ...topics.deleting.keys()])) {
     if (!isWanted(topicId)) continue;
-    // A deletion that was not finished is tried again, for the whole topic.
+    // An unfinished deletion is retried for the whole topic.
     const partitions =
       all.get(topicId)?.partitions ?? image.topicsById.get(topicId)?.partitions.map(({ index }) => index);
     for (const partition of partitions ?? []) places.push({ groupId, topicId, partition });
@@ -158,7 +158,7 @@ export function deleteOffsets(
   };
 }
 
-/** These states are gone. */
+/** Records that these share states have been deleted. */
 export function offsetsDeleted(
   table: GroupTable,
   groupId: string,
@@ -173,7 +173,7 @@ export function offsetsDeleted(
   };
 }
 
-/** Before a share group is deleted, its states are. null: the group is of another kind, or is not there. */
+/** A share group's states are deleted before the group. null: the group has another type or does not exist. */
 export function beginDeletion(
   table: GroupTable,
   groupId: string,

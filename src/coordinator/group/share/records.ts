@@ -5,7 +5,7 @@ import type { Assignment } from '../assignors/assignment';
 import type { ShareMember } from './member';
 import { type GroupTopics, writtenTopics } from './topics';
 
-/** Kafka's number of the only state that such a member has: it moves to its target at once. */
+/** Kafka's code for the only state of a share member, which moves to its target immediately. */
 const STABLE = 0;
 
 const written = (assignment: Assignment) =>

@@ -33,7 +33,7 @@ import type {
   ShareHeartbeatResponse,
 } from './types';
 
-/** In Kafka's words, which its tool prints. */
+/** Kafka's message, which its command line tool prints. */
 const NO_SUCH_TOPIC = 'This server does not host this topic-partition.';
 
 /** Each state's key has the group id. States beyond this total length stay pending, and a later heartbeat retries them. */
@@ -69,7 +69,7 @@ export class LocalShareGroups implements ShareGroups {
     this.#requests = new GroupRequests(all, protocol);
   }
 
-  /** States begin beside the answer: the member gets their partitions with a later one. */
+  /** Share states are initialized asynchronously: the member gets their partitions in a later response. */
   heartbeat(request: ShareHeartbeat, done: (response: ShareHeartbeatResponse) => void): void {
     this.#requests.heartbeat(request, ({ answer, toBegin }) => {
       done(answer);
@@ -92,7 +92,7 @@ export class LocalShareGroups implements ShareGroups {
     });
   }
 
-  /** What it changes is found again by the next heartbeat if the log does not take it. */
+  /** If the write fails, the next heartbeat detects the change again. */
   #change(groupId: string, operation: Parameters<GroupOperations['change']>[1]): void {
     const nothing = (): void => {};
     this.#all.change(groupId, operation, nothing, nothing);
@@ -249,7 +249,7 @@ export class LocalShareGroups implements ShareGroups {
     });
   }
 
-  /** Deletes the states of a share group that is to be deleted, so that the next one of that name begins anew. */
+  /** Deletes a share group's states before the group, so that a new group with that id starts from scratch. */
   beforeDeletion(groupId: string, done: (errorCode: ErrorCode) => void): void {
     this.#all.change(
       groupId,

@@ -1,4 +1,4 @@
-/** Asks for the states of several share partitions at once. */
+/** Sends state requests for several share partitions at once. */
 import { ErrorCode } from '../../../../protocol';
 import { inOrder } from '../../in-order';
 import type {
@@ -14,7 +14,7 @@ export interface RequestedState<Call extends StateCall> extends SharePartitionId
   readonly asked: StateCalls[Call]['asked'];
 }
 
-/** One answer for each place, in order. */
+/** One result per partition, in order. */
 export function askAll<Call extends StateCall>(
   states: ShareStates,
   call: Call,
@@ -29,7 +29,7 @@ export function askAll<Call extends StateCall>(
   );
 }
 
-/** The places whose answers are no errors, by topic. */
+/** The partitions whose requests succeeded, by topic. */
 export function succeeded(
   places: readonly SharePartitionId[],
   responses: readonly StateResult<StateCall>[],

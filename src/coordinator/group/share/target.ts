@@ -1,4 +1,4 @@
-/** The target assignment of a share group, for its present epoch. */
+/** The target assignment of a share group for its current epoch. */
 import type { MachineRecord } from '../../../replicated/machine';
 import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { inCopiedOrder, stringHash } from '../assignors/hash-order';
@@ -11,10 +11,10 @@ import type { ShareGroup } from './group';
 import type { ShareMember } from './member';
 import { targetEpochRecord, targetRecord } from './records';
 
-/** As `group.share.assignors` has it. Others cannot run here. */
+/** The name in `group.share.assignors`. Other assignors cannot run here. */
 export const ASSIGNOR = 'simple';
 
-/** Are there partitions with state that no member has been given? */
+/** Is any initialized partition not assigned to a member? */
 export function isAnyUnassigned(group: ShareGroup): boolean {
   if (group.members.size === 0) return false;
   const given = new Set<string>();

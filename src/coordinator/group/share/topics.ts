@@ -1,6 +1,6 @@
 /**
- * For which partitions a share group has state in `__share_group_state`. Only those are assigned: the state begins
- * before the first member reads, and is deleted before the group is.
+ * Tracks the partitions for which a share group has state in `__share_group_state`. Only those are assigned:
+ * the state is initialized before the first member reads, and deleted before the group is.
  */
 import type { GroupRecord } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
@@ -18,7 +18,7 @@ type TopicStates = ReadonlyMap<string, TopicState>;
 export interface GroupTopics {
   readonly initializing: TopicStates;
   readonly initialized: TopicStates;
-  /** Names. */
+  /** The values are topic names. */
   readonly deleting: ReadonlyMap<string, string>;
 }
 

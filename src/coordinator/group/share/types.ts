@@ -1,9 +1,9 @@
-/** What members of share groups ask for and get (KIP-932): several may read the same partition. */
+/** Requests and responses of share groups (KIP-932), in which several members may read the same partition. */
 import type { ErrorCode } from '../../../../protocol';
 import type { Assignment } from '../assignors/assignment';
 import type { GroupClient } from '../types';
 
-/** null: as before. */
+/** A null field is unchanged since the last heartbeat. */
 export interface ShareHeartbeat extends GroupClient {
   readonly groupId: string;
   readonly memberId: string;
@@ -64,7 +64,7 @@ interface GroupResult {
 
 export interface DescribeShareOffsets {
   readonly groupId: string;
-  /** null: all that the group has begun to read. */
+  /** null: all partitions that the group has state for. */
   readonly topics: readonly { readonly topicName: string; readonly partitions: readonly number[] }[] | null;
 }
 
@@ -96,15 +96,15 @@ export interface DeletedShareOffsets extends GroupResult {
   readonly topics: readonly (TopicName & GroupResult)[];
 }
 
-/** Every call answers exactly once through `done`: see `CommonGroups`. */
+/** Every method calls `done` exactly once: see `CommonGroups`. */
 export interface ShareGroups {
   heartbeat(request: ShareHeartbeat, done: (response: ShareHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
   describe(groupIds: readonly string[], done: (groups: readonly DescribedShareGroup[]) => void): void;
   describeOffsets(request: DescribeShareOffsets, done: (response: DescribedShareOffsets) => void): void;
-  /** Only of a group without members, which is created if it does not exist. */
+  /** The group must be empty. It is created if it does not exist. */
   alterOffsets(request: AlterShareOffsets, done: (response: AlteredShareOffsets) => void): void;
-  /** Only of a group without members. */
+  /** The group must be empty. */
   deleteOffsets(
     request: { readonly groupId: string; readonly topicNames: readonly string[] },
     done: (response: DeletedShareOffsets) => void,

@@ -1,6 +1,6 @@
 /**
- * What a heartbeat does to a streams group: new data of the member or other topics may begin an epoch, an epoch needs
- * targets, and the member moves towards its own.
+ * Applies a heartbeat to a streams group: changed member metadata or topics may bump the group epoch, a new
+ * epoch needs a target assignment, and the member is reconciled towards its target.
  */
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
@@ -32,7 +32,7 @@ import {
 export interface Advanced {
   readonly member: StreamsMember;
   readonly records: readonly MachineRecord[];
-  /** The member has another epoch or other tasks. */
+  /** The member's epoch or tasks changed. */
   readonly hasMoved: boolean;
   readonly configured: Configured;
   /** null: the member reported none. */
@@ -137,7 +137,7 @@ const delayed = (reason: string): StatusDetail => ({
   statusDetail: `Assignment delayed due to the configured ${reason}.`,
 });
 
-/** null keeps what the member said before, but for the endpoint of one that joins. */
+/** A null field keeps the member's previous value, except for the endpoint of a joining member. */
 function changedBy(member: StreamsMember, request: StreamsHeartbeat): StreamsMember {
   const { clientTags, memberEpoch, rebalanceTimeoutMs, userEndpoint } = request;
   return {
@@ -155,7 +155,7 @@ function changedBy(member: StreamsMember, request: StreamsHeartbeat): StreamsMem
   };
 }
 
-/** The first member decides; others may have an older topology, and no newer or other one. */
+/** The first member sets the topology. Others may have an older one, but not a newer or different one. */
 function topologyFor({ groupId, topology }: StreamsGroup, requested: Topology | null): Topology | Refusal {
   if (topology === null) {
     return (
@@ -171,7 +171,7 @@ function topologyFor({ groupId, topology }: StreamsGroup, requested: Topology | 
   );
 }
 
-/** Topics are looked at only after one was created, deleted or given partitions. */
+/** Topics are rechecked only after one was created, deleted or expanded. */
 function configure(
   { softState, stored, topology: known }: StreamsGroup,
   topology: Topology,

@@ -1,4 +1,4 @@
-/** What a heartbeat must have, whatever the state of its group. */
+/** Heartbeat validation that does not depend on the group's state. */
 import { ErrorCode } from '../../../../protocol';
 import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { Refusal } from '../modern/refusal';

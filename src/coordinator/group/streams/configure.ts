@@ -26,7 +26,7 @@ export interface ConfiguredSubtopology {
 export interface ConfiguredTopology {
   /** By id, in order; empty where source topics are missing or do not fit. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;
-  /** Why no task can run; null: all is there. */
+  /** Why no task can run; null if all topics are ready. */
   readonly trouble: StatusDetail | null;
   readonly missingTopics: readonly InternalTopic[];
 }
@@ -47,7 +47,7 @@ function summary(names: readonly string[]): string {
   return others > 0 ? `${shown} and ${others} additional topics` : shown;
 }
 
-/** Refuses a topology that could not run with any topics. */
+/** Rejects a topology that is invalid regardless of which topics exist. */
 export function configureTopics(
   topology: Topology,
   { topicsByName }: Pick<MetadataImage, 'topicsByName'>,

@@ -29,7 +29,7 @@ export function describeGroup(group: StreamsGroup): DescribedStreamsGroup {
   };
 }
 
-/** Once all topics are there, with their partition counts; before that, as the members sent it. */
+/** Includes partition counts once all topics exist; until then, the topology as the members sent it. */
 function describedTopology({ softState, topology }: StreamsGroup): DescribedTopology | null {
   if (topology === null) return null;
   const configured = softState.configured?.topology;

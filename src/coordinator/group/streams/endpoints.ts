@@ -1,4 +1,4 @@
-/** Where the state of an application is: members ask each other for what they do not have. */
+/** Maps endpoints to partitions, so that members can query each other for state that they do not host. */
 import type { MetadataImage } from '../../../metadata/types';
 import type { Owned } from '../modern/owned';
 import type { ConfiguredTopology } from './configure';

@@ -47,7 +47,7 @@ export class StreamsGroup extends ReconcilingGroup<StreamsMember, TargetTasks> {
     return [...super.retained(), this.stored, this.softState, this.#topology, this.#readers, this.#processes];
   }
 
-  /** The process that runs a task, or has yet to give it up. */
+  /** The process that runs a task or has not revoked it yet. */
   runnerOf(subtopologyId: string, partition: number): string | undefined {
     const [runner] = this.#processes.active.get(taskKey(subtopologyId, partition))?.keys() ?? [];
     return runner;

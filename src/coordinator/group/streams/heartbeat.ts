@@ -1,4 +1,4 @@
-/** StreamsGroupHeartbeat: a member joins, stays, changes, or leaves, and learns which tasks it has. */
+/** StreamsGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its tasks. */
 import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
@@ -130,7 +130,7 @@ interface Found {
   readonly records: readonly MachineRecord[];
 }
 
-/** A new member creates the group, or takes the place of a classic one that has only committed offsets. */
+/** A new member creates the group, replacing a classic group that has only committed offsets. */
 function groupFor(table: GroupTable, groupId: string, isJoining: boolean): Found | Refusal {
   const group = table.groups.get(groupId);
   if (group instanceof StreamsGroup) return { group, records: [] };
@@ -143,7 +143,7 @@ function groupFor(table: GroupTable, groupId: string, isJoining: boolean): Found
 export interface Entered {
   readonly member: StreamsMember;
   readonly records: readonly MachineRecord[];
-  /** The id that its instance had before; null: none, or the same. */
+  /** The previous member id of this instance; null if there is none or it is unchanged. */
   readonly replacedId: string | null;
 }
 
@@ -159,7 +159,7 @@ function join(group: StreamsGroup, { instanceId, memberId }: StreamsHeartbeat): 
       `Member ${known.memberId} of group ${groupId} still has the instance id ${instanceId}.`,
     );
   }
-  // It comes back, perhaps with another id, and keeps what it has.
+  // The static member rejoins, possibly with a new member id, and keeps its tasks.
   const member = { ...known, memberId, memberEpoch: 0, previousEpoch: 0 };
   return {
     member,
@@ -187,7 +187,7 @@ function present(group: StreamsGroup, request: StreamsHeartbeat): Entered | Refu
     return fence('its state is not known here');
   const entered = { member, records: [], replacedId: null };
   if (memberEpoch === member.memberEpoch) return entered;
-  // The answer with the new epoch may have been lost.
+  // The response with the new epoch may have been lost.
   const isRepeated =
     memberEpoch < member.memberEpoch &&
     memberEpoch === member.previousEpoch &&

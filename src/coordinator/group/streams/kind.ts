@@ -31,7 +31,7 @@ export const streamsKind: GroupKind = {
 const isOfStreams = (record: GroupRecord): record is StreamsRecord =>
   streamsKind.records.includes(record.name);
 
-/** After a compaction, records of a group may come in any order, and tombstones without what they delete. */
+/** After compaction, a group's records may come in any order, and tombstones without the records they delete. */
 function replay(table: GroupTable, record: StreamsRecord): void {
   const { groupId } = record.key;
   const present = table.groups.get(groupId);
@@ -65,7 +65,7 @@ function replay(table: GroupTable, record: StreamsRecord): void {
   }
 }
 
-/** Takes the place of a classic group, which has only committed offsets or whose tombstone was compacted away. */
+/** Replaces a classic group that has only committed offsets or whose tombstone was compacted away. */
 function created(table: GroupTable, groupId: string): StreamsGroup {
   const group = new StreamsGroup(groupId);
   table.put(group);

@@ -1,4 +1,4 @@
-/** Members leave a streams group, or are put out of it. */
+/** Removes members from a streams group, when they leave or are fenced. */
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
@@ -12,7 +12,7 @@ import { currentRecord, epochRecord, memberTombstones, targetEpochRecord } from 
 import { OWNS_NO_TASKS } from './tasks';
 import type { StreamsHeartbeat } from './types';
 
-/** The others get new targets with their next heartbeat. */
+/** The remaining members get new targets with their next heartbeat. */
 export function removeMember(
   { context }: GroupTable,
   group: StreamsGroup,
@@ -24,12 +24,12 @@ export function removeMember(
     ...memberTombstones(groupId, memberId),
     epochRecord(groupId, { ...group.stored, epoch }),
   ];
-  // No member is left that could ask for new targets.
+  // No member is left whose heartbeat could trigger a new target assignment.
   if (group.memberCount === 1) records.push(targetEpochRecord(groupId, epoch, 0));
   return { records, replayed: () => group.deadlines.remove(context, memberId) };
 }
 
-/** A static member may come back with another id until its session ends, and keeps its tasks. */
+/** A static member keeps its tasks, and may rejoin with a new member id until its session expires. */
 export function leave(
   table: GroupTable,
   group: StreamsGroup,

@@ -1,11 +1,11 @@
-/** A member of a streams group, usually a thread of an application, and its tasks. Never changed, only replaced. */
+/** A streams group member, usually an application thread, and its tasks. Immutable: a change replaces the object. */
 
 import type { MemberState } from '../modern/reconciling-group';
 import type { GroupClient } from '../types';
 import { OWNS_NO_TASKS, type OwnedTasks, sameOwnedTasks } from './tasks';
 import type { Endpoint } from './types';
 
-/** What a member says about itself. */
+/** The metadata that a member reports about itself. */
 export interface MemberProfile extends GroupClient {
   readonly instanceId: string | null;
   readonly rackId: string | null;
@@ -18,12 +18,12 @@ export interface MemberProfile extends GroupClient {
 
 export interface StreamsMember extends MemberProfile {
   readonly memberId: string;
-  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that is away. */
+  /** `LEAVE_GROUP_STATIC_EPOCH` for a static member that has left temporarily. */
   readonly memberEpoch: number;
   readonly previousEpoch: number;
   readonly state: MemberState;
   readonly assigned: OwnedTasks;
-  /** Tasks that it must give up, and has not. */
+  /** Tasks pending revocation. */
   readonly revoking: OwnedTasks;
 }
 
@@ -55,7 +55,7 @@ export const sameProfile = (one: MemberProfile, other: MemberProfile): boolean =
   sameEndpoint(one.userEndpoint, other.userEndpoint) &&
   sameForTasks(one, other);
 
-/** Without what has no effect on who gets which tasks. */
+/** Compares only the fields that affect task assignment. */
 export const sameForTasks = (one: MemberProfile, other: MemberProfile): boolean =>
   one.topologyEpoch === other.topologyEpoch &&
   one.rackId === other.rackId &&
@@ -71,7 +71,7 @@ function sameTags(one: ReadonlyMap<string, string>, other: ReadonlyMap<string, s
   return true;
 }
 
-/** Is the member as far on its way to its target? */
+/** Are both at the same stage of reconciliation? */
 export const samePlace = (one: StreamsMember, other: StreamsMember): boolean =>
   one === other ||
   (one.memberEpoch === other.memberEpoch &&

@@ -1,11 +1,11 @@
-/** Partition counts of the topics that an application needs for itself, as its source topics demand them. */
+/** Derives the partition counts of an application's internal topics from its source topics. */
 import { ErrorCode } from '../../../../protocol';
 import { Refusal } from '../modern/refusal';
 import { readTopics } from './topology';
 import type { Subtopology, Topology } from './types';
 
 type Counts = ReadonlyMap<string, number>;
-/** Of an existing topic; undefined if there is none of that name. */
+/** Returns a topic's partition count; undefined if the topic does not exist. */
 type Existing = (topic: string) => number | undefined;
 
 const invalid = (message: string): Refusal => new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
@@ -17,7 +17,7 @@ export const largest = (counts: readonly number[]): number =>
 /** Each pass over the topology resolves at least one level of repartitioning. This limits passes times size. */
 const STEPS_MAX = 2_000_000;
 
-/** All source topics exist. Returns a text if topics do not fit together. */
+/** All source topics must exist. Returns an error message if the partition counts are incompatible. */
 export function decidePartitionCounts(topology: Topology, existing: Existing): Counts | string | Refusal {
   const counts = repartitionCounts(topology.subtopologies, existing);
   if (counts instanceof Refusal) return counts;
@@ -75,7 +75,7 @@ function repartitionCounts(
   return invalid(`The repartition topic ${unwritten.name} is read, but no subtopology writes it.`);
 }
 
-/** Topics that are joined must have as many partitions. Returns what is wrong. */
+/** Co-partitioned topics must have equal partition counts. Returns an error message if they do not. */
 function copartition(
   subtopologies: readonly Subtopology[],
   countOf: (topic: string) => number | undefined,

@@ -1,4 +1,4 @@
-/** A process of an application during an assignment: its members share it, and no task may be on it twice. */
+/** An application process during assignment. Its members share it, and it may host each task only once. */
 import { inComputedOrder, inHashOrder, stringHash } from '../assignors/hash-order';
 import { JavaQueue } from '../assignors/java-queue';
 
@@ -22,7 +22,7 @@ interface MemberTasks {
 export class ProcessLoad {
   readonly #tasks = new Set<string>();
   readonly #members = new Map<string, MemberTasks>();
-  /** By load; null after a task was given to a certain member. */
+  /** Members by load; null after a task was assigned to a specific member. */
   #byLoad: JavaQueue<MemberLoad> | null = null;
   #taskCount = 0;
 
@@ -30,7 +30,7 @@ export class ProcessLoad {
     this.#members.set(memberId, { active: [], standby: [] });
   }
 
-  /** Tasks for each member. */
+  /** Tasks per member. */
   get load(): number {
     return this.#taskCount / this.#members.size;
   }

@@ -1,6 +1,6 @@
 /**
- * How a member moves from the tasks that it has to its target: first it gives up tasks, then it gets others. A process
- * has one directory for the state of a task, so that only one of its members can have the task, in one role.
+ * Reconciles a member's tasks with its target: it first revokes tasks, then receives new ones. A process has
+ * one state directory per task, so only one of its members can have the task, in one role.
  */
 import type { Owned } from '../modern/owned';
 import type { StreamsMember } from './member';
@@ -19,11 +19,11 @@ import {
 export interface ReconcileTarget {
   readonly epoch: number;
   readonly target: TargetTasks;
-  /** What the member said it has; null if it said nothing. */
+  /** The tasks that the member reported as owned; null if it sent none. */
   readonly owned: TargetTasks | null;
-  /** The process that runs an active task, or has yet to give it up. */
+  /** The process that runs an active task or has not revoked it yet. */
   runnerOf(subtopologyId: string, partition: number): string | undefined;
-  /** Does a member of this process have the task in this role, or has yet to give it up? */
+  /** Does a member of this process have the task in this role, even pending revocation? */
   isOnProcess(
     role: 'standby' | 'warmup',
     processId: string,
@@ -32,7 +32,7 @@ export interface ReconcileTarget {
   ): boolean;
 }
 
-/** Returns the same member if it cannot move now. */
+/** Returns the same member if it cannot make progress yet. */
 export function reconcile(member: StreamsMember, target: ReconcileTarget): StreamsMember {
   switch (member.state) {
     case 'stable':
@@ -46,7 +46,7 @@ export function reconcile(member: StreamsMember, target: ReconcileTarget): Strea
   }
 }
 
-/** Without a report, the member may still have all of them. */
+/** Without a report, the member may still own all of them. */
 function hasAny({ owned }: ReconcileTarget, revoking: OwnedTasks): boolean {
   if (owned === null) return true;
   return roles.some((role) =>
@@ -62,7 +62,7 @@ interface Moves {
   readonly coming: TaskDraft;
 }
 
-/** @param epoch  The member's while it still has tasks to give up. */
+/** @param epoch  The epoch that the member keeps while it has tasks to revoke. */
 function next(member: StreamsMember, reconcileTarget: ReconcileTarget, epoch: number): StreamsMember {
   const { assigned } = member;
   const isTaken = takenIn(member, reconcileTarget);
@@ -141,7 +141,7 @@ function takenIn(
   };
 }
 
-/** A copy that stays with the member in another role changes it at once. */
+/** A task copy that stays with the member in another role changes role immediately. */
 function changeRoles(assigned: OwnedTasks, { standby, warmup }: Readonly<Record<Role, Moves>>): void {
   const change = (has: Owned, to: Moves, from: Moves | null): void =>
     eachTask(has, (subtopologyId, partition) => {
@@ -150,15 +150,15 @@ function changeRoles(assigned: OwnedTasks, { standby, warmup }: Readonly<Record<
       to.kept.add(subtopologyId, partition);
       from?.leaving.remove(subtopologyId, partition);
     });
-  // An active task must be given up all the same: its member closes it first.
+  // An active task must still be revoked, because its member has to close it first.
   change(assigned.active, standby, null);
   change(assigned.standby, warmup, standby);
   change(assigned.warmup, standby, warmup);
 }
 
 /**
- * A copy whose member is to run the active task stays until the task is free. Returns whether the member has tasks to
- * give up before it can get others.
+ * A member that will run the active task keeps its copy until the task is released. Returns whether the
+ * member must revoke tasks before it can receive others.
  */
 function keepUntilActive(
   assigned: OwnedTasks,

@@ -146,7 +146,7 @@ export function currentOf(value: ValueOf<'StreamsGroupCurrentMemberAssignment'>)
   };
 }
 
-/** @param epoch  Of tasks without one: older releases of Kafka wrote none. */
+/** @param epoch  Default for tasks without an epoch: older Kafka releases wrote none. */
 function readOwned(
   tasks: ValueOf<'StreamsGroupCurrentMemberAssignment'>['activeTasks'],
   epoch: number,
@@ -174,7 +174,7 @@ export function memberTombstones(groupId: string, memberId: string): readonly Ma
   ];
 }
 
-/** Deletes a group with all that belongs to it, but for its offsets. */
+/** Deletes a group and all its records, except its offsets. */
 export function groupTombstones(groupId: string, memberIds: readonly string[]): readonly MachineRecord[] {
   const each = (name: MemberRecord) =>
     memberIds.map((memberId) => encodeGroupRecord(name, { groupId, memberId }, null));

@@ -1,4 +1,4 @@
-/** What the member of a heartbeat is told. */
+/** Builds the StreamsGroupHeartbeat response. */
 import { ErrorCode } from '../../../../protocol';
 import type { GroupContext } from '../context';
 import { partitionsOf } from '../modern/owned';

@@ -5,7 +5,7 @@ import type { TaskOffset } from './types';
 
 export type Offsets = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-/** Of the tasks whose state a member has. */
+/** Offsets of the tasks for which a member has state. */
 export interface ReportedOffsets {
   readonly state: Offsets;
   readonly end: Offsets;
@@ -13,7 +13,7 @@ export interface ReportedOffsets {
 
 export const NOTHING_REPORTED: ReportedOffsets = { state: new Map(), end: new Map() };
 
-/** The topology with the topics that were there. */
+/** The topology, configured against the topics that existed at the time. */
 export interface Configured {
   readonly topology: ConfiguredTopology;
   readonly topicsByName: MetadataImage['topicsByName'];
@@ -29,12 +29,12 @@ export class SoftState {
     return this.#configured;
   }
 
-  /** The member that asked for the end of the whole application; null: none did. */
+  /** The member that requested the application's shutdown; null if none did. */
   get stoppedBy(): string | null {
     return this.#stoppedBy;
   }
 
-  /** Changes when members must be told where the state of tasks is. */
+  /** Changes when members must be sent new endpoint information. */
   get endpointsEpoch(): number {
     return this.#endpointsEpoch;
   }

@@ -10,7 +10,7 @@ import { eachTask, NO_TASKS, type OwnedTasks, type TargetTasks } from './tasks';
 export interface StreamsMemberToAssign {
   readonly memberId: string;
   readonly processId: string;
-  /** What it has now. */
+  /** The member's current tasks. */
   readonly assigned: OwnedTasks;
   /** How much of the state of each task it has, by subtopology id. */
   readonly stateOffsets: ReadonlyMap<string, ReadonlyMap<number, number>>;
@@ -21,7 +21,7 @@ export interface StreamsToAssign {
   readonly members: readonly StreamsMemberToAssign[];
   /** By id, in order. */
   readonly subtopologies: ReadonlyMap<string, { readonly taskCount: number; readonly isStateful: boolean }>;
-  /** Of each task with state. */
+  /** Number of standby replicas per stateful task. */
   readonly standbyCount: number;
 }
 
@@ -46,7 +46,7 @@ export function assignSticky(group: StreamsToAssign): ReadonlyMap<string, Target
   return assignment.done();
 }
 
-/** How many tasks a member may have, so that all of them can get as many. */
+/** The task quota per member that gives an even distribution. */
 class Share {
   #taskCount: number;
   #memberCount: number;
@@ -62,7 +62,7 @@ class Share {
     return count < this.#perMember;
   }
 
-  /** A member with a whole share leaves the rest to the others. */
+  /** Once a member has reached its quota, the remaining tasks are divided among the others. */
   note(count: number): void {
     if (count !== this.#perMember) return;
     this.#memberCount--;
@@ -74,9 +74,9 @@ class Share {
 class StickyAssignment {
   readonly #group: StreamsToAssign;
   readonly #processes: readonly ProcessLoad[];
-  /** Who runs a task now, by its key. */
+  /** The current owner of each active task, by task key. */
   readonly #runners = new Map<string, Holder>();
-  /** Who has state of a task, by its key, the best first. */
+  /** The members that have state for each task, by task key, best candidate first. */
   readonly #copies: ReadonlyMap<string, readonly Holder[]>;
   readonly #activeShare: Share;
   readonly #wholeShare: Share;
@@ -253,7 +253,7 @@ function copiesOf(
   );
 }
 
-/** As in Kafka, a later one counts only if both its process and itself have less to do. */
+/** As in Kafka, a later candidate wins only if both it and its process have a lower load. */
 function leastLoaded(holders: readonly Holder[]): Holder | undefined {
   let best: Holder | undefined;
   let processLoad = 0;

@@ -1,11 +1,11 @@
 import { FIRST_EPOCH } from '../modern/epochs';
 
-/** What a group keeps with its epoch. */
+/** The state that is stored with the group epoch. */
 export interface GroupEpoch {
   readonly epoch: number;
   /** See `hashOfTopics`; a bigint if Kafka wrote it. */
   readonly topicsHash: number | bigint;
-  /** The epoch of the topology for which all topics were there; -1: none. */
+  /** The topology epoch for which all topics existed; -1: none. */
   readonly validatedTopologyEpoch: number;
   /** Settings with which tasks were assigned last. */
   readonly assignmentConfigs: ReadonlyMap<string, string>;

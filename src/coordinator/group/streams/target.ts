@@ -1,4 +1,4 @@
-/** The target assignment of a streams group, for its present epoch. */
+/** The target assignment of a streams group for its current epoch. */
 import { ResourceType } from '../../../config/config-entry';
 import { groupConfigValue } from '../../../config/group-config';
 import { listElements } from '../../../config/keys';
@@ -15,13 +15,13 @@ import type { Offsets } from './soft-state';
 import { assignSticky } from './sticky';
 import { sameTargetTasks, type TargetTasks } from './tasks';
 
-/** The only one: other names in `group.streams.assignors` are classes that cannot run here. */
+/** The only supported assignor: other names in `group.streams.assignors` are classes that cannot run here. */
 export const ASSIGNOR = 'sticky';
 
 const STANDBY_COUNT = 'num.standby.replicas';
 const TAGS = 'rack.aware.assignment.tags';
 
-/** Settings that have a part in who gets which tasks, as they are kept with the epoch. */
+/** The settings that affect task assignment, as stored with the group epoch. */
 export function assignmentConfigs(context: GroupContext, groupId: string): ReadonlyMap<string, string> {
   const configs = new Map([
     [STANDBY_COUNT, String(groupSetting(context, groupId, 'streams.num.standby.replicas'))],
@@ -35,7 +35,7 @@ export function assignmentConfigs(context: GroupContext, groupId: string): Reado
 export const sameConfigs = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): boolean =>
   one.size === other.size && [...one].every(([key, value]) => other.get(key) === value);
 
-/** Tags that every member is to have, and this one has not. */
+/** Required client tags that this member lacks. */
 export const missingTags = (
   { clientTags }: StreamsMember,
   configs: ReadonlyMap<string, string>,
@@ -43,7 +43,7 @@ export const missingTags = (
 
 export interface AssignedEpoch {
   readonly epoch: number;
-  /** What the heartbeat that asks for it reports, and the group does not know yet. */
+  /** Offsets from the triggering heartbeat, which are not in the group's state yet. */
   readonly reported: { readonly memberId: string; readonly state: Offsets } | null;
   readonly configs: ReadonlyMap<string, string>;
   readonly topology: ConfiguredTopology;

@@ -1,4 +1,4 @@
-/** Tasks: one part of an application's topology, a subtopology, for one partition number. */
+/** A task runs one subtopology of an application for one partition number. */
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import { OWNS_NOTHING, type Owned, sameOwned } from '../modern/owned';
 

@@ -18,7 +18,7 @@ export const readTopics = ({ repartitionSourceTopics, sourceTopics }: Subtopolog
   ...repartitionSourceTopics.map(({ name }) => name),
 ];
 
-/** Who reads each topic. */
+/** The subtopology that reads each topic. */
 export const readersOf = ({ subtopologies }: Topology): ReadonlyMap<string, string> =>
   new Map(
     subtopologies.flatMap((subtopology) =>
@@ -31,7 +31,7 @@ export const bySubtopologyId = (
   other: { readonly subtopologyId: string },
 ): number => (one.subtopologyId < other.subtopologyId ? -1 : one.subtopologyId > other.subtopologyId ? 1 : 0);
 
-/** The order of subtopologies does not count, that of topics does. */
+/** Ignores the order of subtopologies, but not the order of topics. */
 export function sameTopology(one: Topology, other: Topology): boolean {
   const textOf = ({ epoch, subtopologies }: Topology): string =>
     JSON.stringify([epoch, ...[...subtopologies].sort(bySubtopologyId)]);

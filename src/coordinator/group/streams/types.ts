@@ -1,4 +1,4 @@
-/** What members of streams groups ask for and get: the broker assigns the tasks of an application (KIP-1071). */
+/** Requests and responses of streams groups, in which the broker assigns an application's tasks (KIP-1071). */
 import type { ErrorCode, GroupRecord } from '../../../../protocol';
 import type { GroupClient } from '../types';
 import type { TargetTasks } from './tasks';
@@ -30,22 +30,22 @@ export interface KeyValue {
   readonly value: string;
 }
 
-/** null: as before. */
+/** A null field is unchanged since the last heartbeat. */
 export interface StreamsHeartbeat extends GroupClient {
   readonly groupId: string;
   /** Chosen by the member. */
   readonly memberId: string;
-  /** 0 joins, -1 leaves, -2 leaves for a while as a static member. */
+  /** 0 to join, -1 to leave, -2 for a static member to leave temporarily. */
   readonly memberEpoch: number;
-  /** Of the last `endpoints` that the member has got. */
+  /** Epoch of the last `endpoints` that the member received. */
   readonly endpointInformationEpoch: number;
   readonly instanceId: string | null;
   readonly rackId: string | null;
-  /** -1: as before. */
+  /** -1: unchanged. */
   readonly rebalanceTimeoutMs: number;
-  /** Only of a member that joins. */
+  /** Sent only when joining. */
   readonly topology: Topology | null;
-  /** What the member has now: all three or none. */
+  /** The member's current tasks. The three lists are either all set or all null. */
   readonly activeTasks: readonly TaskIds[] | null;
   readonly standbyTasks: readonly TaskIds[] | null;
   readonly warmupTasks: readonly TaskIds[] | null;
@@ -53,16 +53,16 @@ export interface StreamsHeartbeat extends GroupClient {
   readonly processId: string | null;
   readonly userEndpoint: Endpoint | null;
   readonly clientTags: readonly KeyValue[] | null;
-  /** How far the state of each task is, summed over its changelog topics, and how far these are. */
+  /** The current and end offsets of each task, summed over its changelog topics. */
   readonly taskOffsets: readonly TaskOffset[] | null;
   readonly taskEndOffsets: readonly TaskOffset[] | null;
-  /** All members are to stop. */
+  /** Requests the shutdown of all members. */
   readonly shutdownApplication: boolean;
   /** Version 1 and later: a status tells which tags are missing. */
   readonly knowsTags: boolean;
 }
 
-/** Why a group does not run as it should, as Kafka numbers it. */
+/** Kafka's status codes for a group that is not running normally. */
 export enum StreamsStatus {
   staleTopology = 0,
   missingSourceTopics = 1,
@@ -78,11 +78,11 @@ export interface StatusDetail {
   readonly statusDetail: string;
 }
 
-/** A topic that an application needs for itself. */
+/** A repartition or changelog topic of an application. */
 export interface InternalTopic {
   readonly name: string;
   readonly partitionCount: number;
-  /** 0: the broker's. */
+  /** 0: the broker's default. */
   readonly replicationFactor: number;
   readonly topicConfigs: readonly KeyValue[];
 }
@@ -109,7 +109,7 @@ export interface StreamsHeartbeatResponse {
   readonly endpointInformationEpoch: number;
   /** null: unchanged. */
   readonly endpoints: readonly EndpointPartitions[] | null;
-  /** To be created for the group before it can have tasks. */
+  /** Must be created before the group can be assigned tasks. */
   readonly missingTopics: readonly InternalTopic[];
 }
 
@@ -125,7 +125,7 @@ export interface DescribedStreamsGroup {
   readonly assignmentEpoch: number;
   /** null on error. */
   readonly assignorName: string | null;
-  /** With the partition counts as they are once the group can have tasks. */
+  /** Includes the actual partition counts once the group can be assigned tasks. */
   readonly topology: DescribedTopology | null;
   readonly members: readonly DescribedStreamsMember[];
 }
@@ -158,7 +158,7 @@ export interface DescribedStreamsMember extends GroupClient {
   readonly targetAssignment: TargetTasks;
 }
 
-/** Every call answers exactly once through `done`: see `CommonGroups`. */
+/** Every method calls `done` exactly once: see `CommonGroups`. */
 export interface StreamsGroups {
   heartbeat(request: StreamsHeartbeat, done: (response: StreamsHeartbeatResponse) => void): void;
   /** One result per id, in order. A group of another kind is not found. */
