@@ -1,4 +1,4 @@
-/** Finds rules of the authorizer as DescribeAcls and DeleteAcls describe them. */
+/** Matches ACLs against the filters of DescribeAcls and DeleteAcls. */
 import type { AclFilter, AclImage, NewAcl } from './types';
 
 export const AclCode = {
@@ -35,7 +35,7 @@ export function aclKey(acl: NewAcl): string {
 
 const isAny = (code: number): boolean => code === AclCode.any;
 
-/** null: the filter can be followed. */
+/** null if the filter is valid. */
 export function filterProblem(filter: AclFilter): string | null {
   const { operation, patternType, permissionType, resourceType } = filter;
   const isKnownPattern = patternType >= AclCode.any && patternType <= AclCode.prefixed;

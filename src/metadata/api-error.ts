@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../protocol';
 
-/** An expected refusal, returned and not thrown. */
+/** An expected error, which is returned instead of thrown. */
 export interface ApiError {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;

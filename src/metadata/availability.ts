@@ -2,7 +2,7 @@
 import type { ReplicaFault } from '../partition/types';
 
 export interface PartitionState {
-  /** Without those that a move has yet to fill. */
+  /** Excludes replicas that a reassignment is still adding. */
   readonly replicas: readonly number[];
   /** -1 without a leader. */
   readonly leaderId: number;
@@ -10,7 +10,7 @@ export interface PartitionState {
   readonly minInSyncCount: number;
   /** The one of two replicas that continues alone (docs/decisions/0020-two-replicas.md), or -1. */
   readonly permitHolder: number;
-  /** null for a replica of which nothing bad is known. */
+  /** null for a replica without a known fault. */
   faultOf(nodeId: number): ReplicaFault | 'down' | null;
 }
 
@@ -18,7 +18,7 @@ export interface Diagnosis {
   /** `degraded`: a replica on a running broker has a fault, and enough others remain. */
   readonly effect: 'no-writes' | 'one-copy' | 'degraded';
   readonly reason: ReplicaFault | 'no-leader' | 'below-min-insync' | 'one-replica' | 'one-in-sync';
-  /** For people. */
+  /** Human-readable. */
   readonly message: string;
 }
 
@@ -49,7 +49,7 @@ export function diagnose(state: PartitionState, brokerCount: number): Diagnosis 
     return result('no-writes', 'no-leader', `no leader${only}`);
   }
   const sound = replicas.filter((id) => faultOf(id) === null);
-  // A replica that is empty beside a leader is merely catching up.
+  // An empty replica of a partition that has a leader is merely catching up.
   const [fault] = [leaderId, ...replicas]
     .map(faultOf)
     .filter((one) => one !== null && one !== 'down' && one !== 'empty');

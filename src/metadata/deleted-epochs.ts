@@ -3,9 +3,12 @@
  * it: clients remember epochs by name, and some never accept a lower one.
  */
 
-/** Beyond it, the highest epochs of the topics deleted first count for all names. */
+/** Above this limit, the epochs of the earliest deleted topics are merged into one that applies to all names. */
 const NAMES_MAX = 1_000;
-/** For a deletion without an epoch, as earlier versions wrote it, or whose topic had no leader that is known. */
+/**
+ * Assumed for a deletion without an epoch: one written by an earlier release, or of a topic without a known
+ * leader.
+ */
 const ELECTIONS_UNKNOWN = 1_000;
 /** Leaves room for a billion elections below the end of int32. */
 const EPOCH_MAX = 2 ** 30;
@@ -18,7 +21,7 @@ export interface DeletedEpoch {
 export class DeletedEpochs {
   /** Oldest deletion first. */
   readonly #byName = new Map<string, number>();
-  /** Counts for every name that is not in the map. */
+  /** Applies to every name that is not in the map. */
   #others = 0;
   readonly #namesMax: number;
 
@@ -56,7 +59,7 @@ export class DeletedEpochs {
     return this.#others === 0 ? listed : [{ name: '', leaderEpoch: this.#others }, ...listed];
   }
 
-  /** Replaces everything by what `entries` returned. */
+  /** Replaces the contents with a result of `entries`. */
   restore(entries: readonly DeletedEpoch[]): void {
     this.clear();
     for (const { name, leaderEpoch } of entries) {

@@ -1,4 +1,4 @@
-/** This version cannot read the metadata log. The broker does not start with a part of the metadata. */
+/** This release cannot read the metadata log. The broker refuses to start with partial metadata. */
 export class MetadataLogError extends Error {
   override readonly name = 'MetadataLogError';
   readonly code = 'METADATA_LOG_UNREADABLE';

@@ -1,4 +1,4 @@
-/** Feature levels of the cluster (KIP-584). A feature is listed only once it is served completely. */
+/** Feature levels of the cluster (KIP-584). A feature is listed only once it is fully supported. */
 
 export interface ServedFeature {
   readonly name: string;
@@ -10,7 +10,7 @@ export interface ServedFeature {
 
 export const METADATA_VERSION = 'metadata.version';
 
-/** Level of 4.4-IV2. From here on replicas move, voters change and nodes may be controllers only. */
+/** Level of 4.4-IV2. It enables reassignments, voter changes and controller-only nodes. */
 export const METADATA_VERSION_LEVEL = 33;
 
 /** Level of 4.3-IV0, the highest of release 0.1.0. */

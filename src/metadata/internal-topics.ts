@@ -8,7 +8,7 @@ export const CONSUMER_OFFSETS_TOPIC_NAME = '__consumer_offsets';
 /** Transactional ids and their transactions. */
 export const TRANSACTION_STATE_TOPIC_NAME = '__transaction_state';
 
-/** What share groups have done with records. */
+/** Delivery state of share groups. */
 export const SHARE_STATE_TOPIC_NAME = '__share_group_state';
 
 /** By topic name. */
@@ -19,8 +19,8 @@ export const REPLICATION_FACTOR_KEYS = {
 } as const;
 
 /**
- * The replicas that internal topics get as brokers join, by topic name. The single replica of a start without a
- * properties file is meant for a lone broker, so there Kafka's default applies.
+ * The replication factor that each internal topic grows to as brokers join, by topic name. Without a
+ * properties file, the factor of 1 is meant for a single broker, so Kafka's default applies instead.
  */
 export function internalFactors(config: BrokerConfig): ReadonlyMap<string, number> {
   return new Map(
@@ -31,11 +31,11 @@ export function internalFactors(config: BrokerConfig): ReadonlyMap<string, numbe
   );
 }
 
-/** Whatever the broker's default for other topics is. */
+/** Overrides the broker's default for other topics. */
 const neverCached = { name: 'write.caching', value: 'false' };
 
 /**
- * The request for automatic creation of `name`: an internal topic of a served feature gets its own counts and
+ * The request that auto-creates `name`. An internal topic of a supported feature gets its own counts and
  * settings, any other topic the broker's defaults.
  */
 export function automaticTopic(name: string, config: BrokerConfig): CreatableTopic {
@@ -77,7 +77,7 @@ export function automaticTopic(name: string, config: BrokerConfig): CreatableTop
         replicationFactor: config.int('share.coordinator.state.topic.replication.factor'),
         assignments: null,
         configs: [
-          // The coordinator deletes what its snapshots have made useless.
+          // The coordinator itself deletes the records that its snapshots have made obsolete.
           { name: 'cleanup.policy', value: 'delete' },
           { name: 'compression.type', value: 'producer' },
           { name: 'min.insync.replicas', value: text('share.coordinator.state.topic.min.isr') },

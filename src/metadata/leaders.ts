@@ -63,7 +63,7 @@ export class LeaderTable {
     }
   }
 
-  /** A new contact with `nodeId` begins: it reports again what it leads, and the rest is over. */
+  /** Called on a new connection to `nodeId`, which reports its partitions again. It no longer leads any others. */
   forgetLeader(nodeId: number): void {
     for (const topic of this.#topics.values()) {
       for (const [index, info] of topic.entries()) {

@@ -22,7 +22,7 @@ import type { AclImage, BrokerImage, Transition } from './types';
 export type MetadataRecord =
   | { readonly kind: 'feature-level'; readonly name: string; readonly level: number }
   | { readonly kind: 'register-broker'; readonly broker: BrokerImage }
-  /** With its last registration: a version that does not know this record takes it for a fenced broker. */
+  /** Includes the last registration, so a release that does not know this record reads it as a fenced broker. */
   | { readonly kind: 'unregister-broker'; readonly broker: BrokerImage }
   | { readonly kind: 'voters'; readonly nodeIds: readonly number[] }
   | { readonly kind: 'topic'; readonly name: string; readonly topicId: string }
@@ -64,7 +64,7 @@ export type MetadataRecord =
   | {
       readonly kind: 'remove-topic';
       readonly topicId: string;
-      /** The highest of its partitions; absent: not known. */
+      /** The highest leader epoch of the topic's partitions; absent: unknown. */
       readonly leaderEpoch?: number | undefined;
     }
   | {
@@ -99,7 +99,7 @@ const configuredTypes: readonly number[] = [
   ResourceType.group,
 ];
 
-/** Kafka's numbers of SecurityProtocol. */
+/** Indexed by Kafka's SecurityProtocol id. */
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
 export function encodeMetadataRecord(record: MetadataRecord): Buffer {
@@ -229,7 +229,8 @@ function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
 
 /**
  * @param offset  Offset of the record, for the error.
- * @throws MetadataLogError  The bytes are no record, or a type or version that this release does not know.
+ * @throws MetadataLogError  The bytes are not a valid record, or have a type or version unknown to this
+ *   release.
  */
 export function decodeMetadataRecord(value: Buffer | null, offset: number): MetadataRecord {
   if (value === null) throw new MetadataLogError('a record without a value', offset);

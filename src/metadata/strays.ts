@@ -1,6 +1,6 @@
 /**
- * Decides what a stored log is to the metadata. A log with records is deleted only on proof that it is
- * obsolete; any other that the metadata does not assign to its broker is a stray
+ * Classifies a stored log against the metadata. A log with records is deleted only on proof that it is
+ * obsolete; any other log that the metadata does not assign to its broker is a stray
  * (docs/decisions/0023-identity-and-stray-logs.md).
  */
 import type { HardState, StoredLog } from '../../storage';
@@ -10,8 +10,8 @@ import { hostsOf } from './transitions';
 import type { MetadataImage, PartitionImage } from './types';
 
 /**
- * `moved`: obsolete, provided that the replicas to which it has moved still have their disks.
- * `displaced`: a stray in the place of a replica that this broker is to have.
+ * `moved`: obsolete, provided that the replicas it has moved to still have their disks. `displaced`: a stray
+ * that occupies the location of a replica assigned to this broker.
  */
 export type LogStatus = 'assigned' | 'obsolete' | 'moved' | 'stray' | 'displaced';
 
@@ -60,7 +60,7 @@ export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: Local
   return partition !== undefined && hasMovedAway(log, partition) ? 'moved' : 'stray';
 }
 
-/** The present replicas have committed an entry that is not before the end of this log. */
+/** The current replicas have committed an entry at or after the end of this log. */
 function hasMovedAway(log: JudgedLog, partition: PartitionImage): boolean {
   const floor = partition.transition?.floor ?? null;
   if (floor === null || isSuperseded(log, partition)) return false;

@@ -1,4 +1,4 @@
-/** The lists of nodes that a partition has while its replicas move. */
+/** The node lists of a partition during a reassignment. */
 import { zeroUuid } from '../../protocol';
 import type { MetadataRecord } from './records';
 import type { PartitionImage, Transition } from './types';

@@ -20,7 +20,7 @@ export interface BrokerImage {
   readonly endpoints: readonly EndpointImage[];
   readonly rack: string | null;
   readonly isFenced: boolean;
-  /** The highest `metadata.version` that it serves, if its release is older than this one. */
+  /** The highest `metadata.version` that it supports, if its release is older than this one. */
   readonly olderLevel?: number | undefined;
   /** The highest `share.version` that it supports, if that is lower than in this release. */
   readonly olderShareLevel?: number | undefined;
@@ -30,14 +30,14 @@ export interface BrokerImage {
 
 /** How far the Raft group of a partition is from its assignment (docs/decisions/0019-replicas-move.md). */
 export interface Transition {
-  /** Counts the changes of the partition. What a replica reports counts only for the epoch that it has seen. */
+  /** Incremented by each change of the partition. A replica's report is valid only for the epoch that it has seen. */
   readonly epoch: number;
-  /** Parts of `replicas`, as in Kafka. */
+  /** Subsets of `replicas`, as in Kafka. */
   readonly adding: readonly number[];
   readonly removing: readonly number[];
-  /** Nodes that a move which was called off may have added to the group. Clients do not see them. */
+  /** Nodes that a cancelled reassignment may have added to the Raft group. Clients do not see them. */
   readonly leaving: readonly number[];
-  /** The entry from which on the group last had the assigned members. */
+  /** The log entry at which the Raft group most recently reached its assigned membership. */
   readonly floor: LogPosition | null;
   /** See `Node.usePermit`. */
   readonly permit: { readonly nodeId: number; readonly term: number } | null;
@@ -46,7 +46,7 @@ export interface Transition {
 export interface Reassignment {
   readonly name: string;
   readonly index: number;
-  /** null calls a move off. */
+  /** null cancels a reassignment. */
   readonly replicas: readonly number[] | null;
 }
 
@@ -91,13 +91,13 @@ export interface ResourceImage {
   readonly configs: ReadonlyMap<string, string>;
 }
 
-/** What is kept of a user's passwords; never empty. */
+/** A user's stored SCRAM credentials; never empty. */
 export interface UserImage {
   readonly name: string;
   readonly credentials: ReadonlyMap<ScramMechanism, ScramCredential>;
 }
 
-/** A rule of the authorizer. The numbers are those of the requests. */
+/** An ACL. The numeric codes are those of the Kafka protocol. */
 export interface AclImage {
   readonly id: string;
   readonly resourceType: number;
@@ -115,7 +115,7 @@ export interface AclImage {
 
 export type NewAcl = Omit<AclImage, 'id'>;
 
-/** null matches every text, 1 every code. */
+/** null matches any string, and 1 any code. */
 export interface AclFilter {
   readonly resourceType: number;
   readonly resourceName: string | null;
@@ -132,11 +132,11 @@ export interface MetadataImage {
   readonly topicsByName: ReadonlyMap<string, TopicImage>;
   readonly topicsById: ReadonlyMap<string, TopicImage>;
   readonly brokers: ReadonlyMap<number, BrokerImage>;
-  /** The brokers, and the nodes that are controllers only. */
+  /** Brokers and controller-only nodes. */
   readonly nodes: ReadonlyMap<number, BrokerImage>;
   /** The voters of the metadata log; null: those of the configuration. */
   readonly voterIds: readonly number[] | null;
-  /** Finalized features that are served; name -> level. */
+  /** Levels of the supported finalized features, by name. */
   readonly features: ReadonlyMap<string, number>;
   /** By `resourceKey`. */
   readonly resources: ReadonlyMap<string, ResourceImage>;
@@ -207,7 +207,7 @@ export interface AlteredResource {
 export interface Result {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
-  /** So long the client has to wait for its quota; absent: not at all. */
+  /** How long the client is throttled by its quota; absent if it is not. */
   readonly throttleTimeMs?: number;
 }
 
@@ -230,7 +230,7 @@ export interface AlteredCredentials {
   readonly settings: readonly SetCredential[];
 }
 
-/** The rules that one filter has removed. */
+/** The ACLs that one filter removed. */
 export interface RemovedAcls extends Result {
   readonly acls: readonly AclImage[];
 }
@@ -243,7 +243,7 @@ export interface AlteredQuotas {
 
 export interface AlteredTokens {
   readonly created: readonly DelegationToken[];
-  /** Those that have another end; they must exist. */
+  /** Tokens with a new expiry time; they must exist. */
   readonly changed: readonly DelegationToken[];
   /** Ids. */
   readonly removed: readonly string[];
@@ -324,7 +324,10 @@ export interface Metadata {
     },
     done: (results: readonly DeletedTopic[]) => void,
   ): void;
-  /** One result per resource, in their order. Of single brokers, only this one's can be altered, unless `isForAllNodes`. */
+  /**
+   * One result per resource, in order. Per-broker settings can be altered only for this broker, unless
+   * `isForAllNodes`.
+   */
   alterConfigs(
     request: {
       readonly resources: readonly AlteredResource[];
@@ -354,7 +357,7 @@ export interface Metadata {
   ): void;
   /** One result per user. */
   alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserResult[]) => void): void;
-  /** One result per rule, in their order. */
+  /** One result per ACL, in order. */
   createAcls(
     request: { readonly acls: readonly NewAcl[] },
     done: (verdicts: readonly Result[]) => void,
@@ -370,7 +373,7 @@ export interface Metadata {
     done: (verdicts: readonly Result[]) => void,
   ): void;
   alterTokens(request: AlteredTokens, done: (result: Result) => void): void;
-  /** Begins or calls off moves of replicas. One result per partition, in their order. */
+  /** Starts or cancels reassignments. One result per partition, in order. */
   reassign(
     request: {
       readonly partitions: readonly Reassignment[];
@@ -379,13 +382,13 @@ export interface Metadata {
     },
     done: (verdicts: readonly Result[]) => void,
   ): void;
-  /** Gives a node a vote on the metadata log, or takes it. */
+  /** Adds or removes a voter of the metadata log. */
   changeVoter(request: VoterChange, done: (result: Result) => void): void;
-  /** Removes a node that was a controller only, and votes no more. */
+  /** Removes a controller-only node that is no longer a voter. */
   unregisterController(request: { readonly nodeId: number }, done: (result: Result) => void): void;
-  /** The broker is fenced or unknown, or has stopped answering. */
+  /** The broker is fenced, unknown or unresponsive. */
   isOffline(nodeId: number): boolean;
-  /** Removes a broker that is gone for good. */
+  /** Removes a broker permanently. */
   unregisterBroker(request: { readonly brokerId: number }, done: (result: Result) => void): void;
   /**
    * Makes the replica on `nodeId` the leader of a partition. NONE when it leads; REQUEST_TIMED_OUT if that is
@@ -400,7 +403,7 @@ export interface Metadata {
     },
     done: (errorCode: ErrorCode) => void,
   ): void;
-  /** Starts a partition again, empty, if all its replicas are alive and have lost their logs. */
+  /** Restarts a partition with an empty log, if all its replicas are alive and have lost their logs. */
   electUnclean(
     request: { readonly topicId: string; readonly index: number; readonly timeoutMs: number },
     done: (result: Result) => void,

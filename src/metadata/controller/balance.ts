@@ -1,29 +1,29 @@
-/** Decides which replicas and leaders should move. The controller and the command line both ask here. */
+/** Plans replica and leader moves. Used by both the controller and the command line. */
 import type { DiskSpace } from '../../../storage';
 
 export interface BalancedBroker {
   readonly id: number;
   readonly rack: string | null;
   readonly isAlive: boolean;
-  /** It is drained, or has been away for too long. */
+  /** The broker is being drained, or has been down for too long. */
   readonly isLeaving: boolean;
-  /** Left out, or -1: unknown, and assumed to be enough. */
+  /** Absent or -1: unknown, and assumed to be enough. */
   readonly space?: DiskSpace | undefined;
 }
 
 export interface BalancedPartition {
   readonly name: string;
   readonly index: number;
-  /** Preferred leader first; of a partition that moves, its target. */
+  /** Preferred leader first. For a partition that is being reassigned, the target replicas. */
   readonly replicas: readonly number[];
   readonly sizeBytes: number;
-  /** What clients write and read. */
+  /** Client read and write traffic. */
   readonly bytesPerSecond: number;
-  /** Brokers that a move in progress has yet to fill. */
+  /** Brokers that a reassignment in progress is still adding. */
   readonly adding?: readonly number[] | undefined;
   /** Brokers that still have the replica, and need no room to keep it. */
   readonly removing?: readonly number[] | undefined;
-  /** Left out: all replicas. */
+  /** Default: all replicas. */
   readonly inSyncReplicas?: readonly number[];
   /** It has a leader, and no move in progress. */
   readonly isMovable: boolean;
@@ -35,16 +35,16 @@ export interface PlannedMove {
 }
 
 export interface PlanOptions {
-  /** false: only empties the brokers that leave. */
+  /** false: only drains the leaving brokers. */
   readonly evens: boolean;
   readonly movesMax: number;
-  /** Brokers that differ by no more than so many empty partitions count as even. */
+  /** Brokers count as balanced if they differ by at most this many empty partitions. */
   readonly slackCount: number;
-  /** The number of replicas that a partition should have. Left out: those that it has. */
+  /** The desired replication factor of a partition. Default: its current one. */
   readonly factorOf?: (partition: BalancedPartition) => number;
 }
 
-/** Brokers are even when they differ by no more than this part of their mean. */
+/** Brokers count as balanced if they differ by at most this fraction of their mean. */
 const TOLERANCE = 0.1;
 /** Below these totals, bytes and traffic count for less: nothing should move for a few kilobytes. */
 const SIZE_BYTES_MIN = 2 ** 28;
@@ -64,7 +64,7 @@ interface Item {
   replicas: readonly number[];
 }
 
-/** Only `factorOf` changes the number of replicas. Moves that even out never lower the number of racks. */
+/** Only `factorOf` changes the number of replicas. Balancing moves never reduce the number of racks. */
 export function planMoves(
   brokers: readonly BalancedBroker[],
   partitions: readonly BalancedPartition[],
@@ -73,7 +73,7 @@ export function planMoves(
   const plan = new Plan(brokers, partitions, options);
   plan.resize();
   plan.evacuate();
-  // A broker that is away for a restart would get back what is moved now.
+  // While a broker is down for a restart, replicas moved now would only be moved back later.
   if (options.evens && brokers.every(({ isAlive, isLeaving }) => isAlive || isLeaving)) {
     plan.spreadOverRacks();
     plan.evenReplicas();
@@ -136,7 +136,7 @@ class Plan {
       .map(({ partition, replicas }) => ({ partition, replicas }));
   }
 
-  /** As far as living brokers have room. */
+  /** Limited by the free space on live brokers. */
   resize(): void {
     const { factorOf } = this.#options;
     if (factorOf === undefined) return;
@@ -188,7 +188,7 @@ class Plan {
     );
   }
 
-  /** Each step narrows the gap between two brokers, so the steps end and none is undone. */
+  /** Each step narrows the gap between two brokers, so the loop terminates and no step is undone. */
   #even(
     weights: ReadonlyMap<number, number>,
     shift: (item: Item, from: number, to: number) => readonly number[] | null,

@@ -52,8 +52,8 @@ export function registerBroker(
 }
 
 /**
- * The controller sees no address when it registers itself. It keeps the one at which its peers have reached it:
- * otherwise two voters that have both been the controller could not find each other.
+ * The controller sees no address when it registers itself, so it keeps the one at which its peers have
+ * reached it. Otherwise two voters that have both been the controller could not find each other.
  */
 function withKnownPeerHost(request: BrokerRegistration, known: BrokerImage | undefined): BrokerRegistration {
   const host = known?.endpoints.find(({ listenerName }) => listenerName === PEER_LISTENER)?.host ?? '';
@@ -75,7 +75,7 @@ export function fenceBroker(
   return { records: [{ kind: 'register-broker', broker: { ...known, isFenced: true } }], response: null };
 }
 
-/** Removes a broker that is gone for good. Its replicas stay in their assignments, offline. */
+/** Removes a broker permanently. Its replicas stay in their assignments, offline. */
 export function unregisterBroker(
   { image }: Pick<ControllerState, 'image'>,
   { brokerId }: { readonly brokerId: number },
@@ -137,7 +137,7 @@ export function endpointsOf(
     host: anyAddresses.includes(host) ? '' : host,
     port: portOf(name, port),
   }));
-  // Other brokers take the first one, unless there is a listener for them alone.
+  // Other brokers use the first endpoint, unless there is a dedicated inter-broker listener.
   ofClients.sort(
     (one, other) =>
       Number(other.listenerName === interBrokerListenerName) -

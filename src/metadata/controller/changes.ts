@@ -48,7 +48,7 @@ export interface Change<Request, Response> {
   late(request: Request, response: Response): Response;
   /** May the request be sent again after its response was lost? */
   isRepeatable(request: Request): boolean;
-  /** Of a change that frees nothing: what it may take of the reserve when the controller's disk is full. */
+  /** For a change that frees no space: how much of the reserve it may use when the controller's disk is full. */
   fullDiskUse?(request: Request): FullDiskUse;
 }
 
@@ -68,7 +68,7 @@ const always = (): boolean => true;
 const never = (): boolean => false;
 const withinTime = (result: Result): Result => (result.errorCode === ErrorCode.NONE ? timedOut : result);
 
-/** A change with one verdict. */
+/** A change with a single result. */
 const judged = <Request>(name: string, run: Change<Request, Result>['run']): Change<Request, Result> => ({
   name,
   run,
@@ -80,7 +80,7 @@ const judged = <Request>(name: string, run: Change<Request, Result>['run']): Cha
 
 export const topicCreation: Change<RequestOf<'createTopics'>, CreateTopicsResponse> = {
   name: 'create-topics',
-  // Each partition takes some blocks with the next checkpoint. Groups cannot begin without their topic.
+  // Each partition uses some disk blocks at the next checkpoint. Groups cannot work without their topic.
   fullDiskUse: ({ topics }) => (topics.every(({ name }) => isInternalTopicName(name)) ? 'half' : 'none'),
   run: createTopics,
   // Includes existing topics where they are no error: the client will write to them next.
@@ -147,7 +147,7 @@ export const aclCreation: Change<RequestOf<'createAcls'>, readonly Result[]> = {
   created: nothing,
   refuse: ({ acls }, why) => acls.map(() => why),
   late: (_request, results) => results.map(withinTime),
-  // A rule that exists is no error.
+  // Creating an existing ACL is not an error.
   isRepeatable: always,
 };
 
@@ -166,7 +166,7 @@ export const quotaChange: Change<RequestOf<'alterQuotas'>, readonly Result[]> = 
   created: nothing,
   refuse: ({ quotas }, why) => quotas.map(() => why),
   late: (_request, results) => results.map(withinTime),
-  // A value that is set already is no error, nor is the removal of one that is not there.
+  // Neither setting the same value again nor removing a missing one is an error.
   isRepeatable: always,
 };
 

@@ -17,9 +17,9 @@ import type { AlteredResource, MetadataImage, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface AlterConfigs {
-  /** The broker that a client asked. Of single brokers, only its own settings can be altered. */
+  /** The broker that received the request. It is the only broker whose per-broker settings can be altered. */
   readonly nodeId: number;
-  /** The client is at a controller listener, where it can alter the settings of every registered node. */
+  /** The client is connected to a controller listener, where it can alter the settings of every registered node. */
   readonly isForAllNodes?: boolean;
   readonly resources: readonly AlteredResource[];
   readonly validateOnly: boolean;
@@ -157,7 +157,10 @@ function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterCon
 const namesOtherNode = ({ name, type }: AlteredResource, nodeId: number): boolean =>
   type === ResourceType.broker && /^(?:0|[1-9]\d*)$/.test(name) && name !== String(nodeId);
 
-/** Only a broker itself can try its TLS settings. Deleting them is how one that cannot be reached is repaired. */
+/**
+ * Only the broker itself can validate its TLS settings. Deleting them is allowed, to repair an unreachable
+ * broker.
+ */
 function checkOtherNode({ nodes }: MetadataImage, { changes, name }: AlteredResource): ApiError | null {
   if (!nodes.has(Number(name)))
     return refused(ErrorCode.BROKER_ID_NOT_REGISTERED, `No node with id ${name} is registered.`);

@@ -18,7 +18,7 @@ const REPLICA_BYTES = 5_000;
 /** Keys and indexes repeat an entry: an ACL is also in `aclsByKey` and in the authorizer's index. */
 const COPIES = { acls: 3, resources: 1.5, users: 1, quotas: 2, tokens: 1 } as const;
 
-/** What the metadata of one image takes on a broker. */
+/** The memory that one metadata image uses on a broker. */
 interface Usage {
   readonly image: ClusterImage;
   readonly topicBytes: number;
@@ -33,7 +33,7 @@ const RESERVED_KINDS: ReadonlySet<MetadataRecord['kind']> = new Set(['acl', 'scr
 export class MetadataMemory {
   readonly #topics: MemoryLimit;
   readonly #others: MemoryLimit;
-  /** Of the last image that was checked; the next one is measured by its differences. */
+  /** Usage of the last checked image; the next image is measured incrementally from it. */
   #usage: Usage = { image: emptyImage(''), topicBytes: 0, replicasByBroker: new Map(), otherBytes: 0 };
 
   constructor(options: MemoryLimitOptions) {

@@ -6,11 +6,11 @@ import type { ControllerContext } from './state';
 
 export interface Charged {
   readonly problem: Result | null;
-  /** Part of the result, whatever it is. */
+  /** Included in the result, on success and on error. */
   readonly wait: Pick<Result, 'throttleTimeMs'>;
 }
 
-/** To be called last: a change that is refused for another reason costs nothing. */
+/** Must be called last, so that a change rejected for another reason is not charged. */
 export function charged(
   { charge }: Pick<ControllerContext, 'charge'>,
   origin: MutationOrigin | undefined,

@@ -17,7 +17,7 @@ const ofAddresses: ReadonlyMap<string, boolean> = new Map([['connection_creation
 const INT_MAX = 2 ** 31 - 1;
 const LONG_MAX = 2 ** 63;
 
-/** Each entity succeeds or fails as a whole, and may stand once. */
+/** Each entity succeeds or fails as a whole, and may appear only once. */
 export function alterQuotas(
   { image }: Pick<ControllerState, 'image'>,
   { quotas, validateOnly }: { readonly quotas: readonly AlteredQuotas[]; readonly validateOnly: boolean },

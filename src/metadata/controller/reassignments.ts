@@ -1,4 +1,4 @@
-/** Controller operations that move replicas (KIP-455), and that take the reports of their Raft groups. */
+/** Controller operations that reassign replicas (KIP-455) and process the reports of their Raft groups. */
 import { ErrorCode } from '../../../protocol';
 import type { LogPosition } from '../../../raft';
 import { type ApiError, refused } from '../api-error';
@@ -10,7 +10,7 @@ import type { ControllerOutcome, ControllerState } from './state';
 
 const ascending = (nodeIds: readonly number[]): number[] => [...nodeIds].sort((left, right) => left - right);
 
-/** Of a partition that is named twice, the last assignment counts. */
+/** If a partition is listed twice, the last assignment wins. */
 export function reassign(
   { image }: Pick<ControllerState, 'image'>,
   { partitions, mayChangeFactor }: Parameters<Metadata['reassign']>[0],
@@ -58,7 +58,7 @@ function checkTarget(
   return refused(ErrorCode.INVALID_REPLICATION_FACTOR, message);
 }
 
-/** No node is dropped here: only the leader of the partition knows how far an earlier move has come. */
+/** No node is dropped here: only the partition leader knows how far an earlier reassignment has progressed. */
 function retargeted(partition: PartitionImage, target: readonly number[]): PartitionImage {
   const { transition = AS_CREATED } = partition;
   const origin = originOf(partition);
@@ -87,7 +87,7 @@ export type ReplicaReport = {
     }
 );
 
-/** Replicas learn the outcome from the metadata log, and report again where there is none. */
+/** Replicas learn the outcome from the metadata log, and report again if none appears. */
 export function takeReports(
   { image }: Pick<ControllerState, 'image'>,
   { reports }: { readonly reports: readonly ReplicaReport[] },
@@ -104,7 +104,7 @@ export function takeReports(
 
 function settled(partition: PartitionImage, floor: LogPosition): PartitionImage | null {
   const { epoch, permit } = partition.transition ?? AS_CREATED;
-  // Its holder may still use it.
+  // The permit's holder may still be using it.
   if (permit !== null && permit.term >= floor.term) return null;
   return {
     ...partition,

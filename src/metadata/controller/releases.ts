@@ -1,4 +1,4 @@
-/** Keeps out of the metadata log what a broker of an older release could not read. */
+/** Keeps records out of the metadata log that a broker of an older release could not read. */
 import { ErrorCode } from '../../../protocol';
 import { DRAINED_BROKERS } from '../../config/own-keys';
 import { type ApiError, refused } from '../api-error';
@@ -34,7 +34,7 @@ function isOfFirstRelease(record: MetadataRecord): boolean {
   }
 }
 
-/** Keeps `share.version` and the brokers that do not support its level apart, whichever comes second. */
+/** Rejects a `share.version` that a broker does not support, and a broker that does not support the current level. */
 function checkShareLevel(
   { features, nodes }: Pick<MetadataImage, 'features' | 'nodes'>,
   record: MetadataRecord,

@@ -25,7 +25,7 @@ export interface ControllerContext {
   isAlive(nodeId: number): boolean;
   /** No client has seen a higher epoch of this topic; -1: not known. */
   highestEpoch(topic: TopicImage): number;
-  /** Counts new or deleted partitions towards the quota of who asks for them. */
+  /** Charges new or deleted partitions to the requesting client's quota. */
   charge(origin: MutationOrigin | undefined, partitionCount: number): MutationResult;
 }
 

@@ -1,4 +1,7 @@
-/** Controller operation on delegation tokens (KIP-48). The broker that was asked has made or changed them. */
+/**
+ * Controller operation on delegation tokens (KIP-48), as created or changed by the broker that received the
+ * request.
+ */
 import { ErrorCode } from '../../../protocol';
 import type { AlteredTokens, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
@@ -7,7 +10,7 @@ export function alterTokens(
   { image }: Pick<ControllerState, 'image'>,
   { changed, created, removed }: AlteredTokens,
 ): ControllerOutcome<Result> {
-  // It may have ended since that broker looked.
+  // The token may have been removed since that broker checked.
   const isGone = changed.some(({ id }) => !image.tokens.has(id));
   if (isGone)
     return {

@@ -11,7 +11,7 @@ export interface PartitionRestart {
   readonly index: number;
   /** The partition epoch (see `Transition`) at which all replicas were found empty. */
   readonly epoch: number;
-  /** The highest that they know. */
+  /** The highest leader epoch that the replicas know. */
   readonly leaderEpoch: number;
 }
 

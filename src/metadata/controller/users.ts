@@ -15,7 +15,7 @@ import type { MetadataRecord } from '../records';
 import type { AlteredCredentials, DeletedCredential, Result, SetCredential, UserResult } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
-/** A user succeeds or fails as a whole; the others are not concerned. */
+/** Each user's changes succeed or fail together, independently of other users. */
 export function alterCredentials(
   { image }: Pick<ControllerState, 'image'>,
   { deletions, settings }: AlteredCredentials,
@@ -84,7 +84,7 @@ function addition(setting: SetCredential, decoyKey: Buffer): MetadataRecord | Re
 
 const SALT_BYTES = 24;
 
-/** Users that the configuration gives to a new cluster. */
+/** The configured initial users of a new cluster. */
 export function firstCredentials({
   config,
   random,

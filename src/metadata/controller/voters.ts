@@ -13,7 +13,7 @@ const refuse = (errorCode: ErrorCode, message: string): ControllerOutcome<Result
   response: refused(errorCode, message),
 });
 
-/** Records which voters are wanted. The leader of the metadata log then changes its group. */
+/** Records the desired voters. The leader of the metadata log then reconfigures its Raft group. */
 export function changeVoter(
   { image }: Pick<ControllerState, 'image'>,
   { nodeId, incarnation, isVoter }: VoterChange,
@@ -25,7 +25,7 @@ export function changeVoter(
   const isOther = known !== undefined && incarnation !== known;
   if (isVoter && present.includes(nodeId))
     return refuse(ErrorCode.DUPLICATE_VOTER, `Node ${nodeId} is a voter already.`);
-  // Kafka waits for such a node in vain, and so has this code.
+  // Kafka times out waiting for such a node, so the same error code is returned.
   if (isVoter && (known === undefined || isOther || !isAlive(nodeId)))
     return refuse(
       ErrorCode.REQUEST_TIMED_OUT,

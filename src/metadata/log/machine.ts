@@ -34,9 +34,9 @@ export class MetadataMachine implements Machine, ControllerState {
   nextProducerId = 0;
   readonly namesByCollisionKey = new Map<string, Set<string>>();
   readonly deletedEpochs: DeletedEpochs;
-  /** A replay that a snapshot overtakes must begin again: it would skip that snapshot as a repetition. */
+  /** A replay that is overtaken by a snapshot must restart, or it would skip that snapshot as redundant. */
   readonly prunesItsLog = true;
-  /** Outlasts `reset`, as `committedImage` does. */
+  /** Survives `reset`, as `committedImage` does. */
   readonly deletedTopics = new DeletedTopics();
   /** The newest committed image. Never goes back, even while the log is replayed again. */
   committedImage: ClusterImage;
@@ -140,7 +140,7 @@ export class MetadataMachine implements Machine, ControllerState {
     this.#configured = new Set();
   }
 
-  /** A snapshot names what exists. What it leaves out of the published image was deleted before it. */
+  /** A snapshot lists all existing topics. A topic of the published image that it omits was deleted before it. */
   #restore(deletedEpochs: Parameters<DeletedEpochs['restore']>[0]): void {
     this.deletedEpochs.restore(deletedEpochs);
     for (const topicId of this.committedImage.topicsById.keys()) this.#touched.add(topicId);

@@ -1,4 +1,7 @@
-/** The Metadata of one broker: the committed image, and changes, decided here or by the controller. */
+/**
+ * One broker's `Metadata`: the committed image, and changes, which it decides itself or forwards to the
+ * controller.
+ */
 
 import { ErrorCode } from '../../../protocol';
 import type { FullDiskUse } from '../../../storage';
@@ -62,7 +65,7 @@ import type { MetadataMachine } from './machine';
 import { ProducerIdStock } from './producer-ids';
 import { RequestDeadline } from './request-deadline';
 
-/** The other brokers, as far as changes of metadata need them. */
+/** The requests to other brokers that metadata changes need. */
 export interface MetadataPeers {
   /**
    * Sends a change to the controller. Response `null`: the controller was not reached, and nothing was
@@ -79,7 +82,7 @@ export interface MetadataPeers {
   isAlive(nodeId: number): boolean;
   /** Asks a partition's leader to transfer leadership. False if it will not, or if the outcome is unknown. */
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void;
-  /** `MetadataOptions.epochIfLost` of another broker; null too without a response. */
+  /** `MetadataOptions.epochIfLost` of another broker; also null if there is no response. */
   epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void;
   /** The controller's view of its quorum; null without a response. */
   describeQuorum(done: (quorum: QuorumImage | null) => void): void;
@@ -112,7 +115,7 @@ export interface MetadataOptions {
   readonly leaders: LeaderTable;
   /** null if this broker is the only one. */
   readonly peers: MetadataPeers | null;
-  /** Takes the time from a decision of this controller until it is committed. */
+  /** Records the time from a decision of this controller until it is committed. */
   readonly commits: Pick<Spread, 'add'>;
   /** Quorum of the metadata log, if this broker leads it. */
   readonly quorum: () => QuorumImage | null;
@@ -124,7 +127,7 @@ export interface MetadataOptions {
   whenLeaderStands(topicId: string, partitionIndex: number, done: () => void): void;
 }
 
-/** For requests without a timeout of their own: Kafka's clients wait as long. */
+/** Timeout for requests that have none of their own. It matches the default of Kafka's clients. */
 const CHANGE_TIMEOUT_MS = 30_000;
 /** Interval of checks for a new leader after a transfer, which this broker learns of with a delay. */
 const LEADER_LOOK_MS = 5;
@@ -155,7 +158,7 @@ export class BrokerMetadata implements Metadata {
     );
   }
 
-  /** Waiting requests get no response any more. */
+  /** Pending requests get no response. */
   close(): void {
     for (const deadline of this.#deadlines) deadline.end();
   }
@@ -189,12 +192,12 @@ export class BrokerMetadata implements Metadata {
     const isNewest = partition !== undefined && partition.leaderEpoch >= (told?.leaderEpoch ?? -1);
     if (isNewest && partition.leaderId >= 0) {
       const { leaderId, leaderEpoch } = partition;
-      // Until the new leader has announced itself, those of the one before are the best that is known.
+      // Until the new leader has announced itself, the previous leader's in-sync replicas are the best guess.
       const known = leaderId === nodeId ? partition.inSyncReplicas : (told?.inSyncReplicas ?? NO_REPLICAS);
       const inSyncReplicas = known.includes(leaderId) ? known : [...known, leaderId];
       return { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas };
     }
-    // A leader that hands over still counts as leader: it is the first to know the next one.
+    // A leader that is transferring leadership still counts as leader: it is the first to know its successor.
     const isLed =
       told !== undefined &&
       (told.leaderId === nodeId ? partition?.isHandingOver === true : peers?.isAlive(told.leaderId) === true);
@@ -303,7 +306,7 @@ export class BrokerMetadata implements Metadata {
       done(result);
     };
     this.#change(voterChange, request, request.timeoutMs, (result) => {
-      // The operator may stop a node as soon as the answer says that it votes no more.
+      // The operator may stop a node as soon as the response says that it is no longer a voter.
       const look = (): void =>
         this.describeQuorum((quorum) => {
           const votes = quorum?.replicas.some(({ isVoter, nodeId }) => isVoter && nodeId === request.nodeId);
@@ -326,7 +329,7 @@ export class BrokerMetadata implements Metadata {
 
   /** `done(true)` when this broker has all metadata that was committed before this call. */
   catchUp(timeoutMs: number, done: (isNewest: boolean) => void): void {
-    // To fence an unknown broker changes nothing, and controllers of every release answer it.
+    // Fencing an unknown broker changes nothing, and controllers of every release respond to it.
     this.#change(brokerFencing, { brokerId: -1, incarnation: '' }, timeoutMs, ({ why }) =>
       done(why.errorCode === ErrorCode.NONE),
     );
@@ -456,7 +459,7 @@ export class BrokerMetadata implements Metadata {
     return NO_REPLICAS;
   }
 
-  /** Decides the change here if this broker is the controller, else sends it there; retries in time. */
+  /** Decides the change if this broker is the controller, else forwards it. Retries until the timeout. */
   #change<Request, Response>(
     change: Change<Request, Response>,
     request: Request,
@@ -529,7 +532,7 @@ export class BrokerMetadata implements Metadata {
         }
         const created = change.created(request, response);
         if (!isChanged && created.length === 0) {
-          // Without a commit nothing proves that this broker is still the controller, and its image the newest.
+          // Without a commit, nothing proves that this broker is still the controller and its image current.
           if (again === null) end(response);
           else this.#options.confirmLeadership((isConfirmed) => (isConfirmed ? end(response) : again()));
           return;
@@ -570,7 +573,7 @@ interface Ways<Response> {
   readonly end: (response: Response) => void;
   /** From now on a timeout means that the change did not reach every broker. */
   readonly isLate: (response: Response) => void;
-  /** null: the refusal is the response, because no other broker exists. */
+  /** null: respond with the error, because there is no other broker to try. */
   readonly again: (() => void) | null;
 }
 

@@ -24,7 +24,7 @@ interface Decision {
   readonly change: string;
   readonly request: unknown;
   readonly timeoutMs: number;
-  /** The highest `metadata.version` of the sender. Release 0.1.0 does not say it. */
+  /** The sender's highest `metadata.version`. Release 0.1.0 omits it. */
   readonly level?: number;
   /** The highest `share.version` of the sender. Releases without dead letters omit it. */
   readonly shareLevel?: number;
@@ -67,7 +67,7 @@ export interface MetadataLinkOptions {
   readonly leadersPerMessage?: number | undefined;
 }
 
-/** Timeout of requests that the other broker answers at once. */
+/** Timeout for requests that the other broker responds to immediately. */
 const RESPONSE_MS = 1_000;
 
 export class MetadataLink implements MetadataPeers {
@@ -76,7 +76,7 @@ export class MetadataLink implements MetadataPeers {
   readonly #leaders: LeaderTable;
   readonly #leadersPerMessage: number;
   #attempts = 0;
-  /** Waits for images that this broker does not have yet. */
+  /** Callbacks that wait for images which this broker does not have yet. */
   #awaited: { readonly endOffset: number; readonly done: () => void }[] = [];
 
   constructor(options: MetadataLinkOptions) {
@@ -220,7 +220,10 @@ export class MetadataLink implements MetadataPeers {
     this.tellLeaders([...this.#leaders.ledBy(this.#peers.self.nodeId)], nodeId);
   }
 
-  /** The controller. While it is unknown, as outside the metadata quorum, other brokers in turn. */
+  /**
+   * The controller. While it is unknown, as on brokers outside the metadata quorum, the other brokers
+   * round-robin.
+   */
   #controllerOrNextPeer(): number {
     const { controllerId } = this.#metadata();
     const { self } = this.#peers;

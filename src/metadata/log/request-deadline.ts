@@ -37,7 +37,7 @@ export class RequestDeadline {
     if (!this.isOver) this.#pause = this.#clock.after(delayMs, run);
   }
 
-  /** Replaces the action at the timeout; no effect after it. */
+  /** Replaces the timeout action; no effect once the timeout has expired. */
   whenOver(onTimeout: () => void): void {
     this.#onTimeout = onTimeout;
   }

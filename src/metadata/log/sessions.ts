@@ -16,7 +16,7 @@ export interface BrokerSessionsOptions {
   readonly fence: (brokerId: number, incarnation: string) => void;
 }
 
-/** A broker that was only slow is back sooner, and clients need not hear of it. */
+/** A broker that was merely slow is back within this time, so clients need not be told. */
 const GONE_AFTER_MS = 500;
 
 export class BrokerSessions {
@@ -33,7 +33,7 @@ export class BrokerSessions {
     this.#timers.clear();
   }
 
-  /** For how long this broker has had no contact with that one; 0 while it has. */
+  /** How long this broker has been out of contact with `nodeId`; 0 while in contact. */
   awayMs(nodeId: number): number {
     const lostAtMs = this.#lostAtMs.get(nodeId);
     return lostAtMs === undefined ? 0 : this.#options.clock.nowMs() - lostAtMs;

@@ -31,7 +31,7 @@ export function readStoredSettings(
       else layer?.set(record.name, record.value);
     }
   };
-  // The replay reports what cannot be read.
+  // Unreadable records are reported by the replay.
   visitEntries(
     log,
     log.firstIndex,

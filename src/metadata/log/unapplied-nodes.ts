@@ -7,10 +7,11 @@ import type { BrokerImage } from '../types';
 const PIECE_SIZE_BYTES = 1 << 20;
 
 /**
- * The registrations at the end of the metadata log, which a start does not know to be committed. Voters that the
- * configuration does not name must be reached before any of them is.
+ * The registrations at the end of the metadata log, which are not known to be committed at startup. Voters
+ * that the configuration does not list must be reachable before any of these can commit.
  *
- * @param isWhole  Reads the earlier ones too. The image may not have them until a leader has been heard.
+ * @param isWhole  Also reads earlier registrations, which the image may lack until a leader has been heard
+ *   from.
  */
 export function readUnappliedNodes(
   log: StoredLog,
@@ -27,7 +28,7 @@ export function readUnappliedNodes(
     }
   };
   const fromIndex = isWhole ? log.firstIndex : Math.max(log.firstIndex, (log.savedState?.index ?? 0) + 1);
-  // The replay reports what cannot be read.
+  // Unreadable records are reported by the replay.
   visitEntries(
     log,
     fromIndex,
