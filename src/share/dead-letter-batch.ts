@@ -59,7 +59,7 @@ class Originals {
     this.#sizeBytesMax = sizeBytesMax;
   }
 
-  /** False if the record lies behind what was read, or would need too much more to be decompressed. */
+  /** False if the record is beyond what was read, or reaching it would exceed the decompression limit. */
   covers(offset: number): boolean {
     if (this.#batches.length === 0) return true;
     while (this.#at < this.#batches.length && this.#batches[this.#at]!.lastOffset < offset) this.#at++;

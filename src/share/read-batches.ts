@@ -1,4 +1,4 @@
-/** What a share group must know of the record batches that were read from the log. */
+/** Inspects the record batches that a share group has read from the log. */
 import {
   baseOffsetOf,
   batchPositions,
@@ -49,7 +49,7 @@ export function abortedBatches(
   });
 }
 
-/** The acquired records without those of some batches. */
+/** Removes the offsets of the given batches from the acquired records. */
 export function withoutBatches(
   acquired: readonly Acquired[],
   removed: readonly ReadBatch[],

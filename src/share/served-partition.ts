@@ -1,4 +1,7 @@
-/** One partition as one share group reads it, while this broker leads it: its state in memory, and the durable one. */
+/**
+ * A share partition while this broker leads it: its in-memory state, and the reads and writes of its durable
+ * state.
+ */
 import { ErrorCode, errorOf } from '../../protocol';
 import { Deadline, type DeadlineHeap } from '../coordinator/deadlines';
 import {
@@ -28,7 +31,7 @@ export interface ServedPartitionOptions extends SettingsSource {
   readonly states: ShareStates;
   readonly deadlines: DeadlineHeap;
   readonly deadLetters: DeadLetterWriter;
-  /** This broker, or this state, no longer counts. */
+  /** This broker is no longer the leader, or this state is stale. */
   readonly onFenced: (served: ServedPartition) => void;
 }
 
@@ -60,7 +63,7 @@ function storedError({ errorCode, errorMessage }: StateResult<'read' | 'write'>)
 export class ServedPartition {
   readonly place: SharePartitionId;
   readonly log: Partition;
-  /** Of the leadership for which this was made. */
+  /** The leader epoch for which this object was created. */
   readonly leaderEpoch: number;
   readonly #options: ServedPartitionOptions;
   readonly #deadline = new Deadline(() => this.#expire());
@@ -78,7 +81,7 @@ export class ServedPartition {
   #writeCount = 0;
   /** Cancels the dead letters that are being written; null if there are none. */
   #letters: { cancel(): void } | null = null;
-  /** Of the last read; null if it found nothing. */
+  /** Measured by the last read; null if it found nothing. */
   #density: { readonly bytesPerOffset: number; readonly bytesPerBatch: number } | null = null;
 
   constructor(place: SharePartitionId, log: Partition, options: ServedPartitionOptions) {
@@ -111,8 +114,8 @@ export class ServedPartition {
   }
 
   /**
-   * About the bytes that so many records for a member take, with those between them that others hold. Clients allow
-   * 50 MB for 500 records: to read all of that each time would be most of the work.
+   * Estimates the bytes to read for `recordCount` records, including records in between that other members
+   * hold. Clients allow 50 MB for 500 records, and reading that much each time would dominate the cost.
    */
   sizeBytesFor(fetchOffset: number, recordCount: number): number {
     if (this.#density === null) return Number.POSITIVE_INFINITY;
@@ -136,7 +139,7 @@ export class ServedPartition {
     this.#isReading = true;
   }
 
-  /** Others may read now; those that wait look again. */
+  /** Lets other members read, and wakes those that are waiting. */
   endReading(): void {
     this.#isReading = false;
     this.#watchLocks();
@@ -156,7 +159,7 @@ export class ServedPartition {
     return () => this.#watchers.delete(look);
   }
 
-  /** Later, so that many members that wait for each other do not call each other. */
+  /** Deferred, so that waiting members do not wake each other recursively. */
   wake(): void {
     if (this.#isWaking || this.#watchers.size === 0) return;
     this.#isWaking = true;
@@ -166,7 +169,7 @@ export class ServedPartition {
     });
   }
 
-  /** Another broker leads the partition, or the group begins anew. Nothing is read or changed here any more. */
+  /** Another broker leads the partition, or the group's state was reset. Stops all reads and changes. */
   fence(): void {
     this.#isRetiring = false;
     this.#letters?.cancel();
@@ -189,7 +192,7 @@ export class ServedPartition {
     this.wake();
   }
 
-  /** Reads the durable state unless that is done, or under way. `failed` is called if it cannot be read. */
+  /** Loads the durable state unless it is loaded or loading. `failed` is called if it cannot be read. */
   load(failed: (refusal: ShareRefusal) => void): void {
     if (this.#share !== null || this.#isLoading) return;
     this.#isLoading = true;
@@ -203,7 +206,7 @@ export class ServedPartition {
       const { found } = response;
       if (found === null) {
         const { errorCode, errorMessage } = storedError(response);
-        // Members do not expect an error of a coordinator here.
+        // Clients do not expect a coordinator error here.
         const isOther = errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
         fail(refusalOf(isOther ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode, errorMessage));
         return;
@@ -231,7 +234,7 @@ export class ServedPartition {
       this.log.listOffset(
         { timestamp, isolation: 'read_uncommitted', currentLeaderEpoch: this.leaderEpoch },
         ({ errorCode, offset }) => {
-          // No record is as new as that: the group begins with the next one.
+          // No record is at or after that timestamp: the group starts at the end of the log.
           if (errorCode === ErrorCode.NONE && offset < 0 && timestamp >= 0) ask(-1);
           else done(errorCode, offset);
         },
@@ -284,7 +287,7 @@ export class ServedPartition {
     });
   }
 
-  /** Takes all records that are `archiving` now. Those that are given up meanwhile go together next time. */
+  /** Handles all records that are `archiving` now. Records that reach that state meanwhile are batched next time. */
   #writeDeadLetters(): void {
     if (this.#letters !== null || (this.#isFenced && !this.#isRetiring)) return;
     const ranges = this.#share?.archiving() ?? [];
@@ -308,7 +311,10 @@ export class ServedPartition {
     });
   }
 
-  /** Locks have ended. No member waits until that is durable: after a failure, none holds the records anyway. */
+  /**
+   * Handles expired locks. No member waits for this to be durable: after a failure, the records are released
+   * anyway.
+   */
   #expire(): void {
     const share = this.#share!;
     const { brokerTime } = this.#options.host;

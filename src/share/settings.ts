@@ -1,4 +1,4 @@
-/** Settings of a share group, as they count now. */
+/** The effective settings of a share group. */
 import type { BrokerConfig } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { groupConfigValue } from '../config/group-config';
@@ -52,7 +52,7 @@ const unitMs: Readonly<Record<string, number>> = {
   S: SECOND_MS,
 };
 
-/** The timestamp at which the group begins to read, as ListOffsets takes it: a time, -1 for the end, -2 for the start. */
+/** The timestamp at which the group starts reading, as in ListOffsets: a time, -1 for latest, -2 for earliest. */
 export function startTimestamp(source: SettingsSource, groupId: string, nowMs: number): number {
   const reset = textOf(source, groupId, 'share.auto.offset.reset').toUpperCase();
   if (reset === 'LATEST') return LATEST;

@@ -1,4 +1,4 @@
-/** One member asks for records: it waits for some that no other holds, reads them, and holds them then. */
+/** One member's share fetch: waits for available records, reads them, and acquires them. */
 import { ErrorCode, errorOf } from '../../protocol';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
@@ -13,7 +13,7 @@ import type { TopicPartitionId } from './share-sessions';
 export interface FetchRequest {
   readonly groupId: string;
   readonly memberId: string;
-  /** The first ones are served first. */
+  /** In order of priority. */
   readonly partitions: readonly TopicPartitionId[];
   readonly recordCountMax: number;
   readonly batchSize: number;
@@ -28,7 +28,7 @@ export interface Fetched extends TopicPartitionId {
   readonly acquired: readonly Acquired[];
   /** Whole record batches, some of whose records the member may not hold. */
   readonly buffers: readonly Buffer[];
-  /** Gives the memory of `buffers` back; exactly once, after the bytes have been sent. */
+  /** Releases the memory of `buffers`. Call exactly once, after the bytes have been sent. */
   release(): void;
 }
 
@@ -54,7 +54,7 @@ export class ShareFetch {
   #done: ((partitions: readonly Fetched[]) => void) | null;
   #served: ServedPartition[] = [];
   readonly #failed: Fetched[] = [];
-  /** What ends the wait. */
+  /** Functions that cancel the current waits. */
   #waits: (() => void)[] = [];
   #isReading = false;
 
@@ -94,7 +94,7 @@ export class ShareFetch {
     this.#done = null;
   }
 
-  /** Time is up: the member gets what there is. */
+  /** The wait has timed out: responds with whatever is available. */
   finish(): void {
     if (this.#done !== null && !this.#isReading) this.#read(this.#ready());
   }
@@ -111,7 +111,7 @@ export class ShareFetch {
     );
   }
 
-  /** Fenced partitions are refused: the member must look for their leader. */
+  /** Fenced partitions get an error, so that the member looks up their leader. */
   #dropFenced(): void {
     const fenced = this.#served.filter(({ isFenced }) => isFenced);
     if (fenced.length === 0) return;
@@ -130,7 +130,7 @@ export class ShareFetch {
     let sizeBytes = 0;
     for (const { log, share } of ready)
       sizeBytes += log.readableSizeBytes(share!.fetchOffset(), this.#isolation);
-    // A timer may end a little too early; to wait for the rest would end at once.
+    // A timer may fire slightly early; a wait for the remaining time would end immediately.
     const isLate = this.#context.host.monotonic.nowMs() > this.#untilMs - 1;
     const isEnough = ready.length > 0 && sizeBytes >= Math.max(1, this.#request.sizeBytesMin);
     if (this.#served.length === 0 || isEnough || isLate) this.#read(ready);
@@ -150,7 +150,7 @@ export class ShareFetch {
       this.#waits.push(() => timer.cancel());
       return;
     }
-    // A fetch that must read at once, for instance because the log was cut, is woken within the call.
+    // A fetch that must read immediately, for instance after a truncation, is woken synchronously.
     let isParked = false;
     const parked: ParkedFetch = partitions.parkFetch(
       {
@@ -172,7 +172,7 @@ export class ShareFetch {
     for (const end of waits) end();
   }
 
-  /** Reads one partition after the other. Each has the same part of the bytes. */
+  /** Reads the partitions sequentially, each with an equal share of the byte limit. */
   #read(ready: readonly ServedPartition[]): void {
     this.#isReading = true;
     this.#stopWaiting();
@@ -234,7 +234,7 @@ export class ShareFetch {
       return drop(null);
     }
     if (outcome.errorCode !== ErrorCode.NONE) return drop(refusalOf(outcome.errorCode));
-    // The member has gone, or another broker leads now: no request would give the records back.
+    // The member has left, or another broker leads now: no request would release the records.
     if (this.#done === null || served.isFenced) return drop(null);
     const batches = readBatches(outcome.buffers);
     served.noteRead(batches, outcome.sizeBytes);

@@ -34,7 +34,7 @@ export class SharePartitions {
     });
   }
 
-  /** How long a member may hold a record. */
+  /** Duration of an acquisition lock. */
   lockMs(groupId: string): number {
     return lockMsOf(this.#options, groupId);
   }
@@ -97,7 +97,7 @@ export class SharePartitions {
     } else served.acknowledge(memberId, batches, done);
   }
 
-  /** This broker may have lost the partition, or won it again. */
+  /** This broker may have lost or regained leadership of the partition. */
   onLeadershipChanged(log: Partition): void {
     for (const served of this.#served.values())
       if (served.log === log && !isCurrent(served, log)) this.#fence(served);
@@ -107,7 +107,7 @@ export class SharePartitions {
     for (const served of this.#served.values()) if (topicIds.has(served.place.topicId)) this.#fence(served);
   }
 
-  /** The broker stops: waiting members are answered with what there is. */
+  /** For shutdown: completes waiting fetches with whatever is available. */
   stopWaiting(): void {
     for (const fetch of [...this.#waiting]) fetch.finish();
     this.#options.deadlines.close();
@@ -120,14 +120,17 @@ export class SharePartitions {
     served.fence();
   }
 
-  /** A member has gone. After the last one the state is forgotten here: its offsets may be changed elsewhere. */
+  /**
+   * A member has left. After the last one, the cached state is dropped, because its offsets may be altered
+   * elsewhere.
+   */
   #release(groupId: string, memberId: string): void {
     let missing = 1;
     const released = (): void => {
       if (--missing > 0 || this.sessions.has(groupId)) return;
       for (const served of this.#served.values()) if (served.place.groupId === groupId) served.retire();
     };
-    // It may hold records of partitions that its session has forgotten.
+    // The member may hold records of partitions that were removed from its session.
     for (const served of this.#served.values()) {
       if (served.place.groupId !== groupId) continue;
       missing++;

@@ -1,6 +1,6 @@
 /**
- * Share sessions: which partitions each member reads from this broker, and the number of its next request. A session ends
- * with the connection, and others may then have what the member held.
+ * Share sessions: the partitions that each member reads from this broker, and the epoch of its next request.
+ * A session ends with its connection, which releases the member's acquired records.
  */
 
 import { ErrorCode } from '../../protocol';
@@ -25,7 +25,7 @@ interface Session extends SessionMember {
   epoch: number;
   /** In the order in which they were added. */
   readonly partitions: Map<string, TopicPartitionId>;
-  /** Those of them whose last answer had no error. */
+  /** The partitions whose last response had no error. */
   readonly well: Set<string>;
 }
 
@@ -66,7 +66,7 @@ export class ShareSessions {
     return false;
   }
 
-  /** Replaces an older session of the member, which keeps what it holds. */
+  /** Replaces the member's previous session. The member keeps its acquired records. */
   open(member: SessionMember, partitions: readonly TopicPartitionId[], connectionId: number): ErrorCode {
     const known = this.#sessions.get(keyOf(member));
     if (known !== undefined) this.#remove(known);
@@ -91,7 +91,7 @@ export class ShareSessions {
     return ErrorCode.NONE;
   }
 
-  /** The next request of a session, or its last one. Requests that are lost or repeated are noticed. */
+  /** Handles the next or final request of a session. Detects lost and duplicate requests. */
   advance(
     member: SessionMember,
     epoch: number,
@@ -125,7 +125,7 @@ export class ShareSessions {
     this.#sizeBytes += (partitions.size - countBefore) * partitionBytes(session);
   }
 
-  /** Partitions of a session, each time beginning with another one, so that none is always the last. */
+  /** The session's partitions, rotated on each request so that none is starved. */
   partitionsOf(member: SessionMember, epoch: number): readonly TopicPartitionId[] {
     const all = [...(this.#sessions.get(keyOf(member))?.partitions.values() ?? [])];
     const from = all.length === 0 ? 0 : epoch % all.length;
@@ -133,8 +133,8 @@ export class ShareSessions {
   }
 
   /**
-   * Notes how a partition is answered. @returns Whether that is news even without records: the first answer, an error,
-   * or the end of one.
+   * Records a partition's result. @returns Whether it must be sent even without records: it is the first
+   * response, an error, or the recovery from one.
    */
   noteAnswer(member: SessionMember, partition: TopicPartitionId, isWell: boolean): boolean {
     const well = this.#sessions.get(keyOf(member))?.well;

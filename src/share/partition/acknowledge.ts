@@ -1,4 +1,4 @@
-/** What members do with the records that they hold. */
+/** Acknowledges and releases acquired records. */
 import { ErrorCode } from '../../../protocol';
 import type { InFlightBatch, Range, RecordState } from './in-flight';
 import { type SharePartition, stateOf, type Transition } from './share-partition';
@@ -14,7 +14,7 @@ const nextStates: Readonly<Record<number, RecordState>> = {
 const invalidState = (message: string): ShareRefusal =>
   new ShareRefusal(ErrorCode.INVALID_RECORD_STATE, message);
 
-/** All batches of a request, or none: on a refusal, nothing has changed. */
+/** Applies all batches of a request or none: on an error, nothing has changed. */
 export function acknowledge(
   partition: SharePartition,
   memberId: string,
@@ -98,7 +98,7 @@ function notHeld(inFlight: Range['flight'], memberId: string, what: 'batch' | 'o
   );
 }
 
-/** A member has left: others may have what it held. */
+/** Releases the records of a member that has left. */
 export function release(partition: SharePartition, memberId: string, limits: ShareLimits): Transition {
   const ranges: Range[] = [];
   const isHeld = ({ flight }: Range): boolean =>

@@ -1,17 +1,20 @@
-/** Gives records to a member. The rules for what comes together are Kafka's. */
+/** Acquires records for a member, with Kafka's batching rules. */
 import { InFlightBatch, InFlightState } from './in-flight';
 import type { SharePartition } from './share-partition';
 import type { Acquired, AcquireRequest, ReadBatch, ShareLimits } from './types';
 
-/** From this delivery limit on, records that are delivered for the last time come alone. */
+/** With a delivery limit of at least this, a record's last delivery attempt contains only that record. */
 const LAST_ALONE_FROM = 3;
 
-/** After half of the deliveries, fewer records come together: one of them may be what fails. */
+/**
+ * After half of the delivery attempts, fewer records are delivered together, since one of them may cause the
+ * failures.
+ */
 const slowFrom = ({ deliveryCountMax }: ShareLimits): number => Math.max(2, Math.ceil(deliveryCountMax / 2));
 
 /**
- * @param read  Batches from the log, contiguous but for what is not there, read at `request.fetchOffset`.
- * @returns     What the member holds now, ascending.
+ * @param read  Batches read from the log at `request.fetchOffset`, contiguous except for gaps in the log.
+ * @returns     The acquired records, ascending.
  */
 export function acquire(
   partition: SharePartition,
@@ -25,7 +28,7 @@ export function acquire(
   if (first === undefined || last === undefined || last.lastOffset < partition.startOffset) return [];
   const { fetchOffset } = request;
   const room = Math.min(request.recordCountMax, limits.recordLocksMax - partition.inFlightCount);
-  // Without room for new records, those that were released can still be taken again.
+  // At the in-flight limit, released records can still be acquired again.
   const isFull = room <= 0;
   const lastOffset = isFull ? Math.min(last.lastOffset, partition.nextOffset - 1) : last.lastOffset;
   const countMax = isFull ? Math.min(request.recordCountMax, partition.nextOffset - fetchOffset) : room;
@@ -124,7 +127,7 @@ class Acquisition {
     }
   }
 
-  /** Joins single records of the same batch that continue each other. */
+  /** Merges adjacent single records of the same batch. */
   #add(firstOffset: number, lastOffset: number, deliveryCount: number, since = this.#count): void {
     const last = this.#acquired[this.#acquired.length - 1];
     const isJoined =
@@ -134,7 +137,7 @@ class Acquisition {
     this.#count += lastOffset - firstOffset + 1;
   }
 
-  /** Records that the group has not begun to read. Without a strict limit, record batches stay whole. */
+  /** Acquires records that are not in flight yet. Without a strict limit, record batches are not split. */
   #takeNew(firstOffset: number, lastOffset: number): void {
     const { batchSize, isStrict, recordCountMax } = this.#request;
     const countMax = recordCountMax - this.#count;

@@ -1,9 +1,9 @@
-/** Records that a share group has begun to read: one record, or a range of records that have gone together. */
+/** The in-flight records of a share group: a single record, or a range of records that share a state. */
 import type { Cause, ShareLimits } from './types';
 
 /**
- * `acquired`: a member holds it until its lock ends. `archiving`: it was given up, and waits for its dead letter. The
- * last three need no further delivery.
+ * `acquired`: a member holds it until its lock expires. `archiving`: it was rejected or reached the delivery
+ * limit, and waits for its dead letter. The last three need no further delivery.
  */
 export type RecordState = 'available' | 'acquired' | 'archiving' | 'acknowledged' | 'archived';
 
@@ -59,7 +59,7 @@ export class InFlightState {
     return this.#state === 'acknowledged' || this.#state === 'archived';
   }
 
-  /** Final, and that is durable. */
+  /** In a final state that is durable. */
   get isDone(): boolean {
     return this.isFinal && this.#before === null;
   }
@@ -79,13 +79,16 @@ export class InFlightState {
     this.#lockedUntilMs = lockedUntilMs;
   }
 
-  /** Begins a change of an acquired record, which `settle` ends. One that was delivered too often is given up. */
+  /**
+   * Starts a state change of an acquired record; `settle` completes it. A record at the delivery limit is not
+   * redelivered.
+   */
   change(state: RecordState, limits: ShareLimits): void {
     this.#before = { state: this.#state, memberId: this.#memberId };
     this.#leave(state, limits);
   }
 
-  /** The change is durable, or is taken back. The lock may have ended meanwhile. */
+  /** Commits or rolls back the change. The lock may have expired meanwhile. */
   settle(isStored: boolean, limits: ShareLimits, nowMs: number): void {
     const before = this.#before;
     this.#before = null;
@@ -98,7 +101,7 @@ export class InFlightState {
     }
   }
 
-  /** The lock has ended. */
+  /** The lock has expired. */
   release(limits: ShareLimits): void {
     this.#leave('available', limits);
     this.#lockedUntilMs = UNLOCKED;
@@ -121,7 +124,7 @@ export class InFlightState {
   }
 }
 
-/** Consecutive offsets that were acquired together. They have one state until their ways part. */
+/** Consecutive offsets that were acquired together. They share one state until their states diverge. */
 export class InFlightBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -143,12 +146,12 @@ export class InFlightBatch {
     return this.lastOffset - this.firstOffset + 1;
   }
 
-  /** The state of one record of a batch that has been parted. */
+  /** The state of one record of a batch that has been split. */
   at(offset: number): InFlightState {
     return this.#each[offset - this.firstOffset]!;
   }
 
-  /** @param stateOf  Left out: all begin with the common state. */
+  /** @param stateOf  Default: every record starts with the batch's state. */
   part(stateOf?: (offset: number) => InFlightState): void {
     const whole = this.#whole;
     if (whole === null) return;

@@ -1,7 +1,7 @@
 /**
- * What a share group does with the records of one partition, in the memory of its leader (KIP-932): who holds which
- * record, how often each was delivered, and where the group begins. It reads no clock and waits for nothing: what must be
- * durable is returned as a `Transition`, which ends when that is known.
+ * A share group's delivery state for one partition, in the leader's memory (KIP-932): which member holds each
+ * record, its delivery count, and the start offset. It reads no clock and does no I/O: changes that must be
+ * durable are returned as a `Transition`, which is settled when the outcome of the write is known.
  */
 import { DeliveryState, type StateBatch } from '../../coordinator/share-state/types';
 import { InFlightBatch, InFlightState, type Range, type RecordState } from './in-flight';
@@ -34,9 +34,9 @@ export const stateOf = ({ firstOffset, flight, lastOffset }: Range): StateBatch 
 export class SharePartition {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
-  /** Records before it are of no concern to the group any more. */
+  /** The group has finished with all records before this offset. */
   #startOffset: number;
-  /** The first record that the group has not begun to read. */
+  /** The first offset that has never been in flight. */
   #nextOffset: number;
   /** Ascending. Offsets between them are not in the log. */
   #batches: InFlightBatch[] = [];
@@ -44,7 +44,7 @@ export class SharePartition {
   #mayHaveAvailable = false;
   /** There may be records that wait for their dead letters. */
   #mayHaveArchiving = false;
-  /** No lock ends earlier. */
+  /** No lock expires before this time. */
   #firstLockMs = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -92,17 +92,17 @@ export class SharePartition {
     return this.#batches;
   }
 
-  /** Records from the first to the last one that the group has begun to read. */
+  /** Number of offsets from the first in-flight record to the last. */
   get inFlightCount(): number {
     return this.#batches.length === 0 ? 0 : this.#nextOffset - this.#startOffset;
   }
 
-  /** When the first lock may end; infinite without one. */
+  /** The earliest time at which a lock may expire; infinite if there are no locks. */
   get firstLockMs(): number {
     return this.#firstLockMs;
   }
 
-  /** Records behind the start that need no delivery any more. */
+  /** Number of records after the start offset that need no further delivery. */
   get completeCount(): number {
     let count = 0;
     for (const batch of this.#batches) {
@@ -139,7 +139,7 @@ export class SharePartition {
     return this.inFlightCount < recordLocksMax || this.fetchOffset() !== this.#nextOffset;
   }
 
-  /** Index of the first batch that ends at `offset` or behind it. */
+  /** Index of the first batch that ends at or after `offset`. */
   indexFrom(offset: number): number {
     let low = 0;
     let high = this.#batches.length;
@@ -159,7 +159,7 @@ export class SharePartition {
     return this.#batches.slice(from, to);
   }
 
-  /** The group begins to read these records. */
+  /** Adds a batch to the in-flight records. */
   begin(batch: InFlightBatch): void {
     if (this.#batches.length === 0) this.#startOffset = batch.firstOffset;
     this.#batches.push(batch);
@@ -174,7 +174,7 @@ export class SharePartition {
     this.#mayHaveAvailable = true;
   }
 
-  /** A transition ends. */
+  /** Commits or rolls back a transition. */
   settle({ ranges }: Transition, isStored: boolean, limits: ShareLimits, nowMs: number): void {
     for (const { flight } of ranges) {
       flight.settle(isStored, limits, nowMs);
@@ -185,7 +185,7 @@ export class SharePartition {
     if (isStored) this.moveStart();
   }
 
-  /** Ends the locks that are over. What it returns is to be stored, but nothing waits for that. */
+  /** Releases expired locks. The caller must store the result, but need not wait for the write. */
   expire(nowMs: number, limits: ShareLimits): readonly StateBatch[] {
     if (nowMs < this.#firstLockMs) return [];
     const expired: StateBatch[] = [];
@@ -224,8 +224,9 @@ export class SharePartition {
   }
 
   /**
-   * The log has deleted what lies before `offset`. What members hold they may still acknowledge. The start does not pass
-   * a record that waits for its dead letter, or the next leader would not know of it.
+   * The log has deleted the records before `offset`. Members may still acknowledge those that they hold. The
+   * start offset never passes a record that waits for its dead letter, or the next leader would not know of
+   * it.
    */
   moveTo(offset: number): void {
     // Also before the start: a release may have become durable since the last move.
@@ -236,7 +237,7 @@ export class SharePartition {
     this.moveStart();
   }
 
-  /** Records that no member holds and that are not in the log any more. */
+  /** Archives records that no member holds and that are no longer in the log. */
   archiveAvailable(firstOffset: number, lastOffset: number): void {
     for (const batch of this.between(firstOffset, lastOffset)) {
       const isInside = batch.firstOffset >= firstOffset && batch.lastOffset <= lastOffset;
@@ -246,7 +247,7 @@ export class SharePartition {
     }
   }
 
-  /** Records of an aborted transaction: no member needs to see them. */
+  /** Archives the records of an aborted transaction, which no member needs to see. */
   archiveHeld(memberId: string, firstOffset: number, lastOffset: number): void {
     for (const batch of this.between(firstOffset, lastOffset)) {
       const isInside = batch.firstOffset >= firstOffset && batch.lastOffset <= lastOffset;
@@ -263,7 +264,7 @@ export class SharePartition {
     if (isAcross && batch.whole?.state === 'acquired') batch.part();
   }
 
-  /** Forgets records from the start on that are done. */
+  /** Advances the start offset past completed records. */
   moveStart(): void {
     let done = 0;
     for (const batch of this.#batches) {

@@ -1,18 +1,18 @@
 import type { ErrorCode } from '../../../protocol';
 
-/** The settings of a group that count now. */
+/** The effective settings of a group. */
 export interface ShareLimits {
-  /** After so many deliveries a record is given up. */
+  /** After this many deliveries a record is no longer redelivered. */
   readonly deliveryCountMax: number;
-  /** Most records between the first and the last one that the group has begun to read. */
+  /** Maximum number of offsets from the first in-flight record to the last. */
   readonly recordLocksMax: number;
   readonly lockMs: number;
   readonly canRenew: boolean;
-  /** A record that is given up is archived only after its dead letter is written (KIP-1191). */
+  /** A rejected or undeliverable record is archived only after its dead letter is written (KIP-1191). */
   readonly hasDeadLetters: boolean;
 }
 
-/** Why a record was given up. */
+/** Why a record needs a dead letter. */
 export type Cause = 'rejected' | 'delivery-limit';
 
 /** Consecutive records that need a dead letter each. */
@@ -23,7 +23,7 @@ export interface GivenUp {
   readonly cause: Cause;
 }
 
-/** The offsets of a record batch that was read from the log, and what says whether its transaction was aborted. */
+/** The offsets of a record batch from the log, and the fields that show whether its transaction was aborted. */
 export interface ReadBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -40,9 +40,9 @@ export interface AcquireRequest {
   /** Where the log was read. */
   readonly fetchOffset: number;
   readonly recordCountMax: number;
-  /** Acquired records are told in groups of about so many. */
+  /** Acquired records are reported in ranges of about this size. */
   readonly batchSize: number;
-  /** No more than `recordCountMax`, even if that parts a record batch. */
+  /** Never exceed `recordCountMax`, even if that splits a record batch. */
   readonly isStrict: boolean;
 }
 
