@@ -20,7 +20,7 @@ export class AddressQuota {
   readonly #lookup: Lookup;
   /** By the name of the entity: an address or a host name. */
   readonly #quotas = new Map<string, HostQuota>();
-  /** The quotas that cover each address. The latest counts. */
+  /** The quotas that cover each address. The latest one applies. */
   readonly #byAddress = new Map<string, HostQuota[]>();
   /** null: none. */
   #limitOfOthers: number | null = null;
@@ -44,7 +44,7 @@ export class AddressQuota {
     if (this.#quotas.size === 0 && this.#limitOfOthers === null) this.#rates.clear();
   }
 
-  /** Counts a new connection. Above 0 it must not be served, and is to be closed after so many milliseconds. */
+  /** Counts a new connection. A result above 0 means that it must not be served, and be closed after that many ms. */
   connect(address: string, nowMs: number): number {
     const limit = this.#byAddress.get(address)?.at(-1)?.limit ?? this.#limitOfOthers;
     if (limit === null) return 0;
@@ -56,7 +56,7 @@ export class AddressQuota {
     }
     rate.add(1, nowMs);
     const waitMs = Math.min(this.#windows.lengthMs, rate.excessMs(limit, nowMs));
-    // A rejected connection does not count: a client that tries again and again would never get in.
+    // A rejected connection does not count, or a client that keeps retrying would never be admitted.
     if (waitMs > 0) rate.add(-1, nowMs);
     return waitMs;
   }
@@ -85,7 +85,7 @@ export class AddressQuota {
     }
   }
 
-  /** Drops the rates that have run out, and near the limit also the oldest ones. */
+  /** Drops expired rates and, near the limit, also the oldest ones. */
   #sweep(nowMs: number): void {
     for (const [address, rate] of this.#rates)
       if (rate.isOver(nowMs) || this.#rates.size > 0.75 * RATE_COUNT_MAX) this.#rates.delete(address);

@@ -1,6 +1,6 @@
 /**
- * The quotas of a cluster, and what the clients of this broker use of them. Each method decides by the time that it is
- * given, and says how long the client has to wait; the caller makes it wait.
+ * The cluster's quotas, and their usage by this broker's clients. Methods take the current time as an
+ * argument and return the throttle time; the caller does the throttling.
  */
 import { AddressQuota, type Lookup } from './address-quota';
 import type { QuotaImage } from './entity';
@@ -11,7 +11,7 @@ import { TokenBucket } from './token-bucket';
 
 export interface ClientQuotasOptions {
   readonly windows: Windows;
-  /** Of changes to topics. */
+  /** Windows of the controller mutation quota. */
   readonly controllerWindows: Windows;
   readonly lookup: Lookup;
 }
@@ -27,7 +27,7 @@ export interface QuotaTable extends ReadonlyMap<string, QuotaImage> {
 /** The largest throttle time that a response can carry. */
 const WAIT_MS_MAX = 2 ** 31 - 1;
 
-/** Limits what passes in a second, such as bytes. */
+/** Limits a per-second rate, such as bytes. */
 export class RateQuota {
   readonly meters: Meters<Rate>;
   readonly #windows: Windows;
@@ -43,7 +43,7 @@ export class RateQuota {
     this.#waitMsMax = waitMsMax;
   }
 
-  /** Returns how long the client has to wait, in milliseconds. */
+  /** Returns the throttle time in milliseconds. */
   take(client: QuotaClient, amount: number, nowMs: number): number {
     const meter = this.meters.of(client, nowMs);
     if (meter === null) return 0;
@@ -57,23 +57,23 @@ export class RateQuota {
     this.meters.of(client, nowMs)?.gauge.add(-amount, nowMs);
   }
 
-  /** More at once would exceed the limit even after a pause of all windows. */
+  /** The largest single amount that stays within the limit after being idle for all windows. */
   mostAtOnce(client: QuotaClient, nowMs: number): number {
     const meter = this.meters.of(client, nowMs);
     const { count, lengthMs } = this.#windows;
     return meter === null ? Number.POSITIVE_INFINITY : (meter.limit * (count - 1) * lengthMs) / 1000;
   }
 
-  /** What the client may still take without waiting; negative while it is above its quota. */
+  /** The amount that the client may still use without being throttled; negative while it exceeds its quota. */
   remaining(client: QuotaClient, nowMs: number): number {
     const meter = this.meters.of(client, nowMs);
     return meter === null ? Number.POSITIVE_INFINITY : meter.gauge.remaining(meter.limit, nowMs);
   }
 }
 
-/** Who asks for new or fewer partitions. */
+/** The client that creates or deletes partitions. */
 export interface MutationOrigin extends QuotaClient {
-  /** It knows THROTTLING_QUOTA_EXCEEDED. Others are served, and have to wait afterwards. */
+  /** The client understands THROTTLING_QUOTA_EXCEEDED. Other clients are served, and throttled afterwards. */
   readonly isStrict: boolean;
 }
 
@@ -86,7 +86,7 @@ export interface MutationResult {
 
 export const granted: MutationResult = { isRefused: false, waitMs: 0 };
 
-/** Limits new and deleted partitions (KIP-599). The controller asks. */
+/** Limits partition creations and deletions (KIP-599). Used by the controller. */
 export class MutationQuota {
   readonly meters: Meters<TokenBucket>;
 
@@ -113,11 +113,11 @@ export class MutationQuota {
 }
 
 export class ClientQuotas {
-  /** False without any quota: then nothing need be asked, which costs time for each request. */
+  /** False if there are no quotas, so that requests can skip the cost of checking them. */
   isActive = false;
   readonly produce: RateQuota;
   readonly fetch: RateQuota;
-  /** Of the time in handlers, in percent of one processor. */
+  /** Limits the time spent in handlers, in percent of one CPU. */
   readonly request: RateQuota;
   readonly mutations: MutationQuota;
   readonly addresses: AddressQuota;
@@ -131,7 +131,7 @@ export class ClientQuotas {
     this.addresses = new AddressQuota(windows, lookup);
   }
 
-  /** Called with each new image of the metadata. Only the entities that have changed are looked at. */
+  /** Called with each new metadata image. Only changed entities are processed. */
   follow(quotas: QuotaTable): void {
     if (quotas === this.#followed) return;
     for (const [before, after] of quotas.changesSince(this.#followed)) {

@@ -1,10 +1,10 @@
-/** Whose traffic a quota limits, as clients name it (KIP-546). */
+/** Quota entities: the users, client ids and addresses that a quota applies to (KIP-546). */
 
 /** In the order in which Kafka lists them. */
 export const entityTypes = ['client-id', 'user', 'ip'] as const;
 export type EntityType = (typeof entityTypes)[number];
 
-/** A name for each type that the quota is about; null stands for all names without a quota of their own. */
+/** A name for each entity type of the quota; null is the default entity, for all names without their own quota. */
 export type QuotaEntity = { readonly [Type in EntityType]?: string | null | undefined };
 
 /** The quotas of one entity; never empty. */
@@ -14,7 +14,7 @@ export interface QuotaImage {
   readonly values: ReadonlyMap<string, number>;
 }
 
-/** @returns  The type that is unknown, if there is one. Of a type that stands twice, the last name counts. */
+/** @returns  The unknown entity type, if there is one. If a type appears twice, the last name wins. */
 export function entityOf(
   names: readonly { readonly entityType: string; readonly entityName: string | null }[],
 ): QuotaEntity | string {
@@ -33,7 +33,7 @@ export const namesOf = (entity: QuotaEntity): { entityType: EntityType; entityNa
     return entityName === undefined ? [] : [{ entityType, entityName }];
   });
 
-/** Equal for equal entities only, whatever text the names are. */
+/** A key that is unique per entity, whatever characters the names contain. */
 export function entityKey(entity: QuotaEntity): string {
   let key = '';
   for (const type of entityTypes) {

@@ -1,21 +1,21 @@
-/** Which of the quotas with one name counts for a client. */
+/** Resolves which quota of one type applies to a client. */
 import { entityKey, type QuotaImage } from './entity';
 
 export interface QuotaClient {
   readonly user: string;
-  /** '' without one: then only quotas of users count. */
+  /** '' if the client has no id; then only user quotas apply. */
   readonly clientId: string;
 }
 
-/** A limit, and whose use counts towards it. */
+/** A limit, and the user and client id whose usage counts towards it. */
 export interface Limit extends QuotaClient {
   readonly perSecond: number;
 }
 
-/** What a quota says of one type: the client's own name, the default, or nothing. */
+/** How a quota matches one entity type: by the client's own name, by the default, or not at all. */
 type Part = 'own' | 'default' | 'none';
 
-/** Kafka's precedence: the first with a quota counts, also if a later one is lower. */
+/** Kafka's precedence: the first level with a quota applies, even if a later one is lower. */
 const levels: readonly (readonly [user: Part, clientId: Part])[] = [
   ['own', 'own'],
   ['own', 'default'],
@@ -37,7 +37,7 @@ export class Limits {
   readonly #name: string;
   /** The number of quotas on each level. */
   readonly #counts = new Map<string, number>();
-  /** Those with a quota at all: most clusters use one or two. */
+  /** The levels that have any quota. Most clusters use one or two. */
   #levels: typeof levels = [];
 
   constructor(quotas: Iterable<QuotaImage>, name: string) {

@@ -1,4 +1,4 @@
-/** How much of one quota each client uses. */
+/** Per-client usage of one quota. */
 import { entityKey, type QuotaImage } from './entity';
 import { Limits, type QuotaClient } from './limits';
 
@@ -9,7 +9,7 @@ export interface Meter<Gauge> extends QuotaClient {
   readonly waits: Waits;
 }
 
-/** How long a client was made to wait. */
+/** A client's throttle times. */
 export class Waits {
   #count = 0;
   #sumMs = 0;
@@ -19,7 +19,7 @@ export class Waits {
     this.#sumMs += waitMs;
   }
 
-  /** Of those since the last call; 0 without any. */
+  /** Mean throttle time since the last call; 0 if there was none. */
   takeMeanMs(): number {
     const meanMs = this.#count === 0 ? 0 : this.#sumMs / this.#count;
     this.#count = 0;
@@ -29,14 +29,14 @@ export class Waits {
 }
 
 export interface MeterKind<Gauge> {
-  /** Of the quota, such as `producer_byte_rate`. */
+  /** The quota's name, such as `producer_byte_rate`. */
   readonly name: string;
   newGauge(): Gauge;
-  /** The gauge tells no more than a new one. */
+  /** The gauge has expired: it is equivalent to a new one. */
   isOver(gauge: Gauge, nowMs: number): boolean;
 }
 
-/** Below this number, clients that have gone are kept for the metrics. */
+/** Below this count, the meters of inactive clients are kept for the metrics. */
 const KEPT_COUNT = 1_000;
 /** Limit on the meters of one kind of quota. Clients choose their ids, and an id may have 32,767 characters. */
 export const METERS_SIZE_BYTES_MAX = 16 * 1024 * 1024;
@@ -60,7 +60,7 @@ export class Meters<Gauge> {
     return this.#limits.isEmpty;
   }
 
-  /** Those of clients that have a limit now. */
+  /** The meters of clients that currently have a limit. */
   *values(): Generator<Meter<Gauge>> {
     for (const meter of this.#meters.values()) if (this.#limits.find(meter) !== null) yield meter;
   }
@@ -93,7 +93,7 @@ export class Meters<Gauge> {
     return meter;
   }
 
-  /** Drops the meters that have run out, and then the least recently used ones, down to 3/4 of the limit. */
+  /** Drops expired meters, and then the least recently used ones, down to 3/4 of the limit. */
   #sweep(nowMs: number): void {
     for (const [key, meter] of this.#meters)
       if (this.#kind.isOver(meter.gauge, nowMs)) this.#drop(key, meter);

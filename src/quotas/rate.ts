@@ -1,7 +1,7 @@
-/** How much passes in a second, as Kafka measures it for quotas: over the present window and those before it. */
+/** A per-second rate, measured as Kafka does for quotas: over the current window and the preceding ones. */
 
 export interface Windows {
-  /** `quota.window.num`: with the present one. */
+  /** `quota.window.num`, including the current window. */
   readonly count: number;
   /** `quota.window.size.seconds` */
   readonly lengthMs: number;
@@ -15,7 +15,7 @@ interface Sample {
 
 export class Rate {
   readonly #windows: Windows;
-  /** A ring with one more than the windows, since the oldest may have begun before them. */
+  /** A ring buffer with one more sample than there are windows, since the oldest may have started before them. */
   readonly #samples: Sample[] = [];
   #present = 0;
 
@@ -23,7 +23,7 @@ export class Rate {
     this.#windows = windows;
   }
 
-  /** @param amount  Below 0 it takes back what was added at about the same time. */
+  /** @param amount  A negative amount undoes an addition made at about the same time. */
   add(amount: number, nowMs: number): void {
     const { count, lengthMs } = this.#windows;
     let sample = this.#samples[this.#present];
@@ -46,7 +46,7 @@ export class Rate {
     return (sum * 1000) / measuredMs;
   }
 
-  /** Time in which nothing may be added for the rate to fall to `limit`; 0 if it is not above. */
+  /** How long nothing may be added for the rate to fall to `limit`; 0 if it is within the limit. */
   excessMs(limit: number, nowMs: number): number {
     const rate = this.perSecond(nowMs);
     return rate <= limit ? 0 : Math.round(((rate - limit) / limit) * this.#measuredMs(nowMs));
@@ -57,13 +57,13 @@ export class Rate {
     return ((limit - this.perSecond(nowMs)) * this.#measuredMs(nowMs)) / 1000;
   }
 
-  /** Nothing that was added counts any more. */
+  /** All samples have expired. */
   isOver(nowMs: number): boolean {
     const lastMs = this.#samples[this.#present]?.lastMs;
     return lastMs === undefined || nowMs - lastMs >= this.#windows.count * this.#windows.lengthMs;
   }
 
-  /** All windows but the present one count as complete: otherwise the first second of a client would be far too much. */
+  /** All windows but the current one count as complete, or a client's first second would be greatly overestimated. */
   #measuredMs(nowMs: number): number {
     const { count, lengthMs } = this.#windows;
     let oldestMs = nowMs;

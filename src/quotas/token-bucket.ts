@@ -1,8 +1,8 @@
 import type { Windows } from './rate';
 
 /**
- * Limits what comes in bursts, such as new partitions: a burst may be as large as all windows allow together, and is
- * paid for by the time after it (KIP-599).
+ * Limits bursty operations, such as partition creation. A burst may use the allowance of all windows
+ * together, and is repaid by the time that follows (KIP-599).
  */
 export class TokenBucket {
   readonly #windows: Windows;
@@ -13,7 +13,7 @@ export class TokenBucket {
     this.#windows = windows;
   }
 
-  /** Below 0 while more was taken than is allowed. */
+  /** The remaining tokens; negative while the bucket is overdrawn. */
   left(limit: number, nowMs: number): number {
     const { count, lengthMs } = this.#windows;
     const most = (count * lengthMs * limit) / 1000;
@@ -26,13 +26,13 @@ export class TokenBucket {
     this.#tokens = this.left(limit, nowMs) - amount;
   }
 
-  /** As after a pause of all windows. */
+  /** The bucket is as full as after being idle for all windows. */
   isFull(nowMs: number): boolean {
     const { count, lengthMs } = this.#windows;
     return nowMs - this.#filledMs >= count * lengthMs && this.#tokens >= 0;
   }
 
-  /** Time until nothing is owed any more. */
+  /** Time until the bucket is no longer overdrawn. */
   excessMs(limit: number, nowMs: number): number {
     return Math.max(0, Math.round((-this.left(limit, nowMs) / limit) * 1000));
   }
