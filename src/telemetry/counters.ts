@@ -9,7 +9,7 @@ export class PartitionTraffic {
   failedProduceRequests = 0;
   messagesIn = 0;
   bytesIn = 0;
-  /** Of `messagesIn`: records that were compressed as the topic wants it, or numbered, by the broker. */
+  /** The part of `messagesIn` that the broker recompressed with the topic's codec, or renumbered. */
   messagesConverted = 0;
   fetchRequests = 0;
   failedFetchRequests = 0;
@@ -29,13 +29,13 @@ export class PartitionTraffic {
 
 export type TrafficField = Exclude<keyof PartitionTraffic, 'add'>;
 
-/** Each power of two has so many buckets of equal width: the largest error of a quantile is 1/16. */
+/** Each power of two has this many equal-width buckets, so a quantile's error is at most 1/16. */
 const BUCKETS_PER_DOUBLING = 16;
 const BUCKET_BITS = 4;
 /** Durations are whole microseconds below 2^31, which is half an hour. */
 const BUCKET_COUNT = (31 - BUCKET_BITS + 1) * BUCKETS_PER_DOUBLING;
 
-/** Durations below 16 us have buckets of their own. Only integers, because each request counts some of them. */
+/** Durations below 16 us have their own buckets. Uses only integers, because every request records several. */
 function bucketOf(durationUs: number): number {
   if (durationUs < BUCKETS_PER_DOUBLING) return Math.max(0, durationUs);
   const shift = 31 - Math.clz32(durationUs) - BUCKET_BITS;
@@ -80,7 +80,7 @@ export class Durations {
   }
 }
 
-/** Mean and largest of durations that are rare. */
+/** Mean and maximum of infrequent durations. */
 export class Spread {
   #count = 0;
   #sumMs = 0;
@@ -93,7 +93,7 @@ export class Spread {
     this.#maxMs = Math.max(this.#maxMs, durationMs);
   }
 
-  /** Of the durations since the last call; if there were none, the same as then, and null before the first. */
+  /** Covers the durations since the last call. If there were none, repeats the last result; null before the first. */
   takeRecentMs(): { readonly mean: number; readonly max: number } | null {
     if (this.#count > 0) this.#last = { mean: this.#sumMs / this.#count, max: this.#maxMs };
     this.#count = 0;
@@ -106,25 +106,25 @@ export class Spread {
 /** When a request had passed each stage, in whole microseconds since its arrival. */
 export interface RequestStages {
   readonly startedUs: number;
-  /** The handler had returned; what it waits for may be still to come. */
+  /** When the handler returned; its asynchronous work may still be pending. */
   readonly handledUs: number;
   readonly readyUs: number;
-  /** The answer was given to the socket. */
+  /** When the response was passed to the socket. */
   readonly sentUs: number;
 }
 
 /** Durations of the requests of one API, as a whole and by stage. */
 export class RequestDurations {
   readonly total = new Durations();
-  /** Behind earlier requests of the connection. */
+  /** Waiting behind earlier requests of the connection. */
   readonly queue = new Durations();
   /** In the handler. */
   readonly local = new Durations();
-  /** For the disk, other brokers, other members of a group, or new records. */
+  /** Waiting for the disk, other brokers, other group members, or new records. */
   readonly remote = new Durations();
-  /** Behind the answers to earlier requests of the connection. */
+  /** Waiting behind earlier responses of the connection. */
   readonly answerQueue = new Durations();
-  /** Until the socket had taken the answer. */
+  /** Until the socket accepted the response. */
   readonly send = new Durations();
 
   add({ handledUs, readyUs, sentUs, startedUs }: RequestStages): void {
@@ -139,15 +139,15 @@ export class RequestDurations {
 /** An open connection of a client. */
 export interface ConnectionDetails {
   readonly info: { readonly listenerName: string };
-  /** As the client names itself; null while it has not. */
+  /** The software that the client reported; null until it does. */
   readonly software: { readonly name: string; readonly version: string } | null;
 }
 
-/** Rates for readers that want no counters. */
+/** Derives rates from counters, for readers that expect rates. */
 export class Rates {
   readonly #last = new Map<string, { readonly count: number; readonly atMs: number }>();
 
-  /** How much `count` has grown in a second, since the last call with this name; 0 at the first. */
+  /** The per-second growth of `count` since the last call with this name; 0 on the first call. */
   take(name: string, count: number, nowMs: number): number {
     const last = this.#last.get(name);
     this.#last.set(name, { count, atMs: nowMs });
@@ -170,14 +170,14 @@ export class BrokerCounters {
   readonly requests = new Float64Array(API_KEY_MAX + 1);
   /** By API key; undefined for keys without requests. */
   readonly durations: (RequestDurations | undefined)[] = [];
-  /** By API key and error code: codes other than 0 in answers, each time they occur. */
+  /** Occurrences of non-zero error codes in responses, by API key and error code. */
   readonly errors: (Map<number, number> | undefined)[] = [];
   /** Requests that were read and have not started. */
   requestsWaiting = 0;
-  /** Answers that wait for those to earlier requests. */
+  /** Responses that wait behind earlier responses. */
   responsesWaiting = 0;
   links = new LinkTraffic();
-  /** Those that are open. */
+  /** Open connections. */
   connections: Iterable<ConnectionDetails> = [];
   readonly listeners = new Map<string, { opened: number; closed: number }>();
   readonly rates = new Rates();
@@ -186,14 +186,14 @@ export class BrokerCounters {
   connectionsOpened = 0;
   connectionsClosed = 0;
   connectionsRefused = 0;
-  /** How often a partition that this broker leads had fewer, or more, replicas in sync than before. */
+  /** How often the in-sync replica set of a partition led by this broker shrank or expanded. */
   inSyncShrinks = 0;
   inSyncExpansions = 0;
   /** Partitions that were restarted by requests to this broker. */
   uncleanElections = 0;
   /** Logs that are set aside. */
   strayLogs: Iterable<{ readonly sizeBytes: number }> = [];
-  /** Of replicas that were deleted: without it the totals of the broker would shrink with each deleted topic. */
+  /** Traffic of deleted replicas. Without it, the broker's totals would drop whenever a topic is deleted. */
   readonly deletedTraffic = new PartitionTraffic();
 
   opened(listenerName: string): void {
@@ -213,7 +213,7 @@ export class BrokerCounters {
     this.durations[apiKey].add(stages);
   }
 
-  /** The socket has taken an answer. */
+  /** The socket has accepted a response. */
   sent(apiKey: number, durationUs: number): void {
     this.durations[apiKey]!.send.add(durationUs);
   }

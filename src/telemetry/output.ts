@@ -1,13 +1,13 @@
 /**
- * Where the lines of a log go. A log must not hold up a broker: while its reader does not keep up, or its disk
- * is full, lines are dropped and counted, and the next line that gets through says how many.
+ * Log output. Logging must never block the broker: while the reader falls behind or the disk is full, lines
+ * are dropped and counted, and the next line that gets through reports the count.
  */
 import { fstatSync, writeSync } from 'node:fs';
 
 export interface LineTarget {
   /** false: the line is dropped. Never waits. */
   take(line: string): boolean;
-  /** Calls `done` once all lines taken so far have left the process, or never can. */
+  /** Calls `done` once all accepted lines have been flushed, or can never be. */
   whenWritten(done: () => void): void;
   /** `run` is called when there is room again after a line was dropped, if the target can tell. */
   onRoom(run: () => void): void;
@@ -22,13 +22,13 @@ export interface LineStream {
   once(event: 'error', listener: () => void): unknown;
 }
 
-/** Bytes that wait for a reader: some thousand lines. */
+/** Limit on buffered bytes: a few thousand lines. */
 const UNREAD_SIZE_BYTES_MAX = 1024 * 1024;
 
 /** A stream to a reader: a pipe, a socket or a terminal. */
 export class StreamTarget implements LineTarget {
   readonly #stream: LineStream;
-  /** Set at the limit. Lines are taken again when all that waited is read, so that the log has few gaps. */
+  /** Set at the limit. Lines are accepted again only once the buffer has drained, so that the log has few gaps. */
   #isFull = false;
   #room: () => void = () => {};
 
@@ -53,7 +53,7 @@ export class StreamTarget implements LineTarget {
   }
 
   readonly #written = (error?: Error | null): void => {
-    // An error without a listener would end the process. A reader that has gone ends only the log.
+    // An unhandled error would crash the process. A closed reader must only stop the logging.
     if (error && this.#stream.listenerCount('error') === 0) this.#stream.once('error', () => {});
     if (!this.#isFull || this.#stream.writableLength > 0) return;
     this.#isFull = false;
@@ -64,7 +64,7 @@ export class StreamTarget implements LineTarget {
 /** A file. Each line is written at once; after a failure the next line is tried again. */
 export class FileTarget implements LineTarget {
   readonly #descriptor: number;
-  /** The last line was written in part. */
+  /** The last line was only partly written. */
   #isTorn = false;
 
   constructor(descriptor: number) {
@@ -91,14 +91,14 @@ export class FileTarget implements LineTarget {
   onRoom(): void {}
 }
 
-/** Standard output of a process that the log has for itself. */
+/** Standard output, for a process in which only the log writes to it. */
 export function standardOutput(): LineTarget {
   const stdout = process.stdout as typeof process.stdout & {
     readonly _handle?: { setBlocking?(isBlocking: boolean): void };
   };
   const kind = fstatSync(stdout.fd);
   if (!stdout.isTTY && !kind.isFIFO() && !kind.isSocket()) return new FileTarget(stdout.fd);
-  // Node waits for terminals, and a terminal stands still while its user selects text or has pressed Ctrl-S.
+  // Node's terminal writes block, and a terminal stalls while its user selects text or has pressed Ctrl-S.
   stdout._handle?.setBlocking?.(false);
   return new StreamTarget(stdout);
 }

@@ -1,19 +1,19 @@
 /**
- * Metrics that clients report of themselves (KIP-714): which client reports what and how often, and what each has
- * reported last. Decides without I/O; time comes by argument.
+ * Client telemetry (KIP-714): which metrics each client pushes, how often, and their latest values. Does no
+ * I/O; the time is an argument.
  */
 import { type ClientMetric, ErrorCode } from '../../../protocol';
 import { CompressionCode, crc32c } from '../../../protocol/batch';
 import { type Label, labelsOf, metricName } from './names';
 
-/** As a subscription can match it. */
+/** The client attributes that a subscription can match. */
 export interface ReportingClient {
   readonly instanceId: string;
   readonly connectionId: number;
   readonly properties: ReadonlyMap<string, string>;
 }
 
-/** What all subscriptions that match a client ask of it. */
+/** The combination of all subscriptions that match a client. */
 export interface Wanted {
   /** Prefixes of names; `*` for all. */
   readonly metrics: readonly string[];
@@ -40,7 +40,7 @@ export const labelsOfSeries = ({ key }: Series): Label[] => JSON.parse(key)[1];
 
 export interface ClientSeries {
   readonly instanceId: string;
-  /** Shortened if it is long: it is a label of each series. */
+  /** Truncated if long, because it is a label of every series. */
   readonly clientId: string;
   readonly heardAtMs: number;
   readonly series: ReadonlyMap<string, Series>;
@@ -57,20 +57,20 @@ interface Instance extends ClientSeries {
   lastError: ErrorCode;
   /** Least recently reported first. */
   readonly series: Map<string, Series>;
-  /** Of the instance with its series. */
+  /** Estimated memory of the instance and its series. */
   sizeBytes: number;
 }
 
 export interface ClientMetricsLimits {
-  /** Above it the series that were reported least recently are dropped. */
+  /** Above this size, a client's least recently reported series are dropped. */
   readonly clientSizeBytesMax: number;
-  /** Above it the clients that were silent for the longest time are dropped. */
+  /** Above this size, the least recently active clients are dropped. */
   readonly sizeBytesMax: number;
 }
 
 const SILENCE_MS_MIN = 60_000;
 const CLIENT_ID_LENGTH_MAX = 256;
-/** Of a name with its labels. */
+/** Maximum length of a name with its labels. */
 const SERIES_LENGTH_MAX = 4_096;
 
 /** Estimates of memory. A character may take two bytes. */
@@ -79,9 +79,9 @@ const SERIES_OVERHEAD_BYTES = 256;
 const sizeOf = ({ key, name }: Series): number => SERIES_OVERHEAD_BYTES + 2 * (key.length + name.length);
 
 export class ClientMetrics {
-  /** Reports of which a part was dropped because of a limit. */
+  /** Number of reports that were partly dropped because of a limit. */
   truncatedCount = 0;
-  /** Least recently heard first. */
+  /** Least recently active first. */
   readonly #instances = new Map<string, Instance>();
   #sizeBytes = 0;
   readonly #limits: ClientMetricsLimits;
@@ -96,7 +96,7 @@ export class ClientMetrics {
     return this.#sizeBytes;
   }
 
-  /** The subscription of a client that asks for it, or an error. */
+  /** Returns the client's subscription, or an error. */
   subscribe(
     client: ReportingClient,
     wanted: Wanted,
@@ -114,7 +114,7 @@ export class ClientMetrics {
     return { subscriptionId: instance.subscriptionId };
   }
 
-  /** Whether a report may be taken. */
+  /** Checks whether a report may be accepted. */
   admit(
     client: ReportingClient,
     wanted: Wanted,
@@ -197,7 +197,7 @@ export class ClientMetrics {
     if (known !== undefined) this.#forget(known);
     // Another subscription may no longer ask for the series.
     const kept = known?.subscriptionId === subscriptionId ? known : undefined;
-    // On another connection the protocol starts again.
+    // The protocol restarts on a new connection.
     const instance: Instance =
       kept?.connectionId === connectionId
         ? kept
@@ -267,7 +267,7 @@ function checkReport(
 
 const compressionCodes: readonly number[] = Object.values(CompressionCode);
 
-/** Changes when the subscriptions ask something else of the client. */
+/** Changes whenever the client's effective subscription changes. */
 function subscriptionIdOf({ instanceId }: ReportingClient, { intervalMs, metrics }: Wanted): number {
   return crc32c(Buffer.from(JSON.stringify([instanceId, intervalMs, ...metrics]))) | 0;
 }

@@ -1,4 +1,4 @@
-/** What the client metrics subscriptions of a cluster ask of one client. */
+/** Resolves the cluster's client metrics subscriptions for one client. */
 import { listElements } from '../../config/keys';
 import type { Wanted } from './client-metrics';
 
