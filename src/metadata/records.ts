@@ -337,7 +337,7 @@ export function decodeMetadataRecord(value: Buffer | null, offset: number): Meta
         deletedTopicIds: record.value.deletedTopicIds,
       };
     default:
-      throw new MetadataLogError(`${record.name} is not served`, offset);
+      throw new MetadataLogError(`${record.name} is not supported`, offset);
   }
 }
 

@@ -63,7 +63,7 @@ const notCoordinator: Refusal = {
 };
 const loading: Refusal = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  message: 'The groups of this partition are being read.',
+  message: 'The coordinator is still loading the groups of this partition.',
 };
 
 const noOffsets: ReadonlyMap<string, ReadonlyMap<number, { readonly offset: number }>> = new Map();
@@ -98,7 +98,7 @@ export class GroupOperations implements CommonGroups {
       newMachine: (partitionIndex) => this.#newShard(partitionIndex),
       onReady: (shard) => this.#lead(shard),
       onFailed: (partitionIndex, error) =>
-        logger.error(`The groups of partition ${partitionIndex} are not served: ${error.message}`),
+        logger.error(`The groups of partition ${partitionIndex} are unavailable: ${error.message}`),
     });
     this.memory = new GroupMemory(options, this.#shards);
   }

@@ -35,7 +35,7 @@ const notCoordinator: Refusal = {
 };
 const loading: Refusal = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  message: 'The state of share partitions is being read.',
+  message: 'The coordinator is still loading the share partition state.',
 };
 
 type Steps = {
@@ -70,7 +70,7 @@ export class LocalShareStates implements ShareStates {
       newMachine: () => new ShareStateShard(),
       onReady: () => {},
       onFailed: (partitionIndex, error) =>
-        logger.error(`The share states of partition ${partitionIndex} are not served: ${error.message}`),
+        logger.error(`The share states of partition ${partitionIndex} are unavailable: ${error.message}`),
     });
     this.#steps = stepsWith(config.int('share.coordinator.snapshot.update.records.per.snapshot'));
   }

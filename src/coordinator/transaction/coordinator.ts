@@ -60,7 +60,7 @@ const notCoordinator: Refusal = {
 };
 const loading: Refusal = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-  message: 'The transactions of this partition are being read.',
+  message: 'The coordinator is still loading the transactions of this partition.',
 };
 
 type Led = CoordinatorShard<TransactionShard, TransactionLog>;
@@ -94,7 +94,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       newMachine: () => new TransactionShard(),
       onReady: (led) => this.#lead(led),
       onFailed: (partitionIndex, error) =>
-        logger.error(`The transactions of partition ${partitionIndex} are not served: ${error.message}`),
+        logger.error(`The transactions of partition ${partitionIndex} are unavailable: ${error.message}`),
     });
   }
 

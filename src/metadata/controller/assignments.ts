@@ -31,7 +31,7 @@ export function checkAssignments(
     if (problem !== null) return wrong(problem);
     if (replicationFactor !== -1 && brokerIds.length !== replicationFactor) {
       return wrong(
-        `Partition ${partitionIndex} has ${brokerIds.length} replicas, partitions before it ${replicationFactor}.`,
+        `Partition ${partitionIndex} has ${brokerIds.length} replicas, but earlier partitions have ${replicationFactor}.`,
       );
     }
     replicationFactor = brokerIds.length;

@@ -59,7 +59,7 @@ type RequestOf<Name extends keyof Metadata> = Metadata[Name] extends (
   ? Request
   : never;
 
-const TIMED_OUT = 'The request did not finish in the time it allowed.';
+const TIMED_OUT = 'The request timed out.';
 
 export const timedOut: Result = { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: TIMED_OUT };
 

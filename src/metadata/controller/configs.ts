@@ -128,7 +128,7 @@ function checkShape({ changes }: AlteredResource): ApiError | null {
   const missing = changes.filter(({ operation, value }) => operation !== 'delete' && value === null);
   if (missing.length === 0) return null;
   const names = missing.map(({ name }) => name).join(', ');
-  return refused(ErrorCode.INVALID_REQUEST, `A value is missing, null is none: ${names}`);
+  return refused(ErrorCode.INVALID_REQUEST, `Null values are not allowed for: ${names}`);
 }
 
 function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterConfigs): ApiError | null {
@@ -143,8 +143,8 @@ function checkResourceName({ type, name }: AlteredResource, { nodeId }: AlterCon
     case ResourceType.broker:
       if (name === '' || name === String(nodeId)) return null;
       return /^-?\d+$/.test(name)
-        ? invalid(`Broker ${name} has to be asked for its settings itself, this is broker ${nodeId}.`)
-        : invalid(`A broker is named by its id, and '${name}' is no number.`);
+        ? invalid(`Broker ${name} must receive requests for its own settings, but this is broker ${nodeId}.`)
+        : invalid(`A broker id must be an integer, not '${name}'.`);
     case ResourceType.group:
       return name === '' ? invalid('A group needs a name; defaults are set for the broker.') : null;
     case ResourceType.clientMetrics:
@@ -195,7 +195,7 @@ function valueAfter(
       if (key?.type !== 'LIST') {
         return refused(
           ErrorCode.INVALID_CONFIG,
-          `Only lists can be added to and taken from, and ${name} is none.`,
+          `Cannot append to or subtract from ${name}: it is not a list.`,
         );
       }
       const parts = (before ?? key.defaultValue ?? '').split(',').filter((part) => part !== '');
@@ -203,7 +203,7 @@ function valueAfter(
     }
     default:
       return type === ResourceType.broker
-        ? refused(ErrorCode.INVALID_REQUEST, `What is to be done with ${name} is unknown.`)
+        ? refused(ErrorCode.INVALID_REQUEST, `Unknown config operation for ${name}.`)
         : { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null };
   }
 }

@@ -71,7 +71,7 @@ function judge(state: ControllerState, doomed: DoomedTopic): DeletedTopic {
     );
   }
   if (name === null && topicId === zeroUuid) {
-    return failed(doomed, ErrorCode.INVALID_REQUEST, 'Neither a name nor an id says which topic to delete.');
+    return failed(doomed, ErrorCode.INVALID_REQUEST, 'Neither a topic name nor a topic id was specified.');
   }
   const topic = find(state, doomed);
   if (topic === undefined) {

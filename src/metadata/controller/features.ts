@@ -36,16 +36,16 @@ function checkUpdate({ name, level, upgradeType }: FeatureUpdate, present: numbe
       ErrorCode.INVALID_UPDATE_VERSION,
       `No feature is updated: level ${level} of ${name} cannot be set. ${reason}`,
     );
-  if (upgradeType === null) return wrong('The kind of upgrade is unknown.');
+  if (upgradeType === null) return wrong('The upgrade type is unknown.');
   const served = servedFeatures.find((feature) => feature.name === name);
-  if (served === undefined) return wrong('This broker does not have the feature.');
+  if (served === undefined) return wrong('This broker does not support the feature.');
   if (level < 0) return wrong('Levels begin at 0.');
   if (level < served.minLevel || level > served.maxLevel) {
-    return wrong(`This broker serves levels ${served.minLevel} to ${served.maxLevel}.`);
+    return wrong(`This broker supports levels ${served.minLevel} to ${served.maxLevel}.`);
   }
-  if (level > present && upgradeType !== 'upgrade') return wrong('This would be no downgrade.');
+  if (level > present && upgradeType !== 'upgrade') return wrong('A downgrade cannot raise the level.');
   if (level >= present) return null;
-  if (upgradeType === 'upgrade') return wrong('It is a downgrade, which has to be asked for as such.');
+  if (upgradeType === 'upgrade') return wrong('Lowering the level requires an explicit downgrade.');
   // The metadata log may contain records that need the higher level, and is never rewritten.
   return served.isLowerable ? null : wrong(`The metadata log is written for level ${present}.`);
 }

@@ -103,7 +103,7 @@ function replicasOf(
     if (problem !== null) return wrong(problem);
     if (nodeIds.length !== replicationFactor) {
       return wrong(
-        `Partition ${index} has ${nodeIds.length} replicas, partitions before it ${replicationFactor}.`,
+        `Partition ${index} has ${nodeIds.length} replicas, but earlier partitions have ${replicationFactor}.`,
       );
     }
   }

@@ -31,7 +31,7 @@ export function alterQuotas(
   const response = quotas.map((altered): Result => {
     const key = entityKey(altered.entity);
     const problem =
-      counts.get(key) === 1 ? problemOf(altered) : invalid('An entity stands twice in the request');
+      counts.get(key) === 1 ? problemOf(altered) : invalid('An entity appears more than once in the request');
     if (problem !== null) return problem;
     const present = image.quotas.get(key)?.values;
     for (const { name, value } of altered.changes) {

@@ -54,7 +54,7 @@ function checkTarget(
   }
   const factor = targetOf(partition).length;
   if (mayChangeFactor || replicas.length === factor) return null;
-  const message = `${name}-${index} has ${factor} replicas, ${replicas.length} are asked for, and the request forbids a change.`;
+  const message = `${name}-${index} has ${factor} replicas, ${replicas.length} were requested, and the request does not allow changing the replication factor.`;
   return refused(ErrorCode.INVALID_REPLICATION_FACTOR, message);
 }
 

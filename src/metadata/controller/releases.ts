@@ -86,6 +86,6 @@ export function checkReleases(
   if (older === undefined || unknown === undefined) return null;
   return refused(
     unknown.kind === 'feature-level' ? ErrorCode.INVALID_UPDATE_VERSION : ErrorCode.UNSUPPORTED_VERSION,
-    `Broker ${older.id} runs an older release, which does not serve this.`,
+    `Broker ${older.id} runs an older release, which does not support this operation.`,
   );
 }

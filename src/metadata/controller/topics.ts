@@ -116,7 +116,7 @@ function checkName(state: ControllerState, name: string): ApiError | null {
     return refused(ErrorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
   }
   if (name === METADATA_TOPIC_NAME) {
-    return refused(ErrorCode.INVALID_REQUEST, `${METADATA_TOPIC_NAME} belongs to the cluster itself.`);
+    return refused(ErrorCode.INVALID_REQUEST, `${METADATA_TOPIC_NAME} is reserved for the metadata log.`);
   }
   const wrong = checkTopicName(name);
   if (wrong !== null) return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, wrong);
@@ -165,7 +165,7 @@ function chooseReplicas(
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
     replicationFactor = possible;
     notices.push(
-      `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} replicas asked for: there are no more brokers.`,
+      `Topic '${topic.name}' gets ${replicationFactor} of the ${wanted} requested replicas: there are not enough brokers.`,
     );
   }
   return placeReplicas(brokers, partitionCount, replicationFactor, random.below(brokers.length));

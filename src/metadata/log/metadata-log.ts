@@ -14,7 +14,7 @@ export const notController: Refusal = {
 };
 export const metadataLoading: Refusal = {
   errorCode: ErrorCode.NOT_CONTROLLER,
-  message: 'The metadata log is being read.',
+  message: 'The metadata log is still loading.',
 };
 
 /** Small, so that files are deleted soon after a snapshot. */

@@ -62,7 +62,7 @@ test('each entity succeeds or fails as a whole', async () => {
     '42 producer_byte_rate cannot be a fractional value.',
     '42 Quota producer_byte_rate must be greater than 0',
     '42 Proposed value for consumer_byte_rate is too large for a LONG.',
-    '42 An entity stands twice in the request',
+    '42 An entity appears more than once in the request',
   ]);
   expect(await describeQuotas(broker)).toEqual([{ entity: { user: 'ok' }, values: bytes }]);
   const odd = await broker.ask(AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {

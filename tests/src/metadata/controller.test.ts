@@ -245,7 +245,7 @@ describe('create topics', () => {
         'partition new0-0 replicas=1',
         '--',
         `"${name}" NONE id=new0 partitions=1 replicas=1`,
-        `! Topic '${name}' gets 1 of the 3 replicas asked for: there are no more brokers.`,
+        `! Topic '${name}' gets 1 of the 3 requested replicas: there are not enough brokers.`,
       ].join('\n');
     const internal = '__consumer_offsets';
     expect(create({ machine }, [topic(internal, wanted)])).toBe(clamped(internal));
@@ -388,6 +388,6 @@ test('messages name what was refused', () => {
   );
   expect(response.topics[0]!.errorCode).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
   expect(response.topics[0]!.errorMessage).toBe(
-    '3 replicas of a partition need 3 brokers; 1 are registered, and 1 of them there.',
+    '3 replicas of a partition need 3 brokers; 1 are registered, and 1 of them available.',
   );
 });

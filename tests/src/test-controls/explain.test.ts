@@ -58,7 +58,7 @@ test('a share group stands still while a member holds its records, until time is
   await broker.test.advance('1m');
   const later = (await broker.test.explain({ group: 'workers' })).join('\n');
   expect(later).not.toContain('holds');
-  expect(later).toContain('member slow is out, because its session has ended');
+  expect(later).toContain('member slow was removed, because its session has ended');
 });
 
 test('a fault for a topic hits the offsets of share groups, too', async () => {

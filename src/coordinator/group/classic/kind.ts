@@ -30,8 +30,8 @@ function lead({ context }: GroupTable, group: Group): void {
   const { membersMax } = context.settings;
   for (const member of group.members.values()) renewSession(context, group, member);
   let reason = '';
-  if (group.members.size > membersMax) reason = `there may be ${membersMax} members`;
-  else if (isUnfinished(group)) reason = 'its assignments are not whole';
+  if (group.members.size > membersMax) reason = `the group is limited to ${membersMax} members`;
+  else if (isUnfinished(group)) reason = 'its assignments are incomplete';
   if (reason === '') return;
   context.run(() => (group.canRebalance ? prepareRebalance(context, group, reason) : nothingToWrite));
 }

@@ -185,5 +185,5 @@ function endSyncPhase(context: GroupContext, group: ClassicGroup): Step {
   if (missing.length === 0) return nothingToWrite;
   for (const member of missing) removeMember(context, group, member);
   const ids = missing.map(({ memberId }) => memberId).join(', ');
-  return prepareRebalance(context, group, `${ids} did not ask for an assignment in time`);
+  return prepareRebalance(context, group, `${ids} did not send SyncGroup in time`);
 }

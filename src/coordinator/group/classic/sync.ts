@@ -62,7 +62,7 @@ function assign(context: GroupContext, group: ClassicGroup, { assignments, membe
       refuseAll(context, group, coordinatorErrorOf(errorCode));
       context.run(() =>
         group.state === 'CompletingRebalance'
-          ? prepareRebalance(context, group, `the assignment of ${memberId} could not be kept`)
+          ? prepareRebalance(context, group, `the assignment of ${memberId} could not be stored`)
           : nothingToWrite,
       );
     },

@@ -15,34 +15,34 @@ export function checkHeartbeat({ config }: GroupContext, request: ConsumerHeartb
   if (served.includes(serverAssignor)) return null;
   return new Refusal(
     ErrorCode.UNSUPPORTED_ASSIGNOR,
-    `This broker has no assignor ${serverAssignor}, but ${served.join(', ')}.`,
+    `Assignor ${serverAssignor} is not supported. Supported assignors: ${served.join(', ')}.`,
   );
 }
 
 function whatIsWrong(request: ConsumerHeartbeat): string | null {
   const { groupId, instanceId, memberEpoch, memberId, rackId } = request;
   if (groupId.trim() === '') return 'The group id is empty.';
-  if (instanceId !== null && instanceId.trim() === '') return 'The instance id is empty; it may be null.';
-  if (rackId !== null && rackId.trim() === '') return 'The rack is empty; it may be null.';
+  if (instanceId !== null && instanceId.trim() === '') return 'The instance id must be null or non-empty.';
+  if (rackId !== null && rackId.trim() === '') return 'The rack id must be null or non-empty.';
   const isMissingAllowed = request.canLackMemberId && memberEpoch === 0;
   if (memberId.trim() === '' && !isMissingAllowed) return 'The member id is empty.';
   if (memberEpoch === 0) return whatIsMissing(request);
   if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH && instanceId === null) {
-    return `Only a static member leaves with the epoch ${LEAVE_GROUP_STATIC_EPOCH}: the instance id is null.`;
+    return `Member epoch ${LEAVE_GROUP_STATIC_EPOCH} is only for static members, but the instance id is null.`;
   }
   return memberEpoch < LEAVE_GROUP_STATIC_EPOCH
-    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`
+    ? `The member epoch ${memberEpoch} is invalid: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`
     : null;
 }
 
 /** A joining member must send all required fields. */
 function whatIsMissing(request: ConsumerHeartbeat): string | null {
   const { rebalanceTimeoutMs, subscribedTopicNames, subscribedTopicRegex, topicPartitions } = request;
-  if (rebalanceTimeoutMs === -1) return 'A member that joins must say its rebalance timeout.';
+  if (rebalanceTimeoutMs === -1) return 'A joining member must set its rebalance timeout.';
   if (topicPartitions === null || topicPartitions.length > 0) {
-    return 'A member that joins must have no partitions, and say so with an empty list.';
+    return 'A joining member must send an empty list of owned partitions.';
   }
   return subscribedTopicNames === null && subscribedTopicRegex === null
-    ? 'A member that joins must subscribe to topic names or to an expression.'
+    ? 'A joining member must subscribe to topic names or a regular expression.'
     : null;
 }

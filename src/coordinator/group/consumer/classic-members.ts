@@ -110,7 +110,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
         memberId,
         'sync',
         rebalanceTimeoutMs,
-        'it did not ask for its assignment',
+        'it did not send SyncGroup in time',
       );
     },
   };

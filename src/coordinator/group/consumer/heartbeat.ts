@@ -42,7 +42,7 @@ function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<Consumer
   const left = leave(table, group, request);
   if (left instanceof Refusal) return left;
   const { logger } = table.context;
-  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' for a while' : '';
+  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
   logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   const response = {
     errorCode: ErrorCode.NONE,
@@ -66,7 +66,10 @@ function stay(
   const memberId = request.memberId || uuidToBase64(randomUuid(context.random));
   const membersMax = context.config.int('group.consumer.max.size');
   if (isFull(group, membersMax, memberId, request.instanceId)) {
-    return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
+    return new Refusal(
+      ErrorCode.GROUP_MAX_SIZE_REACHED,
+      `Group ${groupId} has reached its limit of ${membersMax} members.`,
+    );
   }
   const entered = memberEpoch === 0 ? join(group, request, memberId) : present(group, request);
   if (entered instanceof Refusal) return entered;
@@ -171,10 +174,10 @@ function present(group: ConsumerGroup, request: ConsumerHeartbeat): Entered | Re
   const fence = (reason: string): Refusal =>
     new Refusal(
       ErrorCode.FENCED_MEMBER_EPOCH,
-      `Member ${memberId} of group ${group.groupId} must give up its partitions and join again: ${reason}.`,
+      `Member ${memberId} of group ${group.groupId} must abandon its partitions and rejoin: ${reason}.`,
     );
   if (member.state === 'unknown' && topicPartitions?.length !== 0)
-    return fence('its state is not known here');
+    return fence('its state is unknown to this broker');
   if (memberEpoch === member.memberEpoch) return { member, records: [] };
   // The response with the new epoch may have been lost.
   const isRepeated =

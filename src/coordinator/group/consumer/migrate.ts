@@ -46,22 +46,23 @@ export function upgraded(
   const refuse = (reason: string): Refusal =>
     new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} stays a classic group: ${reason}.`);
   if (!isAllowed(context, 'upgrade')) return refuse('group.consumer.migration.policy allows no upgrade');
-  if (!classic.isConsumer) return refuse(`its members are no consumers but speak ${classic.protocolType}`);
+  if (!classic.isConsumer) return refuse(`its protocol type is ${classic.protocolType}, not consumer`);
   const membersMax = context.config.int('group.consumer.max.size');
-  if (classic.members.size > membersMax) return refuse(`a consumer group may have ${membersMax} members`);
+  if (classic.members.size > membersMax)
+    return refuse(`a consumer group is limited to ${membersMax} members`);
   const group = new ConsumerGroup(groupId);
   group.epoch = classic.generationId;
   group.assignmentEpoch = classic.generationId;
   try {
     const hasMore = [...classic.members.values()].some((member) => assignmentOf(member)?.userData?.length);
-    if (hasMore) return refuse('its assignor gives members more than partitions, which would be lost');
+    if (hasMore) return refuse('its assignments contain user data, which would be lost');
     const protocolName = classic.protocolName ?? classic.selectProtocol();
     for (const member of classic.members.values()) {
       group.put(consumerOf(member, protocolName, classic.generationId, context.image()));
     }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    return refuse(`what its members say cannot be read (${error.message})`);
+    return refuse(`its member metadata cannot be parsed (${error.message})`);
   }
   group.topicsHash = hashOfTopics(group.subscribedTopics, context.image());
   const members = [...group.members.values()];

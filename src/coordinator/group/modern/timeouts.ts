@@ -44,7 +44,7 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
       group.deadlines.cancel(context, memberId, 'revoke');
       return;
     }
-    const reason = `it did not give up its ${this.#policy.unit} within ${timeoutMs} ms`;
+    const reason = `it did not revoke its ${this.#policy.unit} within ${timeoutMs} ms`;
     group.deadlines.set(context, memberId, 'revoke', timeoutMs, () =>
       group.members.get(memberId)?.memberEpoch === memberEpoch
         ? this.#expire(table, group, memberId, reason)
@@ -68,7 +68,7 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
   #expire(table: GroupTable, group: Group, memberId: string, reason: string): Step {
     const member = group.members.get(memberId);
     if (member === undefined || table.groups.get(group.groupId) !== group) return nothingToWrite;
-    table.context.logger.info(`Group ${group.groupId}: member ${memberId} is out, because ${reason}.`);
+    table.context.logger.info(`Group ${group.groupId}: member ${memberId} was removed, because ${reason}.`);
     return {
       ...this.#policy.removeMember(table, group, member),
       settled: (errorCode) => {

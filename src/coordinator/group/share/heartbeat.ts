@@ -56,11 +56,11 @@ function whatIsWrong(request: ShareHeartbeat): string | null {
   const { groupId, memberEpoch, memberId, rackId, subscribedTopicNames } = request;
   if (memberId.trim() === '') return 'The member id is empty.';
   if (groupId.trim() === '') return 'The group id is empty.';
-  if (rackId !== null && rackId.trim() === '') return 'The rack is empty; it may be null.';
+  if (rackId !== null && rackId.trim() === '') return 'The rack id must be null or non-empty.';
   if (memberEpoch === 0 && (subscribedTopicNames === null || subscribedTopicNames.length === 0))
-    return 'A member that joins must subscribe to topics.';
+    return 'A joining member must subscribe to topics.';
   return memberEpoch < LEAVE_GROUP_EPOCH
-    ? `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} leaves.`
+    ? `The member epoch ${memberEpoch} is invalid: 0 joins, ${LEAVE_GROUP_EPOCH} leaves.`
     : null;
 }
 
@@ -85,7 +85,10 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
   if (group instanceof Refusal) return group;
   const membersMax = context.config.int('group.share.max.size');
   if (isFull(group, membersMax, memberId, null))
-    return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
+    return new Refusal(
+      ErrorCode.GROUP_MAX_SIZE_REACHED,
+      `Group ${groupId} has reached its limit of ${membersMax} members.`,
+    );
   const before =
     memberEpoch === 0 ? (group.members.get(memberId) ?? newMember(memberId)) : present(group, request);
   if (before instanceof Refusal) return before;
@@ -156,7 +159,7 @@ function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): 
   if (memberEpoch < member.memberEpoch && memberEpoch === member.previousEpoch) return member;
   return new Refusal(
     ErrorCode.FENCED_MEMBER_EPOCH,
-    `Member ${memberId} of group ${group.groupId} must give up its partitions and join again: it has the epoch ${memberEpoch} instead of ${member.memberEpoch}.`,
+    `Member ${memberId} of group ${group.groupId} must abandon its partitions and rejoin: it has the epoch ${memberEpoch} instead of ${member.memberEpoch}.`,
   );
 }
 

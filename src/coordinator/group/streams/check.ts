@@ -14,22 +14,21 @@ export function checkHeartbeat(request: StreamsHeartbeat): Refusal | null {
 function whatIsWrong(request: StreamsHeartbeat): string | null {
   const { groupId, instanceId, memberEpoch, memberId, rackId, topology } = request;
   if (topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) === true)
-    return 'Regular expressions for source topics are not served.';
+    return 'Regular expressions for source topics are not supported.';
   if (memberId.trim() === '') return 'The member id is empty.';
   if (groupId.trim() === '') return 'The group id is empty.';
-  if (instanceId !== null && instanceId.trim() === '') return 'The instance id is empty; it may be null.';
-  if (rackId !== null && rackId.trim() === '') return 'The rack is empty; it may be null.';
+  if (instanceId !== null && instanceId.trim() === '') return 'The instance id must be null or non-empty.';
+  if (rackId !== null && rackId.trim() === '') return 'The rack id must be null or non-empty.';
   if (memberEpoch < LEAVE_GROUP_STATIC_EPOCH)
-    return `The member epoch ${memberEpoch} means nothing: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`;
+    return `The member epoch ${memberEpoch} is invalid: 0 joins, ${LEAVE_GROUP_EPOCH} and ${LEAVE_GROUP_STATIC_EPOCH} leave.`;
   if (memberEpoch === LEAVE_GROUP_STATIC_EPOCH && instanceId === null)
-    return `Only a static member leaves with the epoch ${LEAVE_GROUP_STATIC_EPOCH}: the instance id is null.`;
+    return `Member epoch ${LEAVE_GROUP_STATIC_EPOCH} is only for static members, but the instance id is null.`;
   const reported = [request.activeTasks, request.standbyTasks, request.warmupTasks];
   if (memberEpoch === 0) {
-    if (request.rebalanceTimeoutMs === -1) return 'A member that joins must say its rebalance timeout.';
-    if (reported.some((tasks) => tasks?.length !== 0))
-      return 'A member that joins must have no tasks, and say so with empty lists.';
-    if (topology === null) return 'A member that joins must say its topology.';
-  } else if (topology !== null) return 'Only a member that joins says its topology.';
+    if (request.rebalanceTimeoutMs === -1) return 'A joining member must set its rebalance timeout.';
+    if (reported.some((tasks) => tasks?.length !== 0)) return 'A joining member must send empty task lists.';
+    if (topology === null) return 'A joining member must send its topology.';
+  } else if (topology !== null) return 'A topology can only be sent when joining.';
   return reported.includes(null) && reported.some((tasks) => tasks !== null)
     ? 'Active, standby and warmup tasks must be null together.'
     : null;

@@ -59,7 +59,7 @@ function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHe
   if (!(group instanceof StreamsGroup)) return unknownGroup(groupId);
   const left = leave(table, group, request);
   if (left instanceof Refusal) return left;
-  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' for a while' : '';
+  const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   return {
     records: left.records,
@@ -84,7 +84,10 @@ function stay(
   const { group } = found;
   const membersMax = context.config.int('group.streams.max.size');
   if (isJoining && isFull(group, membersMax, memberId, request.instanceId)) {
-    return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, `Group ${groupId} may have ${membersMax} members.`);
+    return new Refusal(
+      ErrorCode.GROUP_MAX_SIZE_REACHED,
+      `Group ${groupId} has reached its limit of ${membersMax} members.`,
+    );
   }
   const entered = isJoining ? join(group, request) : present(group, request);
   if (entered instanceof Refusal) return entered;
@@ -180,11 +183,11 @@ function present(group: StreamsGroup, request: StreamsHeartbeat): Entered | Refu
   const fence = (reason: string): Refusal =>
     new Refusal(
       ErrorCode.FENCED_MEMBER_EPOCH,
-      `Member ${memberId} of group ${group.groupId} must give up its tasks and join again: ${reason}.`,
+      `Member ${memberId} of group ${group.groupId} must abandon its tasks and rejoin: ${reason}.`,
     );
   const reported = [activeTasks, standbyTasks, warmupTasks];
   if (member.state === 'unknown' && !reported.every((tasks) => tasks?.length === 0))
-    return fence('its state is not known here');
+    return fence('its state is unknown to this broker');
   const entered = { member, records: [], replacedId: null };
   if (memberEpoch === member.memberEpoch) return entered;
   // The response with the new epoch may have been lost.

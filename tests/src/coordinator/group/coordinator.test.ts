@@ -361,5 +361,5 @@ test('records of other kinds, of newer brokers and of Kafka 0.8 are skipped or r
 test('an invalid record takes its partition out of service, with an error in the log', () => {
   const node = written([position, { key: position.key, value: Buffer.from([0, 3, 1]) }]);
   expect(node.commit('g')).toBe('NOT_COORDINATOR');
-  expect(node.lines.join()).toMatch(/^error The groups of partition 0 are not served: /);
+  expect(node.lines.join()).toMatch(/^error The groups of partition 0 are unavailable: /);
 });
