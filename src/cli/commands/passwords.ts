@@ -1,4 +1,4 @@
-/** Passwords that people type, or that stand in a file: a command line is seen by all who list the processes. */
+/** Reads passwords from the terminal or a file, because command lines are visible in the process list. */
 import { readFileSync } from 'node:fs';
 import { ArgumentError, tell } from './output';
 
@@ -17,13 +17,13 @@ export function passwordIn(option: string, path: string): string {
   return password;
 }
 
-/** Asks for a password and does not show it. @throws ArgumentError  if nothing is typed */
+/** Prompts for a password without echoing it. @throws ArgumentError  if nothing is typed */
 export async function typedPassword(
   request: string,
   input: Pick<typeof process.stdin, 'setRawMode' | 'on' | 'off' | 'resume' | 'pause'>,
 ): Promise<string> {
   tell(request);
-  // The terminal shows no letters in this mode, and does not edit the line or send signals.
+  // Raw mode disables echo, line editing and signals.
   input.setRawMode(true);
   const typed = await new Promise<string | null>((resolve) => {
     let text = '';
