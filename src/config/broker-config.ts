@@ -19,7 +19,7 @@ import { type ClusterConfig, parseCluster } from './quorum';
 import { sampleValues } from './sample-values';
 import { unsupportedSecuritySettings } from './security-settings';
 import { isForeignKey, withoutEffectHere } from './served-keys';
-import { type ConfigSources, fillVariables } from './variables';
+import { type ConfigSources, fillVariables, unresolvedSecrets } from './variables';
 
 /** Dynamic settings (KIP-226). Those of this broker override those of all brokers; both override the file. */
 export interface DynamicSettings {
@@ -156,7 +156,7 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   if (allowedUrls !== '' && !merged.has(ALLOWED_URLS)) merged.set(ALLOWED_URLS, allowedUrls);
   const { settings, problems } =
     sources === undefined ? { settings: merged, problems: [] } : fillVariables(merged, sources);
-  errors.push(...problems);
+  errors.push(...problems, ...unresolvedSecrets(merged, sources !== undefined));
   const warnings: string[] = [];
   for (const [name, value] of settings) {
     const key = brokerKeys.get(baseKeyOfListenerKey(name) ?? name);

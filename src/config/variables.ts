@@ -86,3 +86,27 @@ export function fillVariables(settings: ReadonlyMap<string, string>, sources: Co
   }
   return { settings: filled, problems };
 }
+
+/** Secrets for which any text works. A wrong password of a key store fails by itself, and JAAS lines have their own check. */
+const CHOSEN_SECRETS: readonly string[] = [
+  'admin.token',
+  'delegation.token.secret.key',
+  'initial.scram.users',
+];
+
+/**
+ * Returns a message for each secret with a variable that no provider resolves: its text, which is easy to guess, would
+ * become the secret. `settings` are those before `fillVariables`, because a resolved value may contain anything.
+ */
+export function unresolvedSecrets(settings: ReadonlyMap<string, string>, hasSources: boolean): string[] {
+  const providers = hasSources ? listElements(settings.get('config.providers') ?? '') : [];
+  const remedy = hasSources
+    ? 'name its provider in config.providers, or write the secret itself'
+    : 'write the secret itself';
+  return CHOSEN_SECRETS.filter((key) => {
+    const rest = (settings.get(key) ?? '').replace(variablePattern, (variable, name: string) =>
+      providers.includes(name) ? '' : variable,
+    );
+    return /\$\{[^}]*\}/.test(rest);
+  }).map((key) => `${key} has a variable that no provider resolves: ${remedy}.`);
+}

@@ -5,7 +5,7 @@ const files: Readonly<Record<string, string>> = {
   '/run/secrets/host': 'kafka.example\n',
 };
 const sources = {
-  variable: (name: string) => ({ HOST_IP: '10.0.0.7', SECRET: 'x' })[name],
+  variable: (name: string) => ({ HOST_IP: '10.0.0.7', SECRET: 'x', ODD: `a$\{b}` })[name],
   file: (path: string): string => {
     if (files[path] === undefined) throw new Error(`no file ${path}`);
     return files[path];
@@ -68,4 +68,30 @@ test('an allowlist.pattern that would backtrack for ever is an error', () => {
     'broker.rack': `$\{env:${'A'.repeat(60)}}`,
   });
   expect(errors).toEqual([expect.stringContaining('too many steps')]);
+});
+
+describe.each([
+  ['admin.token', (secret: string) => secret],
+  ['delegation.token.secret.key', (secret: string) => `prefix-${secret}`],
+  ['initial.scram.users', (secret: string) => `SCRAM-SHA-512=[name=admin,password=${secret}]`],
+])('a variable in %s', (key, valueWith) => {
+  const refusal = [expect.stringMatching(`^${key} has a variable that no provider resolves: [a-z., ]+$`)];
+
+  test.each([
+    [`$\{env:SECRET}`, {}],
+    [`$\{evn:SECRET}`, providers],
+    [`$\{SECRET}`, providers],
+  ])('fails the start without being quoted if no provider resolves it: %s', (variable, more) => {
+    expect(load({ ...more, [key]: valueWith(variable) }).errors).toEqual(refusal);
+  });
+
+  test('fails the start of an embedded broker, which has no providers', () => {
+    const overrides = new Map(Object.entries({ ...providers, [key]: valueWith(`$\{env:SECRET}`) }));
+    expect(loadBrokerConfig({ file: null, overrides }).errors).toEqual(refusal);
+  });
+
+  test('may resolve to text that looks like a variable', () => {
+    const { config } = load({ ...providers, [key]: valueWith(`$\{env:ODD}`) });
+    expect(config?.value(key)).toBe(valueWith(`a$\{b}`));
+  });
 });
