@@ -43,6 +43,22 @@ export function overrideOf(name: string, listeners: Iterable<string>): Override 
   return found.find(({ listener }) => exact.includes(listener)) ?? found[0] ?? null;
 }
 
+/** The listeners that the settings name, including those that only other nodes have. */
+function declaredListeners(value: (key: string) => string | null): readonly string[] {
+  const keys = ['listeners', 'listener.security.protocol.map', 'controller.listener.names'];
+  const entries = keys.flatMap((key) => listElements(value(key)?.toUpperCase() ?? ''));
+  return [...new Set(entries.map((entry) => entry.split(':')[0]!.trim()))];
+}
+
+/** Whether `name` is a security setting for a listener that the settings name nowhere. */
+export const namesUnknownListener = (name: string, value: (key: string) => string | null): boolean =>
+  name.startsWith(PREFIX) &&
+  overrideOf(name, [name.split('.')[2]!]) !== null &&
+  overrideOf(name, declaredListeners(value)) === null;
+
+export const unknownListenerReason = (value: (key: string) => string | null): string =>
+  `there is no such listener. This node has ${[...listenerProtocols(value).keys()].join(', ')}; listeners of other nodes belong in listener.security.protocol.map.`;
+
 function overrideFor(listener: string, name: string): Override | null {
   const prefix = dotted(listenerKey(listener, ''));
   if (!dotted(name).startsWith(prefix)) return null;
@@ -63,18 +79,19 @@ export function checkSecuritySettings(
   const value = (key: string): string | null => settings.get(key) ?? defaultValue(key);
   const protocols = listenerProtocols(value);
   // One file may serve nodes with different listeners.
-  const declared = listElements(settings.get('listener.security.protocol.map') ?? '').map((pair) =>
-    pair.split(':')[0]!.trim(),
-  );
+  const declared = declaredListeners((key) => settings.get(key) ?? null);
   const errors: string[] = [];
   const warnings = unusedGlobals(settings, protocols);
   for (const [name, text] of settings) {
     if (!name.startsWith(PREFIX)) continue;
     const override = overrideOf(name, protocols.keys());
     if (override === null) {
-      const named = overrideOf(name, [name.split('.')[2]!]);
-      if (named !== null && overrideOf(name, declared) === null)
-        warnings.push(`${name} has no effect: this node has no such listener.`);
+      const key = overrideOf(name, [name.split('.')[2]!])?.key;
+      if (key === undefined || overrideOf(name, declared) !== null) continue;
+      const restricts = isRestrictingKey(key) && !['', defaultValue(key)].includes(text.trim());
+      if (restricts && namesUnknownListener(name, value))
+        errors.push(`${name} has no effect: ${unknownListenerReason(value)}`);
+      else warnings.push(`${name} has no effect: this node has no such listener.`);
       continue;
     }
     const { effectiveName, key, listener } = override;

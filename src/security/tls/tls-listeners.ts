@@ -1,7 +1,12 @@
 /** TLS for a broker's listeners and links. New certificates apply to new connections; existing ones stay open. */
 import assert from 'node:assert/strict';
 import type { BrokerConfig } from '../../config/broker-config';
-import { listenerProtocols, overrideOf } from '../../config/listener-overrides';
+import {
+  listenerProtocols,
+  namesUnknownListener,
+  overrideOf,
+  unknownListenerReason,
+} from '../../config/listener-overrides';
 import type { ListenerConfig } from '../../config/listeners';
 import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Host, Listener, Network, TlsSettings } from '../../host/host';
@@ -100,8 +105,10 @@ export class TlsListeners {
     for (const [name] of altered) {
       const { effectiveName = name } = overrideOf(name, names) ?? {};
       // A value that an earlier release stored must not block other changes.
-      if (effectiveName !== name && !this.#config.dynamic.broker.has(name))
-        return `${name} would have no effect: write it as ${effectiveName}.`;
+      if (this.#config.dynamic.broker.has(name)) continue;
+      if (effectiveName !== name) return `${name} would have no effect: write it as ${effectiveName}.`;
+      if (namesUnknownListener(name, config.value))
+        return `${name} would have no effect: ${unknownListenerReason(config.value)}`;
     }
     for (const tls of this.#all()) {
       const problem = tls.check(config);

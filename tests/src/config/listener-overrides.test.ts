@@ -36,7 +36,8 @@ test.each([
 });
 
 test.each([
-  ['listener.name.extern.ssl.client.auth=required', /no such listener/],
+  ['listener.name.extern.ssl.client.auth=none', /no such listener/],
+  ['listener.name.extern.ssl.keystore.location=broker.pem', /no such listener/],
   ['listener.name.plaintext.ssl.client.auth=required', /has the protocol PLAINTEXT/],
   [
     'listener.name.SASL_SSL.plain.sasl.jaas.config=SECRET',
@@ -46,4 +47,28 @@ test.each([
   ['super.users=User:admin', /every client may do everything/],
 ])('%s gets a warning', (line, pattern) => {
   expect(messages(line)).toEqual([expect.stringMatching(new RegExp(`^warning: .*${pattern.source}`))]);
+});
+
+test.each([
+  'sll.ssl.client.auth=required',
+  'extern.ssl.truststore.location=ca.pem',
+  'sasl_sll.plain.connections.max.reauth.ms=5',
+  'plaintex.max.connections=2',
+])('listener.name.%s is refused, because no node has that listener', (line) => {
+  expect(messages(`listener.name.${line}`)).toEqual([
+    expect.stringMatching(
+      /^listener\S+ has no effect: there is no such listener. This node has SASL_SSL, EXT-1, /,
+    ),
+  ]);
+});
+
+test('a broker accepts settings for the listener of the controllers', () => {
+  const broker = {
+    'process.roles': 'broker',
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': '9@localhost:9099',
+    listeners: 'PLAINTEXT://:9092',
+  };
+  const overrides = new Map(Object.entries({ ...broker, 'listener.name.controller.max.connections': '9' }));
+  expect(loadBrokerConfig({ file: null, overrides })).toMatchObject({ errors: null, warnings: [] });
 });

@@ -171,3 +171,11 @@ test('a TLS setting with a misspelled listener name is rejected', async () => {
     errorMessage: expect.stringContaining(`write it as ${own('truststore.location')}`),
   });
 });
+
+test('a TLS setting for an unknown listener is rejected', async () => {
+  const misspelled = { 'listener.name.sll.ssl.truststore.location': certificatePath('other/ca') };
+  expect(await alter(await start(), misspelled)).toMatchObject({
+    errorCode: ErrorCode.INVALID_REQUEST,
+    errorMessage: expect.stringContaining('there is no such listener'),
+  });
+});
