@@ -30,7 +30,9 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
         ),
       };
     const responseOf = (reply: TokenResponse): Response | Promise<Response> => {
-      const { errorCode, errorMessage, failure, lifetimeMs, token } = reply;
+      const { errorCode, errorMessage, failure, lifetimeMs, rejection, token } = reply;
+      if (rejection !== undefined)
+        broker.logger.warn(`Rejected the token from ${connection.remoteAddress}: ${rejection}`);
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
       if (failure === null) return response;
       broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);

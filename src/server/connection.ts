@@ -341,7 +341,9 @@ export class Connection
     );
   }
 
-  #finishToken(slot: Slot, { failure, token }: TokenResponse, failureDelayMs: number): void {
+  #finishToken(slot: Slot, { failure, rejection, token }: TokenResponse, failureDelayMs: number): void {
+    if (rejection !== undefined)
+      this.#context.logger.warn(`Rejected the token from ${this.info.remoteAddress}: ${logText(rejection)}`);
     if (this.#isClosed) return;
     if (failure === null) {
       const size = Buffer.alloc(4);

@@ -125,7 +125,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
   #apply(step: Step): TokenResponse {
     if (step.kind === 'failed') return this.#fail(step);
     const response = { errorCode: ErrorCode.NONE, errorMessage: null, token: step.token, failure: null };
-    if (step.kind === 'goes-on') return { ...response, lifetimeMs: 0 };
+    if (step.kind === 'goes-on') return { ...response, lifetimeMs: 0, rejection: step.rejection };
     const { name } = this.principal;
     if (this.principal !== anonymous && name !== step.user) {
       const message = `Cannot change principals during re-authentication from User.${name}: User.${step.user}`;

@@ -28,6 +28,8 @@ export interface TokenResponse {
   readonly lifetimeMs: number;
   /** For the log, if authentication failed. The connection is then closed. */
   readonly failure: string | null;
+  /** For the log, if the credential is rejected but the connection stays open until the client acknowledges that. */
+  readonly rejection?: string | undefined;
 }
 
 /** The authentication exchange on a SASL listener. */

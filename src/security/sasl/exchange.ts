@@ -2,7 +2,12 @@
 
 export type Step =
   /** The client has to respond to `token`. */
-  | { readonly kind: 'goes-on'; readonly token: Buffer }
+  | {
+      readonly kind: 'goes-on';
+      readonly token: Buffer;
+      /** For the broker's log, if `token` reports an error. The client may disconnect instead of responding. */
+      readonly rejection?: string;
+    }
   | {
       readonly kind: 'done';
       readonly token: Buffer;

@@ -57,7 +57,7 @@ export class OAuthBearerExchange implements Exchange {
         ? '{"status":"invalid_token"}'
         : `{"status":"insufficient_scope", "scope":"${missingScope}"}`;
     this.#failure = failed(reason, message);
-    return { kind: 'goes-on', token: Buffer.from(message) };
+    return { kind: 'goes-on', token: Buffer.from(message), rejection: reason };
   }
 }
 

@@ -66,6 +66,16 @@ describe.each([0, 1])('after SaslHandshake v%i', (version) => {
     expect(client.frames.some((frame) => frame.includes('127.0.0.1'))).toBe(false);
   });
 
+  test('the reason for rejecting a token is logged although the client does not acknowledge it', async () => {
+    const linesBefore = broker.lines.length;
+    const withoutIat = signedJwt({ alg: 'ES256' }, { sub: 'alice', exp: 8e12 }, privateKey);
+    const client = await pipeline(version, bearerMessage(withoutIat));
+    await until(() => client.isClosed);
+    expect(broker.lines.slice(linesBefore)).toContainEqual(
+      expect.stringMatching(/Rejected the token from 192.0.2.1: .*"iat"/),
+    );
+  });
+
   test('a failure after the verification closes the connection', async () => {
     const client = await pipeline(version, bearerMessage(token(), 'bob'));
     await until(() => client.isClosed);
