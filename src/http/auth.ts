@@ -86,6 +86,11 @@ export function checkPermissions(
 function hasBearerToken(authorization: string | undefined, token: string): boolean {
   const presented = /^Bearer +(\S.*)$/i.exec(authorization ?? '')?.[1] ?? '';
   // Digests have equal lengths, so the timing reveals nothing about the token.
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  return timingSafeEqual(digest(presented), digest(token));
+  const digest = (text: string, encoding: BufferEncoding): Buffer =>
+    createHash('sha256').update(text, encoding).digest();
+  const expected = digest(token, 'utf8');
+  // Node decodes headers as Latin-1. `fetch` encodes them that way, whereas curl sends the bytes of UTF-8.
+  return (['latin1', 'utf8'] as const).some((encoding) =>
+    timingSafeEqual(digest(presented, encoding), expected),
+  );
 }

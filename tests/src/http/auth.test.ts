@@ -18,6 +18,9 @@ test.each([
   { authorization: undefined, token: null, status: undefined },
   { authorization: 'Bearer secret', token: 'secret', status: undefined },
   { authorization: 'bearer  secret', token: 'secret', status: undefined },
+  { authorization: Buffer.from('Bearer tök€').toString('latin1'), token: 'tök€', status: undefined },
+  { authorization: 'Bearer tök', token: 'tök', status: undefined },
+  { authorization: Buffer.from('Bearer täk').toString('latin1'), token: 'tök', status: 401 },
   ...[undefined, '', 'secret', 'Bearer ', 'Bearer secre', 'Bearer secrets', 'Basic secret'].map(
     (authorization) => ({ authorization, token: 'secret', status: 401 }),
   ),
