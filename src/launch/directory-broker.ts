@@ -91,7 +91,7 @@ function unlockable(directory: string, error: unknown): unknown {
 /** Storage errors name files relative to the directory; this adds the directory's path. */
 function namingDirectory(directory: string, error: unknown): unknown {
   const isExplained = error instanceof Error && (error as { code?: unknown }).code !== undefined;
-  if (!isExplained || error.name === 'ListenError') return error;
+  if (!isExplained || ['ListenError', 'RefusedSettingError'].includes(error.name)) return error;
   return new DataDirectoryError(`Data directory ${directory}: ${error.message}`, { cause: error });
 }
 

@@ -133,3 +133,16 @@ test('a directory that may not be written is named with the reason', async () =>
     if (isRoot) process.seteuid!(0);
   }
 });
+
+test.each([
+  [/^ssl\.keystore\.location=/, { listeners: 'SSL://127.0.0.1:0', 'ssl.keystore.location': 'missing.pem' }],
+  [
+    /^(?!Data directory).*jaas/,
+    { listeners: 'SASL_PLAINTEXT://127.0.0.1:0', 'sasl.enabled.mechanisms': 'PLAIN' },
+  ],
+])('a refused security setting is not blamed on the directory: %s', async (message, settings) => {
+  await expect(start(join(work, 'refused'), settings)).rejects.toMatchObject({
+    code: 'REFUSED_SETTING',
+    message: expect.stringMatching(message),
+  });
+});
