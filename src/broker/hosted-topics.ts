@@ -290,10 +290,13 @@ export class HostedTopics {
     if (this.#openings.push(opening) === 1) this.#options.host.endOfTurn(this.#openSome);
   }
 
-  /** Sets a target only where replicas have moved or a disk was replaced: most partitions keep their first voters. */
+  /**
+   * The target is set even if it equals the first voters: a disk may have been replaced and then put back, and the
+   * metadata does not show that the group has other members by now.
+   */
   #retarget(topic: TopicImage, partition: PartitionImage): void {
     const { image, onAssigned, registry } = this.#options;
-    const { index, replicas, transition, voters } = partition;
+    const { index, replicas, transition } = partition;
     const replica = registry.get(topic.id, index);
     if (replica === undefined || (transition === undefined && replicas.length === 1)) return;
     const { brokers } = image();
@@ -301,11 +304,7 @@ export class HostedTopics {
       nodeId,
       incarnation: brokers.get(nodeId)?.incarnation ?? ANY_INCARNATION,
     }));
-    if (
-      transition !== undefined ||
-      wanted.some(({ incarnation }, at) => incarnation !== voters[at]!.incarnation)
-    )
-      registry.setTarget(topic.id, index, wanted, [], assignmentOf(partition));
+    registry.setTarget(topic.id, index, wanted, [], assignmentOf(partition));
     onAssigned(replica);
   }
 }

@@ -74,6 +74,21 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     if (isOnlyVoter) await this.#remedies.recover([server]);
   }
 
+  /** A node runs on an empty disk for a while, and then gets its own disk back. No command is needed. */
+  async returnedDisk(): Promise<void> {
+    const site = this.#site;
+    const server = this.#random.pick(site.servers.filter((one) => !this.#isOnlyVoter(one)));
+    await server.stop();
+    const original = server.machine.disk.snapshot();
+    await this.#records.destroying(() => server.replaceDisk());
+    server.start();
+    await site.pause(this.#random.pick([300, MEETING_MS, 2 * MEETING_MS]));
+    if (this.#random.chance(0.3)) await site.stopAll();
+    else await server.stop();
+    await this.#records.destroying(() => server.replaceDisk(original));
+    await site.startInAnyOrder(site.servers);
+  }
+
   /** Any nodes but all lose their disks, while replicas move or a survivor is behind. */
   async disaster(): Promise<void> {
     const site = this.#site;
