@@ -217,7 +217,7 @@ export class Broker {
    * Starts a broker. When the promise resolves, clients can connect.
    *
    * On failure it releases all resources and rejects with an error whose `code` names the cause:
-   * `BROKER_OPTIONS`, `DIRECTORY_LOCKED`, `DATA_DIRECTORY`, `SEED`, or a system code such as `EADDRINUSE`.
+   * `BROKER_OPTIONS`, `DIRECTORY_LOCKED`, `DATA_DIRECTORY`, `REFUSED_SETTING`, `SEED`, or a system code such as `EADDRINUSE`.
    */
   static async start(options: BrokerOptions = {}): Promise<Broker> {
     const controls = new TestControls();
