@@ -57,7 +57,7 @@ test('the first request creates __consumer_offsets and waits for it', async () =
   expect(topic).toMatchObject({ errorCode: 0, isInternal: true });
   expect(topic.partitions).toHaveLength(50);
   expect(topic.partitions[49]).toMatchObject({ replicaNodes: [1], leaderId: 1 });
-  expect(broker.lines.join('\n')).toMatch(/__consumer_offsets.* 1 of the 3 replicas/);
+  expect(broker.lines.join('\n')).toMatch(/__consumer_offsets.* 1 of the 3 requested replicas/);
 
   const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType: 2, resourceName: '__consumer_offsets', configurationKeys: null }],
