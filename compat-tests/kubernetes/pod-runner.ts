@@ -1,7 +1,7 @@
 /**
  * Stands in for the kubelet: runs each pod of a namespace as a process, with the command, environment and volumes of its
- * spec, and reports the result of its readiness probe. There is no container, so three things are translated: a pod gets
- * a loopback address of its own, DNS names of pods become those addresses, and mount paths become folders.
+ * spec, and reports the result of its readiness probe. Without containers, each pod gets its own loopback address,
+ * pod DNS names are replaced by those addresses, and mount paths by local directories.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';

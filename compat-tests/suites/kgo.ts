@@ -53,6 +53,7 @@ function suite(name: string, list: string, env: (bootstrap: string) => Record<st
       const verdicts = new Map<string, string>();
       for (const [, verdict = '', name = ''] of stdout.matchAll(/--- (PASS|FAIL|SKIP): (\S+) \(/g)) {
         verdicts.set(name, verdict);
+        // The upstream test called t.Skip. It checked nothing, so it must not count as passed.
         if (verdict === 'SKIP') report.skip(name, 'it skipped itself');
         else if (verdict === 'PASS') report.pass(name);
         else report.fail(name, failureOf(name, stdout));

@@ -108,7 +108,7 @@ class Fetch {
   readonly #parts: Part[] = [];
   readonly #sizeBytesMax: number;
   readonly #sizeBytesMin: number;
-  #fulfil: ((response: Response | Promise<never>) => void) | null = null;
+  #resolve: ((response: Response | Promise<never>) => void) | null = null;
   #response: Response | null = null;
   #parked: ParkedFetch | null = null;
 
@@ -210,12 +210,12 @@ class Fetch {
     const sent = (): void => this.#release();
     if (this.#response !== null) return { response: this.#response, sent };
     const response = new Promise<Response>((resolve) => {
-      this.#fulfil = resolve;
+      this.#resolve = resolve;
     });
     const cancelled = (): void => {
       if (this.#parked === null) return;
       this.#parked.cancel();
-      this.#fulfil?.(nothing);
+      this.#resolve?.(nothing);
     };
     return { response, cancelled, sent };
   }
@@ -357,7 +357,7 @@ class Fetch {
         (this.#context.broker.quotas.isActive ? this.#throttled() : null) ??
         (this.#plan.kind === 'incremental' ? this.#finishIncremental() : this.#finishFull());
       this.#response = response;
-      this.#fulfil?.(response);
+      this.#resolve?.(response);
     } catch (error) {
       this.#fail(error);
     }
@@ -365,8 +365,8 @@ class Fetch {
 
   #fail(error: unknown): void {
     // A later call comes from a timer, a read or a commit, which has other requests to complete.
-    if (this.#fulfil === null) throw error;
-    this.#fulfil(Promise.reject(unlessFatal(error)));
+    if (this.#resolve === null) throw error;
+    this.#resolve(Promise.reject(unlessFatal(error)));
   }
 
   #quotaSizeBytes(): number {

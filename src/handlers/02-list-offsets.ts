@@ -57,7 +57,7 @@ class ListOffsets {
   readonly #isolation: Isolation;
   readonly #repeated: ReadonlySet<string>;
   #pending = 1;
-  #fulfil: (() => void) | null = null;
+  #resolve: (() => void) | null = null;
   /** Until `run` returns, an exception reaches the dispatcher. */
   #protect: Protect = (step) => step;
 
@@ -78,7 +78,7 @@ class ListOffsets {
     if (--this.#pending === 0) return { response };
     return {
       response: delayed((respond, protect) => {
-        this.#fulfil = respond(() => response);
+        this.#resolve = respond(() => response);
         this.#protect = protect;
       }),
     };
@@ -98,7 +98,7 @@ class ListOffsets {
     partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) =>
       this.#protect(() => {
         into[at] = this.#answer(partitionIndex, outcome);
-        if (--this.#pending === 0) this.#fulfil?.();
+        if (--this.#pending === 0) this.#resolve?.();
       })(),
     );
   }

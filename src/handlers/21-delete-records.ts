@@ -37,7 +37,7 @@ class DeleteRecords {
   readonly #context: RequestContext;
   /** Starts at 1 for the loop itself, so that an early result does not finish the request. */
   #pending = 1;
-  #fulfil: (() => void) | null = null;
+  #resolve: (() => void) | null = null;
 
   constructor(request: DeleteRecordsRequest, context: RequestContext) {
     this.#request = request;
@@ -56,7 +56,7 @@ class DeleteRecords {
     if (--this.#pending === 0) return { response };
     return {
       response: delayed((respond) => {
-        this.#fulfil = respond(() => response);
+        this.#resolve = respond(() => response);
       }),
     };
   }
@@ -76,7 +76,7 @@ class DeleteRecords {
     const { timeoutMs } = this.#request;
     partition.deleteRecords({ offset: asOffset(offset), timeoutMs }, ({ errorCode, lowWatermark }) => {
       into[at] = { partitionIndex, lowWatermark, errorCode };
-      if (--this.#pending === 0) this.#fulfil?.();
+      if (--this.#pending === 0) this.#resolve?.();
     });
   }
 }

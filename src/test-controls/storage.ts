@@ -9,7 +9,7 @@ export interface Place {
   names(): Promise<readonly string[]>;
   /** Saves the current data; nothing may write meanwhile. Replaces a snapshot with the same name. */
   save(name: string): Promise<void>;
-  /** Replaces the data while no broker uses it. null: no data, as before the first start. */
+  /** Replaces the data while no broker uses it. null empties the storage. */
   put(name: string | null): Promise<void>;
 }
 

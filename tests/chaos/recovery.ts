@@ -217,6 +217,7 @@ main().then(
   (code) => process.stdout.write('', () => process.exit(code)),
   (error: Error) => {
     console.error(error.message);
+    // The run was aborted, and its clients may still be retrying.
     process.exit(2);
   },
 );

@@ -67,6 +67,7 @@ export async function runTests(testRun: TestRun, report: Report): Promise<void> 
     for (const test of selected) {
       const verdict = checkResultOf(test, output);
       const skips = skipReasons(output);
+      // An upstream test that skips itself checked nothing, so it is reported as skipped, not as passed.
       if (verdict === 'FAILED') report.fail(test.title, `see ${log}\n${failureOf(output)}`);
       else if (verdict === 'SKIPPED') report.skip(test.title, skips[0] ?? '');
       else {

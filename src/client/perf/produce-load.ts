@@ -184,6 +184,7 @@ class LoadRun {
     const waitMs = queue.batches[0]!.records[0]!.queuedAtMs + (this.#load.lingerMs ?? 0) - performance.now();
     if (waitMs <= 0 || queue.batches.length > 1 || this.#isBlocked) return;
     await new Promise<void>((resolve) => {
+      // This delay is linger.ms: the batch waits for more records until its oldest one is that old.
       const timer = setTimeout(resolve, waitMs);
       queue.stopLingering = () => {
         clearTimeout(timer);

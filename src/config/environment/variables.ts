@@ -108,7 +108,7 @@ export function propertiesAt(
   }
 }
 
-/** The output of the command in a variable; '' if there is no command, or (with a warning) if it fails. */
+/** Runs the shell command that a variable holds. Returns its output, or '' if it is unset or fails (with a warning). */
 export function outputOf({ run, variables }: ContainerSources, name: string, warnings: string[]): string {
   const command = variables.get(name) ?? '';
   if (command === '') return '';

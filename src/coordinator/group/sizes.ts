@@ -1,6 +1,6 @@
 /**
  * The memory of the groups of one shard, without their offsets. Measuring a group takes time in proportion to its
- * size, so changes are first added as estimates, and the group is measured again once they are half of its size.
+ * size, so each change adds an estimate, and the group is remeasured when the estimates reach half of its size.
  */
 import { estimateBytes } from '../../config/memory-estimate';
 import type { Group } from './group';

@@ -27,5 +27,6 @@ const commands = {
 
 if (process.send !== undefined) {
   process.on('message', (command) => process.send(commands[command]()));
+  // The broker must not outlive the benchmark that started it.
   process.on('disconnect', () => process.exit(1));
 }

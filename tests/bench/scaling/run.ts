@@ -36,10 +36,12 @@ async function main(): Promise<void> {
     ...(runs('tables') ? await measureTables(isSelected) : []),
   ];
   console.log(`\n${failures.length} failures${failures.map((line) => `\n${line}`).join('')}`);
+  // Exit explicitly, so that a connection or timeout left by a failed case cannot keep the run alive.
   process.exit(failures.length === 0 ? 0 : 1);
 }
 
 main().catch((error: unknown) => {
   console.error(error);
+  // An aborted case may have left connections open, which would keep the process alive.
   process.exit(1);
 });

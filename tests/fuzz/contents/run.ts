@@ -59,6 +59,7 @@ async function main(): Promise<void> {
   const unknown = names.find((name) => !Object.hasOwn(TARGETS, name));
   if (unknown !== undefined) {
     console.error(`Unknown parser "${unknown}". The parsers are: ${Object.keys(TARGETS).join(', ')}.`);
+    // A usage error: nothing has been started yet.
     process.exit(2);
   }
   const directory = mkdtempSync(join(tmpdir(), 'pyralog-fuzz-'));
@@ -80,5 +81,6 @@ async function main(): Promise<void> {
 
 main().catch((error) => {
   console.error(error);
+  // Do not wait for the remaining targets after an error in the fuzzer itself.
   process.exit(1);
 });
