@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import module from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
@@ -35,6 +35,9 @@ const BUNDLES = {
 };
 
 const CACHE_TIMEOUT_MS = 30_000;
+
+/** Matches the start of a path, up to the folder of the package that the file belongs to. */
+const PACKAGE_FOLDER = /^(?:.*[/\\])?node_modules[/\\](?:@[^/\\]+[/\\])?[^/\\]+/;
 
 const common = {
   absWorkingDir: root,
@@ -65,6 +68,31 @@ const linkJose = {
     onResolve({ filter: /^jose$/ }, () => ({ path: './jose.js', external: true }));
   },
 };
+
+/** Puts pino and its dependencies into the bundles: loading their 30 files takes a tenth of the startup time. */
+const inlinePino = {
+  name: 'inline-pino',
+  setup({ onResolve }) {
+    onResolve({ filter: /^[^.]/ }, ({ path, importer }) => {
+      const isInlined =
+        path === 'pino' || (PACKAGE_FOLDER.test(relative(root, importer)) && !module.isBuiltin(path));
+      return isInlined ? { path: module.createRequire(importer).resolve(path) } : null;
+    });
+  },
+};
+
+/** The licenses of the packages that the given source files belong to. */
+function licensesOf(inputs) {
+  const folders = new Set(inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []));
+  const texts = [...folders].sort().map((folder) => {
+    const read = (name) => readFileSync(join(root, folder, name), 'utf8');
+    const { name, version } = JSON.parse(read('package.json'));
+    const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e/i.test(each));
+    if (file === undefined) throw new Error(`${name} has no license file, so it cannot be bundled`);
+    return `${name} ${version}\n\n${read(file).trim()}\n`;
+  });
+  return texts.join('\n\n');
+}
 
 /**
  * jose is an ES module, which neither Jest nor Node before 20.19 can `require`, so the package has a CommonJS copy.
@@ -114,19 +142,21 @@ async function withTemporaryDirectory(use) {
 }
 
 async function buildCode(outdir) {
-  const { outputFiles } = await build({
+  const { metafile, outputFiles } = await build({
     ...common,
     write: false,
+    metafile: true,
     entryPoints: BUNDLES,
     outdir,
     inject: ['src/host/node/globals.ts'],
     supported: { 'dynamic-import': false },
     sourcemap: true,
     sourcesContent: false,
-    plugins: [linkJose, linkBundles],
+    plugins: [linkJose, linkBundles, inlinePino],
   });
   outputFiles.push(...(await bundleJose(outdir)).outputFiles);
   for (const { path, contents } of outputFiles) writeIfChanged(path, Buffer.from(contents));
+  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(Object.keys(metafile.inputs))));
 }
 
 async function buildTypes(outdir) {

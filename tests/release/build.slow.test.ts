@@ -43,6 +43,9 @@ test('npx uses an existing build', () => {
 test('npx builds if there is no build', () => {
   prepare('exec');
   expect(readdirSync(outdir)).toContain('pyralog.js');
+  // The bundle contains pino, so the package must carry its license.
+  expect(readFileSync(join(outdir, 'start.js'), 'utf8')).not.toContain('require("pino")');
+  expect(readFileSync(join(outdir, 'licenses.txt'), 'utf8')).toMatch(/^pino [\d.]+\n\nThe MIT License/m);
 });
 
 test('the prepare script calls the build directly, so that the build can recognise npx', () => {

@@ -3,14 +3,32 @@
  * broker's bundle, because compiling it takes a quarter of the startup time.
  */
 import { createHash } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createRequire, wrap } from 'node:module';
+import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
 
 const KEY_SIZE_BYTES = 20;
 
-const keptPath = (path: string): string => `${path}.code`;
+const WRAPPER_START = '(function (exports, require, module, __filename, __dirname) { ';
+const WRAPPER_END = '\n});';
+
+const cachePath = (path: string): string => `${path}.code`;
+
+/** Reads a CommonJS file straight into its wrapper. Joining strings would copy megabytes once more. */
+function readWrapped(path: string): Buffer {
+  const fd = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(fd);
+    const source = Buffer.alloc(WRAPPER_START.length + size + WRAPPER_END.length);
+    source.write(WRAPPER_START);
+    readSync(fd, source, WRAPPER_START.length, size, 0);
+    source.write(WRAPPER_END, WRAPPER_START.length + size);
+    return source;
+  } finally {
+    closeSync(fd);
+  }
+}
 
 /** V8 checks its version, but not Node's patches to it, and only the length of the source. */
 const keyOf = (source: Buffer): Buffer =>
@@ -24,32 +42,32 @@ export interface LoadedProgram {
 
 /** The exports of a CommonJS file, or null if it has no code cache that this process can use. */
 export function loadCached(path: string): unknown {
-  let kept: Buffer;
+  let cache: Buffer;
   let source: Buffer;
   try {
-    kept = readFileSync(keptPath(path));
-    source = readFileSync(path);
+    cache = readFileSync(cachePath(path));
+    source = readWrapped(path);
   } catch {
     return null;
   }
-  if (!keyOf(source).equals(kept.subarray(0, KEY_SIZE_BYTES))) return null;
-  return run(path, source, kept.subarray(KEY_SIZE_BYTES)).exports;
+  if (!keyOf(source).equals(cache.subarray(0, KEY_SIZE_BYTES))) return null;
+  return run(path, source, cache.subarray(KEY_SIZE_BYTES)).exports;
 }
 
-export const loadToKeep = (path: string): LoadedProgram => run(path, readFileSync(path), undefined);
+export const loadToKeep = (path: string): LoadedProgram => run(path, readWrapped(path), undefined);
 
 function run(path: string, source: Buffer, cachedData: Buffer | undefined): LoadedProgram {
   // If the V8 flags differ from those of the build, V8 compiles the source instead.
-  const script = new Script(wrap(source.toString()), { filename: path, cachedData });
+  const script = new Script(source.toString(), { filename: path, cachedData });
   const program = { exports: {} };
-  const main = script.runInThisContext() as (...words: readonly unknown[]) => void;
+  const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
   main.call(program.exports, program.exports, createRequire(path), program, path, dirname(path));
   return {
     exports: program.exports,
     keep() {
-      const temporaryPath = `${keptPath(path)}.${process.pid}.tmp`;
+      const temporaryPath = `${cachePath(path)}.${process.pid}.tmp`;
       writeFileSync(temporaryPath, Buffer.concat([keyOf(source), script.createCachedData()]));
-      renameSync(temporaryPath, keptPath(path));
+      renameSync(temporaryPath, cachePath(path));
     },
   };
 }

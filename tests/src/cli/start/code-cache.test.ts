@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test('a program runs from its kept code, until its source changes', () => {
+test('a program runs from its code cache, until its source changes', () => {
   const source = (value: number): string =>
     `const { basename } = require('node:path');\nmodule.exports = { value: ${value}, name: basename(__filename) };\n`;
   writeFileSync(path, source(1));
@@ -20,7 +20,7 @@ test('a program runs from its kept code, until its source changes', () => {
   expect(program.exports).toEqual({ value: 1, name: 'program.js' });
   program.keep();
   expect(loadCached(path)).toEqual({ value: 1, name: 'program.js' });
-  // As long as before, which is all that V8 looks at.
+  // The length stays the same, and V8 checks nothing else.
   writeFileSync(path, source(2));
   expect(loadCached(path)).toBeNull();
   expect(existsSync(`${path}.code.new`)).toBe(false);
