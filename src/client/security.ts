@@ -80,8 +80,11 @@ const loginWith =
   };
 
 function saslOf(settings: ClientSettings, jaasFile: string | null, account: Account | null): SaslLogin {
-  // The default of Java's clients.
-  const mechanism = settings.get('sasl.mechanism') ?? 'GSSAPI';
+  const mechanism = settings.get('sasl.mechanism');
+  if (mechanism === undefined)
+    throw new ClientSecurityError(
+      `sasl.mechanism is not set, and its default GSSAPI is not supported by Pyralog. Supported mechanisms: ${mechanisms.join(', ')}`,
+    );
   if (!mechanisms.includes(mechanism))
     throw new ClientSecurityError(
       `sasl.mechanism=${mechanism} is not supported by Pyralog. Supported mechanisms: ${mechanisms.join(', ')}`,
@@ -97,10 +100,13 @@ function saslOf(settings: ClientSettings, jaasFile: string | null, account: Acco
 
 function jaasOptions(line: string | null, file: string | null): ReadonlyMap<string, string> {
   const source = line === null ? file : 'sasl.jaas.config';
-  if (source === null) throw new ClientSecurityError('sasl.jaas.config is missing: SASL needs a user');
+  if (source === null)
+    throw new ClientSecurityError(
+      'sasl.jaas.config is missing: SASL needs a user. Set it, or both sasl.username and sasl.password',
+    );
   try {
     if (line !== null) return parseJaasLine(line).options;
-    const [module] = parseJaasFile(readFileSync(source, 'utf8')).get('KafkaClient') ?? [];
+    const [module] = parseJaasFile(readFileSync(source)).get('KafkaClient') ?? [];
     if (module === undefined) throw new Error('the file has no KafkaClient section');
     return module.options;
   } catch (error) {

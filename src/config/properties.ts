@@ -1,4 +1,5 @@
 /** Parses the Java properties format: comments, `=`, `:` or blank as separators, escapes, continued lines. */
+import { decodeText } from '../text/encoding';
 
 export interface Properties {
   readonly values: ReadonlyMap<string, string>;
@@ -16,17 +17,19 @@ export class PropertiesError extends Error {
 }
 
 /**
- * Reads a file as it was saved: UTF-8, with or without a byte order mark, or else Latin-1, the encoding of
- * `java.util.Properties`.
+ * Reads a file as it was saved: UTF-8 or UTF-16, or else Latin-1, the encoding of `java.util.Properties`.
+ *
+ * @param literalKeys  Keys whose values have no escapes.
  * @throws PropertiesError for other encodings, and for an escape that Java refuses.
  */
-export function readProperties(file: Uint8Array): Properties {
+export function readProperties(file: Uint8Array, literalKeys?: RegExp): Properties {
   const text = decode(file);
   const warnings: string[] = [];
-  const values = parse(text, (key, escaped, meaning) => {
+  const onLost: OnLost = (key, escaped, meaning) => {
     const what = SECRET_KEY.test(key) ? 'a backslash starts an escape' : `${escaped} means ${meaning}`;
     warnings.push(`${key}: ${what} in a properties file: write / or \\\\ for a backslash`);
-  });
+  };
+  const values = parse(text, onLost, literalKeys);
   if (values.size === 0) warnings.push('The properties file sets nothing: the defaults of Kafka apply');
   return { values, warnings };
 }
@@ -36,16 +39,14 @@ export function parseProperties(text: string): Map<string, string> {
 }
 
 function decode(file: Uint8Array): string {
-  const [first, second] = file;
-  if ((first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff))
-    throw new PropertiesError('the file is in UTF-16: save it as UTF-8');
-  if (file.includes(0)) throw new PropertiesError('the file has zero bytes, as in UTF-16: save it as UTF-8');
+  let text: string;
   try {
-    // Removes a byte order mark.
-    return new TextDecoder('utf-8', { fatal: true }).decode(file);
-  } catch {
-    return Buffer.from(file.buffer, file.byteOffset, file.length).toString('latin1');
+    text = decodeText(file, 'latin1');
+  } catch (error) {
+    throw new PropertiesError((error as Error).message);
   }
+  if (text.includes('\0')) throw new PropertiesError('the file has zero bytes: save it as UTF-8 text');
+  return text;
 }
 
 type OnLost = (key: string, escaped: string, meaning: string) => void;
@@ -59,7 +60,7 @@ const escapes: Readonly<Record<string, readonly [character: string, name: string
 };
 
 /** `onLost` is called for a backslash that was probably meant literally, as in `C:\kafka`. */
-function parse(text: string, onLost: OnLost): Map<string, string> {
+function parse(text: string, onLost: OnLost, literalKeys?: RegExp): Map<string, string> {
   const properties = new Map<string, string>();
   const lines = text.split(/\r\n|\r|\n/);
   for (let at = 0; at < lines.length; at++) {
@@ -71,7 +72,7 @@ function parse(text: string, onLost: OnLost): Map<string, string> {
     const [key, value] = splitLine(line);
     const name = unescapeText(key, 'A key', () => {});
     const onEscape = (escaped: string, meaning: string): void => onLost(name, escaped, meaning);
-    properties.set(name, unescapeText(value, name, onEscape).trimEnd());
+    properties.set(name, (literalKeys?.test(name) ? value : unescapeText(value, name, onEscape)).trimEnd());
   }
   return properties;
 }

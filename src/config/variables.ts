@@ -1,4 +1,5 @@
 /** Resolves `${provider:path:key}` in settings with the providers named in `config.providers`. */
+import { NOT_UTF8 } from '../text/encoding';
 import { matchesWithin } from '../text/regex/backtracking';
 import { parseJavaPattern } from '../text/regex/java-parser';
 import { listElements } from './keys';
@@ -35,8 +36,11 @@ const classes: Readonly<Record<string, ProviderClass>> = {
     const allowed = parseJavaPattern(param('allowlist.pattern') ?? '.*');
     return matchesWithin(ALLOWLIST_STEPS_MAX, allowed, key) ? sources.variable(key) : undefined;
   },
-  'org.apache.kafka.common.config.provider.FileConfigProvider': (sources, param) => (path, key) =>
-    parseProperties(sources.file(allowedPath(path, param))).get(key),
+  'org.apache.kafka.common.config.provider.FileConfigProvider': (sources, param) => (path, key) => {
+    const value = parseProperties(sources.file(allowedPath(path, param))).get(key);
+    if (value?.includes('\ufffd')) throw new Error(`${path} is ${NOT_UTF8}: save it as UTF-8`);
+    return value;
+  },
   'org.apache.kafka.common.config.provider.DirectoryConfigProvider': (sources, param) => (path, key) =>
     sources.file(allowedPath(`${path}/${key}`, param)),
 };

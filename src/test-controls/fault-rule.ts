@@ -2,7 +2,9 @@
  * Parses fault rules given in an option, in JSON or in YAML. A rule selects requests, and says what happens
  * to them and how often.
  */
+
 import { apis, type ErrorCode, errorCodes } from '../../protocol';
+import { durationMs } from '../text/duration';
 import { nearest } from '../text/suggest';
 
 export interface FaultRule {
@@ -170,17 +172,4 @@ function apiKeysOf(given: unknown, problems: string[]): ReadonlySet<number> | nu
   return keys;
 }
 
-const unitsMs: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
-/** Milliseconds of `250`, `'250ms'`, `'1.5s'`, `'2m'`, `'1h'` or `'7d'`; null for anything else. */
-export function durationMs(value: unknown): number | null {
-  if (typeof value === 'number') return Number.isFinite(value) && value >= 0 ? value : null;
-  const parts = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)\s*$/.exec(String(value));
-  return parts === null ? null : Number(parts[1]) * unitsMs[parts[2]!]!;
-}
+export { durationMs };

@@ -27,7 +27,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Decides; knows no disk, no network, no Kafka.
   raft: [],
   version: [],
-  // Spelling suggestions, regular expressions of Java and RE2, and escaping of users' text for terminals.
+  // Users' text: encodings, JSON, durations, spelling suggestions, regular expressions, and escaping for terminals.
   text: [],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
@@ -75,7 +75,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'server',
   ],
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
-  client: ['protocol', 'protocol/batch', 'version', 'host', 'host/node', 'security'],
+  client: ['protocol', 'protocol/batch', 'version', 'text', 'host', 'host/node', 'security'],
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [...ground, 'text', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
   // The HTTP server: health, metrics and the routes of the test controls.
@@ -92,6 +92,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
+    'text',
     'protocol',
     'protocol/batch',
     'storage',
@@ -132,7 +133,17 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text'],
   // A broker in a process of its own.
-  'cli/start': ['protocol', 'version', 'config', 'telemetry', 'launch', 'test-controls', 'http', 'broker'],
+  'cli/start': [
+    'protocol',
+    'version',
+    'text',
+    'config',
+    'telemetry',
+    'launch',
+    'test-controls',
+    'http',
+    'broker',
+  ],
   'cli/commands': [
     'protocol',
     'protocol/batch',

@@ -1,4 +1,5 @@
 /** `pyralog certificates`: creates a test CA, and certificates for a broker and its clients. */
+
 import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -12,6 +13,7 @@ import {
   type Subject,
   sign,
 } from '../../security/tls/authority';
+import { decodeText } from '../../text/encoding';
 import { ArgumentError, errorText, tell, write } from './output';
 
 interface CertificatesArguments {
@@ -150,8 +152,8 @@ function readAuthority(certificatePath: string, keyPath: string, force: boolean)
   const found = [certificatePath, keyPath].filter(exists);
   if (found.length === 2) {
     const authority = {
-      certificate: readFileSync(certificatePath, 'utf8'),
-      key: readFileSync(keyPath, 'utf8'),
+      certificate: decodeText(readFileSync(certificatePath), 'latin1'),
+      key: decodeText(readFileSync(keyPath), 'latin1'),
     };
     if (isAuthority(authority)) return authority;
   }
@@ -163,7 +165,10 @@ function readAuthority(certificatePath: string, keyPath: string, force: boolean)
 
 /** @param subject  null: any. @throws unless the store is one that this call would have written. */
 function checkExisting(path: string, subject: Subject | null, authority: Certified | null): void {
-  if (authority === null || !isIssuedBy(authority, readFileSync(path, 'utf8'), subject, new Date())) {
+  if (
+    authority === null ||
+    !isIssuedBy(authority, decodeText(readFileSync(path), 'latin1'), subject, new Date())
+  ) {
     throw new ArgumentError(
       `${path} exists, and is not a valid certificate of this authority for these names. Choose another directory, or add --force to replace it`,
     );

@@ -1,18 +1,19 @@
 /** Reads passwords from the terminal or a file, because command lines are visible in the process list. */
+
 import { readFileSync } from 'node:fs';
+import { decodeText } from '../../text/encoding';
 import { ArgumentError, tell } from './output';
 
 /** @param path  `-` is standard input. @throws ArgumentError */
 export function passwordIn(option: string, path: string): string {
   let text: string;
   try {
-    text = readFileSync(path === '-' ? process.stdin.fd : path, 'utf8');
+    text = decodeText(readFileSync(path === '-' ? process.stdin.fd : path));
   } catch (error) {
     throw new ArgumentError(`${option} ${path}: ${(error as Error).message}`);
   }
-  // NUL bytes are what remains of UTF-16 when it is read as UTF-8.
-  if (/[\0\ufffd]/.test(text)) throw new ArgumentError(`${option} ${path}: the file is not UTF-8 text`);
-  const password = text.replace(/^\ufeff/, '').replace(/\r?\n$/, '');
+  if (text.includes('\0')) throw new ArgumentError(`${option} ${path}: the file is not UTF-8 text`);
+  const password = text.replace(/^[\r\n]+|[\r\n]+$/g, '');
   if (password === '') throw new ArgumentError(`${option} ${path}: the password is empty`);
   return password;
 }

@@ -1,6 +1,8 @@
 /** Log positions as arguments: `start`, `end`, an offset, a record count from either end, or a time. */
+
 import type { Cluster, Topic } from '../../client/cluster';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets';
+import { durationMs } from '../../text/duration';
 import { ArgumentError } from './output';
 
 export type Point =
@@ -8,8 +10,6 @@ export type Point =
   | { readonly kind: 'end'; readonly minus: number }
   | { readonly kind: 'offset'; readonly offset: number }
   | { readonly kind: 'time'; readonly timestampMs: number };
-
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 export const POINT_HELP =
   'start, end, an offset, +N from the start, -N from the end, or @TIME: Unix seconds or milliseconds, an ISO time, or @-15m';
@@ -42,8 +42,11 @@ function parseTime(text: string, nowMs: number): number | null {
     const time = Number(text);
     return Math.floor(time < MILLISECONDS_MIN ? time * 1_000 : time);
   }
-  const ago = /^-(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text);
-  if (ago !== null) return Math.round(nowMs - Number(ago[1]) * unitMs[ago[2]!]!);
+  if (text.startsWith('-')) {
+    // A number alone could be seconds or milliseconds.
+    const agoMs = /[a-z]/i.test(text) ? durationMs(text.slice(1)) : null;
+    return agoMs === null ? null : Math.round(nowMs - agoMs);
+  }
   const parsed = Date.parse(text);
   return Number.isNaN(parsed) ? null : parsed;
 }

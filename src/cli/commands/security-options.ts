@@ -78,9 +78,9 @@ export async function protectionOf(argv: SecurityArguments): Promise<ClientSecur
 
 async function settingsIn(path: string | undefined): Promise<ReadonlyMap<string, string>> {
   if (!path) return new Map();
-  const { readProperties } = await import('../../config/properties');
+  const { readClientProperties } = await import('../../config/client-properties');
   try {
-    return readProperties(readFileSync(path)).values;
+    return readClientProperties(readFileSync(path), readFileSync);
   } catch (error) {
     throw new ArgumentError(`--command-config ${path}: ${(error as Error).message}`);
   }

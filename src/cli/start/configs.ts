@@ -1,4 +1,5 @@
 /** Makes the configuration of each broker from the arguments of `pyralog start`, its file and its environment. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -13,6 +14,7 @@ import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import type { Logger } from '../../telemetry/logger';
+import { decodeText } from '../../text/encoding';
 import { type StartArguments, UsageError } from './arguments';
 
 export interface StartConfig {
@@ -125,7 +127,7 @@ function readConfig(
   if (environment !== null && !needsAdmin) overrides.set('admin.port', DEFAULT_ADMIN_PORT);
   const sources = {
     variable: (name: string) => process.env[name],
-    file: (path: string) => readFileSync(path, 'utf8'),
+    file: (path: string) => decodeText(readFileSync(path), 'replace'),
   };
   const { config, errors, warnings, withoutEffect } = loadBrokerConfig({ file, overrides, sources });
   const named = (message: string): string => environment?.named(message, overrides) ?? message;
@@ -142,7 +144,7 @@ function formatted(directories = ''): readonly (readonly [key: string, value: st
   const directory = directories.split(',')[0]!.trim();
   if (directory === '' || existsSync(join(directory, 'identity'))) return [];
   try {
-    const values = parseProperties(readFileSync(join(directory, 'meta.properties'), 'utf8'));
+    const values = parseProperties(decodeText(readFileSync(join(directory, 'meta.properties')), 'latin1'));
     return [...values].filter(([key]) => ['cluster.id', 'initial.scram.users'].includes(key));
   } catch {
     // The file is missing, or the directory is unusable, which startup reports.

@@ -1,4 +1,5 @@
 /** Parses JAAS configurations: the syntax of `sasl.jaas.config` and of Java's JAAS files. */
+import { decodeText, InputError } from '../../text/encoding';
 
 export interface LoginModule {
   readonly module: string;
@@ -8,7 +9,7 @@ export interface LoginModule {
 export const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 export const OAUTH_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
 
-type Token = { readonly text: string; readonly isSign: boolean };
+type Token = { readonly text: string; readonly isSign: boolean; readonly line: number };
 
 const flags: readonly string[] = ['REQUIRED', 'REQUISITE', 'SUFFICIENT', 'OPTIONAL'];
 /** The escapes that Java recognizes in quoted strings; other characters stand for themselves. */
@@ -24,15 +25,15 @@ const escapes: Readonly<Record<string, string>> = {
 
 /** Parses the value of `sasl.jaas.config`. @throws with a message that contains no secrets. */
 export function parseJaasLine(text: string): LoginModule {
-  const tokens = new Tokens(text);
+  const tokens = new Tokens(text, false);
   const first = tokens.module();
   if (!tokens.isAtEnd) throw new Error('expected one login module');
   return first;
 }
 
 /** Parses a file into the login modules of each section. @throws with a message that contains no secrets. */
-export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginModule[]> {
-  const tokens = new Tokens(text);
+export function parseJaasFile(file: Uint8Array | string): ReadonlyMap<string, readonly LoginModule[]> {
+  const tokens = new Tokens(typeof file === 'string' ? file : decodeText(file, 'latin1'), true);
   const sections = new Map<string, readonly LoginModule[]>();
   while (!tokens.isAtEnd) {
     const name = tokens.word('the name of a section');
@@ -61,8 +62,15 @@ class Tokens {
   readonly #tokens: readonly Token[];
   #at = 0;
 
-  constructor(text: string) {
-    this.#tokens = tokensOf(text);
+  /** @param isFile  Errors name their line. */
+  constructor(
+    text: string,
+    private readonly isFile: boolean,
+  ) {
+    this.#tokens = tokensOf(
+      isFile ? text.replace(/\r\n?/g, '\n').replace(/^[ \t]*#.*/gm, '') : text,
+      (line, reason) => this.#error(reason, line),
+    );
   }
 
   get isAtEnd(): boolean {
@@ -75,13 +83,13 @@ class Tokens {
   }
 
   sign(sign: string): void {
-    if (!this.isSign(sign)) throw new Error(`expected ${sign} ${this.#place()}`);
+    if (!this.isSign(sign)) throw this.#error(`expected ${sign} ${this.#place()}`);
     this.#at++;
   }
 
   word(what: string): string {
     const token = this.#tokens[this.#at];
-    if (token === undefined || token.isSign) throw new Error(`expected ${what} ${this.#place()}`);
+    if (token === undefined || token.isSign) throw this.#error(`expected ${what} ${this.#place()}`);
     this.#at++;
     return token.text;
   }
@@ -91,19 +99,24 @@ class Tokens {
     const module = this.word('the class of a login module');
     const flag = this.word(`one of ${flags.join(', ').toLowerCase()}`);
     if (!flags.includes(flag.toUpperCase()))
-      throw new Error(`expected one of ${flags.join(', ').toLowerCase()} after ${module}`);
+      throw this.#error(`expected one of ${flags.join(', ').toLowerCase()} after ${module}`);
     const options = new Map<string, string>();
     while (!this.isSign(';')) {
-      if (this.isAtEnd) throw new Error(`expected ; at the end of ${module}`);
+      if (this.isAtEnd) throw this.#error(`expected ; at the end of ${module}`);
       const name = this.word('the name of an option');
       this.sign('=');
       const value = this.word(`a value for ${name}`);
       // Java would substitute a system property, and there are none here.
-      if (/\$\{[^}]*\}/.test(value)) throw new Error(`${name} contains a variable that cannot be resolved`);
+      if (/\$\{[^}]*\}/.test(value)) throw this.#error(`${name} contains a variable that cannot be resolved`);
       options.set(name, value);
     }
     this.sign(';');
     return { module, options };
+  }
+
+  /** By default the error is in the line of the last token that was read. */
+  #error(reason: string, line = this.#tokens[Math.max(0, this.#at - 1)]?.line ?? 1): Error {
+    return this.isFile ? new InputError(line, reason) : new Error(reason);
   }
 
   #place(): string {
@@ -120,14 +133,18 @@ class Tokens {
 const tokenPattern =
   /\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|\/[^\n]*|"((?:\\[\s\S]|[^"\\\n])*)"|'((?:\\[\s\S]|[^'\\\n])*)'|([\w$.\-\u00a0-\uffff]+)|([\s\S])/gu;
 
-function tokensOf(text: string): readonly Token[] {
+function tokensOf(text: string, errorAt: (line: number, reason: string) => Error): readonly Token[] {
   const tokens: Token[] = [];
-  for (const [, double, single, word, sign] of text.matchAll(tokenPattern)) {
+  let line = 1;
+  for (const [whole, double, single, word, sign] of text.matchAll(tokenPattern)) {
     const quoted = double ?? single;
-    if (quoted !== undefined) tokens.push({ text: unescaped(quoted), isSign: false });
-    else if (word !== undefined) tokens.push({ text: word, isSign: false });
-    else if (sign === '"' || sign === "'") throw new Error('a quotation mark is not closed');
-    else if (sign !== undefined) tokens.push({ text: sign, isSign: true });
+    // Java would make them part of the name or password.
+    if (/^[\u2018-\u201f]/.test(word ?? '')) throw errorAt(line, 'a value is in typographic quotes: use "');
+    if (quoted !== undefined) tokens.push({ text: unescaped(quoted), isSign: false, line });
+    else if (word !== undefined) tokens.push({ text: word, isSign: false, line });
+    else if (sign === '"' || sign === "'") throw errorAt(line, 'a quotation mark is not closed');
+    else if (sign !== undefined) tokens.push({ text: sign, isSign: true, line });
+    line += whole.split('\n').length - 1;
   }
   return tokens;
 }

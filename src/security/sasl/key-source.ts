@@ -1,6 +1,8 @@
 /** The key set of an identity provider, from a file or a URL, kept up to date. */
+
 import type { Host, Timer, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
+import { decodeText } from '../../text/encoding';
 import { withoutUserInfo } from '../../text/url';
 import { parseKeySet, type SigningKey } from './key-set';
 
@@ -42,10 +44,10 @@ export class KeySource {
     const { host, url } = this.#options;
     if (url.protocol !== 'file:') return this.#fetch();
     const path = decodeURIComponent(url.pathname);
-    this.#use(host.files.read(path).toString());
+    this.#use(decodeText(host.files.read(path), 'replace'));
     this.#unwatch = host.files.watch(path, () => {
       try {
-        this.#use(host.files.read(path).toString());
+        this.#use(decodeText(host.files.read(path), 'replace'));
       } catch (error) {
         this.#logFailure(error as Error);
       }

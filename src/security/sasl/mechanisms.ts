@@ -166,7 +166,7 @@ function sectionOfFile(
   { config, host }: Pick<MechanismOptions, 'config' | 'host'>,
 ): readonly LoginModule[] | undefined {
   const path = config.value('java.security.auth.login.config')!.trim();
-  const read = () => parseJaasFile(host.files.read(path).toString());
+  const read = () => parseJaasFile(host.files.read(path));
   const sections = explained(`java.security.auth.login.config=${path}`, read);
   return sections.get(`${listenerName.toLowerCase()}.KafkaServer`) ?? sections.get('KafkaServer');
 }

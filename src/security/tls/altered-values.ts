@@ -2,10 +2,12 @@
  * Resolves `${provider:path:key}` in altered TLS settings. The result is used for TLS and nothing else: the metadata
  * log and DescribeConfigs keep the variable, so a client cannot read files or the environment of the broker back.
  */
+
 import type { BrokerConfig } from '../../config/broker-config';
 import { listenerKey, listenerValue } from '../../config/listener-keys';
 import { fillVariables } from '../../config/variables';
 import type { OwnersFiles } from '../../host/host';
+import { decodeText } from '../../text/encoding';
 import { RefusedSettingError } from '../refused-setting';
 
 const FILE_SIZE_BYTES_MAX = 16 << 20;
@@ -42,7 +44,7 @@ export function resolvedValue(
   if (!altered?.includes('${')) return listenerValue(config, listenerName, key);
   const { problems, settings } = fillVariables(new Map([...providerSettings(config), [name, altered]]), {
     variable: config.environmentVariable,
-    file: (path) => files.read(path).toString(),
+    file: (path) => decodeText(files.read(path), 'replace'),
   });
   if (problems.length > 0) throw new RefusedSettingError(`${name} has a variable that cannot be resolved`);
   const resolved = settings.get(name)!;

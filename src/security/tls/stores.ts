@@ -2,7 +2,9 @@
  * Reads keys and certificates from PEM, PKCS12, JKS and JCEKS. The format is detected from the content: any of them may be called
  * `keystore.jks`, and `ssl.keystore.type` is often left at its default.
  */
+
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { decodeText } from '../../text/encoding';
 import { childrenOf, contentOf, parseAsn1 } from './asn1';
 import {
   checkIterations,
@@ -72,7 +74,7 @@ function contentsOf(store: Buffer, passwords: Passwords, withKeys = true): Conte
   const magic = store.length < 4 ? 0 : store.readUInt32BE(0);
   if (magic === JKS_MAGIC || magic === JCEKS_MAGIC) return fromJks(store, passwords, withKeys);
   if (store[0] === SEQUENCE) return fromPkcs12(store, passwords);
-  const blocks = pemBlocks(store.toString('latin1'));
+  const blocks = pemBlocks(decodeText(store, 'latin1'));
   if (blocks.length === 0) throw new Error('it is not in PKCS12, JKS or PEM format');
   const texts = (which: (label: string) => boolean): readonly string[] =>
     blocks.filter(({ label }) => which(label)).map(({ text }) => text);

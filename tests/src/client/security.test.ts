@@ -94,7 +94,7 @@ test.each([
 
 test.each([
   ['Invalid value TLS for configuration security.protocol', { 'security.protocol': 'TLS' }],
-  ['sasl.mechanism=GSSAPI is not supported by Pyralog', { 'security.protocol': 'SASL_SSL' }],
+  ['sasl.mechanism is not set, and its default GSSAPI is not supported', { 'security.protocol': 'SASL_SSL' }],
   ['sasl.jaas.config is missing', trusting],
   ['needs username and password', { ...trusting, 'sasl.jaas.config': `${PLAIN} username="alice";` }],
   ['expected ; at the end', { ...trusting, 'sasl.jaas.config': `${PLAIN} password="hidden"` }],

@@ -1,4 +1,5 @@
 /** `kafka-consumer-groups --reset-offsets`: plans new offsets, prints or exports them, and commits them. */
+
 import { readFile } from 'node:fs/promises';
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
@@ -12,6 +13,7 @@ import {
   startOffsets,
   type TopicPartition,
 } from '../../../client/offsets';
+import { decodeText } from '../../../text/encoding';
 import { illegal, JavaError } from '../java/errors';
 import { durationOf, timeOf } from '../java/time';
 import { UsageError } from '../shell/options';
@@ -210,22 +212,31 @@ async function fromFile(
   terminal: Terminal,
 ): Promise<readonly Move[]> {
   const file = options.text('from-file')!;
-  const text = await readFile(file, 'utf8').catch(() => {
-    throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
-  });
+  const text = await readFile(file)
+    .then((bytes) => decodeText(bytes, 'latin1'))
+    .catch(() => {
+      throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
+    });
   const rows = text
-    .split(/\r?\n/)
-    .filter((line) => line.trim() !== '')
-    .map((line) => line.split(',').map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')));
+    .split(/\r\n|\r|\n/)
+    .map((line, at) => ({
+      line: at + 1,
+      row: line
+        .split(line.includes(',') ? ',' : /[;\t]/)
+        .map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')),
+    }))
+    // A group id may begin with #.
+    .filter(({ row }) => row.join('') !== '' && (!row[0]!.startsWith('#') || row[0] === group))
+    .filter(({ row }, at) => at > 0 || !/^(?:group,)?topic,partition,offset$/i.test(row.join()));
   const isSingle = options.texts('group').length === 1;
   const own = rows
-    .map((row) => (row.length === 3 && isSingle ? [group, ...row] : row))
-    .map(([name, topic, partition, offset, ...more]) => {
-      const numbers = [Number(partition), Number(offset)] as const;
+    .map(({ line, row }) => {
+      const [name, topic, partition, offset, ...more] = row.length === 3 && isSingle ? [group, ...row] : row;
+      const numbers = [Number(partition || Number.NaN), Number(offset || Number.NaN)] as const;
       if (more.length > 0 || !numbers.every((number) => Number.isSafeInteger(number)))
         throw new JavaError(
           'java.lang.RuntimeException',
-          `${file}: expected lines of topic,partition,offset or group,topic,partition,offset`,
+          `${file}: expected lines of topic,partition,offset or group,topic,partition,offset, but line ${line} is neither`,
         );
       return { name, topic: topic!, partition: numbers[0], offset: numbers[1] };
     })

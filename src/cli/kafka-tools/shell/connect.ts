@@ -1,10 +1,11 @@
 /** Connects a tool to a cluster: addresses, client settings, and waiting for a broker that is starting. */
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { Cluster, pause } from '../../../client/cluster';
 import type { Address } from '../../../client/connection';
 import { BrokerConnectionError } from '../../../client/errors';
 import { type ClientSecurity, clientSecurity } from '../../../client/security';
-import { readProperties } from '../../../config/properties';
+import { readClientProperties } from '../../../config/client-properties';
 import { JavaError } from '../java/errors';
 import { logLine, type Terminal } from './terminal';
 
@@ -29,7 +30,7 @@ export function bootstrapWithoutZookeeper(terminal: Terminal): string {
 export async function readSettings(file: string | null): Promise<Settings> {
   if (file === null) return new Map();
   try {
-    return readProperties(await readFile(file)).values;
+    return readClientProperties(await readFile(file), readFileSync);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw new JavaError('java.nio.file.NoSuchFileException', file);

@@ -1,6 +1,8 @@
 /** Text and JSON files that users pass to tools, in the encodings that editors and PowerShell write. */
+
 import { readFile } from 'node:fs/promises';
 import type { TopicPartition } from '../../../client/offsets';
+import { decodeText } from '../../../text/encoding';
 import { JavaError } from '../java/errors';
 
 /** Reads UTF-8 or UTF-16, with or without a byte order mark. @throws JavaError */
@@ -14,14 +16,10 @@ export async function readText(file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw unreadable(error.message);
   });
-  const [first, second] = bytes;
-  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
   try {
-    const decoder = new TextDecoder(isLittleEndian || isBigEndian ? 'utf-16le' : 'utf-8', { fatal: true });
-    return decoder.decode(isBigEndian ? bytes.swap16() : bytes);
-  } catch {
-    throw unreadable('The file is neither UTF-8 nor UTF-16: save it as UTF-8');
+    return decodeText(bytes);
+  } catch (error) {
+    throw unreadable((error as Error).message);
   }
 }
 

@@ -44,7 +44,9 @@ test('a password in a file ends before the end of its line', () => {
   writeFileSync(file, '\ufeffsecret\r\n');
   expect(passwordIn('--password-file', file)).toBe('secret');
   writeFileSync(file, '\ufeffsecret\r\n', 'utf16le');
-  expect(() => passwordIn('--password-file', file)).toThrow('the file is not UTF-8 text');
+  expect(passwordIn('--password-file', file)).toBe('secret');
+  writeFileSync(file, 'größe\n\n', 'latin1');
+  expect(() => passwordIn('--password-file', file)).toThrow('line 1: the text is neither UTF-8 nor UTF-16');
   writeFileSync(file, '\n');
   expect(() => passwordIn('--password-file', file)).toThrow(`--password-file ${file}: the password is empty`);
   rmSync(folder, { recursive: true });

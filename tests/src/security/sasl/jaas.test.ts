@@ -54,3 +54,11 @@ test('reads the sections of a file, with several modules', () => {
   });
   expect(() => parseJaasFile('KafkaServer { plain required; }')).toThrow('expected ; after }');
 });
+
+test('a file may be UTF-16 with # comments, and its errors name the line', () => {
+  const file = (option: string): Buffer =>
+    Buffer.from(`\ufeff# Users\r\nKafkaServer {\r\n  plain required\r\n  ${option};\r\n};`, 'utf16le');
+  expect(parseJaasFile(file('user="jörg"')).get('KafkaServer')![0]!.options.get('user')).toBe('jörg');
+  expect(() => parseJaasFile(file('user "jörg"'))).toThrow('line 4: expected =');
+  expect(() => parseJaasFile(file('user=“jörg”'))).toThrow('line 4: a value is in typographic quotes');
+});
