@@ -427,6 +427,8 @@ export interface LogStore {
   flush(): void;
   /** Like `flush`, but includes the entries that write caching holds back. */
   flushAll(): void;
+  /** Rejects appends from now on, as if a check had found no free space, until one finds enough. */
+  assumeFull(): void;
   /** Bytes that were appended and are not durable yet. The broker limits what it accepts by this. */
   readonly pendingSizeBytes: number;
   /** `close` was called. */

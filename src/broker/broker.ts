@@ -1,5 +1,12 @@
 /** The composition root: constructs a whole broker over the host it is given. */
-import { type DiskSpace, type JournalConfig, type LogStore, openLogStore } from '../../storage';
+import {
+  DiskError,
+  type DiskSpace,
+  type JournalConfig,
+  type LogStore,
+  openLogStore,
+  StorageFailedError,
+} from '../../storage';
 import { type BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
 import { isAlone } from '../config/quorum';
 import { handlers } from '../handlers';
@@ -40,6 +47,8 @@ export interface BrokerOptions {
         logger(real: Logger): Logger;
         host(real: Host, nodeId: number): Host;
         handlers(real: readonly Handler[]): readonly Handler[];
+        /** The data is about to be replaced, so a stop succeeds even if the disk has failed. */
+        readonly isDiscardingData?: boolean;
       }
     | undefined;
   /** Rejects to abort startup, which could otherwise wait for other brokers forever. */
@@ -189,7 +198,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
         new Promise((resolve) => (catchUp === null ? resolve([]) : catchUp.check(resolve))),
       stop: () => {
         stopping ??= stop();
-        return stopping;
+        return controls?.isDiscardingData === true ? stopping.catch(unlessOfDisk) : stopping;
       },
     };
   } catch (error) {
@@ -199,6 +208,10 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     await close().catch((closing: Error) => logger.warn(closing.message));
     throw error;
   }
+}
+
+function unlessOfDisk(error: unknown): void {
+  if (!(error instanceof DiskError || error instanceof StorageFailedError)) throw error;
 }
 
 /**

@@ -34,7 +34,7 @@ import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names'
 import type { QuorumImage } from '../metadata/types';
 import { PartitionRegistry } from '../partition/hosted/partitions';
 import { ProducerMemory } from '../partition/producers/producer-memory';
-import { expireProducers } from '../partition/replica/commands';
+import { expireProducers, hasExpiredProducers } from '../partition/replica/commands';
 import type { PartitionDriver } from '../partition/replica/driver';
 import { Cleaner } from '../partition/upkeep/cleaner';
 import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
@@ -464,11 +464,18 @@ export class BrokerParts {
     if (this.#isClosed) return;
     const { host, config } = this.#options;
     const intervalMs = config.int('producer.id.expiration.check.interval.ms');
-    this.#sweep = host.brokerTime.after(intervalMs, () => {
-      const cutoffMs = host.brokerTime.nowMs() - config.producerIdExpirationMs;
+    const cutoffIn = (aheadMs: number): number =>
+      host.brokerTime.nowMs() + aheadMs - config.producerIdExpirationMs;
+    const sweep = (): void => {
+      const cutoffMs = cutoffIn(0);
       for (const replica of this.#registry.all()) expireProducers(replica, cutoffMs);
       this.#keepHouse();
-    });
+    };
+    const hasWorkIn = (aheadMs: number): boolean => {
+      const cutoffMs = cutoffIn(aheadMs);
+      return [...this.#registry.all()].some((replica) => hasExpiredProducers(replica, cutoffMs));
+    };
+    this.#sweep = host.brokerTime.after(intervalMs, sweep, { intervalMs, hasWorkIn });
   }
 
   /** Call it after the start. null: a single broker. */
@@ -530,6 +537,10 @@ export class BrokerParts {
     this.#options.host.endOfTurn(() => this.#snapshots?.onGrown());
     this.#clusterServices?.onImage(this.#machine!.committedImage);
     this.#linkAccess?.recheck();
+    const { issuedIds } = this.#options.host;
+    issuedIds?.note('producerId', this.#machine!.nextProducerId);
+    // Later, the replicas themselves report their epochs.
+    if (!this.#isFollowing) issuedIds?.note('leaderEpoch', this.#machine!.deletedEpochs.highest);
     this.services.quotas.follow(this.#machine!.committedImage.quotas);
     if (!this.#isFollowing) return;
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();

@@ -24,14 +24,22 @@ export class TokenSweep {
   }
 
   start(): void {
-    this.#timer = this.#time.after(this.#intervalMs, () => {
-      const metadata = this.#metadata();
-      const nowMs = this.#time.nowMs();
-      const over = [...metadata.image.tokens.values()].filter((token) => isOver(token, nowMs));
-      if (over.length > 0 && metadata.controllerId === this.#nodeId)
-        metadata.alterTokens({ created: [], changed: [], removed: over.map(({ id }) => id) }, () => {});
+    const intervalMs = this.#intervalMs;
+    const sweep = (): void => {
+      const removed = this.#expiredIn(0);
+      if (removed.length > 0) this.#metadata().alterTokens({ created: [], changed: [], removed }, () => {});
       this.start();
-    });
+    };
+    const hasWorkIn = (aheadMs: number): boolean => this.#expiredIn(aheadMs).length > 0;
+    this.#timer = this.#time.after(intervalMs, sweep, { intervalMs, hasWorkIn });
+  }
+
+  /** Ids of tokens. Only the controller removes them. */
+  #expiredIn(aheadMs: number): readonly string[] {
+    const { controllerId, image } = this.#metadata();
+    if (controllerId !== this.#nodeId) return [];
+    const atMs = this.#time.nowMs() + aheadMs;
+    return [...image.tokens.values()].filter((token) => isOver(token, atMs)).map(({ id }) => id);
   }
 
   close(): void {

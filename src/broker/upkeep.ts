@@ -11,7 +11,7 @@ const NEW_SEGMENT_WAIT_MS = 10_000;
 
 export class Upkeep {
   readonly #options: {
-    readonly store: Pick<LogStore, 'flushAll' | 'pendingSizeBytes'>;
+    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'pendingSizeBytes'>;
     readonly housekeeping: Housekeeping;
     readonly cleaner: Cleaner;
     /** The current replicas of this broker. */
@@ -19,7 +19,7 @@ export class Upkeep {
   };
 
   constructor(options: {
-    readonly store: Pick<LogStore, 'flushAll' | 'pendingSizeBytes'>;
+    readonly store: Pick<LogStore, 'assumeFull' | 'flushAll' | 'pendingSizeBytes'>;
     readonly housekeeping: Housekeeping;
     readonly cleaner: Cleaner;
     replicas(): Iterable<PartitionReplica>;
@@ -41,6 +41,11 @@ export class Upkeep {
     const { store } = this.#options;
     store.flushAll();
     return store.pendingSizeBytes === 0;
+  }
+
+  /** The store would notice a full disk only when its preallocated files are used up. */
+  assumeDiskFull(): void {
+    this.#options.store.assumeFull();
   }
 
   /** @param topic  null: all. */

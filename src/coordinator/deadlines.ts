@@ -31,11 +31,13 @@ export class DeadlineHeap {
   readonly #heap: Deadline[] = [];
   #timer: Timer | null = null;
   #timerMs = Number.POSITIVE_INFINITY;
+  /** See `setDelay`. */
+  readonly #realTimers = new Map<Deadline, Timer>();
   /** See `inOwnTurn`. */
   readonly #tasks: (() => void)[] = [];
   readonly #nextTask = new Deadline(() => {
     const task = this.#tasks.shift()!;
-    if (this.#tasks.length > 0) this.set(this.#nextTask, 0);
+    if (this.#tasks.length > 0) this.setDelay(this.#nextTask, 0);
     task();
   });
   readonly #onTimer = (): void => this.#advance();
@@ -49,10 +51,16 @@ export class DeadlineHeap {
     return this.#heap.length;
   }
 
+  /** See `BrokerTime`. */
+  get isFrozen(): boolean {
+    return this.#time.isFrozen === true;
+  }
+
   /** Due `delayMs` from now, at least one millisecond, so that no deadline repeats without a pause. */
   set(deadline: Deadline, delayMs: number): void {
     const dueMs = this.#time.elapsedMs() + Math.max(delayMs, 1);
     deadline.dueMs = dueMs;
+    this.#cancelRealTimer(deadline);
     if (deadline.position !== NOT_WAITING) {
       if (dueMs >= deadline.heapMs) return;
       deadline.heapMs = dueMs;
@@ -66,10 +74,20 @@ export class DeadlineHeap {
     this.#arm();
   }
 
+  /** Like `set`, for a delay that only batches work. Unlike a timeout, it also ends while the clock is frozen. */
+  setDelay(deadline: Deadline, delayMs: number): void {
+    this.set(deadline, delayMs);
+    const timer = this.#time.afterRealTime?.(Math.max(delayMs, 1), () => {
+      this.#remove(deadline);
+      deadline.run();
+    });
+    if (timer !== undefined) this.#realTimers.set(deadline, timer);
+  }
+
   /** Runs expensive tasks in order, one for each turn of the event loop, however many groups have one. */
   inOwnTurn(task: () => void): void {
     this.#tasks.push(task);
-    if (!this.#nextTask.isWaiting) this.set(this.#nextTask, 0);
+    if (!this.#nextTask.isWaiting) this.setDelay(this.#nextTask, 0);
   }
 
   /** No effect on a deadline that expired or was cancelled. */
@@ -82,6 +100,7 @@ export class DeadlineHeap {
     for (const deadline of this.#heap) deadline.position = NOT_WAITING;
     this.#heap.length = 0;
     this.#tasks.length = 0;
+    for (const deadline of this.#realTimers.keys()) this.#cancelRealTimer(deadline);
     this.#timer?.cancel();
     this.#timer = null;
   }
@@ -111,7 +130,14 @@ export class DeadlineHeap {
     this.#timer = this.#time.after(Math.max(first.heapMs - this.#time.elapsedMs(), 0), this.#onTimer);
   }
 
+  #cancelRealTimer(deadline: Deadline): void {
+    if (this.#realTimers.size === 0) return;
+    this.#realTimers.get(deadline)?.cancel();
+    this.#realTimers.delete(deadline);
+  }
+
   #remove(deadline: Deadline): void {
+    this.#cancelRealTimer(deadline);
     const { position } = deadline;
     const last = this.#heap.pop()!;
     deadline.position = NOT_WAITING;

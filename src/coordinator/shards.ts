@@ -1,5 +1,5 @@
 import { coordinatorPartition } from '../../protocol';
-import type { Host } from '../host/host';
+import type { Host, Timer } from '../host/host';
 import type { Machine, Refusal } from '../replicated/machine';
 import { LogRuntime, type MachineLog } from '../replicated/runtime';
 
@@ -76,6 +76,25 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
     this.#shards = [];
     this.#partitionCount = 0;
     for (const shard of shards) shard?.runtime.close();
+  }
+
+  /** Runs `sweep` on every shard that is ready, at this interval of broker time. See `PeriodicCheck`. */
+  repeat(
+    intervalMs: number,
+    sweep: {
+      run(shard: CoordinatorShard<M, Log>): void;
+      hasWorkIn(shard: CoordinatorShard<M, Log>, aheadMs: number): boolean;
+    },
+  ): Timer {
+    const { brokerTime } = this.#options.host;
+    const hasWorkIn = (aheadMs: number): boolean =>
+      [...this].some((shard) => shard.runtime.isReady && sweep.hasWorkIn(shard, aheadMs));
+    const run = (): void => {
+      timer = brokerTime.after(intervalMs, run, { intervalMs, hasWorkIn });
+      for (const shard of this) if (shard.runtime.isReady) sweep.run(shard);
+    };
+    let timer = brokerTime.after(intervalMs, run, { intervalMs, hasWorkIn });
+    return { cancel: () => timer.cancel() };
   }
 
   /** The partition that stores the state of `id`; null before the first `attach`. */

@@ -1,7 +1,7 @@
 /** The brokers of one `Broker` object: their startup, storage and restarts. */
 import { join } from 'node:path';
 import { MemoryDisk } from '../../storage';
-import { type BeforeClients, type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
+import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import type { Listener } from '../host/host';
 import { nodeHost } from '../host/node/host';
@@ -86,24 +86,11 @@ export class EmbeddedNodes implements TestWorld {
     this.#clusterId = this.#brokers[0]!.clusterId;
     await this.stop();
     await change();
-    await this.#start(needsSeeds ? this.#seedingAgain() : null);
+    await this.#start(needsSeeds ? this.#seeding : null);
   }
 
   async stop(): Promise<void> {
     await Promise.all(this.#brokers.map((broker) => broker.stop()));
-  }
-
-  /** A test may reset to the seed data before each case, so a single in-memory broker caches it. */
-  #seedingAgain(): Pick<Seeding, 'beforeClients' | 'afterStart'> | null {
-    const place = this.places[0];
-    const seeding = this.#seeding;
-    if (seeding === null || this.places.length > 1 || !(place instanceof MemoryStorage)) return seeding;
-    if (place.hasSeeds) return null;
-    const beforeClients: BeforeClients = async (connect) => {
-      await seeding.beforeClients(connect);
-      place.keepSeeds();
-    };
-    return { beforeClients, afterStart: (config, bound) => seeding.afterStart(config, bound) };
   }
 
   /** @param seeding  null if the data has the seeds already, or should not have them. */

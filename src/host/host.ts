@@ -4,6 +4,7 @@
  */
 import type { Codecs } from '../../protocol/batch';
 import type { Disk } from '../../storage';
+import type { IdFloors, IssuedIds } from './id-floors';
 
 /** A scheduled call. `cancel` may be repeated, and has no effect after the call. */
 export interface Timer {
@@ -29,7 +30,22 @@ export interface BrokerTime {
    */
   elapsedMs(): number;
   /** Calls `run` when `elapsedMs` has grown by `delayMs`. */
-  after(delayMs: number, run: () => void): Timer;
+  after(delayMs: number, run: () => void, check?: PeriodicCheck): Timer;
+  /** A test has stopped this clock. */
+  readonly isFrozen?: boolean;
+  /** Calls `run` after `delayMs` of real time. Only a clock that can be frozen has it. */
+  afterRealTime?(delayMs: number, run: () => void): Timer;
+}
+
+/** Describes a timer that repeats to look for work, so that a test that advances time can skip idle runs. */
+export interface PeriodicCheck {
+  /** The delay with which each run sets the next one. */
+  readonly intervalMs: number;
+  /**
+   * Whether a run `aheadMs` from now would have any effect if nothing else happened until then. Once true, it
+   * must be true for all larger values. It changes nothing.
+   */
+  hasWorkIn(aheadMs: number): boolean;
 }
 
 export interface Random {
@@ -173,6 +189,10 @@ export interface Host {
   readonly web: Web;
   /** Compression and validation, on another thread if there is one. */
   readonly codecs: Codecs;
+  /** Absent unless a test has replaced the data. */
+  readonly idFloors?: IdFloors | undefined;
+  /** Absent without test controls. */
+  readonly issuedIds?: IssuedIds;
   /** The heap limit of the process. Absent if the host has no such limit. */
   heapLimitBytes?(): number;
   /**

@@ -1,9 +1,11 @@
 /** A broker on a real directory, which is created if missing and locked until the broker stops. */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
+import { ID_FLOORS_PATH, type IdFloors, parseIdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
 
@@ -39,7 +41,8 @@ export async function startInDirectory(
   }
   let broker: RunningBroker;
   try {
-    broker = await startBroker({ host: nodeHost(nodeDisk(directory, monotonicMs)), ...rest });
+    const host = { ...nodeHost(nodeDisk(directory, monotonicMs)), idFloors: readIdFloors(directory) };
+    broker = await startBroker({ host, ...rest });
   } catch (error) {
     lock.release();
     throw namingDirectory(directory, error);
@@ -56,6 +59,18 @@ export async function startInDirectory(
     lock.release();
   };
   return { ...broker, directory, stop };
+}
+
+/** They apply without test controls too: clients may outlive the process in which a test replaced the data. */
+function readIdFloors(directory: string): IdFloors | undefined {
+  const path = join(directory, ID_FLOORS_PATH);
+  if (!existsSync(path)) return undefined;
+  try {
+    return parseIdFloors(readFileSync(path, 'utf8'));
+  } catch (error) {
+    const message = `cannot read ${ID_FLOORS_PATH}: ${(error as Error).message}. Delete it and restart the clients.`;
+    throw new DataDirectoryError(message, { cause: error });
+  }
 }
 
 const META = 'meta.properties';

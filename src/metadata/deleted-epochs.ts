@@ -34,6 +34,11 @@ export class DeletedEpochs {
     return this.#byName.get(name) ?? this.#others;
   }
 
+  /** The highest epoch of any name. */
+  get highest(): number {
+    return Math.max(this.#others, ...this.#byName.values());
+  }
+
   /** @param leaderEpoch  -1: not known. */
   deleted(name: string, leaderEpoch: number): void {
     const before = this.of(name);

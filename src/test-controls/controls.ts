@@ -3,8 +3,10 @@
  * all brokers, since their clocks move together. The entry points (the API, the admin port, the command line)
  * only forward commands to it.
  */
+
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
+import type { IdFloors } from '../host/id-floors';
 import type { Logger } from '../telemetry/logger';
 import { ControlledDisk } from './disk-controls';
 import { explainDisk, explainGroup, explainTopic, explainTransaction } from './explain';
@@ -12,6 +14,7 @@ import { durationMs } from './fault-rule';
 import { Faults, type OrderedFault } from './faults';
 import { faultyHandlers } from './faulty-handlers';
 import { History } from './history';
+import { IdLedger } from './id-ledger';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
 import type { Line } from './recording/lines';
@@ -37,6 +40,7 @@ export interface Controlled {
   logger(real: Logger): Logger;
   host(real: Host, nodeId: number): Host;
   handlers(real: readonly Handler[]): readonly Handler[];
+  readonly isDiscardingData: boolean;
 }
 
 /** After this many idle event loop turns, all follow-up work is considered done. */
@@ -58,6 +62,10 @@ export class TestControls implements Controlled {
   readonly #disks = new Map<number, ControlledDisk>();
   /** The clock offset of each snapshot. */
   readonly #aheadMs = new Map<string, number>();
+  readonly #ledger = new IdLedger();
+  /** undefined until the data has been replaced. */
+  #floors: IdFloors | undefined;
+  #isDiscardingData = false;
   #time: MovedTime | null = null;
   #real: Host | null = null;
   #world: TestWorld | null = null;
@@ -81,7 +89,14 @@ export class TestControls implements Controlled {
       });
     };
     const network = controlledNetwork(real.network, { nodeId, ports: this.#ports, faults, clock });
-    return { ...real, brokerTime: this.#time, disk: disk.disk, endOfTurn, network };
+    if (real.idFloors !== undefined) this.#ledger.noteFloors(real.idFloors);
+    const ids = { idFloors: this.#floors ?? real.idFloors, issuedIds: this.#ledger };
+    return { ...real, ...ids, brokerTime: this.#time, disk: disk.disk, endOfTurn, network };
+  }
+
+  /** See `BrokerOptions`. */
+  get isDiscardingData(): boolean {
+    return this.#isDiscardingData;
   }
 
   /** See `Controlled`. */
@@ -102,6 +117,7 @@ export class TestControls implements Controlled {
   /** Must be called once the brokers are ready. */
   serve(world: TestWorld): void {
     this.#world = world;
+    this.#fillDisks(this.#faults.list());
   }
 
   get #host(): Host {
@@ -121,7 +137,22 @@ export class TestControls implements Controlled {
 
   /** Injects a fault and returns its id for `removeFault`. */
   fault(rule: unknown): number {
-    return this.#faults.add(rule);
+    const id = this.#faults.add(rule);
+    this.#fillDisks(this.#faults.list().filter((fault) => fault.id === id));
+    return id;
+  }
+
+  /** A disk that is full for every operation rejects the very next record. */
+  #fillDisks(faults: readonly OrderedFault[]): void {
+    for (const { rule } of faults) {
+      const isConstant = (rule.skip ?? rule.times ?? rule.probability) === undefined;
+      if (rule.disk !== 'full') continue;
+      for (const { nodeId, upkeep } of this.#world?.brokers ?? []) {
+        if ((rule.node ?? nodeId) !== nodeId) continue;
+        this.#disks.get(nodeId)?.fill();
+        if (isConstant) upkeep.assumeDiskFull();
+      }
+    }
   }
 
   faults(): readonly OrderedFault[] {
@@ -270,15 +301,33 @@ export class TestControls implements Controlled {
   }
 
   async #exchange(name: string | null): Promise<void> {
-    const { places } = this.#brokers;
-    await this.#brokers.restart(async () => {
-      this.#disks.clear();
-      this.#history.clear();
-      this.#clock.close();
-      this.#clock.setAhead(name === null ? 0 : (this.#aheadMs.get(name) ?? 0));
-      await Promise.all(places.map((place) => place.put(name)));
-    }, name === null);
+    this.#faults.isSuspended = true;
+    this.#isDiscardingData = true;
+    try {
+      for (const disk of this.#disks.values()) disk.hurry();
+      await this.#brokers.restart(() => this.#replaceData(name), name === null);
+    } finally {
+      this.#faults.isSuspended = false;
+      this.#isDiscardingData = false;
+    }
     for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
+    this.#fillDisks(this.#faults.list());
+  }
+
+  /** The brokers have stopped. */
+  async #replaceData(name: string | null): Promise<void> {
+    const { places } = this.#brokers;
+    const disks = [...this.#disks.values()];
+    for (const disk of disks) disk.detach();
+    await this.#quiet(disks);
+    this.#disks.clear();
+    this.#history.clear();
+    this.#clock.close();
+    this.#clock.setAhead(name === null ? 0 : (this.#aheadMs.get(name) ?? 0));
+    const floors = this.#ledger.seal();
+    this.#floors = floors;
+    await Promise.all(places.map((place) => place.saveFloors?.(floors)));
+    await Promise.all(places.map((place) => place.put(name)));
   }
 
   /** Serializes calls: two concurrent calls of `advance` move time by their sum. */
@@ -300,8 +349,9 @@ export class TestControls implements Controlled {
     try {
       const untilMs = clock.elapsedMs() + ms;
       await this.#still();
-      for (let count = 1; clock.runNext(untilMs); count++) {
-        // Most timers only check whether there is work to do.
+      for (let count = 1; ; count++) {
+        clock.skipIdleChecks(untilMs);
+        if (!clock.runNext(untilMs)) break;
         await null;
         if (this.#isBusy || count % TIMERS_PER_TURN === 0) await this.#still();
       }

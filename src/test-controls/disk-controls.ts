@@ -3,7 +3,7 @@
  * operations of the real disk complete through a callback, so one wrapper intercepts them all.
  */
 import { type Disk, DiskError, type DiskFile, type DiskSpace, isRecycledFile } from '../../storage';
-import type { MonotonicClock } from '../host/host';
+import type { MonotonicClock, Timer } from '../host/host';
 import type { Faults } from './faults';
 
 type Callback = (error: DiskError | null, value?: unknown) => void;
@@ -36,6 +36,9 @@ export class ControlledDisk {
   #held: (() => void)[] | null = null;
   /** Bytes freed since the disk became full, and not yet reused. */
   #freedBytes = 0;
+  /** Operations that a fault delays, with their timers. */
+  readonly #delayed = new Map<() => void, Timer>();
+  #isDetached = false;
 
   constructor(real: Disk, options: ControlledDiskOptions) {
     this.#real = real;
@@ -70,6 +73,32 @@ export class ControlledDisk {
     for (const run of held) run();
   }
 
+  /** Ends the delays of pending operations. */
+  hurry(): void {
+    for (const [run, timer] of [...this.#delayed]) {
+      timer.cancel();
+      run();
+    }
+  }
+
+  /** Further operations fail. A broker whose disk has failed stops without waiting for its store to close. */
+  detach(): void {
+    this.#isDetached = true;
+  }
+
+  /** Call when a fault fills the disk: it also takes the space that was freed during an earlier one. */
+  fill(): void {
+    this.#freedBytes = 0;
+  }
+
+  #after(delayMs: number, action: () => void): void {
+    const run = (): void => {
+      this.#delayed.delete(run);
+      action();
+    };
+    this.#delayed.set(run, this.#options.clock.after(delayMs, run));
+  }
+
   #controlled(
     name: string,
     file: DiskFile | null,
@@ -90,12 +119,15 @@ export class ControlledDisk {
       this.#runningCount--;
       done(error, error === null && operation.name === 'open' ? this.#file(value as DiskFile) : value);
     };
-    const { clock, faults, nodeId } = this.#options;
+    const { faults, nodeId } = this.#options;
+    // Files must not stay open after a failure.
+    if (operation.name === 'close') return operation.run(end);
+    if (this.#isDetached) return this.#after(0, () => end(failure(operation, 'EIO')));
     const fault = faults.isEmpty ? null : faults.ofDisk(nodeId);
     if (fault === null) this.#run(operation, end);
     else if (fault.rule.disk === 'full') this.#runWhenFull(operation, end);
-    else if (fault.rule.disk === 'slow') clock.after(fault.delayMs, () => this.#run(operation, end));
-    else clock.after(fault.delayMs, () => end(failure(operation, 'EIO')));
+    else if (fault.rule.disk === 'slow') this.#after(fault.delayMs, () => this.#run(operation, end));
+    else this.#after(fault.delayMs, () => end(failure(operation, 'EIO')));
   }
 
   #run(operation: Operation, end: Callback): void {

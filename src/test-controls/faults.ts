@@ -37,6 +37,8 @@ export class FaultRuleError extends Error {
 export class Faults {
   readonly #orders = new Map<number, Order>();
   #lastId = 0;
+  /** No rule hits while the brokers restart on other data. */
+  isSuspended = false;
 
   /** @returns the id for `remove`. */
   add(rule: unknown): number {
@@ -84,6 +86,7 @@ export class Faults {
   }
 
   #hit(isFor: (fault: Fault) => boolean): Fault | null {
+    if (this.isSuspended) return null;
     for (const order of this.#orders.values()) {
       const { fault } = order;
       if (isOver(order) || !isFor(fault)) continue;

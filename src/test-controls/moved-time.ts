@@ -2,11 +2,12 @@
  * Broker time under test control: it passes like real time, and can be advanced, paused and resumed. The
  * monotonic clock is unaffected, so that connections and elections do not notice.
  */
-import type { BrokerTime, Timer } from '../host/host';
+import type { BrokerTime, PeriodicCheck, Timer } from '../host/host';
 
 interface Waiting extends Timer {
-  readonly dueMs: number;
+  dueMs: number;
   readonly run: () => void;
+  readonly check: PeriodicCheck | undefined;
 }
 
 /** A simultaneous reading of both real clocks. */
@@ -42,11 +43,12 @@ export class MovedTime implements BrokerTime {
     return (this.#stopped?.elapsedMs ?? this.#real.elapsedMs()) + this.#ahead.elapsedMs;
   }
 
-  after(delayMs: number, run: () => void): Timer {
+  after(delayMs: number, run: () => void, check?: PeriodicCheck): Timer {
     const dueMs = this.elapsedMs() + delayMs;
     const waiting: Waiting = {
       dueMs,
       run,
+      check,
       cancel: () => {
         const at = this.#waiting.indexOf(waiting);
         if (at >= 0) this.#waiting.splice(at, 1);
@@ -58,6 +60,10 @@ export class MovedTime implements BrokerTime {
     this.#waiting.splice(at, 0, waiting);
     this.#setTimer();
     return waiting;
+  }
+
+  afterRealTime(delayMs: number, run: () => void): Timer {
+    return this.#real.after(delayMs, run);
   }
 
   freeze(): void {
@@ -83,6 +89,26 @@ export class MovedTime implements BrokerTime {
   moved(): void {
     this.#isMoving = false;
     this.#setTimer();
+  }
+
+  /**
+   * Postpones periodic checks, by whole intervals, past all runs that would find nothing to do. It stops at
+   * `untilMs`, and at the first timer that has an effect, which may create work for the others.
+   */
+  skipIdleChecks(untilMs: number): void {
+    const nowMs = this.elapsedMs();
+    const other = this.#waiting.find(({ check }) => check === undefined);
+    let idleUntilMs = Math.min(untilMs, other?.dueMs ?? untilMs);
+    for (const { check, dueMs } of this.#waiting) {
+      if (dueMs >= idleUntilMs) break;
+      idleUntilMs = Math.min(idleUntilMs, firstWorkMs(check!, dueMs, idleUntilMs, nowMs));
+    }
+    for (const waiting of this.#waiting) {
+      if (waiting.dueMs >= idleUntilMs) break;
+      const { intervalMs } = waiting.check!;
+      waiting.dueMs += runsBefore(idleUntilMs, waiting.dueMs, intervalMs) * intervalMs;
+    }
+    this.#waiting.sort((one, another) => one.dueMs - another.dueMs);
   }
 
   /** Advances to the next timer due by `untilMs` and runs it; false if there is none. */
@@ -130,7 +156,9 @@ export class MovedTime implements BrokerTime {
   /** Sets a single real timer for the earliest pending one. */
   #setTimer(): void {
     const first = this.#waiting[0];
-    const isStill = first === undefined || this.isFrozen || this.#isMoving;
+    // A timer without a delay is due on a frozen clock too.
+    const isStill =
+      first === undefined || this.#isMoving || (this.isFrozen && first.dueMs > this.elapsedMs());
     const dueMs = isStill ? null : first.dueMs - this.#ahead.elapsedMs;
     if (this.#next !== null && this.#next.dueMs === dueMs) return;
     this.#next?.timer.cancel();
@@ -143,7 +171,32 @@ export class MovedTime implements BrokerTime {
   #ring(): void {
     this.#next = null;
     const nowMs = this.elapsedMs();
-    while (!this.isFrozen && this.runNext(nowMs));
+    while (this.runNext(nowMs));
     this.#setTimer();
   }
+}
+
+/** Less than this fraction of an interval is a rounding error, which must not skip the run that has work. */
+const ROUNDING = 1e-4;
+
+/** The number of runs at `dueMs` and at every interval after it that come before `endMs`. */
+const runsBefore = (endMs: number, dueMs: number, intervalMs: number): number =>
+  Math.max(0, Math.ceil((endMs - dueMs) / intervalMs - ROUNDING));
+
+/** The time of the first run of a check that has work, or infinity if none before `endMs` has. */
+function firstWorkMs(check: PeriodicCheck, dueMs: number, endMs: number, nowMs: number): number {
+  const { intervalMs } = check;
+  // One millisecond more, because the wall clock is rounded down.
+  const hasWork = (run: number): boolean =>
+    check.hasWorkIn(Math.max(0, dueMs + run * intervalMs - nowMs) + 1);
+  if (intervalMs <= 0 || hasWork(0)) return dueMs;
+  let idle = 0;
+  let busy = runsBefore(endMs, dueMs, intervalMs) - 1;
+  if (busy <= idle || !hasWork(busy)) return Number.POSITIVE_INFINITY;
+  while (busy - idle > 1) {
+    const middle = Math.floor((idle + busy) / 2);
+    if (hasWork(middle)) busy = middle;
+    else idle = middle;
+  }
+  return dueMs + busy * intervalMs;
 }

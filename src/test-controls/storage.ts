@@ -1,9 +1,11 @@
 /** The storage of brokers under test, and its snapshots. */
+
 import { constants } from 'node:fs';
-import { copyFile, link, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { copyFile, link, mkdir, readdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
+import { ID_FLOORS_PATH, type IdFloors } from '../host/id-floors';
 
 export interface Place {
   names(): Promise<readonly string[]>;
@@ -11,6 +13,8 @@ export interface Place {
   save(name: string): Promise<void>;
   /** Replaces the data while no broker uses it. null empties the storage. */
   put(name: string | null): Promise<void>;
+  /** Keeps the floors for later processes. Absent if the data ends with this one. */
+  saveFloors?(floors: IdFloors): Promise<void>;
 }
 
 /** The brokers of this process, which can be restarted on different data. */
@@ -30,8 +34,6 @@ export interface TestWorld {
 export class MemoryStorage implements Place {
   readonly #newDisk: () => MemoryDisk;
   readonly #states = new Map<string, MemoryDisk>();
-  /** A disk with only the seed data, once it has been captured. */
-  #seeded: MemoryDisk | null = null;
   #disk: MemoryDisk;
 
   constructor(newDisk: () => MemoryDisk) {
@@ -51,19 +53,8 @@ export class MemoryStorage implements Place {
     this.#states.set(name, this.#disk.copy());
   }
 
-  /** Without a name: the captured seed data, or an empty disk. */
   async put(name: string | null): Promise<void> {
-    const state = name === null ? this.#seeded : this.#states.get(name)!;
-    this.#disk = state?.copy() ?? this.#newDisk();
-  }
-
-  get hasSeeds(): boolean {
-    return this.#seeded !== null;
-  }
-
-  /** Call while the disk contains only the seed data. */
-  keepSeeds(): void {
-    this.#seeded = this.#disk.copy();
+    this.#disk = name === null ? this.#newDisk() : this.#states.get(name)!.copy();
   }
 }
 
@@ -96,6 +87,13 @@ export class DirectoryStorage implements Place {
     if ((await this.names()).includes(name)) await rm(finished, { recursive: true });
     // Fails if the user has other files under that name.
     await rename(unfinished, finished);
+  }
+
+  async saveFloors(floors: IdFloors): Promise<void> {
+    const path = join(this.directory, ID_FLOORS_PATH);
+    await mkdir(join(this.directory, STATES), { recursive: true });
+    await writeFile(`${path}.new`, JSON.stringify(floors), { flush: true });
+    await rename(`${path}.new`, path);
   }
 
   async put(name: string | null): Promise<void> {

@@ -147,6 +147,13 @@ export class SpaceWatch {
     });
   }
 
+  /** See `LogStore`. */
+  assumeFull(): void {
+    if (this.error !== null || this.#isStopped) return;
+    this.#usableBytes = 0;
+    this.#tooLittle();
+  }
+
   #tooLittle(): void {
     const left = `${Math.floor(this.#usableBytes / 1024)} KiB are left, reserved for freeing space`;
     this.#becomeFull(new DiskError('ENOSPC', 'write', this.#disk.location, left));

@@ -195,6 +195,10 @@ export class Store implements LogStore {
     this.#commit.flushAll();
   }
 
+  assumeFull(): void {
+    this.#space.assumeFull();
+  }
+
   get pendingSizeBytes(): number {
     return this.#commit.pendingSizeBytes;
   }

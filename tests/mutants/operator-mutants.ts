@@ -88,7 +88,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     name: 'a copy that recover has dropped begins its group again, and may lead',
     rule: 'records are served or reported',
     file: 'src/partition/hosted/partitions.ts',
-    find: 'recoveryFloor(log.hardState.term, epochFloor)',
+    find: 'recoveryFloor(log.hardState.term, Math.max(epochFloor, seenEpoch))',
     replace: 'null',
     simulation,
   },

@@ -1,7 +1,9 @@
 /** Types that the operations on groups share. */
+
 import type { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Random } from '../../host/host';
+import type { IssuedIds } from '../../host/id-floors';
 import type { MetadataImage } from '../../metadata/types';
 import type { MachineRecord } from '../../replicated/machine';
 import type { Logger } from '../../telemetry/logger';
@@ -41,6 +43,9 @@ export interface GroupContext {
   /** Wall clock, for timestamps in records. */
   nowMs(): number;
   readonly random: Random;
+  /** See `IdFloors`. */
+  readonly epochFloor?: number | undefined;
+  readonly issuedIds?: IssuedIds | undefined;
   readonly logger: Logger;
   /** Topics, and the settings of groups. */
   image(): MetadataImage;

@@ -33,7 +33,7 @@ import { pendingBytes } from './pending-offsets';
 import { type GroupSettings, groupSettings } from './settings';
 import { type GroupKinds, GroupShard } from './shard';
 import { NEW_GROUP_BYTES } from './sizes';
-import { forgetTopics, sweepExpired } from './sweep';
+import { forgetTopics, hasExpired, sweepExpired } from './sweep';
 import type {
   CommitOffsets,
   CommittedOffsets,
@@ -48,7 +48,10 @@ import type {
 } from './types';
 
 export interface GroupOperationsOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic' | 'random'>;
+  readonly host: Pick<
+    Host,
+    'brokerTime' | 'heapLimitBytes' | 'idFloors' | 'issuedIds' | 'monotonic' | 'random'
+  >;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   /** Not called before the first partition is attached. */
@@ -282,6 +285,8 @@ export class GroupOperations implements CommonGroups {
       deadlines: this.#deadlines,
       nowMs: () => host.brokerTime.nowMs(),
       random: host.random,
+      epochFloor: host.idFloors?.groupEpoch,
+      issuedIds: host.issuedIds,
       logger,
       image,
       run: (operation) => {
@@ -376,11 +381,12 @@ export class GroupOperations implements CommonGroups {
   }
 
   #planSweep(): Timer {
-    return this.#options.host.brokerTime.after(this.settings.retentionCheckIntervalMs, () => {
-      this.#sweepTimer = this.#planSweep();
-      for (const { runtime } of this.#shards) {
-        if (runtime.isReady) sweepExpired(runtime, this.settings.offsetsRetentionMs);
-      }
+    const { brokerTime } = this.#options.host;
+    const { offsetsRetentionMs, retentionCheckIntervalMs } = this.settings;
+    return this.#shards.repeat(retentionCheckIntervalMs, {
+      run: ({ runtime }) => sweepExpired(runtime, offsetsRetentionMs),
+      hasWorkIn: ({ runtime }, aheadMs) =>
+        hasExpired(runtime.machine, offsetsRetentionMs, brokerTime.nowMs() + aheadMs),
     });
   }
 }

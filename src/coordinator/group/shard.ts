@@ -3,6 +3,7 @@
 import { decodeGroupRecord, ErrorCode, type GroupRecordName, zeroUuid } from '../../../protocol';
 import type { Machine, MachineRecord } from '../../replicated/machine';
 import type { GroupContext } from './context';
+import { groupEpochOf } from './epoch-floor';
 import type { Group, GroupKind, GroupTable } from './group';
 import { type OffsetState, OffsetStore } from './offsets';
 import { PendingOffsets } from './pending-offsets';
@@ -62,6 +63,7 @@ export class GroupShard implements Machine, OffsetState, GroupTable {
       }
       default: {
         this.#byRecord.get(record.name)?.replay(this, record);
+        this.context.issuedIds?.note('groupEpoch', groupEpochOf(record));
         const groupId = 'groupId' in record.key ? record.key.groupId : record.key.group;
         this.sizes.changed(this.groups.get(groupId), DECODED_FACTOR * (key.length + (value?.length ?? 0)));
       }

@@ -11,6 +11,10 @@ export interface SweepLimits {
 
 const LIMITS: SweepLimits = { groupsMax: 500, recordsMax: 1_000 };
 
+/** Whether `sweepExpired` would delete anything at this time. */
+export const hasExpired = (shard: GroupShard, retentionMs: number, nowMs: number): boolean =>
+  [...shard.groups.keys()].some((groupId) => expireGroup(shard, groupId, retentionMs, nowMs).length > 0);
+
 /** Deletes expired offsets of all groups. */
 export function sweepExpired(runtime: Runtime<GroupShard>, retentionMs: number, limits = LIMITS): void {
   sweepFrom(runtime, retentionMs, limits, [...runtime.machine.groups.keys()], 0);

@@ -11,7 +11,7 @@ import type { PrunedLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { CoordinatorShards } from '../shards';
-import { prune, snapshotResting } from './pruning';
+import { firstNeededOffset, prune, restingStates, snapshotResting } from './pruning';
 import { BATCH_BYTES, changeRecord, ShareStateShard, snapshotRecord, stateBytes, tombstone } from './shard';
 import {
   NO_START,
@@ -84,12 +84,19 @@ export class LocalShareStates implements ShareStates {
     this.#shards.attach(partitionIndex, partitionCount, log, batchSizeBytesMax);
     if (this.#timers.length > 0) return;
     const restingMs = this.#options.config.int('share.coordinator.cold.partition.snapshot.interval.ms');
-    this.#repeat(0, restingMs, () => {
-      for (const { runtime } of this.#shards) if (runtime.isReady) snapshotResting(runtime, restingMs);
+    const { brokerTime } = this.#options.host;
+    this.#timers[0] = this.#shards.repeat(restingMs, {
+      run: ({ runtime }) => snapshotResting(runtime, restingMs),
+      hasWorkIn: ({ runtime }, aheadMs) =>
+        restingStates(runtime.machine, restingMs, brokerTime.nowMs() + aheadMs).length > 0,
     });
-    this.#repeat(1, this.#options.config.int('share.coordinator.state.topic.prune.interval.ms'), () => {
-      for (const { log: kept, runtime } of this.#shards) if (runtime.isReady) prune(runtime.machine, kept);
-    });
+    this.#timers[1] = this.#shards.repeat(
+      this.#options.config.int('share.coordinator.state.topic.prune.interval.ms'),
+      {
+        run: (led) => prune(led.runtime.machine, led.log),
+        hasWorkIn: (led) => firstNeededOffset(led.runtime.machine, led.log) > led.log.startOffset,
+      },
+    );
   }
 
   /** See `CoordinatorShards`. */
@@ -165,13 +172,6 @@ export class LocalShareStates implements ShareStates {
       addedBytes,
       !isNew,
     );
-  }
-
-  #repeat(at: number, intervalMs: number, run: () => void): void {
-    this.#timers[at] = this.#options.host.brokerTime.after(intervalMs, () => {
-      this.#repeat(at, intervalMs, run);
-      run();
-    });
   }
 }
 

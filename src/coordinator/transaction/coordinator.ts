@@ -26,7 +26,8 @@ import { Markers } from './markers';
 import { transactionRecord } from './records';
 import { type TransactionSettings, transactionSettings } from './settings';
 import { TransactionShard } from './shard';
-import { expireTransactionalIds } from './sweep';
+import { adoptSurvivor, heldBy } from './survivors';
+import { expireTransactionalIds, hasIdleIds } from './sweep';
 import { completed, eachPartition, isPrepared, type Transaction, transactionBytes } from './transaction';
 import type {
   AddPartitions,
@@ -43,7 +44,7 @@ import type {
 export type TransactionLog = MachineLog & { readonly leaderEpoch: number };
 
 export interface LocalTransactionCoordinatorOptions {
-  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'monotonic'>;
+  readonly host: Pick<Host, 'brokerTime' | 'heapLimitBytes' | 'idFloors' | 'issuedIds' | 'monotonic'>;
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly brokers: TransactionBrokers;
@@ -237,15 +238,39 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     );
   }
 
-  /**
-   * Repeats `decide` with a new producer id if it needs one, and for a while if the previous transaction has
-   * not ended.
-   */
+  /** Like `#decideNow`, but first adopts a producer that has outlived a test's `reset` or `restore`. */
   #decide(
     transactionalId: string,
     decide: Decide,
     done: (decided: Decided) => void,
     respondWhen: RespondWhen = 'committed',
+  ): void {
+    const { issuedIds } = this.#options.host;
+    if (issuedIds?.survivor(transactionalId) === undefined)
+      return this.#decideNow(transactionalId, decide, done, respondWhen);
+    const adopt: Decide = (stored, context) => {
+      // Another request may have adopted it while this one waited.
+      const survivor = issuedIds.survivor(transactionalId);
+      if (survivor === undefined) return { kind: 'answer', errorCode: ErrorCode.NONE };
+      return adoptSurvivor(stored, transactionalId, survivor, context);
+    };
+    const next = (decided: Decided): void => {
+      if (decided.errorCode !== ErrorCode.NONE) return done(decided);
+      if (decided.transaction?.state === 'Empty') issuedIds.adopted(transactionalId);
+      this.#decide(transactionalId, decide, done, respondWhen);
+    };
+    this.#decideNow(transactionalId, adopt, next, 'committed');
+  }
+
+  /**
+   * Repeats `decide` with a new producer id if it needs one, and for a while if the previous transaction has
+   * not ended.
+   */
+  #decideNow(
+    transactionalId: string,
+    decide: Decide,
+    done: (decided: Decided) => void,
+    respondWhen: RespondWhen,
   ): void {
     const { clock, untilMs } = this.#patience();
     const attempt = (freshProducerId: number | null): void => {
@@ -288,10 +313,12 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     done: (decided: Decided | null) => void,
   ): void {
     const transactionVersion = this.#options.transactionVersion();
+    const { idFloors, issuedIds } = this.#options.host;
+    const producerIdFloor = idFloors?.producerId;
     led.runtime.operate(
       (shard, nowMs): Outcome<Decided | null> => {
         const present = shard.transactions.get(transactionalId);
-        const decision = decide(present, { nowMs, freshProducerId, transactionVersion });
+        const decision = decide(present, { nowMs, freshProducerId, transactionVersion, producerIdFloor });
         if (decision.kind === 'needs-producer-id') return { records: [], response: null };
         if (decision.kind === 'answer') {
           return { records: [], response: { errorCode: decision.errorCode, transaction: present } };
@@ -304,6 +331,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
           response: { errorCode: ErrorCode.NONE, transaction: next },
           apply: () => {
             shard.take(next, this.#elapsedMs());
+            issuedIds?.noteProducer(transactionalId, heldBy(next));
             if (isPrepared(next)) shard.endings.set(transactionalId, this.#newEnding());
             if (this.#isEndedHere(led, next)) led.log.whenPlaced(() => this.#end(led, next));
           },
@@ -345,6 +373,9 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
   #lead(led: Led): void {
     const { endings, transactions } = led.runtime.machine;
     led.runtime.machine.lead(this.#options.host.brokerTime.nowMs(), this.#elapsedMs());
+    const { issuedIds } = this.#options.host;
+    if (issuedIds !== undefined)
+      for (const [id, transaction] of transactions) issuedIds.noteProducer(id, heldBy(transaction));
     const waiting = [...transactions.values()].filter(isPrepared);
     for (const { transactionalId } of waiting) endings.set(transactionalId, this.#newEnding());
     for (const transaction of waiting) this.#end(led, transaction);
@@ -396,16 +427,19 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
 
   #planSweeps(): void {
     const { abortIntervalMs, idExpirationIntervalMs, idExpirationMs } = this.#settings;
-    this.#repeat(0, abortIntervalMs, ({ runtime }) => {
-      for (const transaction of runtime.machine.timedOut(this.#elapsedMs())) this.#abort(transaction);
+    const { brokerTime } = this.#options.host;
+    this.#timers[0] = this.#shards.repeat(abortIntervalMs, {
+      run: ({ runtime }) => {
+        for (const transaction of runtime.machine.timedOut(this.#elapsedMs())) this.#abort(transaction);
+      },
+      // Time must not skip ahead while markers are being written: the id's expiry counts from their end.
+      hasWorkIn: ({ runtime: { machine } }, aheadMs) =>
+        machine.endings.size > 0 || machine.timedOut(this.#elapsedMs() + aheadMs).length > 0,
     });
-    this.#repeat(1, idExpirationIntervalMs, ({ runtime }) => expireTransactionalIds(runtime, idExpirationMs));
-  }
-
-  #repeat(at: number, intervalMs: number, run: (led: Led) => void): void {
-    this.#timers[at] = this.#options.host.brokerTime.after(intervalMs, () => {
-      this.#repeat(at, intervalMs, run);
-      for (const led of this.#shards) if (led.runtime.isReady) run(led);
+    this.#timers[1] = this.#shards.repeat(idExpirationIntervalMs, {
+      run: ({ runtime }) => expireTransactionalIds(runtime, idExpirationMs),
+      hasWorkIn: ({ runtime }, aheadMs) =>
+        hasIdleIds(runtime.machine, brokerTime.nowMs() + aheadMs - idExpirationMs),
     });
   }
 

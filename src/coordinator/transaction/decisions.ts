@@ -30,6 +30,8 @@ export interface DecisionContext {
   readonly freshProducerId: number | null;
   /** Level of `transaction.version` in the cluster, for transactions that the coordinator ends by itself. */
   readonly transactionVersion: number;
+  /** See `IdFloors`. Clients may hold epochs of lower ids that the log does not know. */
+  readonly producerIdFloor?: number | undefined;
 }
 
 const respond = (errorCode: ErrorCode): Decision => ({ kind: 'answer', errorCode });
@@ -59,7 +61,11 @@ export function initProducer(
   if (present !== null && !isKnown(transaction, present)) return respond(ErrorCode.PRODUCER_FENCED);
   if (transaction.state === 'Ongoing') return fence(transaction, context);
   const { producerEpoch, lastProducerEpoch } = transaction;
-  if (isExhausted(producerEpoch) && (present === null || present.producerEpoch === producerEpoch)) {
+  const isRestored = present === null && transaction.producerId < (context.producerIdFloor ?? 0);
+  if (
+    isRestored ||
+    (isExhausted(producerEpoch) && (present === null || present.producerEpoch === producerEpoch))
+  ) {
     if (freshProducerId === null) return needsProducerId;
     const kept = present === null ? NO_EPOCH : producerEpoch;
     const producer = { producerId: freshProducerId, producerEpoch: 0, lastProducerEpoch: kept };

@@ -10,6 +10,9 @@ const RECORDS_MAX = 1_000;
 const isIdle = ({ state, updatedMs }: Transaction, cutoffMs: number): boolean =>
   updatedMs <= cutoffMs && (state === 'Empty' || state === 'CompleteCommit' || state === 'CompleteAbort');
 
+export const hasIdleIds = ({ transactions }: TransactionShard, cutoffMs: number): boolean =>
+  [...transactions.values()].some((transaction) => isIdle(transaction, cutoffMs));
+
 /** Deletes ids whose last transaction, or last producer, is older than `expirationMs`. */
 export function expireTransactionalIds(
   runtime: Runtime<TransactionShard>,

@@ -27,7 +27,7 @@ export interface CreatePartitionsResponse {
 export function createPartitions(
   state: Pick<ControllerState, 'deletedEpochs' | 'image'>,
   request: CreatePartitions,
-  context: Pick<ControllerContext, 'charge' | 'config' | 'random'>,
+  context: Pick<ControllerContext, 'charge' | 'config' | 'idFloors' | 'random'>,
 ): ControllerOutcome<CreatePartitionsResponse> {
   const records: MetadataRecord[] = [];
   const created: { topicId: string; index: number }[] = [];
@@ -54,7 +54,7 @@ export function createPartitions(
     if (!request.validateOnly) {
       for (const [at, nodeIds] of replicas.entries()) {
         const index = topic.partitions.length + at;
-        const epochFloor = state.deletedEpochs.of(topic.name);
+        const epochFloor = Math.max(state.deletedEpochs.of(topic.name), context.idFloors?.leaderEpoch ?? 0);
         records.push({ kind: 'partition', topicId: topic.id, index, replicas: nodeIds, epochFloor });
         created.push({ topicId: topic.id, index });
       }

@@ -13,8 +13,9 @@ export function allocateProducerIdBlock(
   state: ControllerState,
   brokerId: number,
   brokerEpoch: number,
+  producerIdMin = 0,
 ): ControllerOutcome<ProducerIdBlock> {
-  const firstProducerId = state.nextProducerId;
+  const firstProducerId = Math.max(state.nextProducerId, producerIdMin);
   const nextProducerId = firstProducerId + PRODUCER_ID_BLOCK_SIZE;
   return {
     records: [{ kind: 'producer-ids', brokerId, brokerEpoch, nextProducerId }],

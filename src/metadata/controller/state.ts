@@ -1,6 +1,8 @@
 /** State and result of the controller's operations, which are pure functions of state and request. */
+
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Random } from '../../host/host';
+import type { IdFloors } from '../../host/id-floors';
 import type { MutationOrigin, MutationResult } from '../../quotas/client-quotas';
 import type { DeletedEpochs } from '../deleted-epochs';
 import type { ClusterImage } from '../image';
@@ -20,6 +22,7 @@ export interface ControllerState {
 export interface ControllerContext {
   readonly config: BrokerConfig;
   readonly random: Random;
+  readonly idFloors?: IdFloors | undefined;
   /** The voters of the metadata log, unless the image names others. */
   readonly configuredVoterIds: readonly number[];
   isAlive(nodeId: number): boolean;

@@ -36,7 +36,7 @@ type PlacingContext = Pick<ControllerContext, 'config' | 'random'>;
 export function createTopics(
   state: ControllerState,
   request: CreateTopics,
-  context: PlacingContext & Pick<ControllerContext, 'charge'>,
+  context: PlacingContext & Pick<ControllerContext, 'charge' | 'idFloors'>,
 ): ControllerOutcome<CreateTopicsResponse> {
   const records: MetadataRecord[] = [];
   const notices: string[] = [];
@@ -77,7 +77,8 @@ export function createTopics(
       continue;
     }
     results.push({ ...created(topic.name, planned.topicId, planned.partitions), ...wait });
-    if (!request.validateOnly) records.push(...recordsOf(topic, planned, state.deletedEpochs.of(topic.name)));
+    const epochFloor = Math.max(state.deletedEpochs.of(topic.name), context.idFloors?.leaderEpoch ?? 0);
+    if (!request.validateOnly) records.push(...recordsOf(topic, planned, epochFloor));
   }
   return { records, response: { topics: results, notices: request.validateOnly ? [] : notices } };
 }

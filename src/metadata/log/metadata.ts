@@ -97,7 +97,7 @@ export interface Transfer extends PartitionName {
 export interface MetadataOptions {
   readonly nodeId: number;
   readonly config: BrokerConfig;
-  readonly host: Pick<Host, 'heapLimitBytes' | 'monotonic' | 'random'>;
+  readonly host: Pick<Host, 'heapLimitBytes' | 'idFloors' | 'monotonic' | 'random'>;
   readonly logger: Logger;
   readonly runtime: Runtime<MetadataMachine>;
   /** Leader of the metadata log. */
@@ -150,7 +150,8 @@ export class BrokerMetadata implements Metadata {
     this.#memory = new MetadataMemory(options);
     const highestEpoch = (topic: TopicImage): number => this.#highestEpoch(topic);
     const isAlive = (id: number): boolean => id === nodeId || peers?.isAlive(id) === true;
-    this.#context = { config, random: host.random, charge, highestEpoch, configuredVoterIds, isAlive };
+    const { idFloors, random } = host;
+    this.#context = { config, random, idFloors, charge, highestEpoch, configuredVoterIds, isAlive };
     this.#producerIds = new ProducerIdStock((done) =>
       this.#change(producerIdAllocation, { brokerId: nodeId }, CHANGE_TIMEOUT_MS, (response) =>
         done(resultOf(response)),

@@ -204,7 +204,11 @@ export class PartitionRegistry implements Partitions {
     const { epochFloor = 0 } = spec;
     if (log.lastIndex === 0 && log.hardState.term < epochFloor)
       log.saveHardState({ ...log.hardState, term: epochFloor });
-    const floor = recoveryFloor(log.hardState.term, epochFloor);
+    // A restored log is behind the epochs that clients have seen.
+    const seenEpoch = host.idFloors?.leaderEpoch ?? 0;
+    if (log.lastIndex > 0 && log.hardState.term < seenEpoch)
+      log.saveHardState({ term: seenEpoch, votedFor: -1, votedForIncarnation: '' });
+    const floor = recoveryFloor(log.hardState.term, Math.max(epochFloor, seenEpoch));
     const isFirst = floor === null && voters.some((id) => sameReplica(id, self));
     const replica = new PartitionReplica({
       context: this.#context,

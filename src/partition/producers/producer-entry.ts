@@ -162,8 +162,21 @@ function checkSequence(entry: ProducerEntry, info: BatchInfo): ProducerResult {
   return isNext ? APPEND : outOfOrder(info, `the last one was ${last}`);
 }
 
-/** Checks whether this batch may follow the state in `entry`. */
-export function checkInfo(entry: ProducerEntry, info: BatchInfo): ProducerResult {
+/** Whether the producer may have written batches between its last one here and this one, which a restore removed. */
+function followsRestore(entry: ProducerEntry, info: BatchInfo, restoredEndOffset: number): boolean {
+  const last = entry.batches.at(-1);
+  if (restoredEndOffset < 0 || (last !== undefined && last.lastOffset >= restoredEndOffset)) return false;
+  return (
+    info.producerEpoch > entry.producerEpoch || (last !== undefined && info.baseSequence > last.lastSequence)
+  );
+}
+
+/**
+ * Checks whether this batch may follow the state in `entry`.
+ *
+ * @param restoredEndOffset  Where the log ended when a test restored it; -1 if it was not restored.
+ */
+export function checkInfo(entry: ProducerEntry, info: BatchInfo, restoredEndOffset = -1): ProducerResult {
   if (info.marker !== null) return checkMarker(entry, info, info.marker);
   if (info.producerEpoch === entry.producerEpoch && info.baseSequence >= 0) {
     for (const { baseSequence, lastSequence, firstOffset, lastOffset, timestamp } of entry.batches) {
@@ -180,7 +193,7 @@ export function checkInfo(entry: ProducerEntry, info: BatchInfo): ProducerResult
   }
   if (info.baseSequence >= 0) {
     const result = checkSequence(entry, info);
-    if (result !== APPEND) return result;
+    if (result !== APPEND && !followsRestore(entry, info, restoredEndOffset)) return result;
   }
   if (entry.transactionFirstOffset >= 0 && !info.isTransactional) {
     return refused(

@@ -103,9 +103,9 @@ export class ProducerState {
     return appended === undefined ? (this.applied.get(producerId) ?? null) : appended.entry;
   }
 
-  /** Checks whether this batch may be appended to the log. Changes nothing. */
-  check(info: BatchInfo): ProducerResult {
-    return checkInfo(this.lastOf(info.producerId) ?? newEntry(info.producerId), info);
+  /** Checks whether this batch may be appended to the log: see `checkInfo`. Changes nothing. */
+  check(info: BatchInfo, restoredEndOffset = -1): ProducerResult {
+    return checkInfo(this.lastOf(info.producerId) ?? newEntry(info.producerId), info, restoredEndOffset);
   }
 
   /** Epoch of the producer's last write in the appended view; -1 for an unknown producer. */

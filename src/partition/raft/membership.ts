@@ -434,7 +434,10 @@ export class RaftMembership implements MemberOwner {
     const hadLed = this.#wasLeader;
     if (isLeader) this.#inSync.update(node);
     const isNew = node.term !== this.#seenTerm || isLeader !== hadLed;
-    if (isNew) this.#follow();
+    if (isNew) {
+      this.#follow();
+      this.#context.host.issuedIds?.note('leaderEpoch', node.term);
+    }
     this.#seenTerm = node.term;
     this.#wasLeader = isLeader;
     const isHandingOver = !isLeader && node.isHandingOver;

@@ -356,13 +356,21 @@ export class Appends {
 
   /** Checks a batch against the state of its producer and of its transaction. */
   #checkProducer(info: BatchInfo, { verification }: ProposedTransaction): ProducerResult {
-    const check = this.#log.producers.check(info);
+    const check = this.#log.producers.check(info, this.#restoredEndOffset(info));
     if (!info.isTransactional || info.marker !== null || verification === undefined) return check;
     if (check.kind === 'duplicate') return check;
     this.#verifications ??= new Verifications(this.#log);
     const refusal = this.#verifications.check(info, verification, this.#membership.leaderEpoch);
     if (refusal === null) return check;
     return { kind: 'refused', errorCode: refusal.errorCode, errorMessage: refusal.message };
+  }
+
+  /** See `checkInfo`. -1 for a producer that started after the restore. */
+  #restoredEndOffset({ producerId }: BatchInfo): number {
+    const { idFloors } = this.#context.host;
+    if (idFloors === undefined || producerId >= idFloors.producerId) return -1;
+    const first = this.#log.stored.epochs.find(({ epoch }) => epoch > idFloors.leaderEpoch);
+    return first?.startOffset ?? Number.POSITIVE_INFINITY;
   }
 
   #noteProducer(index: number, info: BatchInfo): void {

@@ -68,7 +68,9 @@ export function deleteRecords(
  */
 export function expireProducers(partition: CommandSide, cutoffMs: number): ErrorCode {
   partition.appends.expireVerifications(cutoffMs);
-  if (!partition.isReady || partition.isQuarantined || !partition.producers.hasExpired(cutoffMs))
-    return ErrorCode.NONE;
+  if (!hasExpiredProducers(partition, cutoffMs)) return ErrorCode.NONE;
   return partition.appends.proposeCommand(EntryKind.producerExpiry, encodeProducerExpiry(cutoffMs));
 }
+
+export const hasExpiredProducers = (partition: CommandSide, cutoffMs: number): boolean =>
+  partition.isReady && !partition.isQuarantined && partition.producers.hasExpired(cutoffMs);

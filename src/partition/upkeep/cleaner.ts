@@ -74,8 +74,13 @@ export class Cleaner {
 
   #rest(): void {
     this.#resting.clear();
-    const { backoffMs } = this.#options.settings();
-    this.#pause = this.#options.host.brokerTime.after(Math.max(1, backoffMs), () => this.#look());
+    const { brokerTime } = this.#options.host;
+    const intervalMs = Math.max(1, this.#options.settings().backoffMs);
+    const hasWorkIn = (aheadMs: number): boolean => {
+      const atMs = brokerTime.nowMs() + aheadMs;
+      return [...this.#options.replicas()].some((replica) => this.#planOf(replica, atMs) !== null);
+    };
+    this.#pause = brokerTime.after(intervalMs, () => this.#look(), { intervalMs, hasWorkIn });
   }
 
   #look(): void {

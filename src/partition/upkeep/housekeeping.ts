@@ -59,6 +59,16 @@ export function retainedFrom(info: RetentionInfo, policy: RetentionPolicy, nowMs
   return startOffset;
 }
 
+function startAfterRetention(
+  { config, highWatermark, log }: PartitionReplica,
+  nowMs: number,
+  grownAtMs: RetentionInfo['grownAtMs'],
+): number {
+  const { segments, startOffset } = log;
+  if (!config.cleanupPolicies.delete) return startOffset;
+  return retainedFrom({ segments, startOffset, highWatermark, grownAtMs }, config, nowMs);
+}
+
 /** Whether whole segments are below the log start, so that their files can be removed. */
 function hasFreeable({ log }: PartitionReplica): boolean {
   const first = log.segments[0];
@@ -145,9 +155,31 @@ export class Housekeeping {
   }
 
   #after(delayMs: number): void {
-    this.#beat = this.#options.host.brokerTime.after(delayMs, () =>
-      this.#look(this.#options.replicas()[Symbol.iterator]()),
-    );
+    const look = (): void => this.#look(this.#options.replicas()[Symbol.iterator]());
+    const check = { intervalMs: this.#intervalMs, hasWorkIn: (aheadMs: number) => this.#hasWorkIn(aheadMs) };
+    this.#beat = this.#options.host.brokerTime.after(delayMs, look, check);
+  }
+
+  get #intervalMs(): number {
+    const { intervalMs } = this.#options;
+    return this.#options.isDiskFull() ? Math.min(intervalMs, FULL_DISK_INTERVAL_MS) : intervalMs;
+  }
+
+  /** See `PeriodicCheck`. It follows the steps of `#lookAt`. */
+  #hasWorkIn(aheadMs: number): boolean {
+    const nowMs = this.#options.host.brokerTime.nowMs();
+    // A segment that has grown counts as expired, because a real check must record the time.
+    const grownAtMs = (segment: SegmentInfo): number =>
+      this.#grown.get(segment)?.nextOffset === segment.nextOffset
+        ? this.#grownAt(segment, nowMs)
+        : Number.NEGATIVE_INFINITY;
+    for (const replica of this.#options.replicas()) {
+      if (hasFreeable(replica) && !this.#due.has(replica)) return true;
+      if (!replica.isLeader || !replica.isReady) continue;
+      if (isLastDeleted(replica) || (this.#options.isDiskFull() && isLastCompactable(replica))) return true;
+      if (startAfterRetention(replica, nowMs + aheadMs, grownAtMs) > replica.log.startOffset) return true;
+    }
+    return this.#evictions().length > 0;
   }
 
   /** Checks a part of the replicas in each turn, so that ten thousand of them do not block the event loop. */
@@ -159,10 +191,8 @@ export class Housekeeping {
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value } = replicas.next();
       if (done === true) {
-        this.#evict();
-        const { intervalMs } = this.#options;
-        const isHurried = this.#options.isDiskFull();
-        return this.#after(isHurried ? Math.min(intervalMs, FULL_DISK_INTERVAL_MS) : intervalMs);
+        for (const [{ replica }, offset] of this.#evictions()) this.#moveStart(replica, offset);
+        return this.#after(this.#intervalMs);
       }
       this.#lookAt(value, nowMs);
     }
@@ -172,23 +202,20 @@ export class Housekeeping {
   #lookAt(replica: PartitionReplica, nowMs: number): void {
     if (hasFreeable(replica)) this.#freeLater(replica);
     if (!replica.isLeader || !replica.isReady) return;
-    const { segments, startOffset } = replica.log;
+    const { startOffset } = replica.log;
     if (isLastDeleted(replica)) return this.#moveStart(replica, startOffset);
     if (this.#options.isDiskFull() && isLastCompactable(replica)) {
       replica.log.roll();
       return this.#moveStart(replica, startOffset);
     }
-    if (!replica.config.cleanupPolicies.delete) return;
-    const { highWatermark } = replica;
-    const grownAtMs = (segment: SegmentInfo): number => this.#grownAt(segment, nowMs);
-    const info = { segments, startOffset, highWatermark, grownAtMs };
-    const newStartOffset = retainedFrom(info, replica.config, nowMs);
+    const newStartOffset = startAfterRetention(replica, nowMs, (segment) => this.#grownAt(segment, nowMs));
     if (newStartOffset > startOffset) this.#moveStart(replica, newStartOffset);
   }
 
-  #evict(): void {
+  /** The new start offsets that the limit for all logs together requires. */
+  #evictions() {
     const sizeBytesMax = this.#options.totalSizeBytesMax();
-    if (sizeBytesMax < 0) return;
+    if (sizeBytesMax < 0) return [];
     const logs = Array.from(this.#options.replicas(), (replica) => ({
       replica,
       segments: replica.log.segments,
@@ -196,7 +223,7 @@ export class Housekeeping {
       highWatermark: replica.highWatermark,
       isEvictable: replica.isLeader && replica.isReady && replica.config.cleanupPolicies.delete,
     }));
-    for (const [{ replica }, offset] of evictedFrom(logs, sizeBytesMax)) this.#moveStart(replica, offset);
+    return [...evictedFrom(logs, sizeBytesMax)];
   }
 
   #moveStart(replica: PartitionReplica, newStartOffset: number): void {

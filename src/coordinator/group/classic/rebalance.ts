@@ -1,8 +1,10 @@
 /** Rebalances: which members the group waits for, how long, and which it drops. */
+
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../../protocol';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
+import { aboveFloor } from '../epoch-floor';
 import { type ClassicGroup, joinError, joinedGroup, syncError } from './group';
 import { type ClassicMember, EMPTY_ASSIGNMENT, isAliveWaiting } from './member';
 import { groupRecord } from './records';
@@ -118,20 +120,25 @@ function delayInitialRebalance(
   delayMs: number,
   remainingMs: number,
 ): void {
-  setPhase(context, group, delayMs, () => {
+  const phase = phaseOf(context, group, () => {
     if (!group.hasNewMember || remainingMs === 0) return completeJoin(context, group);
     group.hasNewMember = false;
     const nextDelayMs = Math.min(context.settings.initialRebalanceDelayMs, remainingMs);
     delayInitialRebalance(context, group, nextDelayMs, Math.max(remainingMs - delayMs, 0));
     return nothingToWrite;
   });
+  context.deadlines.setDelay(phase, delayMs);
 }
 
 function setPhase(context: GroupContext, group: ClassicGroup, delayMs: number, onEnd: () => Step): void {
+  context.deadlines.set(phaseOf(context, group, onEnd), delayMs);
+}
+
+function phaseOf(context: GroupContext, group: ClassicGroup, onEnd: () => Step): Deadline {
   const run = (): void => context.run(onEnd);
   if (group.phase === null) group.phase = new Deadline(run);
   else group.phase.run = run;
-  context.deadlines.set(group.phase, delayMs);
+  return group.phase;
 }
 
 /** Ends the join phase: drops dynamic members that did not join; static ones keep their session. */
@@ -147,7 +154,9 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
     setPhase(context, group, group.rebalanceTimeoutMs, () => completeJoin(context, group));
     return nothingToWrite;
   }
+  group.generationId = aboveFloor(context, group.generationId);
   group.startGeneration(context.nowMs());
+  context.issuedIds?.note('groupEpoch', group.generationId);
   const { groupId, generationId } = group;
   if (group.members.size === 0) {
     logger.info(`Group ${groupId} is empty as of generation ${generationId}.`);

@@ -2,11 +2,13 @@
  * Applies a heartbeat, or a classic member's JoinGroup, to a consumer group: changed member metadata may bump
  * the group epoch, a new epoch needs a target assignment, and the member is reconciled towards its target.
  */
+
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
+import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { membersWith } from '../modern/members';
 import { Refusal } from '../modern/refusal';
@@ -58,13 +60,14 @@ export function advance(
   const mustAssign =
     haveNamesChanged ||
     pattern.isKnown ||
+    isBelowFloor(context, epoch) ||
     (!isKnown && assignorOf(context, members) !== assignorOf(context, group.members));
   if (mustAssign || !isChecked) {
     const topics = [...members.values()].flatMap((member) => group.topicNamesOf(member));
     const hash = hashOfTopics(topics, image);
     checkedImage = image;
     if (mustAssign || hash !== group.topicsHash) {
-      epoch++;
+      epoch = nextGroupEpoch(context, epoch);
       records.push(epochRecord(groupId, epoch, hash));
     }
   }

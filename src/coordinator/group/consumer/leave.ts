@@ -1,6 +1,8 @@
 /** Removes members from a consumer group, when they leave or are fenced. */
+
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
+import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { knownMember } from '../modern/members';
@@ -37,7 +39,7 @@ export function removeMembers(
     }
   }
   const topics = left.flatMap((member) => group.topicNamesOf(member));
-  const epoch = group.epoch + 1;
+  const epoch = nextGroupEpoch(context, group.epoch);
   records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image())));
   // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));

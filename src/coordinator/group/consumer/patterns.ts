@@ -1,7 +1,9 @@
 /** Resolves a group's regular expressions to topics, asynchronously to its heartbeats. */
+
 import type { MachineRecord } from '../../../replicated/machine';
 import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
+import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { hashOfTopics, sameNames } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -39,8 +41,9 @@ export function matchPatterns(
   const texts = patternsOf(group);
   const known = [...group.matches.values()];
   const lastMs = Math.max(0, ...known.map(({ timestampMs }) => timestampMs));
-  if (texts.size === 0 || (nowMs >= lastMs && nowMs <= lastMs + PAUSE_MS)) return;
   const { context } = table;
+  const isPaused = nowMs >= lastMs && nowMs <= lastMs + PAUSE_MS && !context.deadlines.isFrozen;
+  if (texts.size === 0 || isPaused) return;
   const image = context.image();
   const refreshMs = context.config.int('group.consumer.regex.refresh.interval.ms');
   const isDue =
@@ -120,6 +123,7 @@ function keep(
     ...(found.get(subscribedTopicRegex) ?? []),
   ]);
   const hash = hashOfTopics(names, context.image());
-  if (isNew || hash !== group.topicsHash) records.push(epochRecord(groupId, group.epoch + 1, hash));
+  if (isNew || hash !== group.topicsHash)
+    records.push(epochRecord(groupId, nextGroupEpoch(context, group.epoch), hash));
   return { records, settled: () => {}, replayed: () => {} };
 }

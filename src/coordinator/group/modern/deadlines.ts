@@ -23,7 +23,8 @@ export class MemberDeadlines {
     const deadline = known ?? new Deadline(run);
     deadline.run = run;
     if (known === undefined) own.set(kind, deadline);
-    context.deadlines.set(deadline, delayMs);
+    if (kind === 'initial-rebalance') context.deadlines.setDelay(deadline, delayMs);
+    else context.deadlines.set(deadline, delayMs);
   }
 
   retained(): readonly unknown[] {

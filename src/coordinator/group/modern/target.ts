@@ -1,14 +1,17 @@
 /** The steps of computing a target assignment that do not depend on the assignor. */
+
 import { inHashOrder, stringHash } from '../assignors/hash-order';
 import type { GroupContext } from '../context';
+import { isBelowFloor } from '../epoch-floor';
 import type { ModernGroup, ModernMember } from './group';
 import { groupSetting } from './settings';
 
 /**
  * Has the assignment interval passed? It lets several members join before the next assignment is computed. A wall
- * clock that was set back does not extend it.
+ * clock that was set back or frozen does not extend it.
  */
 export function isTargetDue(context: GroupContext, group: ModernGroup, nowMs: number): boolean {
+  if (context.deadlines.isFrozen || isBelowFloor(context, group.assignmentEpoch)) return true;
   const sinceMs = nowMs - group.assignedAtMs;
   return (
     sinceMs < 0 || sinceMs >= groupSetting(context, group.groupId, `${group.type}.assignment.interval.ms`)

@@ -2,12 +2,14 @@
  * ShareGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its
  * assignment.
  */
+
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import { NO_START } from '../../share-state/types';
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import type { Change, GroupContext } from '../context';
+import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_EPOCH } from '../modern/epochs';
 import { isFull, knownMember } from '../modern/members';
@@ -101,13 +103,14 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
   const names = subscribedNames(group, profile);
   let { epoch } = group;
   let isNewEpoch =
+    isBelowFloor(context, epoch) ||
     !sameNames(before.subscribedTopicNames, profile.subscribedTopicNames) ||
     (group.assignmentEpoch >= epoch && isAnyUnassigned(group));
   if (isNewEpoch || !isHashCurrent(group.checkedImage, image)) {
     const hash = hashOfTopics(names, image);
     isNewEpoch ||= hash !== group.topicsHash;
     if (isNewEpoch) {
-      epoch++;
+      epoch = nextGroupEpoch(context, epoch);
       records.push(epochRecord(groupId, epoch, hash));
     }
   }

@@ -1,4 +1,5 @@
 import type { Change, GroupContext } from '../context';
+import { nextGroupEpoch } from '../epoch-floor';
 import { hashOfTopics } from '../modern/topics';
 import type { ShareGroup } from './group';
 import type { ShareMember } from './member';
@@ -12,7 +13,7 @@ export function removeMember(
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
   const left = [...group.members.values()].filter((member) => member.memberId !== memberId);
-  const epoch = group.epoch + 1;
+  const epoch = nextGroupEpoch(context, group.epoch);
   const hash = hashOfTopics(
     left.flatMap(({ subscribedTopicNames }) => subscribedTopicNames),
     context.image(),

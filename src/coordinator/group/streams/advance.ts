@@ -2,10 +2,12 @@
  * Applies a heartbeat to a streams group: changed member metadata or topics may bump the group epoch, a new
  * epoch needs a target assignment, and the member is reconciled towards its target.
  */
+
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { GroupContext } from '../context';
+import { aboveFloor, isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import { membersWith } from '../modern/members';
 import { isReconciled } from '../modern/reconciling-group';
 import { Refusal } from '../modern/refusal';
@@ -81,17 +83,18 @@ export function advance(
   const mustAssign =
     // A static member that comes back from another address keeps its tasks.
     (request.instanceId === null ? hasChanged : !sameForTasks(before, changed)) ||
+    isBelowFloor(context, stored.epoch) ||
     topicsHash !== stored.topicsHash ||
     validatedTopologyEpoch !== stored.validatedTopologyEpoch ||
     !sameConfigs(configs, stored.assignmentConfigs);
-  const epoch = mustAssign ? stored.epoch + 1 : stored.epoch;
+  const epoch = mustAssign ? nextGroupEpoch(context, stored.epoch) : stored.epoch;
   if (mustAssign) {
     const next = { ...stored, epoch, topicsHash, validatedTopologyEpoch, assignmentConfigs: configs };
     records.push(epochRecord(groupId, next));
   }
 
   let target: TargetTasks = group.targetOf(changed);
-  let targetEpoch = group.assignmentEpoch;
+  let targetEpoch = aboveFloor(context, group.assignmentEpoch);
   if (isNew || isInitialRebalanceDelayed(group)) {
     target = NO_TASKS;
     status.push(delayed('initial rebalance delay'));

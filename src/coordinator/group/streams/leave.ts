@@ -1,6 +1,8 @@
 /** Removes members from a streams group, when they leave or are fenced. */
+
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
+import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { knownMember } from '../modern/members';
@@ -19,7 +21,7 @@ export function removeMember(
   { memberId }: StreamsMember,
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
-  const epoch = group.stored.epoch + 1;
+  const epoch = nextGroupEpoch(context, group.stored.epoch);
   const records: MachineRecord[] = [
     ...memberTombstones(groupId, memberId),
     epochRecord(groupId, { ...group.stored, epoch }),

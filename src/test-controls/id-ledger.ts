@@ -1,0 +1,44 @@
+/** Remembers the ids and epochs that clients may hold, across `reset` and `restore`. */
+import { type IdFloors, type IssuedIds, NO_FLOORS, type TransactionalProducer } from '../host/id-floors';
+
+/** Above this limit, the least recently used transactional id is forgotten, and its producer must start again. */
+const TRANSACTIONAL_IDS_MAX = 10_000;
+
+export class IdLedger implements IssuedIds {
+  readonly #highest = { ...NO_FLOORS };
+  /** Least recently used first. */
+  readonly #producers = new Map<string, TransactionalProducer>();
+  #survivors = new Set<string>();
+
+  note(kind: keyof IdFloors, value: number): void {
+    if (value > this.#highest[kind]) this.#highest[kind] = value;
+  }
+
+  /** Includes the floors that an earlier process has left in a data directory. */
+  noteFloors(floors: IdFloors): void {
+    for (const kind of Object.keys(NO_FLOORS) as (keyof IdFloors)[]) this.note(kind, floors[kind]);
+  }
+
+  noteProducer(transactionalId: string, producer: TransactionalProducer): void {
+    // Restored data is older than what the client holds.
+    if (this.#survivors.has(transactionalId)) return;
+    this.#producers.delete(transactionalId);
+    this.#producers.set(transactionalId, producer);
+    if (this.#producers.size > TRANSACTIONAL_IDS_MAX)
+      this.#producers.delete(this.#producers.keys().next().value!);
+  }
+
+  survivor(transactionalId: string): TransactionalProducer | undefined {
+    return this.#survivors.has(transactionalId) ? this.#producers.get(transactionalId) : undefined;
+  }
+
+  adopted(transactionalId: string): void {
+    this.#survivors.delete(transactionalId);
+  }
+
+  /** Call when the brokers have stopped and their data is about to be replaced. */
+  seal(): IdFloors {
+    this.#survivors = new Set(this.#producers.keys());
+    return { ...this.#highest };
+  }
+}
