@@ -142,6 +142,15 @@ export interface OrderedFault {
   readonly isOver: boolean;
 }
 
+/**
+ * A wait resolves with a description of the state that it found. After the timeout it rejects with the last state and
+ * the code `WAIT_TIMEOUT`.
+ */
+export interface WaitOptions {
+  /** Real time, also while the broker's clock is frozen: milliseconds, or a duration such as `5s`. Defaults to 30 s. */
+  readonly timeout?: number | string | undefined;
+}
+
 /** Fake time, fault injection and snapshots for tests. See docs/testing.md. */
 export interface BrokerTest {
   /** The broker's current time, in Unix milliseconds. */
@@ -170,12 +179,12 @@ export interface BrokerTest {
   /** Stops recording and returns the requests as JSON values, which a test can store and edit. */
   recorded(): readonly object[];
   /**
-   * Sends recorded requests again: with their original timing if `timed`, otherwise each as soon as the
-   * previous ones have their responses.
+   * Sends recorded requests again: with their original timing if `timed` (or `true`), otherwise each as soon as the
+   * previous ones have their responses. Lists the responses that differ, or with `strict` rejects if there are any.
    */
   replay(
     recording: readonly object[],
-    timed?: boolean,
+    options?: boolean | { readonly timed?: boolean | undefined; readonly strict?: boolean | undefined },
   ): Promise<{ readonly requests: number; readonly differences: readonly string[] }>;
   /** Explains what the subject is waiting for and what happened to it, or what uses the disk; one line each. */
   explain(subject: {
@@ -184,12 +193,24 @@ export interface BrokerTest {
     readonly transaction?: string;
     readonly disk?: boolean;
   }): Promise<readonly string[]>;
-  /** Injects a fault and returns its id for `removeFault`. */
+  /** Injects a fault and returns its id for `removeFault`. Throws if the fault could never hit. */
   fault(rule: FaultRule): number;
   /** Lists the injected faults with their counters. */
   faults(): readonly OrderedFault[];
   /** Removes one fault, or all of them if no id is passed. */
   removeFault(id?: number): void;
+  /** Waits until a fault has hit once, or `hits` times. */
+  waitForFault(id: number, options?: WaitOptions & { readonly hits?: number | undefined }): Promise<string>;
+  /** Waits until a group of any type has members, or exactly `members`, and all have their assignments. */
+  waitForStableGroup(
+    group: string,
+    options?: WaitOptions & { readonly members?: number | undefined },
+  ): Promise<string>;
+  /** Waits until a group has committed or acknowledged every record of its topics, or of `topic`. */
+  waitForZeroLag(
+    group: string,
+    options?: WaitOptions & { readonly topic?: string | undefined },
+  ): Promise<string>;
 }
 
 /** One broker of a cluster in this process. */
@@ -199,17 +220,24 @@ export interface BrokerNode {
   readonly port: number;
   /** Shuts this broker down gracefully; the others keep running. */
   stop(): Promise<void>;
+  /**
+   * Starts this broker again after `stop`, on the same port and data. Resolves when it serves clients, or at once if
+   * that needs a majority of nodes that are still stopped.
+   */
+  start(): Promise<void>;
 }
 
 /** A running broker, or a cluster of several. A process can run any number of them; they share no state. */
 export class Broker {
   readonly #nodes: EmbeddedNodes;
   readonly #admin: AdminServer | null;
+  readonly #controls: TestControls;
   readonly test: BrokerTest;
 
   private constructor(nodes: EmbeddedNodes, admin: AdminServer | null, controls: TestControls) {
     this.#nodes = nodes;
     this.#admin = admin;
+    this.#controls = controls;
     this.test = controls;
   }
 
@@ -253,8 +281,10 @@ export class Broker {
 
   get nodes(): readonly BrokerNode[] {
     return this.#running.map((running) => {
-      const { host, port } = running.listeners[0]!;
-      return { nodeId: running.nodeId, host, port, stop: () => running.stop() };
+      const { listeners, nodeId } = running;
+      const { host, port } = listeners[0]!;
+      const stop = (): Promise<void> => this.#controls.stopNode(nodeId);
+      return { nodeId, host, port, stop, start: () => this.#controls.startNode(nodeId) };
     });
   }
 
@@ -289,6 +319,7 @@ export class Broker {
    * storage. Safe to call more than once.
    */
   async stop(): Promise<void> {
+    await this.#controls.close();
     await this.#admin?.close();
     await this.#nodes.stop();
   }

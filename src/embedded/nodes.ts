@@ -93,6 +93,14 @@ export class EmbeddedNodes implements TestWorld {
     await Promise.all(this.#brokers.map((broker) => broker.stop()));
   }
 
+  async startNode(index: number, abandoned: Promise<never>): Promise<void> {
+    const place = this.places[index]!;
+    if (place instanceof MemoryStorage) place.reopen();
+    const config = this.#ports === null ? this.#configOf({}) : this.#configAt(index, this.#ports);
+    const started = await startAt(place, { config, abandoned, ...this.#shared });
+    this.#brokers = this.#brokers.with(index, started);
+  }
+
   /** @param seeding  null if the data has the seeds already, or should not have them. */
   async #start(seeding: Pick<Seeding, 'beforeClients' | 'afterStart'> | null): Promise<void> {
     const { nodes = 1, port = 0 } = this.#options;
@@ -124,6 +132,11 @@ export class EmbeddedNodes implements TestWorld {
     return configOf({ ...all, config: { ...known, ...all.config } });
   }
 
+  #configAt(index: number, ports: readonly number[]): BrokerConfig {
+    const own = Object.fromEntries(localNodeOverrides(index, ports));
+    return this.#configOf({ port: ports[index], config: { ...this.#options.config, ...own } });
+  }
+
   async #startCluster(ports: readonly number[], seeding: Pick<Seeding, 'afterStart'> | null): Promise<void> {
     // The other nodes would wait forever for one that fails to start.
     let abandon: (reason: unknown) => void = () => {};
@@ -131,13 +144,9 @@ export class EmbeddedNodes implements TestWorld {
       abandon = reject;
     });
     abandoned.catch(() => {});
-    const configAt = (index: number): BrokerConfig => {
-      const own = Object.fromEntries(localNodeOverrides(index, ports));
-      return this.#configOf({ port: ports[index], config: { ...this.#options.config, ...own } });
-    };
     const starts = ports.map(async (_port, index) => {
       try {
-        const config = configAt(index);
+        const config = this.#configAt(index, ports);
         return await startAt(this.places[index]!, { config, abandoned, ...this.#shared });
       } catch (error) {
         abandon(error);
@@ -151,7 +160,7 @@ export class EmbeddedNodes implements TestWorld {
       await abandoned;
     }
     this.#brokers = running;
-    await seeding?.afterStart(configAt(0), running[0]!.listeners).catch(async (error: Error) => {
+    await seeding?.afterStart(this.#configAt(0, ports), running[0]!.listeners).catch(async (error: Error) => {
       await this.stop();
       throw error;
     });

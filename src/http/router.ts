@@ -47,6 +47,16 @@ const get = (path: string, permissions: readonly Permission[], handle: Route['ha
   handle,
 });
 
+const testRoute = (method: Route['method'], path: string, command?: string): Route => ({
+  method,
+  path,
+  permissions: ['test-controls', 'admin-token'],
+  // Recordings are large.
+  bodySizeBytesMax: method === 'GET' ? null : 128 * 1024 * 1024,
+  errorResponse: jsonError,
+  handle: ({ tests }, { params, body }) => runTestCommand(tests!, command ?? params.command!, body),
+});
+
 /** The first path that matches wins, so specific paths come before general ones. */
 export const routes: readonly Route[] = [
   // Container probes send no token.
@@ -58,15 +68,11 @@ export const routes: readonly Route[] = [
   ),
   get('/version', ['admin-token'], admin.versionInfo),
   get('/', ['admin-token'], admin.index),
-  {
-    method: 'POST',
-    path: '/test/*command',
-    permissions: ['test-controls', 'admin-token'],
-    // Recordings are large.
-    bodySizeBytesMax: 128 * 1024 * 1024,
-    errorResponse: jsonError,
-    handle: ({ tests }, { params, body }) => runTestCommand(tests!, params.command!, body),
-  },
+  // Commands that change nothing also take GET.
+  ...['time', 'faults', 'snapshots'].flatMap((command) =>
+    (['GET', 'POST'] as const).map((method) => testRoute(method, `/test/${command}`, command)),
+  ),
+  testRoute('POST', '/test/*command'),
   get('*path', ['admin-token'], (_context, { params }) => admin.notFound(params.path!)),
 ];
 

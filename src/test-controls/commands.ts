@@ -4,7 +4,7 @@
  */
 
 /** `lines`: on the command line, a file with one JSON value per line. */
-export type Kind = 'text' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines';
+export type Kind = 'text' | 'duration' | 'texts' | 'number' | 'numbers' | 'flag' | 'lines';
 
 export interface Value {
   readonly kind: Kind;
@@ -20,9 +20,16 @@ export interface TestCommand {
 
 const value = (kind: Kind, describe: string): Value => ({ kind, describe });
 
-const duration = value('text', 'Milliseconds, or a duration such as 30s, 2h, 7d');
+const duration = value('duration', 'Milliseconds, or a duration such as 30s, 2h, 7d');
 const state = value('text', 'Name of the snapshot');
 const topic = value('text', 'Topic');
+const group = value('text', 'Group id');
+const node = value('number', 'Its node.id');
+const faultId = value('number', 'The id that `fault` returned');
+const timeout = value(
+  'duration',
+  'Real time to wait: milliseconds, or a duration such as 5s; by default 30s',
+);
 
 const ruleValues: Readonly<Record<string, Value>> = {
   api: value('texts', 'Kafka API names, such as Produce; by default every API'),
@@ -34,7 +41,7 @@ const ruleValues: Readonly<Record<string, Value>> = {
   connection: value('number', 'Only requests on this connection'),
   node: value('number', 'Only on this broker'),
   disk: value('text', 'Disk fault: full, failing or slow'),
-  link: value('numbers', 'Network fault between these two brokers of this process'),
+  link: value('numbers', 'Network fault between these two brokers of this process, such as 0,1'),
   error: value(
     'text',
     'Respond with this error, such as NOT_LEADER_OR_FOLLOWER, without handling the request',
@@ -70,19 +77,41 @@ export const words: Readonly<Record<string, TestCommand>> = {
   'remove-fault': {
     describe: 'Remove one fault, or all',
     first: '[id]',
-    values: { id: value('number', 'The id that `fault` returned') },
+    values: { id: faultId },
   },
+  'wait-for-fault': {
+    describe: 'Wait until a fault has hit',
+    first: 'id',
+    values: { id: faultId, hits: value('number', 'Number of hits to wait for; by default 1'), timeout },
+  },
+  'wait-for-stable-group': {
+    describe: 'Wait until every member of a group has its assignment',
+    first: 'group',
+    values: { group, members: value('number', 'Also wait for exactly this many members'), timeout },
+  },
+  'wait-for-zero-lag': {
+    describe: 'Wait until a group has committed or acknowledged every record',
+    first: 'group',
+    values: {
+      group,
+      topic: value('text', 'Check this topic instead of those that the group reads'),
+      timeout,
+    },
+  },
+  'stop-node': { describe: 'Shut one node down gracefully', first: 'node', values: { node } },
+  'start-node': { describe: 'Start a stopped node on its port and data', first: 'node', values: { node } },
   snapshot: { describe: 'Save a snapshot of the data', first: 'name', values: { name: state } },
   snapshots: { describe: 'List the snapshots', values: {} },
   restore: { describe: 'Restore a snapshot', first: 'name', values: { name: state } },
   record: { describe: 'Start recording client requests', values: {} },
   recorded: { describe: 'Stop recording, and print the recording', values: {} },
   replay: {
-    describe: 'Send recorded requests again',
+    describe: 'Send recorded requests again, and report responses that differ',
     first: 'recording',
     values: {
       recording: value('lines', 'What `recorded` has printed'),
       timed: value('flag', 'Keep the original timing instead of sending requests as fast as possible'),
+      strict: value('flag', 'Report differences as an error instead of a list'),
     },
   },
   explain: {

@@ -3,11 +3,13 @@
  * all brokers, since their clocks move together. The entry points (the API, the admin port, the command line)
  * only forward commands to it.
  */
-
+import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
 import type { Logger } from '../telemetry/logger';
+import { isRunning, runningOf } from './common/control-client';
+import { TestControlError } from './common/errors';
 import { ControlledDisk } from './disk-controls';
 import { explainDisk, explainGroup, explainTopic, explainTransaction } from './explain';
 import { durationMs } from './fault-rule';
@@ -17,16 +19,14 @@ import { History } from './history';
 import { IdLedger } from './id-ledger';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
+import { NodeControls } from './node-controls';
 import type { Line } from './recording/lines';
 import { Recorder } from './recording/recorder';
-import { type Replayed, replay } from './recording/replay';
+import { type Replayed, type ReplayMode, replay } from './recording/replay';
 import type { TestWorld } from './storage';
+import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
 
-/** A test command that cannot be executed. */
-export class TestControlError extends Error {
-  override readonly name = 'TestControlError';
-  readonly code = 'TEST_CONTROL';
-}
+export { TestControlError };
 
 export interface Subject {
   readonly group?: string | undefined;
@@ -58,6 +58,12 @@ export class TestControls implements Controlled {
   readonly #faults = new Faults();
   readonly #history = new History(() => this.now());
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
+  readonly #waits = new Waits({
+    faults: this.#faults,
+    clock: () => this.#host.monotonic,
+    brokers: () => this.#brokers.brokers,
+  });
+  readonly #nodes = new NodeControls(() => this.#brokers);
   readonly #ports = new ControlledPorts();
   readonly #disks = new Map<number, ControlledDisk>();
   /** The clock offset of each snapshot. */
@@ -80,6 +86,8 @@ export class TestControls implements Controlled {
     const faults = this.#faults;
     const clock = real.monotonic;
     const disk = new ControlledDisk(real.disk, { nodeId, faults, clock });
+    // A node that starts again still shares files with its snapshots.
+    disk.sharesFiles = this.#disks.get(nodeId)?.sharesFiles ?? false;
     this.#disks.set(nodeId, disk);
     const endOfTurn = (run: () => void): void => {
       this.#turnsPlanned++;
@@ -118,6 +126,12 @@ export class TestControls implements Controlled {
   serve(world: TestWorld): void {
     this.#world = world;
     this.#fillDisks(this.#faults.list());
+    this.expectNodes(world.brokers.map(({ services }) => services.config));
+  }
+
+  /** Lets faults that are injected before the start be checked against the brokers. */
+  expectNodes(configs: readonly BrokerConfig[]): void {
+    this.#faults.nodes = configs;
   }
 
   get #host(): Host {
@@ -147,7 +161,7 @@ export class TestControls implements Controlled {
     for (const { rule } of faults) {
       const isConstant = (rule.skip ?? rule.times ?? rule.probability) === undefined;
       if (rule.disk !== 'full') continue;
-      for (const { nodeId, upkeep } of this.#world?.brokers ?? []) {
+      for (const { nodeId, upkeep } of this.#world?.brokers.filter(isRunning) ?? []) {
         if ((rule.node ?? nodeId) !== nodeId) continue;
         this.#disks.get(nodeId)?.fill();
         if (isConstant) upkeep.assumeDiskFull();
@@ -177,20 +191,41 @@ export class TestControls implements Controlled {
     return lines;
   }
 
-  /**
-   * Replays recorded requests in order.
-   * @param timed  Send each at its recorded time, instead of as soon as the preceding ones have completed.
-   */
-  replay(recording: readonly unknown[], timed = false): Promise<Replayed> {
-    const { brokers } = this.#brokers;
-    const clock = this.#host.monotonic;
-    const startMs = clock.nowMs();
-    const until = (ms: number): Promise<void> =>
-      new Promise((now) => void clock.after(Math.max(0, startMs + ms - clock.nowMs()), now));
-    return replay(recording as readonly Line[], {
-      addressOf: (node) => (brokers.find(({ nodeId }) => nodeId === node) ?? brokers[0]!).listeners[0]!,
-      until: timed ? until : null,
-    });
+  /** Replays recorded requests in order. A boolean stands for `timed`. */
+  replay(recording: readonly unknown[], options: boolean | ReplayMode = {}): Promise<Replayed> {
+    const mode = typeof options === 'boolean' ? { timed: options } : options;
+    return replay(recording, { ...mode, brokers: this.#brokers.brokers, clock: this.#host.monotonic });
+  }
+
+  waitForFault(id: number, options?: FaultWait): Promise<string> {
+    return this.#waits.forFault(id, options);
+  }
+
+  waitForStableGroup(group: string, options?: StableWait): Promise<string> {
+    return this.#waits.forStableGroup(group, options);
+  }
+
+  waitForZeroLag(group: string, options?: LagWait): Promise<string> {
+    return this.#waits.forZeroLag(group, options);
+  }
+
+  /** Waits for a `reset` or `restore` in progress, but not for other nodes that are starting or stopping. */
+  async stopNode(nodeId: number): Promise<void> {
+    await this.#last;
+    await this.#nodes.stop(nodeId);
+  }
+
+  /** See `stopNode` and `NodeControls.start`. */
+  async startNode(nodeId: number): Promise<void> {
+    await this.#last;
+    await this.#nodes.start(nodeId);
+    this.#fillDisks(this.#faults.list());
+  }
+
+  /** Call before the brokers stop for good: ends pending waits and starts. */
+  async close(): Promise<void> {
+    this.#waits.close();
+    await this.#nodes.close();
   }
 
   /**
@@ -198,7 +233,7 @@ export class TestControls implements Controlled {
    * space.
    */
   async explain(subject: Subject): Promise<readonly string[]> {
-    const context = { brokers: this.#brokers.brokers, history: this.#history, nowMs: this.now() };
+    const context = { brokers: runningOf(this.#brokers.brokers), history: this.#history, nowMs: this.now() };
     const { disk, group, topic, transaction } = subject;
     if (group !== undefined) return explainGroup(context, group);
     if (topic !== undefined) return explainTopic(context, topic);
@@ -239,7 +274,7 @@ export class TestControls implements Controlled {
   applyRetention(topic?: string): Promise<void> {
     return this.#next(async () => {
       this.#knownTopic(topic);
-      for (const { upkeep } of this.#brokers.brokers) upkeep.applyRetention(topic ?? null);
+      for (const { upkeep } of runningOf(this.#brokers.brokers)) upkeep.applyRetention(topic ?? null);
       await this.#still();
     });
   }
@@ -248,7 +283,10 @@ export class TestControls implements Controlled {
   compact(topic: string): Promise<void> {
     return this.#next(async () => {
       this.#knownTopic(topic);
-      const { brokers } = this.#brokers;
+      const brokers = runningOf(this.#brokers.brokers);
+      const replicas = brokers.flatMap(({ upkeep }) => upkeep.replicas());
+      if (replicas.some(({ config, topicName }) => topicName === topic && !config.cleanupPolicies.compact))
+        throw new TestControlError(`compact: the cleanup.policy of topic ${topic} does not include compact`);
       await Promise.all(
         brokers.map(({ upkeep }) => new Promise<void>((done) => upkeep.compact(topic, done))),
       );
@@ -301,6 +339,7 @@ export class TestControls implements Controlled {
   }
 
   async #exchange(name: string | null): Promise<void> {
+    await this.#nodes.abandonStarts();
     this.#faults.isSuspended = true;
     this.#isDiscardingData = true;
     try {
@@ -338,7 +377,7 @@ export class TestControls implements Controlled {
   }
 
   #knownTopic(topic: string | undefined): void {
-    const { services } = this.#brokers.brokers[0]!;
+    const { services } = runningOf(this.#brokers.brokers)[0]!;
     if (topic !== undefined && !services.metadata.image.topicsByName.has(topic))
       throw new TestControlError(`there is no topic ${JSON.stringify(topic)}`);
   }
@@ -378,7 +417,11 @@ export class TestControls implements Controlled {
   /** With write caching, earlier client writes may not be on disk yet. */
   async #flushed(): Promise<void> {
     const latestMs = this.#host.monotonic.nowMs() + BUSY_MS_MAX;
-    const isDone = (): boolean => this.#brokers.brokers.map(({ upkeep }) => upkeep.flush()).every(Boolean);
+    const isDone = (): boolean =>
+      this.#brokers.brokers
+        .filter(isRunning)
+        .map(({ upkeep }) => upkeep.flush())
+        .every(Boolean);
     while (!isDone() && this.#host.monotonic.nowMs() < latestMs) await this.#turn();
   }
 

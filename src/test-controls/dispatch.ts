@@ -1,65 +1,129 @@
-/** Dispatches a test command and its values to the controls, and returns a result for JSON. */
+/** Dispatches a test command and its arguments to the controls, and returns a result for JSON. */
 import { nearest } from '../text/suggest';
 import { type Kind, words } from './commands';
-import { TestControlError, type TestControls } from './controls';
+import { TestControlError } from './common/errors';
+import type { TestControls } from './controls';
+import { counted } from './counted';
 
-const allowed: Readonly<Record<Kind, readonly string[]>> = {
-  text: ['string', 'number'],
-  texts: ['object'],
-  number: ['number'],
-  numbers: ['object'],
-  flag: ['boolean'],
-  lines: ['object'],
+const isTextOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
+
+const kinds: Readonly<Record<Kind, readonly [expected: string, accepts: (value: unknown) => boolean]>> = {
+  text: ['a text', isTextOrNumber],
+  duration: ['milliseconds, or a duration such as 30s', isTextOrNumber],
+  texts: ['a list', Array.isArray],
+  number: ['a number', (value) => typeof value === 'number'],
+  numbers: ['a list', Array.isArray],
+  flag: ['true or false', (value) => typeof value === 'boolean'],
+  lines: ['a list', Array.isArray],
 };
 
 type Values = Readonly<Record<string, unknown>>;
-type Answer = Readonly<Record<string, unknown>>;
+type Result = Readonly<Record<string, unknown>>;
 
-const deeds: Readonly<Record<string, (controls: TestControls, values: Values) => unknown>> = {
-  time: () => {},
-  advance: (controls, { duration }) => controls.advance(duration as string),
-  freeze: (controls) => controls.freeze(),
-  resume: (controls) => controls.resume(),
-  'apply-retention': (controls, { topic }) => controls.applyRetention(topic as string | undefined),
-  compact: (controls, { topic }) => controls.compact(topic as string),
+const clockOf = (controls: TestControls): Result => ({
+  time: new Date(controls.now()).toISOString(),
+  frozen: controls.isFrozen,
+});
+
+/** A command that returns nothing. Its result has the clock, after a message if there is one. */
+const action =
+  (run: (controls: TestControls, values: Values) => unknown, message?: (values: Values) => string) =>
+  async (controls: TestControls, values: Values): Promise<Result> => {
+    await run(controls, values);
+    return { ...(message && { message: message(values) }), ...clockOf(controls) };
+  };
+
+const commands: Readonly<
+  Record<string, (controls: TestControls, values: Values) => Result | Promise<Result>>
+> = {
+  time: clockOf,
+  advance: action((controls, { duration }) => controls.advance(duration as string)),
+  freeze: action((controls) => controls.freeze()),
+  resume: action((controls) => controls.resume()),
+  'apply-retention': action(
+    (controls, { topic }) => controls.applyRetention(topic as string | undefined),
+    ({ topic }) => `Applied retention to ${topic === undefined ? 'all topics' : `topic ${topic}`}`,
+  ),
+  compact: action(
+    (controls, { topic }) => controls.compact(topic as string),
+    ({ topic }) => `Compacted topic ${topic}`,
+  ),
   fault: (controls, values) => ({ id: controls.fault(values) }),
   faults: (controls) => ({ faults: controls.faults() }),
-  'remove-fault': (controls, { id }) => controls.removeFault(id as number | undefined),
-  snapshot: (controls, { name }) => controls.snapshot(name as string),
+  'remove-fault': (controls, { id }) => {
+    const removed = id === undefined ? counted(controls.faults().length, 'fault') : `fault ${id}`;
+    controls.removeFault(id as number | undefined);
+    return { message: `Removed ${removed}`, ...clockOf(controls) };
+  },
+  'wait-for-fault': async (controls, { id, ...options }) => ({
+    message: await controls.waitForFault(id as number, options),
+  }),
+  'wait-for-stable-group': async (controls, { group, ...options }) => ({
+    message: await controls.waitForStableGroup(group as string, options),
+  }),
+  'wait-for-zero-lag': async (controls, { group, ...options }) => ({
+    message: await controls.waitForZeroLag(group as string, options),
+  }),
+  'stop-node': async (controls, { node }) => {
+    await controls.stopNode(node as number);
+    return { message: `Stopped node ${node}` };
+  },
+  'start-node': async (controls, { node }) => {
+    await controls.startNode(node as number);
+    return { message: `Started node ${node}` };
+  },
+  snapshot: action(
+    (controls, { name }) => controls.snapshot(name as string),
+    ({ name }) => `Saved snapshot ${name}`,
+  ),
   snapshots: async (controls) => ({ snapshots: await controls.snapshots() }),
-  restore: (controls, { name }) => controls.restore(name as string),
-  record: (controls) => controls.record(),
+  restore: action(
+    (controls, { name }) => controls.restore(name as string),
+    ({ name }) => `Restored snapshot ${name}`,
+  ),
+  record: action(
+    (controls) => controls.record(),
+    () => 'Recording requests until the command `recorded`',
+  ),
   recorded: (controls) => ({ recording: controls.recorded() }),
-  replay: (controls, { recording, timed }) =>
-    controls.replay(recording as readonly unknown[], timed as boolean | undefined),
+  replay: async (controls, { recording, ...options }) => ({
+    ...(await controls.replay(recording as readonly unknown[], options)),
+  }),
   explain: async (controls, values) => ({ explanation: await controls.explain(values) }),
-  reset: (controls) => controls.reset(),
+  reset: action(
+    (controls) => controls.reset(),
+    () => 'Reset the data, the faults and the clock',
+  ),
 };
 
-/** @throws TestControlError, FaultRuleError */
-export async function say(controls: TestControls, word: string, given: unknown): Promise<Answer> {
-  const known = Object.hasOwn(words, word) ? words[word]! : null;
-  if (known === null) throw new TestControlError(unknown('word', word, Object.keys(words)));
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new TestControlError(`${word}: expected an object with its arguments`);
-  const values = given as Values;
+/** @throws TestControlError, FaultRuleError, WaitTimeoutError */
+export async function say(controls: TestControls, command: string, args: unknown): Promise<Result> {
+  if (!Object.hasOwn(words, command))
+    throw new TestControlError(unknown('command', command, Object.keys(words)));
+  if (typeof args !== 'object' || args === null || Array.isArray(args))
+    throw new TestControlError(`${command}: expected an object with its arguments`);
   // A fault rule does its own validation.
-  if (word !== 'fault') check(word, values);
-  const response = (await deeds[word]!(controls, values)) as Answer | undefined;
-  return response ?? { time: new Date(controls.now()).toISOString(), frozen: controls.isFrozen };
+  return commands[command]!(
+    controls,
+    command === 'fault' ? (args as Values) : checked(command, args as Values),
+  );
 }
 
-function check(word: string, values: Values): void {
-  const { first, values: known } = words[word]!;
-  for (const [name, value] of Object.entries(values)) {
-    const kind = Object.hasOwn(known, name) ? known[name]!.kind : null;
-    if (kind === null) throw new TestControlError(`${word}: ${unknown('value', name, Object.keys(known))}`);
-    const isRight = allowed[kind].includes(typeof value);
-    if (!isRight)
-      throw new TestControlError(`${word}: ${name}: ${JSON.stringify(value)}: expected a ${kind}`);
-  }
+/** A number where text is expected, such as the topic 2024, becomes text. */
+function checked(command: string, values: Values): Values {
+  const { first, values: known } = words[command]!;
+  const entries = Object.entries(values).map(([name, value]) => {
+    if (!Object.hasOwn(known, name))
+      throw new TestControlError(`${command}: ${unknown('argument', name, Object.keys(known))}`);
+    const { kind } = known[name]!;
+    const [expected, accepts] = kinds[kind];
+    if (!accepts(value))
+      throw new TestControlError(`${command}: ${name}: ${JSON.stringify(value)}: expected ${expected}`);
+    return [name, kind === 'text' ? String(value) : value];
+  });
   if (first !== undefined && !first.startsWith('[') && values[first] === undefined)
-    throw new TestControlError(`${word}: ${first} is missing`);
+    throw new TestControlError(`${command}: ${first} is missing`);
+  return Object.fromEntries(entries);
 }
 
 function unknown(what: string, name: string, all: readonly string[]): string {

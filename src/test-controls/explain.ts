@@ -1,7 +1,7 @@
 /** Explains in plain text what is waiting for what, from the state of the brokers and their history. */
 import { ErrorCode } from '../../protocol';
 import type { RunningBroker } from '../broker/broker';
-import { Cluster } from '../client/cluster';
+import type { Cluster } from '../client/cluster';
 import { ResponseError } from '../client/errors';
 import { describeAnyGroup } from '../client/group-descriptions';
 import { type CommittedOffset, committedOffsets } from '../client/groups';
@@ -9,6 +9,8 @@ import { latestTimestamp, listOffsets } from '../client/offsets';
 import { sharePartitions } from '../client/share-groups';
 import type { DescribedTransaction } from '../coordinator/transaction/types';
 import type { PartitionReplica } from '../partition/replica/partition';
+import { controlClient } from './common/control-client';
+import { counted } from './counted';
 import type { History } from './history';
 
 export interface ExplainContext {
@@ -19,11 +21,9 @@ export interface ExplainContext {
 
 const timeText = (ms: number): string => new Date(ms).toISOString();
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
-
 const withHistory = (lines: readonly string[], { history }: ExplainContext, subject: string): string[] => {
   const events = history.about(subject);
-  return [...lines, ...(events.length === 0 ? ['nothing happened to it since the start'] : events)];
+  return [...lines, ...(events.length === 0 ? ['the log of the broker does not mention it'] : events)];
 };
 
 const replicasOf = ({ brokers }: ExplainContext): PartitionReplica[] =>
@@ -47,6 +47,10 @@ function explainPartition(leader: PartitionReplica, nowMs: number): string[] {
   const lines = [
     `${name}: offsets ${startOffset} to ${endOffset} in ${counted(log.segments.length, 'segment')}, ${sizeBytes} bytes`,
   ];
+  if (startOffset > 0)
+    lines.push(
+      `${name}: ${startOffset === endOffset ? 'all records' : `the records below offset ${startOffset}`} were deleted, by retention or DeleteRecords`,
+    );
   if (leader.isQuarantined)
     lines.push(`${name}: its log is corrupt; only records before the corruption can be read`);
   if (highWatermark < endOffset) {
@@ -84,8 +88,7 @@ function whatIsKept({ config, log, name, startOffset }: PartitionReplica, nowMs:
 }
 
 export async function explainGroup(context: ExplainContext, group: string): Promise<readonly string[]> {
-  const bootstrap = context.brokers.map(({ listeners }) => listeners[0]!);
-  const cluster = new Cluster({ bootstrap, clientId: 'pyralog-explain', timeoutMs: 10_000 });
+  const cluster = controlClient(context.brokers, 10_000);
   try {
     return withHistory(await groupLines(cluster, group, context), context, group);
   } finally {

@@ -15,7 +15,7 @@ export interface FaultRule {
   readonly group?: string;
   readonly transaction?: string;
   readonly clientId?: string;
-  /** Number of a connection, as `connections` lists them. */
+  /** Number of a connection, as a recording shows it. */
   readonly connection?: number;
   /** Only on this broker. */
   readonly node?: number;
@@ -132,7 +132,8 @@ export function readFault(rule: unknown): Fault | readonly string[] {
   if (subject === 'link' && !isDone) problems.push('the fault has no action: add silence or delay');
   if (given.disk === 'slow' && delayMs === 0) problems.push('disk: slow: add a delay');
   const error = errorCodes.find(({ name, code }) => code !== 0 && name === given.error);
-  if (given.error !== undefined && error === undefined) {
+  if (given.error === 'NONE') problems.push('error: NONE is not an error; leave the field out');
+  else if (given.error !== undefined && error === undefined) {
     const meant = nearest(
       String(given.error),
       errorCodes.map(({ name }) => name),

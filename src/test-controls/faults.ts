@@ -1,6 +1,8 @@
 /** The active fault rules: matches them against requests and counts their hits. */
+import type { BrokerConfig } from '../config/broker-config';
+import type { RequestInfo } from './common/request-facts';
+import { reachProblems } from './fault-reach';
 import { type Fault, type FaultRule, readFault } from './fault-rule';
-import type { RequestInfo } from './request-facts';
 
 /** A request as rules see it. `facts` are computed when the first rule needs them. */
 export interface SeenRequest {
@@ -26,15 +28,19 @@ interface Order {
   readonly draw: () => number;
   seen: number;
   hits: number;
+  /** The last earlier rule that hit something which this one matches too. */
+  preemptedBy: number | null;
 }
 
-/** A rule is invalid; the message has one line per error. */
+/** A rule is invalid, or could never take effect; the message has one line per error. */
 export class FaultRuleError extends Error {
   override readonly name = 'FaultRuleError';
   readonly code = 'FAULT_RULE';
 }
 
 export class Faults {
+  /** The brokers that rules may name; empty while they are unknown. */
+  nodes: readonly BrokerConfig[] = [];
   readonly #orders = new Map<number, Order>();
   #lastId = 0;
   /** No rule hits while the brokers restart on other data. */
@@ -44,8 +50,17 @@ export class Faults {
   add(rule: unknown): number {
     const fault = readFault(rule);
     if (!('deed' in fault)) throw new FaultRuleError(fault.join('\n'));
+    const problems = reachProblems(fault, this.nodes);
+    if (problems.length > 0) throw new FaultRuleError(problems.join('\n'));
     const id = ++this.#lastId;
-    this.#orders.set(id, { id, fault, draw: drawer(fault.rule.seed ?? 1), seen: 0, hits: 0 });
+    this.#orders.set(id, {
+      id,
+      fault,
+      draw: drawer(fault.rule.seed ?? 1),
+      seen: 0,
+      hits: 0,
+      preemptedBy: null,
+    });
     return id;
   }
 
@@ -62,6 +77,11 @@ export class Faults {
       const { id, fault, seen, hits } = order;
       return { id, rule: fault.rule, seen, hits, isOver: isOver(order) };
     });
+  }
+
+  /** The id of an earlier rule that has kept this one from hitting, or null. */
+  preemptedBy(id: number): number | null {
+    return this.#orders.get(id)?.preemptedBy ?? null;
   }
 
   get isEmpty(): boolean {
@@ -95,6 +115,8 @@ export class Faults {
       const { probability } = fault.rule;
       if (probability !== undefined && order.draw() >= probability) continue;
       order.hits++;
+      for (const later of this.#orders.values())
+        if (later.id > order.id && isFor(later.fault)) later.preemptedBy = order.id;
       return fault;
     }
     return null;

@@ -2,11 +2,12 @@
 import type { FetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
 import type { MonotonicClock } from '../host/host';
+import { isControlRequest } from './common/control-client';
+import { factsOf, type RequestInfo } from './common/request-facts';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 import type { History } from './history';
 import { FETCH_KEY, fetchedPartitions, PRODUCE_KEY, refusePartitions } from './partition-errors';
-import { factsOf, type RequestInfo } from './request-facts';
 
 export interface FaultyOptions {
   readonly faults: Faults;
@@ -50,7 +51,7 @@ function faulty(handler: Handler, options: FaultyOptions): Handler {
   return {
     apiKey: handler.apiKey,
     handle: (body, context) => {
-      if (options.faults.isEmpty) return handler.handle(body, context);
+      if (options.faults.isEmpty || isControlRequest(context)) return handler.handle(body, context);
       const fault = options.faults.ofRequest(seen(handler.apiKey, body, context));
       return fault === null
         ? handler.handle(body, context)
@@ -103,7 +104,7 @@ function obey(
   const end = (respond: Answer): Answer => {
     if (fault.deed === 'loseAnswer') return 'close';
     if (fault.throttleMs === 0 || typeof respond !== 'object' || respond === null) return respond;
-    return { ...respond, throttleTimeMs: fault.throttleMs };
+    return { ...respond, throttleTimeMs: Math.ceil(fault.throttleMs) };
   };
   if (fault.delayMs === 0) {
     const handled = begin();

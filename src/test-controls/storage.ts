@@ -28,6 +28,8 @@ export interface TestWorld {
    * @param needsSeeds  Whether to seed again. A snapshot already has its seed data, or lost it on purpose.
    */
   restart(change: () => Promise<void>, needsSeeds: boolean): Promise<void>;
+  /** Replaces the stopped `brokers[index]` with a new one on the same port and data. See `BrokerOptions.abandoned`. */
+  startNode(index: number, abandoned: Promise<never>): Promise<void>;
 }
 
 /** Snapshots and live data share the memory of unchanged content. */
@@ -55,6 +57,11 @@ export class MemoryStorage implements Place {
 
   async put(name: string | null): Promise<void> {
     this.#disk = name === null ? this.#newDisk() : this.#states.get(name)!.copy();
+  }
+
+  /** Keeps the data, and restores the size limit that the stop of its broker has lifted. */
+  reopen(): void {
+    this.#disk = this.#disk.copy();
   }
 }
 

@@ -77,7 +77,17 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
   client: ['protocol', 'protocol/batch', 'version', 'text', 'host', 'host/node', 'security'],
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
-  'test-controls': [...ground, 'text', 'client', 'partition', 'coordinator', 'handlers', 'broker'],
+  'test-controls': [
+    ...ground,
+    'text',
+    'security',
+    'client',
+    'partition',
+    'metadata',
+    'coordinator',
+    'handlers',
+    'broker',
+  ],
   // The HTTP server: health, metrics and the routes of the test controls.
   http: [
     ...ground,
@@ -295,7 +305,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
-  'node:http': [...worldFiles.http, 'src/host/node/'],
+  'node:http': [...worldFiles.http, 'src/host/node/', 'src/cli/commands/test.ts'],
   'node:https': ['src/host/node/'],
   'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
   'node:perf_hooks': [

@@ -1,5 +1,6 @@
 /** `pyralog test …`: sends commands to a broker that was started with `--test-controls`. */
 import { readFileSync } from 'node:fs';
+import type { OutgoingHttpHeaders } from 'node:http';
 import type { Argv, Options } from 'yargs';
 import { type Kind, type TestCommand, words } from '../../test-controls/commands';
 import { printable } from '../../text/printable';
@@ -18,9 +19,10 @@ const DEFAULT_ADMIN = 'localhost:9644';
 
 const optionOf: Readonly<Record<Kind, Options>> = {
   text: { type: 'string' },
+  duration: { type: 'string' },
   texts: { type: 'string', array: true, nargs: 1 },
   number: { type: 'number' },
-  numbers: { type: 'number', array: true, nargs: 2 },
+  numbers: { type: 'string', array: true },
   flag: { type: 'boolean' },
   lines: { type: 'string' },
 };
@@ -62,51 +64,90 @@ async function run(word: string, argv: TestArguments & Readonly<Record<string, u
   try {
     const values = Object.fromEntries(
       Object.entries(words[word]!.values)
-        .map(([name, { kind }]) => [name, inFile(kind, argv[name] ?? argv[dashed(name)])])
+        .map(([name, { kind }]) => [name, parsed(kind, argv[name] ?? argv[dashed(name)])])
         .filter(([, value]) => value !== undefined),
     );
-    const response = await say(argv.admin, word, values);
+    const response = await send(argv.admin, word, values);
     await write(argv.json ? jsonText(response) : readable(response));
+    if (Array.isArray(response.differences) && response.differences.length > 0) process.exitCode = 1;
   } catch (error) {
     tell(errorText(error));
     process.exitCode = 1;
   }
 }
 
-function inFile(kind: Kind, options: unknown): unknown {
-  if (kind !== 'lines') return options;
+/** The elements of a list may be separated by commas. The broker reports those that are not numbers. */
+function parsed(kind: Kind, value: unknown): unknown {
+  if (kind === 'lines') return linesIn(value);
+  if (!Array.isArray(value)) return value;
+  const elements = value.flatMap((text) => String(text).split(',')).map((text) => text.trim());
+  return kind === 'numbers' ? elements.map((text) => (/^\d+$/.test(text) ? Number(text) : text)) : elements;
+}
+
+function linesIn(path: unknown): unknown {
   try {
-    const lines = readFileSync(String(options), 'utf8').split('\n');
+    const lines = readFileSync(String(path), 'utf8').split('\n');
     return lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line) as unknown);
   } catch (error) {
-    throw new ArgumentError(`${options}: ${(error as Error).message}`);
+    throw new ArgumentError(`${path}: ${(error as Error).message}`);
   }
 }
 
-async function say(admin: string, word: string, values: object): Promise<Readonly<Record<string, unknown>>> {
+async function send(
+  admin: string,
+  command: string,
+  values: object,
+): Promise<Readonly<Record<string, unknown>>> {
   const token = process.env[TOKEN_VARIABLE]?.trim() ?? '';
-  // `fetch` would repeat an invalid value in its error.
-  if (/[^ -~]/.test(token)) throw new ArgumentError(`${TOKEN_VARIABLE} must be printable ASCII`);
-  const headers = token === '' ? {} : { authorization: `Bearer ${token}` };
-  let response: Response;
-  try {
-    response = await fetch(`http://${admin}/test/${word}`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(values),
-    });
-  } catch (error) {
-    const { cause, message } = error as Error;
-    throw new ArgumentError(`${admin}: ${cause instanceof Error ? cause.message : message}`);
-  }
-  if (response.status === 401)
+  if (/\p{Cc}/u.test(token)) throw new ArgumentError(`${TOKEN_VARIABLE} must not contain control characters`);
+  // Headers are written as Latin-1, so this sends the bytes of UTF-8.
+  const headers = token === '' ? {} : { authorization: `Bearer ${Buffer.from(token).toString('latin1')}` };
+  const { status, body } = await post(
+    `http://${admin}/test/${command}`,
+    headers,
+    JSON.stringify(values),
+  ).catch(({ code, message }: NodeJS.ErrnoException) => {
+    throw new ArgumentError(`${admin}: ${message || code}`);
+  });
+  if (status === 401)
     throw new ArgumentError(`${admin} requires its admin.token; ${TOKEN_VARIABLE} is missing or wrong`);
-  if (response.status === 403 && response.headers.get('content-type')?.startsWith('text/'))
-    throw new ArgumentError(`${admin}: ${(await response.text()).trim()}`);
-  const result = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
-  if (result === null) throw new ArgumentError(`${admin} is not the admin port of a broker`);
-  if (!response.ok) throw new ArgumentError(String(result.error));
+  const result = objectOrNull(body);
+  if (result === null)
+    throw new ArgumentError(
+      status === 403 ? `${admin}: ${body.trim()}` : `${admin} is not the admin port of a broker`,
+    );
+  if (status !== 200) throw new ArgumentError(String(result.error));
   return result;
+}
+
+/** Not `fetch`, which gives up after five minutes: a wait or a timed replay may take longer. */
+function post(
+  url: string,
+  headers: OutgoingHttpHeaders,
+  body: string,
+): Promise<{ readonly status: number | undefined; readonly body: string }> {
+  const { request } = require('node:http') as typeof import('node:http');
+  return new Promise((resolve, reject) => {
+    const outgoing = request(url, { method: 'POST', headers, agent: false }, (response) => {
+      response
+        .toArray()
+        .then(
+          (chunks) => resolve({ status: response.statusCode, body: Buffer.concat(chunks).toString() }),
+          reject,
+        );
+    });
+    // With a string as the body, Node would encode the headers as UTF-8 too.
+    outgoing.on('error', reject).end(Buffer.from(body));
+  });
+}
+
+function objectOrNull(text: string): Readonly<Record<string, unknown>> | null {
+  try {
+    const value = JSON.parse(text);
+    return typeof value === 'object' ? value : null;
+  } catch {
+    return null;
+  }
 }
 
 /** Prints lists as tables and other values as lines. A recording is formatted for a file. */
@@ -116,7 +157,10 @@ function readable(response: Readonly<Record<string, unknown>>): string {
   if (Array.isArray(response.explanation))
     return response.explanation.map((line) => `${printable(String(line))}\n`).join('');
   return Object.entries(response)
-    .map(([name, value]) => (Array.isArray(value) ? tableOf(name, value) : `${name} ${cellOf(value)}\n`))
+    .map(([name, value]) => {
+      if (name === 'message') return `${printable(String(value))}\n`;
+      return Array.isArray(value) ? tableOf(name, value) : `${name} ${cellOf(value)}\n`;
+    })
     .join('');
 }
 

@@ -88,7 +88,7 @@ export const startOptions = {
     type: 'string',
     requiresArg: false,
     describe: 'Accept `pyralog test` commands on the admin port, from loopback or from all addresses',
-    defaultDescription: 'off; without a value, loopback',
+    defaultDescription: '$PYRALOG_TEST_CONTROLS, or off; without a value, loopback',
   },
   'as-version': {
     type: 'string',

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { addressText } from '../../../protocol';
-import type { RunningBroker } from '../../broker/broker';
+import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { adminHostOf } from '../../http/auth';
 import { type AdminServer, startAdmin } from '../../http/server';
@@ -27,6 +27,7 @@ import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
+import { isOpenToAll, withTestControls } from './test-controls';
 
 /**
  * A longer start opens the admin port early, to report the process as alive but not ready;
@@ -50,7 +51,7 @@ function tuneCollector(): void {
   });
 }
 
-export async function start(options: StartArguments): Promise<void> {
+export async function start(args: StartArguments): Promise<void> {
   tuneCollector();
   // The broker's own log levels, which clients may change, decide what is written.
   const output = standardOutput();
@@ -63,6 +64,7 @@ export async function start(options: StartArguments): Promise<void> {
   const others = new OtherProcesses(logger, sink, (error) => fail(error, logger, exit));
   const serving = stopOnRequest(logger, exit, others);
   try {
+    const options = withTestControls(args, process.env);
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
     const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
@@ -77,28 +79,28 @@ export async function start(options: StartArguments): Promise<void> {
     // Seed data is written through a client listener, which a controller-only node does not have.
     const hasSeeds = first.listeners.length > 0 && index === 0;
     const seeding = hasSeeds ? await seedingOf(options, process.env, logger) : null;
-    const controls = controlsOf(options, first);
+    const controls = controlsOf(
+      options,
+      configs.map(({ config }) => config),
+    );
     named = configs[0]!.named;
     let brokers: readonly RunningBroker[] = [];
-    const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls);
+    const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
     const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
+    const startOne = (
+      config: BrokerConfig,
+      more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,
+    ): Promise<DirectoryBroker> => {
+      const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
+      const shared = { logger: own, logLevel, controls: controls ?? undefined };
+      return startInDirectory({ directory: config.logDir, config, ...shared, ...more });
+    };
     const startAll = (seeds: Seeding | null, known: Partial<BrokerConfig> = {}): Promise<DirectoryBroker[]> =>
       Promise.all(
-        configs.map(async ({ config }) => {
-          const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
-          const options = {
-            logger: own,
-            logLevel,
-            beforeClients: seeds?.beforeClients,
-            controls: controls ?? undefined,
-          };
-          return startInDirectory({
-            directory: config.logDir,
-            config: { ...config, ...known },
-            ...options,
-          });
-        }),
+        configs.map(({ config }) =>
+          startOne({ ...config, ...known }, { beforeClients: seeds?.beforeClients }),
+        ),
       );
     // Clients are already using the cluster, so it keeps running if seeding fails.
     const seedLater = async (seeds: Seeding | null): Promise<void> =>
@@ -122,6 +124,11 @@ export async function start(options: StartArguments): Promise<void> {
         brokers = await startAll(seeds, { clusterId });
         serving(brokers);
         await seedLater(seeds);
+      },
+      async startNode(at, abandoned) {
+        const restarted = await startOne(configs[at]!.config, { abandoned });
+        brokers = brokers.with(at, restarted);
+        serving(brokers);
       },
     });
     clearTimeout(early);
@@ -157,13 +164,15 @@ async function seedingOf(
 }
 
 /** null: test controls are disabled. */
-function controlsOf({ faults, testControls }: StartArguments, config: BrokerConfig): TestControls | null {
+function controlsOf(
+  { faults, testControls }: StartArguments,
+  configs: readonly BrokerConfig[],
+): TestControls | null {
   if (testControls === undefined && faults === undefined) return null;
-  if (!['', 'loopback', 'all', undefined].includes(testControls))
-    throw new UsageError(`--test-controls ${testControls}: expected no value, loopback or all`);
-  if (testControls !== undefined && config.value('admin.port') === '-1')
+  if (testControls !== undefined && configs[0]!.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
   const controls = new TestControls();
+  controls.expectNodes(configs);
   if (faults !== undefined) injectFaults(controls, faults, readText(faults));
   return controls;
 }
@@ -176,10 +185,18 @@ function readText(path: string): string {
   }
 }
 
-const testEndpointOf = (controls: TestControls, heard: string | undefined): TestEndpoint | null =>
-  heard === undefined
-    ? null
-    : { isOpenToAll: heard === 'all', run: (command, args) => say(controls, command, args) };
+function testEndpointOf(
+  controls: TestControls,
+  scope: string | undefined,
+  config: BrokerConfig,
+  logger: Logger,
+): TestEndpoint | null {
+  if (scope === undefined) return null;
+  return {
+    isOpenToAll: isOpenToAll(scope, config, logger),
+    run: (command, args) => say(controls, command, args),
+  };
+}
 
 type Exit = (code: number) => void;
 

@@ -1,5 +1,5 @@
 /** The lines of a recording: requests and responses in the order in which they occurred. */
-import { errorName } from '../../../protocol';
+import { ErrorCode, errorName, type ProduceResponse, zeroUuid } from '../../../protocol';
 import type { JsonObject } from './readable';
 
 export interface RequestLine {
@@ -25,6 +25,8 @@ export interface ResponseLine {
   /** Distinct error names. */
   readonly errors: readonly string[];
   readonly given: IssuedValues;
+  /** The partitions of a Produce that the node did not lead, as `TOPIC INDEX` with the topic's name or id. */
+  readonly misrouted?: readonly string[];
 }
 
 /** The last line of a recording that reached its size limit. */
@@ -58,4 +60,16 @@ export function responseInfo(response: unknown): Pick<ResponseLine, 'errors' | '
   };
   visit(response);
   return { errors: [...errors].sort(), given: out };
+}
+
+/** @param response  The result of the Produce handler. */
+export function misroutedPartitions(response: unknown): readonly string[] {
+  const { responses = [] } = (response ?? {}) as Partial<ProduceResponse>;
+  return responses.flatMap(({ name, partitionResponses, topicId }) =>
+    partitionResponses
+      .filter(({ errorCode }) => errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      .flatMap(({ index }) =>
+        [name, topicId].filter((topic) => topic && topic !== zeroUuid).map((topic) => `${topic} ${index}`),
+      ),
+  );
 }

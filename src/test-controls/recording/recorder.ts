@@ -2,7 +2,8 @@
 import { apiByKey } from '../../../protocol';
 import type { Handler } from '../../handlers/handler';
 import type { Logger } from '../../telemetry/logger';
-import { type Line, responseInfo } from './lines';
+import { isControlRequest } from '../common/control-client';
+import { type Line, misroutedPartitions, responseInfo } from './lines';
 import { type JsonObject, toJson } from './readable';
 import { withoutSecrets } from './secrets';
 
@@ -49,7 +50,7 @@ export class Recorder {
     return {
       ...real,
       handle: (body, context) => {
-        if (!this.isOn) return real.handle(body, context);
+        if (!this.isOn || isControlRequest(context)) return real.handle(body, context);
         const request = ++this.#requestCount;
         const { broker, connection, header } = context;
         const api = apiByKey(real.apiKey)!.name;
@@ -68,7 +69,9 @@ export class Recorder {
         });
         const handled = real.handle(body, context);
         const onResponse = (response: unknown): void => {
-          this.#add(broker.logger, { ms: this.#now(), answer: request, ...responseInfo(response) });
+          const misrouted = api === 'Produce' ? misroutedPartitions(response) : [];
+          const info = { ...responseInfo(response), ...(misrouted.length > 0 && { misrouted }) };
+          this.#add(broker.logger, { ms: this.#now(), answer: request, ...info });
         };
         if (handled.response instanceof Promise) handled.response.then(onResponse, () => {});
         else onResponse(handled.response);

@@ -2,16 +2,25 @@
  * Replays a recording. A request is sent once all requests that had completed before it in the recording have
  * completed again, so that sequential requests keep their order and concurrent ones stay concurrent.
  */
-import { type Api, apis, type Fields, type InputOf, type Message } from '../../../protocol';
-import { type Address, ClientConnection } from '../../client/connection';
-import { type IssuedValues, type Line, type RequestLine, responseInfo } from './lines';
-import { fromJson, type Translate } from './readable';
+import { type Api, apis, type Fields, type InputOf, type Message, zeroUuid } from '../../../protocol';
+import type { RunningBroker } from '../../broker/broker';
+import { ClientConnection } from '../../client/connection';
+import type { MonotonicClock } from '../../host/host';
+import { TestControlError } from '../common/errors';
+import { type IssuedValues, type Line, type RequestLine, type ResponseLine, responseInfo } from './lines';
+import { fromJson } from './readable';
+import { type Body, type Routed, Router } from './routing';
 
-export interface ReplayOptions {
-  /** Where broker `node` serves clients. */
-  addressOf(node: number): Address;
-  /** Resolves `ms` milliseconds after the start; null for an untimed replay. */
-  readonly until: ((ms: number) => Promise<void>) | null;
+export interface ReplayMode {
+  /** Send each request at its recorded time, instead of as soon as the preceding ones have completed. */
+  readonly timed?: boolean | undefined;
+  /** Reject if there are differences. */
+  readonly strict?: boolean | undefined;
+}
+
+export interface ReplayOptions extends ReplayMode {
+  readonly brokers: readonly RunningBroker[];
+  readonly clock: MonotonicClock;
 }
 
 export interface Replayed {
@@ -20,69 +29,194 @@ export interface Replayed {
   readonly differences: readonly string[];
 }
 
+type Outcome = Pick<ResponseLine, 'errors' | 'given'>;
+
 /** Fetches and joins wait for others, up to minutes. */
 const RESPONSE_TIMEOUT_MS = 120_000;
+const RETRY_MS_MAX = 5_000;
+const RETRY_PAUSE_MS = 10;
 const byName: ReadonlyMap<string, Api> = new Map(apis.map((api) => [api.name, api]));
 
-export async function replay(lines: readonly Line[], options: ReplayOptions): Promise<Replayed> {
-  const connections = new Map<string, Promise<ClientConnection>>();
-  const sent = new Map<number, { readonly line: RequestLine; readonly answer: Promise<unknown> }>();
-  const differences: string[] = [];
-  /** Maps the values that the broker issued in the recording, by field and value, to those that it issues now. */
-  const renamed = new Map<string, unknown>();
-  const translate: Translate = (field, value) => renamed.get(`${field} ${value}`) ?? value;
-  const connect = (line: RequestLine): Promise<ClientConnection> => {
-    const key = `${line.node} ${line.connection}`;
-    const known = connections.get(key);
-    if (known !== undefined) return known;
-    const opened = ClientConnection.open(options.addressOf(line.node), {
-      clientId: line.client ?? '',
-      timeoutMs: RESPONSE_TIMEOUT_MS,
-    });
-    connections.set(key, opened);
-    return opened;
-  };
+/** In a cluster these errors depend on timing and on which node leads. The request had no effect, and clients retry it. */
+const transientErrors: readonly string[] = [
+  'CONCURRENT_TRANSACTIONS',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'FENCED_LEADER_EPOCH',
+  'LEADER_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+  'NOT_LEADER_OR_FOLLOWER',
+  'UNKNOWN_LEADER_EPOCH',
+];
+const isTransient = (error: string): boolean => transientErrors.includes(error);
+
+/** @throws TestControlError  if `recording` is malformed, or differs in strict mode */
+export async function replay(recording: readonly unknown[], options: ReplayOptions): Promise<Replayed> {
+  const lines = checked(recording);
+  const run = new Replay(lines, options);
   try {
-    for (const line of lines) {
-      await options.until?.(line.ms);
-      if ('truncated' in line) {
-        differences.push(line.truncated);
-        continue;
-      }
-      if ('request' in line && line.redacted === true) {
-        differences.push(
-          `request ${line.request}, ${line.api}: skipped, because its secrets were not recorded`,
-        );
-        continue;
-      }
-      if ('request' in line) {
-        const connection = await connect(line);
-        const answer = send(connection, line, translate).catch((error: Error) => error);
-        sent.set(line.request, { line, answer });
-        continue;
-      }
-      const before = sent.get(line.answer);
-      if (before === undefined) continue;
-      const response = await before.answer;
-      const now = responseInfo(response);
-      learn(renamed, line.given, now.given);
-      const errors = response instanceof Error ? response.message : now.errors.join(', ');
-      if (errors !== line.errors.join(', '))
-        differences.push(
-          `request ${line.answer}, ${before.line.api}: ${errors || 'no error'} instead of ${line.errors.join(', ') || 'none'}`,
-        );
-    }
+    for (const line of lines) await run.play(line);
+    const { differences } = run.result;
+    if (options.strict !== true || differences.length === 0) return run.result;
+    throw new TestControlError(
+      ['replay: the responses differ from the recording', ...differences].join('\n'),
+    );
   } finally {
-    for (const opened of connections.values())
+    run.close();
+  }
+}
+
+function checked(recording: readonly unknown[]): readonly Line[] {
+  if (!Array.isArray(recording))
+    throw new TestControlError('replay: expected the list that `recorded` returns');
+  const isObject = (value: unknown): value is Body => typeof value === 'object' && value !== null;
+  const isLine = (line: Body): boolean =>
+    'request' in line
+      ? byName.has(String(line.api)) && isObject(line.body)
+      : 'truncated' in line || ('answer' in line && Array.isArray(line.errors) && isObject(line.given));
+  const wrong = recording.findIndex((line) => !isObject(line) || !isLine(line));
+  if (wrong >= 0)
+    throw new TestControlError(`replay: entry ${wrong + 1} is not a recorded request or response`);
+  return recording as readonly Line[];
+}
+
+class Replay {
+  readonly #options: ReplayOptions;
+  readonly #startMs: number;
+  /** null for a single broker, which gets every request as it was recorded. */
+  readonly #router: Router | null;
+  readonly #recorded: ReadonlyMap<number, ResponseLine>;
+  readonly #connections = new Map<string, Promise<ClientConnection>>();
+  readonly #sent = new Map<number, { readonly api: string; readonly outcome: Promise<Outcome> }>();
+  readonly #differences: string[] = [];
+  /** Maps the values that the broker issued in the recording, by field and value, to those that it issues now. */
+  readonly #renamed = new Map<string, unknown>();
+  #isClosed = false;
+
+  constructor(lines: readonly Line[], options: ReplayOptions) {
+    const { brokers, clock } = options;
+    this.#options = options;
+    this.#startMs = clock.nowMs();
+    this.#router = brokers.length > 1 ? new Router(brokers, clock) : null;
+    this.#recorded = new Map(lines.filter((line) => 'answer' in line).map((line) => [line.answer, line]));
+  }
+
+  get result(): Replayed {
+    return { requests: this.#sent.size, differences: this.#differences };
+  }
+
+  async play(line: Line): Promise<void> {
+    const { clock, timed } = this.#options;
+    if (timed) await this.#pause(Math.max(0, this.#startMs + line.ms - clock.nowMs()));
+    if ('truncated' in line) this.#differences.push(line.truncated);
+    else if ('answer' in line) await this.#compare(line);
+    else if (line.redacted === true)
+      this.#differences.push(
+        `request ${line.request}, ${line.api}: skipped, because its secrets were not recorded`,
+      );
+    else await this.#begin(line);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const opened of this.#connections.values())
       opened.then((connection) => connection.close()).catch(() => {});
   }
-  return { requests: sent.size, differences };
+
+  /** Resolves when the request is sent. */
+  async #begin(line: RequestLine): Promise<void> {
+    const { api, request } = line;
+    const wasRejected =
+      this.#router !== null && this.#recorded.get(request)?.errors.some(isTransient) === true;
+    // The client's retry follows in the recording. These three APIs may have had a partial effect.
+    if (wasRejected && !['Produce', 'Metadata', 'FindCoordinator'].includes(api)) return;
+    const parts = await this.#route(line).catch((error: Error) => error);
+    const outcome = parts instanceof Error ? Promise.reject(parts) : this.#exchange(line, parts);
+    this.#sent.set(request, {
+      api,
+      outcome: outcome.catch(({ message }: Error) => ({ errors: [message], given: {} })),
+    });
+  }
+
+  /** Also opens the connections, so that requests are sent in order. */
+  async #route(line: RequestLine): Promise<readonly (readonly [ClientConnection, Body])[]> {
+    const body = fromJson(
+      line.body,
+      (field, value) => this.#renamed.get(`${field} ${value}`) ?? value,
+    ) as Body;
+    const misrouted = this.#recorded.get(line.request)?.misrouted ?? [];
+    const routed: readonly Routed[] = (await this.#router?.route(
+      line,
+      byName.get(line.api)!.key,
+      body,
+      misrouted,
+    )) ?? [{ node: this.#options.brokers[0]!.nodeId, body }];
+    return Promise.all(
+      routed.map(async (part) => [await this.#connect(line, part.node), part.body] as const),
+    );
+  }
+
+  #connect(line: RequestLine, node: number): Promise<ClientConnection> {
+    const key = `${line.node} ${line.connection} ${node}`;
+    if (!this.#connections.has(key)) {
+      const address = this.#options.brokers.find(({ nodeId }) => nodeId === node)!.listeners[0]!;
+      const options = { clientId: line.client ?? '', timeoutMs: RESPONSE_TIMEOUT_MS };
+      this.#connections.set(key, ClientConnection.open(address, options));
+    }
+    return this.#connections.get(key)!;
+  }
+
+  async #exchange(
+    line: RequestLine,
+    first: readonly (readonly [ClientConnection, Body])[],
+  ): Promise<Outcome> {
+    const { clock } = this.#options;
+    const deadlineMs = clock.nowMs() + RETRY_MS_MAX;
+    // Part of a Produce may have been appended.
+    const mayRetry = this.#router !== null && line.api !== 'Produce';
+    for (let parts = first; ; parts = await this.#route(line)) {
+      const responses = await Promise.all(parts.map(([connection, body]) => send(connection, line, body)));
+      const outcome = responseInfo(responses.length === 1 ? responses[0] : responses);
+      if (!mayRetry || !outcome.errors.some(isTransient) || clock.nowMs() > deadlineMs) return outcome;
+      await this.#pause(RETRY_PAUSE_MS);
+      if (this.#isClosed) return outcome;
+    }
+  }
+
+  async #compare(recorded: ResponseLine): Promise<void> {
+    const sent = this.#sent.get(recorded.answer);
+    if (sent === undefined) return;
+    const { errors, given } = await sent.outcome;
+    this.#learn(recorded.given, given);
+    const relevant = (error: string): boolean =>
+      this.#router === null || !isTransient(error) || errors.includes(error);
+    const expected = recorded.errors.filter(relevant).join(', ');
+    const actual = errors.join(', ');
+    if (actual !== expected)
+      this.#differences.push(
+        `request ${recorded.answer}, ${sent.api}: ${actual || 'no error'} instead of ${expected || 'none'}`,
+      );
+  }
+
+  #learn(then: IssuedValues, now: IssuedValues): void {
+    for (const [name, value] of Object.entries(then)) {
+      const own = now[name];
+      const [field] = name.split(' ');
+      // A session id of 0 and an empty member id stand for none, as does a producer id of -1.
+      const isNone = value === '' || value === (field === 'producerId' ? -1 : 0) || value === zeroUuid;
+      if (own !== undefined && own !== value && !isNone) this.#renamed.set(`${field} ${value}`, own);
+    }
+  }
+
+  #pause(durationMs: number): Promise<void> {
+    return new Promise((resume) => void this.#options.clock.after(durationMs, resume));
+  }
 }
 
 async function send(
   connection: ClientConnection,
-  { api, body, version }: RequestLine,
-  translate: Translate,
+  { api, version }: RequestLine,
+  body: Body,
 ): Promise<unknown> {
   const { request, response } = byName.get(api)!;
   const exchange = {
@@ -90,17 +224,7 @@ async function send(
     response: response as Message<Fields>,
     versionMax: version,
   };
-  const values = fromJson(body, translate) as InputOf<Message<Fields>>;
-  const hasAnswer = !(api === 'Produce' && body.acks === 0);
-  return hasAnswer ? connection.send(exchange, values) : connection.sendOnly(exchange, values);
-}
-
-function learn(renamed: Map<string, unknown>, then: IssuedValues, now: IssuedValues): void {
-  for (const [name, value] of Object.entries(then)) {
-    const own = now[name];
-    // 0 and '' stand for none.
-    const [field] = name.split(' ');
-    if (own !== undefined && own !== value && value !== 0 && value !== '')
-      renamed.set(`${field} ${value}`, own);
-  }
+  const values = body as InputOf<Message<Fields>>;
+  const hasResponse = !(api === 'Produce' && body.acks === 0);
+  return hasResponse ? connection.send(exchange, values) : connection.sendOnly(exchange, values);
 }

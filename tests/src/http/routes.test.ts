@@ -102,7 +102,8 @@ test.each([
 test.each([
   ['POST /test/time?query', ' ', json(200, { command: 'time', args: {} })],
   ['POST /test/a/%zz/', '{"b":1}', json(200, { command: 'a/%zz/', args: { b: 1 } })],
-  ['GET /test/time', '', json(405, { error: '/test/time takes POST' })],
+  ['GET /test/time', '', json(200, { command: 'time', args: {} })],
+  ['GET /test/reset', '', json(405, { error: '/test/reset takes POST' })],
   ['POST /test/invalid', '', json(400, { error: 'no such command' })],
 ])('response to %s %j with the token', async (line, body, expected) => {
   expect(await send(full, line, body, withToken)).toEqual(expected);

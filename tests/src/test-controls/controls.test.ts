@@ -307,7 +307,7 @@ test('why: a reader that is behind, a record that was refused, a transaction, th
   await transaction.abort();
   await producer.disconnect();
   await broker.test.reset();
-  const gone = ['there is no topic orders', 'nothing happened to it since the start'];
+  const gone = ['there is no topic orders', 'the log of the broker does not mention it'];
   expect(await broker.test.explain({ topic: 'orders' })).toEqual(gone);
 });
 test('what clients did is written down, and happens again on an empty broker', async () => {

@@ -47,14 +47,14 @@ test('each word does what it does in a program', async () => {
 });
 
 test.each([
-  ['advanse', '', 'there is no word "advanse"; did you mean advance?'],
+  ['advanse', '', 'there is no command "advanse"; did you mean advance?'],
   ['advance', '', 'advance: duration is missing'],
   [
     'advance',
     '{"duration":"soon"}',
     'advance: "soon": expected milliseconds, or a duration such as 30s, 2h, 7d',
   ],
-  ['advance', '{"time":1}', 'advance: there is no value "time"; there are duration'],
+  ['advance', '{"time":1}', 'advance: there is no argument "time"; there are duration'],
   ['compact', '{"topic":["t"]}', 'compact: topic: ["t"]: expected a text'],
   ['freeze', '[]', 'freeze: expected an object with its arguments'],
   ['remove-fault', '{"id":7}', 'there is no fault 7'],

@@ -1,6 +1,8 @@
 import type { Handler, RequestContext } from '../../../../src/handlers/handler';
+import { nodeHost } from '../../../../src/host/node/host';
 import { Recorder } from '../../../../src/test-controls/recording/recorder';
 import { replay } from '../../../../src/test-controls/recording/replay';
+import { MemoryDisk } from '../../../../storage';
 import { lineLogger } from '../../../support/fixtures';
 
 function record(apiKey: number, bodies: readonly object[], lengthMax?: number) {
@@ -16,6 +18,7 @@ function record(apiKey: number, bodies: readonly object[], lengthMax?: number) {
 const setting = (name: string, resourceType = 4) => ({
   resources: [{ resourceType, configs: [{ name, value: 'SECRET' }] }],
 });
+const clock = nodeHost(new MemoryDisk(() => {})).monotonic;
 const secret = Buffer.from('SECRET');
 
 test.each([
@@ -28,7 +31,7 @@ test.each([
 ])('API %i is recorded without its secret, and skipped in a replay', async (apiKey, body) => {
   const { lines } = record(apiKey, [body]);
   expect(JSON.stringify(lines)).not.toContain('SECRET');
-  expect(await replay(lines, { addressOf: () => ({ host: '127.0.0.1', port: 0 }), until: null })).toEqual({
+  expect(await replay(lines, { brokers: [], clock })).toEqual({
     requests: 0,
     differences: [expect.stringMatching(/^request 1, \w+: skipped/)],
   });

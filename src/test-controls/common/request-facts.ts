@@ -26,7 +26,7 @@ export function factsOf(
 
   const addTopic = (one: unknown): void => {
     if (typeof one === 'string') {
-      topics.set(one, new Set());
+      if (!topics.has(one)) topics.set(one, new Set());
       return;
     }
     const { name, topic, topicId, topicName } = one as Fields;
@@ -45,7 +45,7 @@ export function factsOf(
     for (const [name, value] of Object.entries(fields)) {
       if (value === null || value === undefined) continue;
       if (/^(groupId|groupIds|groupsNames)$/.test(name)) add(groups, value);
-      else if (/^transactionalIds?$/.test(name)) add(transactions, value);
+      else if (/^(transactionalIds?|v3AndBelowTransactionalId)$/.test(name)) add(transactions, value);
       else if (/topic/i.test(name) && Array.isArray(value)) value.forEach(addTopic);
       else if (Array.isArray(value)) {
         if (name === 'groups' && typeof value[0] === 'string') add(groups, value);

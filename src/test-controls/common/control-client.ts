@@ -1,0 +1,50 @@
+/**
+ * The client with which the controls inspect their own brokers. It needs no socket or credentials, and faults and
+ * recordings ignore its requests, so inspecting a broker does not change the outcome of a test.
+ */
+import type { RunningBroker } from '../../broker/broker';
+import { Cluster } from '../../client/cluster';
+import type { Address } from '../../client/connection';
+import { BrokerConnectionError } from '../../client/errors';
+import { InProcessSocket } from '../../client/in-process-socket';
+import {
+  IN_PROCESS_LISTENER,
+  inProcessEndpoint,
+  nodeIdOfInProcessHost,
+} from '../../config/in-process-listener';
+import type { RequestContext } from '../../handlers/handler';
+import { brokerCaller } from '../../security/principal';
+import { TestControlError } from './errors';
+
+const CLIENT_ID = 'pyralog-test-controls';
+
+export const isRunning = (broker: RunningBroker): boolean => broker.notReadyReason() !== 'stopping';
+
+/** The brokers that are not stopped. @throws TestControlError  if there are none */
+export function runningOf(brokers: readonly RunningBroker[]): readonly RunningBroker[] {
+  const running = brokers.filter(isRunning);
+  if (running.length === 0) throw new TestControlError('every node is stopped');
+  return running;
+}
+
+export const isControlRequest = ({ connection, header }: RequestContext): boolean =>
+  connection.listenerName === IN_PROCESS_LISTENER && header.clientId === CLIENT_ID;
+
+/** The caller closes the client. @param brokers  At least one, all running. */
+export function controlClient(brokers: readonly RunningBroker[], timeoutMs: number): Cluster {
+  const dial = async ({ host }: Address): Promise<InProcessSocket> => {
+    const nodeId = nodeIdOfInProcessHost(host) ?? -1;
+    // A broker of this process is reached directly, since a fault may have cut the link to it.
+    const entry = brokers.find((broker) => broker.nodeId === nodeId) ?? brokers[0]!;
+    try {
+      return await InProcessSocket.open((stream) => entry.connect(nodeId, stream, brokerCaller));
+    } catch (error) {
+      throw new BrokerConnectionError(
+        'UNREACHABLE',
+        `Cannot reach node ${nodeId}: ${(error as Error).message}`,
+      );
+    }
+  };
+  const bootstrap = brokers.map(({ nodeId }) => inProcessEndpoint(nodeId));
+  return new Cluster({ bootstrap, clientId: CLIENT_ID, dial, timeoutMs });
+}

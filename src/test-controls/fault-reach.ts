@@ -1,0 +1,109 @@
+/** Finds the reasons why a well-formed fault could never take effect, which would let a test pass without it. */
+import { type Api, apis, type Fields } from '../../protocol';
+import type { BrokerConfig } from '../config/broker-config';
+import { releaseOf } from '../handlers/releases';
+import { checkTopicName } from '../metadata/topic-names';
+import { factsOf } from './common/request-facts';
+import type { Fault, FaultRule } from './fault-rule';
+
+const INT32_MAX = 2 ** 31 - 1;
+const DESCRIBE_LOG_DIRS_KEY = 35;
+/** The first version of DescribeLogDirs with an error code for the whole request. */
+const LOG_DIRS_ERROR_VERSION = 3;
+
+const selectors = ['topic', 'partition', 'group', 'transaction'] as const;
+type Selector = (typeof selectors)[number];
+
+/** One line per reason. @param nodes  The brokers of this process; empty if they are not known yet. */
+export function reachProblems(fault: Fault, nodes: readonly BrokerConfig[]): readonly string[] {
+  const ofApis = apis.filter(({ key }) => fault.apiKeys?.has(key));
+  return [
+    ...valueProblems(fault),
+    ...nodeProblems(fault.rule, nodes),
+    ...ofApis.flatMap((api) => [...apiProblems(fault, api, nodes[0]?.value('as.version') ?? null)]),
+  ];
+}
+
+function* valueProblems({ apiKeys, deed, delayMs, rule, throttleMs }: Fault): Generator<string> {
+  if (apiKeys?.size === 0) yield 'api: the list is empty; leave it out to match every API';
+  for (const name of ['times', 'probability'] as const)
+    if (rule[name] === 0) yield `${name}: 0: the fault would never hit`;
+  for (const name of ['group', 'transaction'] as const)
+    if (rule[name] === '') yield `${name}: the id is empty; leave it out to match every request`;
+  const invalid = rule.topic === undefined ? null : checkTopicName(rule.topic);
+  if (invalid !== null)
+    yield `topic: ${JSON.stringify(rule.topic)}: expected the exact name of one topic, without wildcards. ${invalid}`;
+  if ((rule.partition ?? 0) > INT32_MAX) yield `partition: ${rule.partition}: expected at most ${INT32_MAX}`;
+  if (delayMs > INT32_MAX) yield `delay: ${rule.delay}: expected at most 24d`;
+  if (throttleMs > INT32_MAX) yield `throttle: ${rule.throttle}: expected at most 24d`;
+  if (throttleMs > 0 && deed !== 'none' && deed !== 'error')
+    yield `throttle: with ${deed} there is no response that could carry it`;
+}
+
+function* nodeProblems({ link, node }: FaultRule, nodes: readonly BrokerConfig[]): Generator<string> {
+  if (link !== undefined && link[0] === link[1])
+    yield `link: [${link.join(', ')}]: expected two different nodes`;
+  if (nodes.length === 0) return;
+  const ids = nodes.map(({ nodeId }) => nodeId);
+  const missing = (id: number): string => `there is no node ${id} in this process, only ${ids.join(', ')}`;
+  if (node !== undefined && !ids.includes(node)) yield `node: ${missing(node)}`;
+  if (link === undefined) return;
+  if (ids.length === 1) yield 'link: this process has only one broker; start several, as with --nodes 3';
+  else for (const id of new Set(link)) if (!ids.includes(id)) yield `link: ${missing(id)}`;
+}
+
+function* apiProblems(
+  { deed, rule, throttleMs }: Fault,
+  api: Api,
+  release: string | null,
+): Generator<string> {
+  const range = release === null ? api.served : releaseOf(release)!.rangeOf(api.key);
+  if (range === null || range[1] < api.served[0]) {
+    yield `api: Kafka ${release} (as.version) has no ${api.name}`;
+    return;
+  }
+  const version = Math.min(range[1], api.served[1]);
+  const wanted = selectors.filter((name) => rule[name] !== undefined);
+  const possible = selectorsOf(api);
+  if (!possible.some((named) => wanted.every((name) => named.includes(name)))) {
+    const never = wanted.filter((name) => !possible.some((named) => named.includes(name)));
+    for (const name of never) yield `${name}: ${api.name} requests cannot be selected by ${name}`;
+    if (never.length === 0) yield `${wanted.join(' and ')}: a ${api.name} request has only one of them`;
+  }
+  const throttleField = api.response.fields.throttleTimeMs;
+  if (
+    throttleMs > 0 &&
+    (throttleField === undefined || ('since' in throttleField && throttleField.since > version))
+  )
+    yield `throttle: ${api.name} responses have no throttle time`;
+  if (deed === 'error' && api.key === DESCRIBE_LOG_DIRS_KEY && version < LOG_DIRS_ERROR_VERSION)
+    yield `error: in Kafka ${release} (as.version) ${api.name} responses have no error code of their own`;
+}
+
+/**
+ * The combinations of selectors that requests of an API can match. They come from applying the matcher to requests
+ * that have every field, so the two cannot disagree. The numbers cover both key types of FindCoordinator.
+ */
+function selectorsOf({ key, request }: Api): readonly (readonly Selector[])[] {
+  return [0, 1].map((number) => {
+    const { groups, topics, transactions } = factsOf(key, sampleOf(request.fields, number), () => 'name');
+    const found: Readonly<Record<Selector, boolean>> = {
+      topic: topics.size > 0,
+      partition: [...topics.values()].some((partitions) => partitions.has(number)),
+      group: groups.size > 0,
+      transaction: transactions.size > 0,
+    };
+    return selectors.filter((name) => found[name]);
+  });
+}
+
+function sampleOf(fields: Fields, number: number): object {
+  const sample = (field: Fields[string]): unknown => {
+    const { shape } = 'type' in field ? field.type : field;
+    if (shape.kind === 'array') return [sample(shape.element)];
+    if (shape.kind === 'nullable') return sample(shape.of);
+    if (shape.kind === 'struct') return sampleOf(shape.fields, number);
+    return shape.kind === 'string' || shape.kind === 'uuid' ? 'name' : number;
+  };
+  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, sample(field)]));
+}
