@@ -83,6 +83,11 @@ export class FramePool {
     return this.used > (this.options.scarceSizeBytes ?? Number.POSITIVE_INFINITY);
   }
 
+  /** More than half of `scarceSizeBytes` is in use. */
+  get isHalfUsed(): boolean {
+    return 2 * this.used > (this.options.scarceSizeBytes ?? Number.POSITIVE_INFINITY);
+  }
+
   /** A buffer of at least `sizeBytes`, not zeroed, with the caller as its only owner. */
   take(sizeBytes: number): Memory {
     const classSizeBytes = classOf(sizeBytes);

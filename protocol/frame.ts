@@ -22,6 +22,11 @@ const OWN_MEMORY_SIZE_BYTES_TRUSTED = 2 * 1024 * 1024;
 const OWN_MEMORY_SIZE_BYTES_MOVED = 8 * 1024 * 1024;
 /** A buffer with less than 1/8 of its size free is left to its frames. */
 const SLAB_ROOM_PART_MIN = 8;
+/**
+ * A frame keeps its whole buffer in use, but limits count only its own bytes. So under memory pressure, a frame
+ * below 1/4 of its buffer is copied out.
+ */
+const SHARED_PART_MIN = 4;
 
 /**
  * One frame, without its size field. It begins with one owner; after the last `release` the memory is reused,
@@ -32,7 +37,8 @@ export class Frame {
 
   constructor(
     readonly buffer: Buffer,
-    private readonly memory: Memory,
+    /** null: `buffer` is not from the pool. */
+    private readonly memory: Memory | null,
   ) {}
 
   retain(): void {
@@ -43,8 +49,15 @@ export class Frame {
   release(): void {
     assert(this.owners > 0, 'a frame is released once per owner');
     this.owners -= 1;
-    if (this.owners === 0) this.memory.release();
+    if (this.owners === 0) this.memory?.release();
   }
+}
+
+function copiedFrame(bytes: Buffer): Frame {
+  // Buffer.from would share a buffer again.
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return new Frame(copy, null);
 }
 
 export interface FrameReaderOptions {
@@ -151,8 +164,10 @@ export class FrameReader {
     if (pending - LENGTH_PREFIX_BYTES < sizeBytes) return null;
     const from = this.start + LENGTH_PREFIX_BYTES;
     this.start = from + sizeBytes;
+    const bytes = memory.bytes.subarray(from, this.start);
+    if (this.pool.isHalfUsed && sizeBytes < memory.bytes.length / SHARED_PART_MIN) return copiedFrame(bytes);
     memory.retain();
-    return new Frame(memory.bytes.subarray(from, this.start), memory);
+    return new Frame(bytes, memory);
   }
 
   /** Call this when the stream no longer uses the last `readBuffer()`. Drops frames not yet returned. */

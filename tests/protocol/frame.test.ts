@@ -286,3 +286,20 @@ test('two thousand readers and their frames release all their memory', () => {
   }
   expect(pool.usedSizeBytes).toBe(0);
 });
+
+test('tiny frames that are kept among the traffic of others hold a limited amount of the pool', () => {
+  const scarceSizeBytes = 256 * 1024;
+  const pool = new FramePool({ pooledSizeBytesMax: 0, scarceSizeBytes });
+  const [waiting, other] = [0, 1].map(() => new FrameReader(pool, { frameSizeBytesMax: LIMIT }));
+  const kept: Frame[] = [];
+  for (let count = 0; count < 100; count++) {
+    kept.push(...feedAll(waiting!, framed(Buffer.of(count))));
+    const filler = framed(Buffer.alloc(FRAME_MEMORY.gatheredSizeBytes - 4, 0xff));
+    for (const frame of feedAll(other!, filler)) frame.release();
+  }
+  expect(pool.usedSizeBytes).toBeLessThan(scarceSizeBytes);
+  expect(kept.map(({ buffer }) => [...buffer])).toEqual(kept.map((_, count) => [count]));
+  for (const frame of kept) frame.release();
+  for (const reader of [waiting!, other!]) reader.close();
+  expect(pool.usedSizeBytes).toBe(0);
+});
