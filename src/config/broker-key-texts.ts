@@ -195,17 +195,17 @@ max.connections.per.ip.overrides Limits for individual addresses or host names, 
 max.decompressed.batch.bytes Maximum decompressed size of a batch; -1: a quarter of the memory, from 128 MiB to 2 GiB.
 max.decompressed.message.bytes Maximum decompressed size of a record in a compressed batch.
 max.describe.configs.entries Maximum number of settings that one DescribeConfigs request may cover.
-max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: 15% of the heap limit.
+max.group.memory.bytes Memory limit for groups, their members and their offsets; -1: 10% of the heap limit.
 max.incremental.fetch.session.cache.slots Maximum number of cached fetch sessions.
 max.incremental.fetch.session.partitions Maximum number of partitions in all cached fetch sessions together.
-max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 15% of the heap limit.
-max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 15% of the heap limit.
-max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 25% of the heap limit.
+max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 7.5% of the heap limit.
+max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 10% of the heap limit.
+max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 15% of the heap limit.
 max.request.partition.size.limit Maximum number of partitions in a DescribeTopicPartitions response.
 max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: 2.5% of the heap limit.
 max.share.state.memory.bytes Memory limit for the state of share partitions; -1: 2.5% of the heap limit.
 max.topic.memory.bytes Memory limit for topics, partitions and the replicas of one broker; -1: 25% of the heap limit.
-max.transaction.memory.bytes Memory limit for transactional ids and their partitions; -1: 5% of the heap limit.
+max.transaction.memory.bytes Memory limit for transactional ids and their partitions; -1: 2.5% of the heap limit.
 metadata.log.dir Directory of the metadata log, where it is not the data directory.
 metadata.log.max.record.bytes.between.snapshots Bytes of new metadata from which a snapshot is taken.
 metadata.log.max.snapshot.interval.ms Maximum time between two metadata snapshots.

@@ -2,16 +2,19 @@
 import type { Host } from '../host/host';
 import type { BrokerConfig } from './broker-config';
 
-/** The default of each setting, as a share of the heap limit. */
+/**
+ * The default of each setting, as a share of the heap limit. The last quarter is for reserves, caches and the garbage
+ * collector.
+ */
 const HEAP_SHARES = {
   'max.topic.memory.bytes': 0.25,
-  'max.metadata.memory.bytes': 0.15,
-  'max.group.memory.bytes': 0.15,
-  'max.producer.memory.bytes': 0.15,
-  'max.transaction.memory.bytes': 0.05,
+  'max.metadata.memory.bytes': 0.075,
+  'max.group.memory.bytes': 0.1,
+  'max.producer.memory.bytes': 0.1,
+  'max.transaction.memory.bytes': 0.025,
   'max.share.state.memory.bytes': 0.025,
   'max.share.session.memory.bytes': 0.025,
-  'max.request.memory.bytes': 0.25,
+  'max.request.memory.bytes': 0.15,
 } as const;
 
 export type MemoryLimitKey = keyof typeof HEAP_SHARES;

@@ -1,8 +1,8 @@
 /** Each limit of docs/limits.md, on a simulated broker. `npm run bench -- scaling` compares them with the real heap. */
 import { apiByKey, type CreateTopicsResponse } from '../../../protocol';
 import { buildBatch } from '../../../protocol/batch';
-import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import { MemoryLimit } from '../../../src/config/memory-limits';
+import { brokerKeys, defaultBrokerConfig } from '../../../src/config/broker-config';
+import { isMemoryLimitKey, MemoryLimit, type MemoryLimitKey } from '../../../src/config/memory-limits';
 import { newTopic, ruleOf } from '../../support/acls';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 
@@ -90,6 +90,14 @@ beforeEach(async () => {
   topicId = ((await send(19, 7, { topics: [newTopic('t')] })) as CreateTopicsResponse).topics[0]!.topicId;
   for (const [keyType, key] of ['g', 'x', 'g:AAAAAAAAAAAAAAAAAAAAAQ:0'].entries())
     await send(10, 6, { keyType, coordinatorKeys: [key] });
+});
+
+test('the defaults with a reserve of a quarter fit into the heap together', () => {
+  const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 1_000 };
+  const options = { config: defaultBrokerConfig(), host, logger: { warn() {} } };
+  const keys = [...brokerKeys.keys()].filter(isMemoryLimitKey) as MemoryLimitKey[];
+  const sum = keys.reduce((bytes, key) => bytes + new MemoryLimit(key, options).bytes, 0);
+  expect(1.25 * sum).toBeLessThan(950);
 });
 
 test('a default is a share of the heap limit, and the message names the setting', () => {
