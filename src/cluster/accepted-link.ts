@@ -9,6 +9,8 @@ import { FrameKind, LOGS_MAX } from './link-frames';
 import { isMessageFrame, readMessage } from './message-codec';
 import type { RaftMessage } from './types';
 
+const LOG_NAME_SIZE_BYTES = 128;
+
 /** The receiver owns the bodies it gets. */
 export interface AcceptedLinkEvents {
   onHeard(sizeBytes: number): void;
@@ -51,6 +53,11 @@ export class AcceptedLink implements StreamHandler {
 
   get remoteAddress(): string {
     return this.#stream.remoteAddress;
+  }
+
+  /** The memory that grows with what the sender sends. */
+  get heldSizeBytes(): number {
+    return this.#reader.heldSizeBytes + this.#logs.length * LOG_NAME_SIZE_BYTES;
   }
 
   readBuffer(): Uint8Array {

@@ -34,6 +34,11 @@ export class LinkReader {
     this.#frameSizeBytesMax = frameSizeBytesMax;
   }
 
+  /** Memory of the incomplete frame, if it has its own. */
+  get heldSizeBytes(): number {
+    return this.#own?.length ?? 0;
+  }
+
   readBuffer(): Uint8Array {
     if (this.#own !== null) {
       if (this.#ownFilled === this.#own.length) this.#growOwn(this.#own);

@@ -171,6 +171,20 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     return this.#out?.unsentSizeBytes ?? 0;
   }
 
+  /** The buffers of both links. */
+  get heldSizeBytes(): number {
+    return this.unsentSizeBytes + (this.#in?.heldSizeBytes ?? 0);
+  }
+
+  /** Closes both links and frees their buffers. Each side then opens a new one. */
+  reconnect(reason: string): void {
+    if (this.#in !== null || this.#out?.state === 'open')
+      this.#noteObstacle(`Closing the links with ${this.#name}: ${reason}`);
+    this.#route?.stop()?.close();
+    this.#out?.break(null);
+    this.#in?.onClose(null);
+  }
+
   get withholdsRecords(): boolean {
     const route = this.#route;
     return route !== null && route.target !== 'any-link' && this.#out?.address.isInterBroker !== true;

@@ -177,6 +177,11 @@ export class PeerLinks implements Peers {
     this.#seekers.add(discovery);
   }
 
+  /** Closes all links, so that each peer authenticates again. */
+  reconnectAll(reason: string): void {
+    for (const contact of this.#contacts.values()) contact.reconnect(reason);
+  }
+
   /** The node has left the cluster. */
   forget(nodeId: number): void {
     this.#contacts.get(nodeId)?.close();
@@ -261,7 +266,23 @@ export class PeerLinks implements Peers {
       this.#context.ownStalls.add(nowMs, nowMs - dueMs);
       this.#beat();
       for (const contact of this.#contacts.values()) contact.tick(nowMs);
+      this.#limitBuffers();
     });
+  }
+
+  /** Each link has its own limits, but there may be many. Two peers may reach theirs at once. */
+  #limitBuffers(): void {
+    const { frameSizeBytesMax, unsentSizeBytesMax } = this.#options.limits;
+    const sizeBytesMax = 2 * (unsentSizeBytesMax + frameSizeBytesMax);
+    let sizeBytes = 0;
+    for (const contact of this.#contacts.values()) sizeBytes += contact.heldSizeBytes;
+    if (sizeBytes <= sizeBytesMax) return;
+    const largestFirst = [...this.#contacts.values()].sort((a, b) => b.heldSizeBytes - a.heldSizeBytes);
+    for (const contact of largestFirst) {
+      if (sizeBytes <= sizeBytesMax) return;
+      sizeBytes -= contact.heldSizeBytes;
+      contact.reconnect(`the buffers of all links exceed ${sizeBytesMax} bytes, and these are the largest`);
+    }
   }
 
   get #formats(): readonly [number, number] {

@@ -11,6 +11,7 @@ import {
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
 import type { QuorumImage } from '../types';
 import type { BrokerMetadata, MetadataPeers, Transfer } from './metadata';
+import { ProgressWaits } from './progress-waits';
 
 const DECIDE = 'metadata.decide';
 const HAS = 'metadata.has';
@@ -75,6 +76,7 @@ export class MetadataLink implements MetadataPeers {
   readonly #metadata: () => BrokerMetadata;
   readonly #leaders: LeaderTable;
   readonly #leadersPerMessage: number;
+  readonly #progressWaits: ProgressWaits;
   #attempts = 0;
   /** Callbacks that wait for images which this broker does not have yet. */
   #awaited: { readonly endOffset: number; readonly done: () => void }[] = [];
@@ -84,6 +86,7 @@ export class MetadataLink implements MetadataPeers {
     this.#peers = peers;
     this.#metadata = metadata;
     this.#leaders = leaders;
+    this.#progressWaits = new ProgressWaits(metadata);
     this.#leadersPerMessage = options.leadersPerMessage ?? LEADERS_PER_MESSAGE;
     peers.onRequest(DECIDE, (from, body, respond) => {
       const decision = decode(body) as Decision;
@@ -189,6 +192,7 @@ export class MetadataLink implements MetadataPeers {
 
   /** Called when the committed image was replaced. */
   onImage(endOffset: number): void {
+    this.#progressWaits.onImage(endOffset);
     if (this.#awaited.length === 0) return;
     const due = this.#awaited.filter((one) => one.endOffset <= endOffset);
     this.#awaited = this.#awaited.filter((one) => one.endOffset > endOffset);
@@ -250,8 +254,6 @@ export class MetadataLink implements MetadataPeers {
     const names = partitions.flatMap(([topicId, indexes]) => indexes.map((index) => ({ topicId, index })));
     if (!Number.isInteger(endOffset) || !names.every(isPartitionName))
       throw new TypeError('invalid offset or partition');
-    this.whenHere(endOffset, () => {
-      this.#metadata().whenAllStand(names, () => respond(Buffer.alloc(0)));
-    });
+    this.#progressWaits.add(endOffset, names, () => respond(Buffer.alloc(0)));
   }
 }

@@ -1,5 +1,5 @@
 import { renderMessage } from '../../../raft';
-import { addressOf, Cluster, key, LinkedNode, type NodeOptions } from './rig';
+import { addressOf, Cluster, key, LinkedNode, limits, type NodeOptions } from './rig';
 
 /** Blocks its event loop, like a long garbage collection or a SIGSTOP. */
 function freeze(node: LinkedNode, durationMs: number): void {
@@ -437,6 +437,29 @@ test('a link with too many unsent bytes breaks, and whenRoom reports when there 
   "up 2.1",
 ]
 `);
+});
+
+test('the links with the largest buffers close when all together exceed their limit', () => {
+  const cluster = new Cluster(1, [1, 2, 3, 4, 5], () => ({ limits: { ...limits, silenceMsMax: 5_000 } }));
+  cluster.advance(100);
+  const [one, ...others] = cluster.nodes;
+  one!.news();
+  // Each is below the limit of one link; the limit of all is 10 MiB.
+  const body = Buffer.alloc(500_000);
+  for (const other of others) {
+    freeze(other, 1_000);
+    // Fills the socket.
+    one!.links.tell(other.nodeId, 'unknown', body);
+    cluster.advance(1);
+    const count = other.nodeId === 3 ? 8 : 6;
+    for (let sent = 0; sent < count; sent++) one!.links.tell(other.nodeId, 'unknown', body);
+  }
+  cluster.advance(200);
+  expect(one!.news()).toEqual([
+    'warn Closing the links with node 3 (10.0.0.3:9092): the buffers of all links exceed 10485760 bytes, and these are the largest',
+  ]);
+  cluster.advance(3_000);
+  expect(cluster.isConnected()).toBe(true);
 });
 
 test('brokers can connect while clients have reached the limit of connections', () => {
