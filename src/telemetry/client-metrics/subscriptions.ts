@@ -14,15 +14,20 @@ export type Subscription = ReadonlyMap<string, string>;
 export function wantedOf(
   subscriptions: Iterable<Subscription>,
   properties: ReadonlyMap<string, string>,
-  matches: (expression: string, text: string) => boolean,
+  matches: (expression: string, text: string, property: string) => boolean,
 ): Wanted {
   const metrics = new Set<string>();
   let intervalMs = INTERVAL_MS_DEFAULT;
   for (const settings of subscriptions) {
-    const isMeant = listElements(settings.get('match') ?? '').every((element) => {
-      const [name, expression] = element.split('=');
-      return matches(expression!.trim(), properties.get(name!.trim()) ?? '');
-    });
+    // As in Kafka, the last pattern for a property replaces earlier ones.
+    const patterns = new Map(
+      listElements(settings.get('match') ?? '').map(
+        (element) => element.split('=').map((part) => part.trim()) as [string, string],
+      ),
+    );
+    const isMeant = [...patterns].every(([name, expression]) =>
+      matches(expression, properties.get(name) ?? '', name),
+    );
     if (!isMeant) continue;
     for (const name of listElements(settings.get('metrics') ?? '')) metrics.add(name);
     intervalMs = Math.min(intervalMs, Number(settings.get('interval.ms') ?? INTERVAL_MS_DEFAULT));

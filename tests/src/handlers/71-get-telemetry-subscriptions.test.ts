@@ -34,3 +34,17 @@ test('subscriptions that match a client are joined; a new one counts at once', a
   await subscribe(broker, 'all', { metrics: '*' });
   expect(await ask(broker, first.clientInstanceId)).toMatchObject({ errorCode: 0, requestedMetrics: ['*'] });
 });
+
+test('patterns match the values that they match in Kafka', async () => {
+  const id = '00000000-0000-4000-8000-000000000007';
+  const patterns = {
+    base64: 'client_instance_id=AAAAAAAAQACAAAAAAAAABw',
+    dashes: `client_instance_id=${id}`,
+    last: 'client_id=other,client_id=.*',
+    none: 'client_id=.*,client_id=other',
+    unknown: 'client_software_name=unknown,client_software_version=unknown',
+  };
+  for (const [name, match] of Object.entries(patterns))
+    await subscribe(broker, name, { metrics: name, match });
+  expect((await ask(broker, id)).requestedMetrics).toEqual(['base64', 'dashes', 'last', 'unknown']);
+});
