@@ -5,8 +5,9 @@
 import { checkBrokerTogether } from './broker-checks';
 import { type BrokerConfig, brokerKeys, type DynamicSettings } from './broker-config';
 import { type ConfigKey, checkValue, type UpdateMode } from './keys';
-import { baseKeyOfListenerKey } from './listener-keys';
-import { isFixedSecurityKey } from './security-settings';
+import { baseKeyOfListenerKey, listenerKey } from './listener-keys';
+import { declaredListeners, overrideOf } from './listener-overrides';
+import { isFixedSecurityKey, isLoginKey } from './security-settings';
 
 /** Set and cleared by Kafka's reassignment tool. They exist only as dynamic settings, not in the file. */
 const throttleKeys: ReadonlyMap<string, ConfigKey> = new Map(
@@ -53,18 +54,29 @@ export function updateModeOf(name: string): UpdateMode {
 /**
  * Checks the dynamic settings as they will be after a change of the layer `changed`. Returns null or the
  * error message.
+ *
+ * @param registeredListeners  The listeners of all nodes, which `config` may not know.
  */
 export function checkDynamicSettings(
   layers: DynamicSettings,
   changed: keyof DynamicSettings,
   config: BrokerConfig,
   before: DynamicSettings = config.dynamic,
+  registeredListeners: readonly string[] = [],
 ): string | null {
   const values = layers[changed];
   const names = [...values.keys()];
   const listed = (which: (name: string) => boolean, message: string): string | null => {
     const found = names.filter(which);
     return found.length === 0 ? null : `${message}: ${found.join(', ')}`;
+  };
+  // Values that an earlier release stored must not block other changes.
+  const isNew = (name: string): boolean => values.get(name) !== before[changed].get(name);
+  // Tools send back what DescribeConfigs has shown.
+  const isInEffect = (name: string): boolean => {
+    const key = baseKeyOfListenerKey(name) ?? name;
+    const current = config.settings.get(name) ?? config.settings.get(key) ?? config.defaultValue(key);
+    return values.get(name)!.trim() === (current?.trim() ?? '') && !isSensitiveKey(name);
   };
   const wrong =
     listed(
@@ -79,11 +91,11 @@ export function checkDynamicSettings(
     (changed === 'broker'
       ? null
       : listed(isOfOneBroker, 'These settings can be changed for single brokers only, by broker id')) ??
-    // Values that an earlier release stored must not block other changes.
     listed(
-      (name) => isFixedSecurityKey(name) && values.get(name) !== before[changed].get(name),
+      (name) => isNew(name) && (isFixedSecurityKey(name) || (isLoginKey(name) && !isInEffect(name))),
       'These security settings are read only from the configuration file; change it and restart the broker',
-    );
+    ) ??
+    firstUnusedLimit(names.filter(isNew), [...declaredListeners(config.value), ...registeredListeners]);
   if (wrong !== null) return wrong;
   const textOf = (key: string): string | null =>
     layers.broker.get(key) ?? layers.cluster.get(key) ?? config.settings.get(key) ?? config.defaultValue(key);
@@ -95,6 +107,17 @@ function firstWrongValue(values: ReadonlyMap<string, string>): string | null {
     const key = dynamicKey(name) ?? dynamicKey(baseKeyOfListenerKey(name) ?? name);
     const wrong = key === undefined ? null : checkValue(key, value);
     if (wrong !== null) return wrong;
+  }
+  return null;
+}
+
+/** Finds a connection limit for a listener that does not exist, or whose name is spelled differently. */
+function firstUnusedLimit(names: readonly string[], listeners: readonly string[]): string | null {
+  for (const name of names) {
+    const key = /^listener\.name\..+\.(max\.connection(?:s|\.creation\.rate))$/.exec(name)?.[1];
+    if (key === undefined || listeners.some((listener) => listenerKey(listener, key) === name)) continue;
+    const meant = overrideOf(name, listeners)?.effectiveName;
+    return `${name} would have no effect: ${meant === undefined ? 'no node has such a listener' : `write it as ${meant}`}.`;
   }
   return null;
 }

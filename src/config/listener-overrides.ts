@@ -44,7 +44,7 @@ export function overrideOf(name: string, listeners: Iterable<string>): Override 
 }
 
 /** The listeners that the settings name, including those that only other nodes have. */
-function declaredListeners(value: (key: string) => string | null): readonly string[] {
+export function declaredListeners(value: (key: string) => string | null): readonly string[] {
   const keys = ['listeners', 'listener.security.protocol.map', 'controller.listener.names'];
   const entries = keys.flatMap((key) => listElements(value(key)?.toUpperCase() ?? ''));
   return [...new Set(entries.map((entry) => entry.split(':')[0]!.trim()))];

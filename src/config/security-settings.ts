@@ -51,6 +51,10 @@ export function isFixedSecurityKey(name: string): boolean {
   return isRestrictingKey(key) && (name !== key || key.startsWith('sasl.') || unsupported.has(key));
 }
 
+/** How the broker logs in to others, and Kerberos. Nothing reads them after the start. */
+export const isLoginKey = (name: string): boolean =>
+  /^sasl\.(?:login|kerberos)\./.test(baseKeyOfListenerKey(name) ?? name);
+
 /** Returns a message for each kind of security setting that is set but not supported. */
 export function unsupportedSecuritySettings(
   settings: ReadonlyMap<string, string>,

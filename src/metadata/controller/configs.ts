@@ -113,7 +113,7 @@ function planChanges(
     else after.set(change.name, value);
   }
   if (wrongName !== null) return wrongName;
-  const problem = checkValues(resource, after, broker, brokerLayers);
+  const problem = checkValues(image, resource, after, broker, brokerLayers);
   if (problem !== null) return problem;
   if (type === ResourceType.topic && !image.topicsByName.has(name)) {
     return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
@@ -232,6 +232,7 @@ function withLayer(
 }
 
 function checkValues(
+  image: MetadataImage,
   { type, name }: AlteredResource,
   values: ReadonlyMap<string, string>,
   broker: BrokerConfig,
@@ -259,7 +260,11 @@ function checkValues(
     }
     default: {
       const layers = withLayer(brokerLayers, { name }, values);
-      const wrong = checkDynamicSettings(layers, name === '' ? 'cluster' : 'broker', broker, brokerLayers);
+      const listeners = [...image.nodes.values()].flatMap(({ endpoints }) =>
+        endpoints.map(({ listenerName }) => listenerName),
+      );
+      const changed = name === '' ? 'cluster' : 'broker';
+      const wrong = checkDynamicSettings(layers, changed, broker, brokerLayers, listeners);
       return wrong === null ? null : refused(ErrorCode.INVALID_REQUEST, wrong);
     }
   }

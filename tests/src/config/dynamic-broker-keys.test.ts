@@ -44,6 +44,27 @@ test('some settings belong to a single broker, and TLS settings to a single list
   expect(ofAll({ 'leader.replication.throttled.rate': '-5' })).toMatch(/at least 0/);
 });
 
+test.each([
+  ['sasl.login.refresh.buffer.seconds', '10', /read only from the configuration file/],
+  ['sasl.kerberos.service.name', 'kafka', /read only from the configuration file/],
+  ['listener.name.plaintext.oauthbearer.sasl.login.class', 'a.B', /read only from the configuration file/],
+  ['listener.name.typo.max.connections', '5', /no node has such a listener/],
+  ['listener.name.typo.max.connection.creation.rate', '5', /no node has such a listener/],
+  ['listener.name.PLAINTEXT.max.connections', '5', /write it as listener.name.plaintext.max.connections/],
+])('%s would have no effect and is rejected, unless it is already stored', (name, value, message) => {
+  expect(ofOne({ [name]: value })).toMatch(message);
+  const stored = dynamic({ [name]: value });
+  expect(checkDynamicSettings(stored, 'broker', defaultBrokerConfig(), stored)).toBeNull();
+});
+
+test('a login setting may be set to the value in effect, and a limit for the listener of another node', () => {
+  const config = defaultBrokerConfig({ 'sasl.kerberos.service.name': 'kafka' });
+  const values = { 'sasl.kerberos.service.name': 'kafka', 'sasl.login.refresh.buffer.seconds': '300' };
+  expect(ofOne(values, config)).toBeNull();
+  const limit = dynamic({}, { 'listener.name.outer.max.connections': '5' });
+  expect(checkDynamicSettings(limit, 'cluster', config, config.dynamic, ['OUTER'])).toBeNull();
+});
+
 test('checks each value alone and together with the other effective settings', () => {
   expect(ofAll({ 'log.retention.ms': 'x' })).toBe(
     'Invalid value x for configuration log.retention.ms: Not a number of type LONG',
