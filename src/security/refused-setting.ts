@@ -2,4 +2,12 @@
 export class RefusedSettingError extends Error {
   override readonly name = 'RefusedSettingError';
   readonly code = 'REFUSED_SETTING';
+
+  /** @param withoutValues  The message without the value of any setting, which a variable may have filled. */
+  constructor(
+    message: string,
+    readonly withoutValues: string | null = null,
+  ) {
+    super(message);
+  }
 }

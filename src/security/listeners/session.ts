@@ -1,6 +1,7 @@
 /** The authentication state of a connection, and the requests that it may send before it has authenticated. */
 import type { ErrorCode } from '../../../protocol';
 import type { Stream } from '../../host/host';
+import { PatternTooExpensiveError } from '../../text/regex/backtracking';
 import { anonymous, type Principal } from '../principal';
 import type { Deferred } from '../sasl/exchange';
 import { distinguishedName } from '../tls/distinguished-name';
@@ -105,10 +106,15 @@ export class CertificateSession implements ClientSession {
     }
     const owner = distinguishedName(certificate);
     if (owner === null) return { reason: 'the subject of its certificate cannot be read' };
-    const name = this.#rules(owner);
-    if (name === null) return { reason: `no rule of ssl.principal.mapping.rules applies to ${owner}` };
-    this.#principal = { type: 'User', name };
-    return null;
+    try {
+      const name = this.#rules(owner);
+      if (name === null) return { reason: `no rule of ssl.principal.mapping.rules applies to ${owner}` };
+      this.#principal = { type: 'User', name };
+      return null;
+    } catch (error) {
+      if (!(error instanceof PatternTooExpensiveError)) throw error;
+      return { reason: `the altered ssl.principal.mapping.rules backtrack too much for ${owner}` };
+    }
   }
 }
 

@@ -46,11 +46,12 @@ export function resolvedValue(
     variable: config.environmentVariable,
     file: (path) => decodeText(files.read(path), 'replace'),
   });
-  if (problems.length > 0) throw new RefusedSettingError(`${name} has a variable that cannot be resolved`);
+  const refusal = (message: string): Error => new RefusedSettingError(message, message);
+  if (problems.length > 0) throw refusal(`${name} has a variable that cannot be resolved`);
   const resolved = settings.get(name)!;
   // A client can see its own principal, and would read the variable through it.
   if (key === 'ssl.principal.mapping.rules' && resolved !== altered)
-    throw new RefusedSettingError(`${name} cannot have variables when it is altered`);
+    throw refusal(`${name} cannot have variables when it is altered`);
   return resolved;
 }
 
@@ -58,6 +59,13 @@ export function resolvedValue(
 export function alteredFingerprint({ dynamic }: BrokerConfig, listenerName: string): string {
   const prefix = listenerKey(listenerName, 'ssl.');
   return JSON.stringify([...dynamic.broker].filter(([name]) => name.startsWith(prefix)).sort());
+}
+
+/** The message of an error about the listener, for the log. A client chooses the variables, so their values stay out. */
+export function loggedMessage(error: unknown, config: BrokerConfig, listenerName: string): string {
+  if (!mayQuoteVariable(config, listenerName)) return (error as Error).message;
+  const withoutValues = error instanceof RefusedSettingError ? error.withoutValues : null;
+  return withoutValues ?? 'a setting is invalid; write the settings without variables to see why';
 }
 
 /** Whether an error message about the listener could quote the value of a variable. Secrets are never quoted. */

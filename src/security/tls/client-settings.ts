@@ -62,21 +62,35 @@ export function readAuthorities(value: Value, files: Pick<OwnersFiles, 'read'>):
   return inFile('ssl.truststore.location', path, files, (store) => readTrusted(store, password));
 }
 
-function inFile<T>(
+/** @param read  Its errors must not quote settings. */
+export function inFile<T>(
   key: string,
   path: string,
   files: Pick<OwnersFiles, 'read'>,
   read: (store: Buffer) => T,
 ): T {
-  return explained(`${key}=${path}`, () => read(files.read(path)));
+  let store: Buffer;
+  try {
+    store = files.read(path);
+  } catch (error) {
+    const { code = 'not a regular file, or too large', message } = error as NodeJS.ErrnoException;
+    throw new RefusedSettingError(`${key}=${path}: ${message}`, `${key}: cannot read the file (${code})`);
+  }
+  return explained(`${key}=${path}`, () => read(store), key);
 }
 
-/** Prefixes the message of an error with the setting that caused it. @throws RefusedSettingError */
-export function explained<T>(what: string, read: () => T): T {
+/**
+ * Prefixes the message of an error with the setting that caused it.
+ *
+ * @param key  The prefix of `withoutValues`. Left out: the errors of `read` may quote settings.
+ * @throws RefusedSettingError
+ */
+export function explained<T>(what: string, read: () => T, key?: string): T {
   try {
     return read();
   } catch (error) {
-    throw new RefusedSettingError(`${what}: ${(error as Error).message}`);
+    const { message } = error as Error;
+    throw new RefusedSettingError(`${what}: ${message}`, key === undefined ? null : `${key}: ${message}`);
   }
 }
 

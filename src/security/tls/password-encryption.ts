@@ -44,6 +44,8 @@ const pbes2Ciphers: Readonly<Record<string, Cipher>> = {
 };
 
 const PBKDF2 = '1.2.840.113549.1.5.12';
+const PBES2 = '1.2.840.113549.1.5.13';
+const SCRYPT = '1.3.6.1.4.1.11591.4.11';
 const PBMAC1 = '1.2.840.113549.1.5.14';
 
 type Scheme = (parameters: Asn1 | undefined, password: string, encrypted: Buffer) => Buffer;
@@ -53,7 +55,7 @@ const schemes: Readonly<Record<string, Scheme>> = {
   '1.2.840.113549.1.5.6': pbes1('md5', 'rc2'),
   '1.2.840.113549.1.5.10': pbes1('sha1', 'des'),
   '1.2.840.113549.1.5.11': pbes1('sha1', 'rc2'),
-  '1.2.840.113549.1.5.13': pbes2,
+  [PBES2]: pbes2,
   '1.2.840.113549.1.12.1.3': pkcs12Scheme(['des-ede3-cbc', 24]),
   '1.2.840.113549.1.12.1.4': pkcs12Scheme(['des-ede-cbc', 16]),
   '1.2.840.113549.1.12.1.5': pkcs12Scheme(['rc2', 16]),
@@ -114,6 +116,21 @@ export function checkIterations(algorithm: Asn1 | undefined): void {
     if (isInteger(second)) iterationsOf(second);
     else checkIterations(child);
   }
+}
+
+/** The work of decrypting a key, in iterations of PBKDF2. @throws on an unexpected structure. */
+export function decryptionCost(algorithm: Asn1 | undefined): number {
+  const [oid, parameters] = childrenOf(algorithm);
+  const count = (element: Asn1 | undefined): number => Math.abs(integerOf(element));
+  if (oidOf(oid) === PBES2) {
+    const [derivation, ofDerivation] = childrenOf(childrenOf(parameters)[0]);
+    const [, iterations, blockSize, parallelism] = childrenOf(ofDerivation);
+    return count(iterations) * (oidOf(derivation) === SCRYPT ? count(blockSize) * count(parallelism) : 1);
+  }
+  // The older schemes may run in JavaScript. Those of Java's stores also take longer with a long password.
+  return oidOf(oid).startsWith('1.2.840.113549.')
+    ? 10 * count(childrenOf(parameters)[1])
+    : Number.POSITIVE_INFINITY;
 }
 
 const hash = (digest: string, ...parts: readonly Buffer[]): Buffer =>

@@ -7,6 +7,7 @@ import { RefusedSettingError } from '../refused-setting';
 import { resolvedValue } from './altered-values';
 import {
   explained,
+  inFile,
   readAuthorities,
   readKey,
   setTo,
@@ -15,6 +16,7 @@ import {
   versionsOf,
 } from './client-settings';
 import { type PrincipalRules, parsePrincipalRules } from './principal-rules';
+import { checkPemCost } from './stores';
 
 /** The files that the keys name. When one changes, the settings must be reloaded. */
 export function tlsFiles(
@@ -57,10 +59,33 @@ export function readTlsSettings(
   };
   const path = value('ssl.keystore.location');
   explained(`Listener ${listener.name}`, () => check({ ...settings, own: null, trusted: null }));
-  explained(path === null ? 'ssl.keystore.certificate.chain' : `ssl.keystore.location=${path}`, () =>
-    check(settings),
-  );
+  const key = path === null ? 'ssl.keystore.certificate.chain' : 'ssl.keystore.location';
+  explained(path === null ? key : `${key}=${path}`, () => check(settings), key);
   return settings;
+}
+
+/** Checks a key that `config` alters before it is decrypted. One that is already in use passes. @throws RefusedSettingError */
+export function checkAlteredKey(
+  config: BrokerConfig,
+  before: BrokerConfig,
+  listenerName: string,
+  files: Pick<OwnersFiles, 'read'>,
+): void {
+  const [inline, chain, location] = ['key', 'certificate.chain', 'location'].map((suffix) => {
+    const key = `ssl.keystore.${suffix}`;
+    const value = setTo(resolvedValue(config, listenerName, key, files));
+    try {
+      return { value, isNew: value !== setTo(resolvedValue(before, listenerName, key, files)) };
+    } catch {
+      return { value, isNew: true };
+    }
+  });
+  if (inline!.isNew || chain!.isNew) {
+    const key = 'ssl.keystore.key';
+    explained(key, () => checkPemCost(Buffer.from(`${inline!.value}\n${chain!.value}`)), key);
+  }
+  if (location!.isNew && location!.value !== null)
+    inFile('ssl.keystore.location', location!.value, files, checkPemCost);
 }
 
 /**
@@ -107,7 +132,8 @@ export function readPrincipalRules(
 ): PrincipalRules {
   const key = 'ssl.principal.mapping.rules';
   const text = resolvedValue(config, listener.name, key, files) ?? '';
-  return explained(key, () => parsePrincipalRules(text));
+  const isAltered = config.dynamic.broker.has(listenerKey(listener.name, key));
+  return explained(key, () => parsePrincipalRules(text, isAltered), key);
 }
 
 /** As in Kafka, a SASL listener requests certificates only if its per-listener key is set. */

@@ -9,6 +9,7 @@ import { childrenOf, contentOf, parseAsn1 } from './asn1';
 import {
   checkIterations,
   decrypt,
+  decryptionCost,
   hasValidJksChecksum,
   UnsupportedAlgorithmError,
 } from './password-encryption';
@@ -61,6 +62,33 @@ export function readTrusted(store: Buffer, password: string | null): string {
   return trusted.map((certificate) => certificate.toString()).join('');
 }
 
+/** What OpenSSL's default for scrypt costs, and 64 times its default for PBKDF2: about 50 ms. */
+const CLIENT_COST_MAX = 131_072;
+
+const TRADITIONAL_KEY = /^-----BEGIN (?:RSA|EC|DSA) PRIVATE KEY-----\s*Proc-Type: 4,ENCRYPTED/;
+
+/**
+ * For a store that a client has sent or named: decrypting it blocks the broker. A client cannot write the other formats,
+ * which must begin at the first byte of a file. @throws with a reason.
+ */
+export function checkPemCost(store: Buffer): void {
+  let cost = 0;
+  for (const { label, text } of pemBlocks(store.toString('latin1'))) {
+    if (!label.endsWith('PRIVATE KEY') || !text.includes('ENCRYPTED') || TRADITIONAL_KEY.test(text)) continue;
+    // OpenSSL would skip headers, and read other bytes than those that are checked here.
+    if (text.includes(':')) throw new Error('its private key cannot be read');
+    cost += orFail('its private key cannot be read', () =>
+      decryptionCost(childrenOf(parseAsn1(derOf(text)))[0]),
+    );
+    if (!(cost <= CLIENT_COST_MAX))
+      throw new Error(
+        `decrypting it takes as long as ${cost} iterations of PBKDF2, and the limit for altered settings is ${CLIENT_COST_MAX}: encrypt it again with openssl pkcs8 -topk8 -iter 100000`,
+      );
+  }
+}
+
+const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----.*-----/g, ''), 'base64');
+
 const JKS_MAGIC = 0xfeedfeed;
 const JCEKS_MAGIC = 0xcececece;
 /** The tag with which every PKCS12 store begins. */
@@ -101,8 +129,8 @@ function pemKey(text: string, passwords: Passwords): KeyObject {
     return orFail('its private key cannot be read', () => createPrivateKey(text));
   const passphrase = passwords.key ?? passwords.store;
   if (passphrase === null) throw new Error('its private key needs a password');
-  const der = Buffer.from(text.replace(/-----.*-----/g, ''), 'base64');
-  // A client can send the key in altered settings. OpenSSL's traditional format has no iteration count.
+  const der = derOf(text);
+  // OpenSSL's traditional format has no iteration count.
   if (text.startsWith('-----BEGIN ENCRYPTED'))
     orFail('its private key cannot be read', () => checkIterations(childrenOf(parseAsn1(der))[0]));
   try {

@@ -11,9 +11,15 @@ import type { ListenerConfig } from '../../config/listeners';
 import { unsupportedSecuritySettings } from '../../config/security-settings';
 import type { Host, Listener, Network, TlsSettings } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
-import { alteredFingerprint, filesFor, mayQuoteVariable } from './altered-values';
+import { alteredFingerprint, filesFor, loggedMessage, mayQuoteVariable } from './altered-values';
 import type { PrincipalRules } from './principal-rules';
-import { readPrincipalRules, readTlsSettings, readUsableTlsSettings, tlsFiles } from './settings';
+import {
+  checkAlteredKey,
+  readPrincipalRules,
+  readTlsSettings,
+  readUsableTlsSettings,
+  tlsFiles,
+} from './settings';
 
 type Named = Pick<ListenerConfig, 'name' | 'securityProtocol'>;
 
@@ -96,6 +102,13 @@ export class TlsListeners {
     for (const tls of this.#all()) tls.reconfigure(config);
   }
 
+  /** Changes when the altered settings of a listener do. */
+  get alteredFingerprint(): string {
+    return this.#all()
+      .map((tls) => tls.alteredFingerprint)
+      .join();
+  }
+
   /** Tries the TLS settings of `config` without using them. Returns null, or a message that a client may see. */
   check(config: BrokerConfig): string | null {
     const altered = [...config.dynamic.broker].filter(([name]) => name.includes('.ssl.'));
@@ -131,6 +144,8 @@ const keyOf = ({ name, port }: ListenerConfig): string => `${name}:${port}`;
 class WatchedTls {
   settings: TlsSettings;
   rules: PrincipalRules;
+  /** Of the last `reconfigure`, whether its settings worked or not. */
+  alteredFingerprint: string;
   readonly #listener: Named;
   readonly #options: TlsListenersOptions;
   #config: BrokerConfig;
@@ -146,7 +161,8 @@ class WatchedTls {
     this.#options = options;
     this.#config = options.config;
     [this.settings, this.rules] = this.#read(options.config);
-    this.#applied = alteredFingerprint(options.config, listener.name);
+    this.alteredFingerprint = alteredFingerprint(options.config, listener.name);
+    this.#applied = this.alteredFingerprint;
   }
 
   /** @param replace  Throws if the new settings do not fit together. */
@@ -158,16 +174,18 @@ class WatchedTls {
 
   reconfigure(config = this.#options.config): void {
     this.#config = config;
+    this.alteredFingerprint = alteredFingerprint(config, this.#listener.name);
     this.#reload();
   }
 
   check(config: BrokerConfig): string | null {
     const { name } = this.#listener;
     try {
+      checkAlteredKey(config, this.#config, name, filesFor(config, this.#options.files));
       this.#read(config);
       return null;
     } catch (error) {
-      const { message } = error as Error;
+      const message = loggedMessage(error, config, name);
       const rejected = `Invalid TLS settings for listener ${name}`;
       if (!mayQuoteVariable(config, name)) return `${rejected}: ${message}`;
       this.#options.logger.warn(`${rejected}: ${message}`);
@@ -194,7 +212,7 @@ class WatchedTls {
       this.rules = rules;
       this.#applied = fingerprint;
     } catch (error) {
-      const { message } = error as Error;
+      const message = loggedMessage(error, this.#config, name);
       if (fingerprint === this.#applied) logger.error(`Listener ${name} keeps its certificates: ${message}`);
       else logger.error(`Listener ${name} ${this.#useWhatWorks()}: ${message}`);
     }

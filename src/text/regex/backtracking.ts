@@ -15,35 +15,93 @@ const PROPERTY_STEPS = 100;
 /** Tries the rest of the pattern from a position. */
 type Rest = (at: number) => boolean;
 
-/** Whether the whole text matches. @throws PatternTooExpensiveError */
+/** The steps that several matches may take together. */
+export class StepBudget {
+  constructor(public stepsLeft: number) {}
+
+  /** @throws PatternTooExpensiveError */
+  spend(steps: number): void {
+    this.stepsLeft -= steps;
+    if (this.stepsLeft < 0) throw new PatternTooExpensiveError('it needs too many steps');
+  }
+}
+
+/** One match within a text. Positions are in UTF-16 units. */
+export interface Found {
+  readonly start: number;
+  readonly end: number;
+  /** Group 0 is the whole match; a group that has not matched is empty. */
+  group(number: number): string;
+}
+
+const codePointsOf = (text: string): number[] => Array.from(text, (character) => character.codePointAt(0)!);
+
+/** Whether the whole text matches. As in the translation to RE2, `\b` knows only ASCII. @throws PatternTooExpensiveError */
 export function matchesWithin(stepsMax: number, { root }: ParsedPattern, text: string): boolean {
-  const characters = Array.from(text, (character) => character.codePointAt(0)!);
-  return new Match(characters, stepsMax).match(root, 0, (at) => at === characters.length);
+  const characters = codePointsOf(text);
+  return new Match(characters, new StepBudget(stepsMax), false).match(
+    root,
+    0,
+    (at) => at === characters.length,
+  );
+}
+
+/**
+ * `Matcher.find` until it fails; or `Matcher.matches`, with at most one result, if `isWhole`.
+ * @throws PatternTooExpensiveError
+ */
+export function findWithin(
+  budget: StepBudget,
+  { root }: ParsedPattern,
+  text: string,
+  isWhole: boolean,
+): Found[] {
+  budget.spend(text.length);
+  const characters = codePointsOf(text);
+  const offsets = [0];
+  for (const character of characters) offsets.push(offsets.at(-1)! + (character > 0xffff ? 2 : 1));
+  const matcher = new Match(characters, budget, true);
+  const found: Found[] = [];
+  for (let start = 0; start <= (isWhole ? 0 : characters.length); ) {
+    let end = start;
+    const accept: Rest = (at) => {
+      end = at;
+      return !isWhole || at === characters.length;
+    };
+    if (matcher.match(root, start, accept)) {
+      const groups = new Map(matcher.groups).set(0, [start, end]);
+      const group = (number: number): string => {
+        const [from, to] = groups.get(number) ?? [0, 0];
+        return text.slice(offsets[from], offsets[to]);
+      };
+      found.push({ start: offsets[start]!, end: offsets[end]!, group });
+      start = Math.max(end, start + 1);
+    } else start++;
+    matcher.groups.clear();
+  }
+  return found;
 }
 
 class Match {
   readonly #text: readonly number[];
-  readonly #groups = new Map<number, readonly [start: number, end: number] | undefined>();
+  readonly groups = new Map<number, readonly [start: number, end: number] | undefined>();
   readonly #properties = new Map<string, RegExp>();
-  #stepsLeft: number;
+  readonly #budget: StepBudget;
+  readonly #hasUnicodeWords: boolean;
   #depth = 0;
 
-  constructor(text: readonly number[], stepsMax: number) {
+  constructor(text: readonly number[], budget: StepBudget, hasUnicodeWords: boolean) {
     this.#text = text;
-    this.#stepsLeft = stepsMax;
+    this.#budget = budget;
+    this.#hasUnicodeWords = hasUnicodeWords;
   }
 
   match(node: RegexNode, at: number, rest: Rest): boolean {
-    this.#spend(1);
+    this.#budget.spend(1);
     if (++this.#depth > DEPTH_MAX) throw new PatternTooExpensiveError('it needs too much memory');
     const isMatch = this.#matchNode(node, at, rest);
     this.#depth--;
     return isMatch;
-  }
-
-  #spend(steps: number): void {
-    this.#stepsLeft -= steps;
-    if (this.#stepsLeft < 0) throw new PatternTooExpensiveError('it needs too many steps');
   }
 
   #matchNode(node: RegexNode, at: number, rest: Rest): boolean {
@@ -62,16 +120,16 @@ class Match {
           : this.#repeat(node, 0, at, rest);
       case 'capture':
         return this.match(node.body, at, (end) => {
-          const before = this.#groups.get(node.group);
-          this.#groups.set(node.group, [at, end]);
+          const before = this.groups.get(node.group);
+          this.groups.set(node.group, [at, end]);
           if (this.#resume(rest, end)) return true;
-          this.#groups.set(node.group, before);
+          this.groups.set(node.group, before);
           return false;
         });
       case 'backReference': {
-        const [start, end] = this.#groups.get(node.group) ?? [];
+        const [start, end] = this.groups.get(node.group) ?? [];
         if (start === undefined || end === undefined) return false;
-        this.#spend(end - start);
+        this.#budget.spend(end - start);
         const isSame = this.#text.slice(start, end).every((one, index) => one === this.#text[at + index]);
         return isSame && this.#resume(rest, at + end - start);
       }
@@ -138,7 +196,7 @@ class Match {
   }
 
   #contains(set: CharSet, character: number): boolean {
-    this.#spend(set.kind === 'ranges' ? 1 + (set.ranges.length >> 2) : 2);
+    this.#budget.spend(set.kind === 'ranges' ? 1 + (set.ranges.length >> 2) : 2);
     switch (set.kind) {
       case 'ranges':
         return set.ranges.some((range) => range[0] <= character && character <= range[1]);
@@ -155,19 +213,27 @@ class Match {
 
   #property({ name, type }: CharSet & { readonly kind: 'property' }): RegExp {
     if (!this.#properties.has(name)) {
-      this.#spend(PROPERTY_STEPS);
+      this.#budget.spend(PROPERTY_STEPS);
       this.#properties.set(name, new RegExp(`\\p{${type === 'script' ? 'Script=' : ''}${name}}`, 'u'));
     }
     return this.#properties.get(name)!;
   }
 
-  /** As in the translation to RE2, `\b` knows only ASCII. */
+  /** In Java 17 these include the letters and digits of other scripts, and their accents. */
+  #isWord(at: number): boolean {
+    const character = (index: number): string => String.fromCodePoint(this.#text[index] ?? 0);
+    if (/\w/.test(character(at))) return true;
+    if (!this.#hasUnicodeWords) return false;
+    let base = at;
+    for (; /\p{Mn}/u.test(character(base)); base--) this.#budget.spend(1);
+    return /[\p{L}\p{Nd}]/u.test(character(base));
+  }
+
   #isAnchor(anchor: Anchor, isUnix: boolean, at: number): boolean {
     const text = this.#text;
     const isTerminator = (index: number): boolean =>
       isUnix ? text[index] === LF : TERMINATORS.includes(text[index]!);
     const isCrLf = (index: number): boolean => !isUnix && text[index] === CR && text[index + 1] === LF;
-    const isWord = (index: number): boolean => /\w/.test(String.fromCodePoint(text[index] ?? 0));
     const left = text.length - at;
     switch (anchor) {
       case 'start':
@@ -182,7 +248,7 @@ class Match {
         return left === 0 || (isTerminator(at) && !isCrLf(at - 1));
       case 'boundary':
       case 'noBoundary':
-        return (isWord(at - 1) !== isWord(at)) === (anchor === 'boundary');
+        return (this.#isWord(at - 1) !== this.#isWord(at)) === (anchor === 'boundary');
     }
   }
 }

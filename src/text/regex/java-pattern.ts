@@ -1,29 +1,60 @@
 /**
  * Java's regular expressions on JavaScript's engine, for patterns that an operator or the user of a tool has written.
- * Both engines backtrack, so a pattern from a client belongs in `re2.ts` instead.
+ * Both engines backtrack, so a pattern from a client needs a budget, or belongs in `re2.ts`.
  */
+import { type Found, findWithin, type StepBudget } from './backtracking';
 import { type ParsedPattern, PatternError, parseJavaPattern, unsupported } from './java-parser';
 import { type Translation, toJavaScript } from './to-javascript';
+
+interface Engine {
+  matches(text: string): boolean;
+  find(text: string): readonly Found[];
+}
+
+/** @throws PatternError */
+function nativeEngine(source: string): Engine {
+  try {
+    const whole = new RegExp(`^(?:${source})$`, 'u');
+    const each = new RegExp(source, 'gu');
+    // V8 compiles on first use.
+    whole.test('');
+    ''.match(each);
+    return {
+      matches: (text) => whole.test(text),
+      find: (text) =>
+        Array.from(text.matchAll(each), ({ 0: all, groups, index }) => ({
+          start: index,
+          end: index + all.length,
+          group: (number) => (number === 0 ? all : (groups![`g${number}`] ?? '')),
+        })),
+    };
+  } catch {
+    throw new PatternError('it is too large');
+  }
+}
 
 export class JavaPattern {
   readonly #parsed: ParsedPattern;
   readonly #translation: Translation;
-  readonly #whole: RegExp;
-  readonly #each: RegExp;
+  readonly #engine: Engine;
+  readonly #budget: StepBudget | null;
 
-  /** @throws PatternError */
-  constructor(source: string) {
-    this.#parsed = parseJavaPattern(source);
-    this.#translation = toJavaScript(this.#parsed);
-    try {
-      this.#whole = new RegExp(`^(?:${this.#translation.source})$`, 'u');
-      this.#each = new RegExp(this.#translation.source, 'gu');
-      // V8 compiles on first use.
-      this.matches('');
-      ''.match(this.#each);
-    } catch {
-      throw new PatternError('it is too large');
-    }
+  /**
+   * @param budget  If set, matches and replacements are slower, and throw `PatternTooExpensiveError` when it is spent.
+   * @throws PatternError
+   */
+  constructor(source: string, budget: StepBudget | null = null) {
+    const parsed = parseJavaPattern(source);
+    this.#parsed = parsed;
+    this.#translation = toJavaScript(parsed);
+    this.#budget = budget;
+    this.#engine =
+      budget === null
+        ? nativeEngine(this.#translation.source)
+        : {
+            matches: (text) => findWithin(budget, parsed, text, true).length > 0,
+            find: (text) => findWithin(budget, parsed, text, false),
+          };
   }
 
   get groupCount(): number {
@@ -32,17 +63,17 @@ export class JavaPattern {
 
   /** `Matcher.matches`. */
   matches(text: string): boolean {
-    return this.#whole.test(text);
+    return this.#engine.matches(text);
   }
 
   /** `Pattern.split`: groups are not part of the result, and neither are empty strings at its end. */
   split(text: string): readonly string[] {
     const parts: string[] = [];
     let start = 0;
-    for (const { 0: separator, index } of text.matchAll(this.#each)) {
-      if (index === 0 && separator === '') continue;
-      parts.push(text.slice(start, index));
-      start = index + separator.length;
+    for (const separator of this.#engine.find(text)) {
+      if (separator.end === 0) continue;
+      parts.push(text.slice(start, separator.start));
+      start = separator.end;
     }
     if (start === 0) return [text];
     parts.push(text.slice(start));
@@ -56,11 +87,14 @@ export class JavaPattern {
     return (text) => {
       let result = '';
       let start = 0;
-      for (const { 0: whole, groups, index } of text.matchAll(this.#each)) {
-        result += text.slice(start, index);
-        for (const part of parts)
-          result += typeof part === 'string' ? part : part === 0 ? whole : (groups![`g${part}`] ?? '');
-        start = index + whole.length;
+      for (const found of this.#engine.find(text)) {
+        result += text.slice(start, found.start);
+        for (const part of parts) {
+          const added = typeof part === 'string' ? part : found.group(part);
+          this.#budget?.spend(1 + added.length);
+          result += added;
+        }
+        start = found.end;
       }
       return result + text.slice(start);
     };

@@ -1,9 +1,12 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import {
   ErrorCode,
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
 } from '../../../protocol';
+import { CertificateSession } from '../../../src/security/listeners/session';
+import { pemText } from '../../../src/security/tls/pem';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { certificatePath, certificateText } from '../../support/certificates';
 import { configTexts } from '../../support/configs';
@@ -110,6 +113,50 @@ test.each([
   expect(await configTexts(broker, BROKER, '1', [key])).toEqual({
     [key]: `${variable('/secrets', 'store')} (2)`,
   });
+});
+
+test.each([
+  ['keystore.location', '', 'ssl.keystore.location: cannot read the file (ENOENT)'],
+  ['truststore.location', '\0x', 'ssl.truststore.location: cannot read the file (ERR_INVALID_ARG_VALUE)'],
+  ['enabled.protocols', '', 'a setting is invalid'],
+])('the log does not show a variable in an altered %s', async (key, suffix, reason) => {
+  const broker = await start(fileProvider);
+  await alter(broker, { [own(key)]: variable('/secrets', 'other') + suffix });
+  expect(broker.lines.join()).toContain(reason);
+  expect(broker.lines.join()).not.toContain('hunter2');
+});
+
+test('a key that is slow to decrypt is rejected, and an ordinary encrypted one is used', async () => {
+  const broker = await start();
+  const der = createPrivateKey(certificateText('alice')).export({
+    type: 'pkcs8',
+    format: 'der',
+    cipher: 'aes-128-cbc',
+    passphrase: 'secret',
+  });
+  const alterKey = () =>
+    alter(broker, {
+      [own('keystore.location')]: '',
+      [own('keystore.key')]: pemText('ENCRYPTED PRIVATE KEY', der.toString('base64')),
+      [own('keystore.certificate.chain')]: new X509Certificate(certificateText('alice')).toString(),
+      [own('key.password')]: 'secret',
+    });
+  expect((await alterKey()).errorCode).toBe(0);
+  // The salt gives one of its bytes to the count of 2,048, so that all enclosing lengths stay the same.
+  const countAt = der.indexOf(Buffer.from('02020800', 'hex'));
+  const saltBytes = der[countAt - 9] === 8 && der[countAt - 10] === 4 ? 8 : 16;
+  der[countAt - saltBytes - 1] = saltBytes - 1;
+  der.write('02034c4b40', countAt - 1, 'hex');
+  expect((await alterKey()).errorMessage).toContain('5000000 iterations');
+  expect(hasKeyOf(broker, 'alice')).toBe(true);
+});
+
+test('an altered principal rule that backtracks without end rejects the client', async () => {
+  const broker = await start();
+  await alter(broker, { [own('principal.mapping.rules')]: 'RULE:(?:(?:.+)+)+!/x/' });
+  const peerCertificate = new X509Certificate(certificateText('broker')).raw;
+  const session = new CertificateSession({ peerCertificate }, tlsOf(broker).rules);
+  expect(session.judge()?.reason).toContain('backtrack too much');
 });
 
 test('altered settings cannot evade allowed.paths of the file', async () => {

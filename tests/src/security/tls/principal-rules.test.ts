@@ -19,6 +19,32 @@ test.each([
   ['RULE:^UID=(.*)$/$1/', null],
 ])('%s', (rules, expected) => {
   expect(parsePrincipalRules(rules)(name)).toBe(expected);
+  expect(parsePrincipalRules(rules, true)(name)).toBe(expected);
+});
+
+test.each([
+  [String.raw`RULE:.*?\b(\p{L}+)\b,.*/$1/`, 'CN=Zoë Müller,O=x'],
+  ['RULE:(.).(.*)/$2$1/', '😀=😀é'],
+  ['RULE:(a)|(ab)|b*/<$1$2>/', 'ab'],
+  ['RULE:(?=(C))(?:x|(.))++/$0$1/', 'CN'],
+])('bounded and unbounded rules agree on %s', (rules, subject) => {
+  const expected = parsePrincipalRules(rules)(subject);
+  expect(expected).not.toBeNull();
+  expect(parsePrincipalRules(rules, true)(subject)).toBe(expected);
+});
+
+test.each([
+  ['while matching', 'RULE:(?:.+)+!/x/'],
+  ['while replacing', 'RULE:C|(?<=C)(?:.+)+!|.*/x/'],
+  ['on any text', `RULE:${'(?:|)'.repeat(60)}!/x/`],
+  ['with a large result', `RULE:.*/${'$0'.repeat(10_000)}/`],
+])('bounded rules give up %s', (_, rules) => {
+  expect(() => parsePrincipalRules(rules, true)(name)).toThrow('too many steps');
+});
+
+test('rules may be separated by line breaks after commas, but not by line breaks alone', () => {
+  expect(parsePrincipalRules('\n RULE:x/y/ ,\n\n DEFAULT ,')(name)).toBe(name);
+  expect(() => parsePrincipalRules(`RULE:x/y/${' '.repeat(30_000)}\nDEFAULT`)).toThrow('is not a rule');
 });
 
 test.each([

@@ -1,7 +1,8 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOwnKey, readTrusted } from '../../../../src/security/tls/stores';
+import { pemText } from '../../../../src/security/tls/pem';
+import { checkPemCost, readOwnKey, readTrusted } from '../../../../src/security/tls/stores';
 
 /** Made by keytool of Java 17 and by OpenSSL 3; the password is `secret`, that of the locked key `keypass`. */
 const read = (name: string): Buffer => readFileSync(join(__dirname, 'testdata', name));
@@ -91,4 +92,35 @@ test('an encrypted PEM key with a huge iteration count is rejected before it is 
   const label = 'ENCRYPTED PRIVATE KEY-----';
   const pem = `-----BEGIN ${label}\n${der.toString('base64').replace(/.{1,64}/g, '$&\n')}-----END ${label}\n`;
   expect(() => readOwnKey(Buffer.from(pem), { store: 'secret', key: null })).toThrow('2147483647 iterations');
+});
+
+describe('the cost of a key from a client', () => {
+  const tagged = (tag: string, ...parts: readonly string[]): string =>
+    tag + (parts.join('').length / 2).toString(16).padStart(2, '0') + parts.join('');
+  const sequence = (...parts: readonly string[]): string => tagged('30', ...parts);
+  const parameters = (...counts: readonly string[]): string =>
+    sequence(tagged('04', '00'), ...counts.map((count) => tagged('02', count)));
+  const scrypt = (parallelism: string): string =>
+    sequence(
+      tagged('06', '2a864886f70d01050d'),
+      sequence(sequence(tagged('06', '2b06010401da47040b'), parameters('4000', '08', parallelism))),
+    );
+  const pkcs12 = (count: string): string => sequence(tagged('06', '2a864886f70d010c0103'), parameters(count));
+  const check = (...algorithms: readonly string[]) => {
+    const blocks = algorithms.map((algorithm) =>
+      pemText('ENCRYPTED PRIVATE KEY', Buffer.from(sequence(algorithm), 'hex').toString('base64')),
+    );
+    return () => checkPemCost(Buffer.from(blocks.join('')));
+  };
+
+  test("allows OpenSSL's defaults", () => {
+    expect(check(scrypt('01'))).not.toThrow();
+    expect(check(pkcs12('0800'))).not.toThrow();
+  });
+
+  test('counts all parameters of scrypt, slow schemes and all keys of the store', () => {
+    expect(check(scrypt('7f'))).toThrow('16646144 iterations');
+    expect(check(pkcs12('7fff'))).toThrow('327670 iterations');
+    expect(check(scrypt('01'), scrypt('01'))).toThrow('262144 iterations');
+  });
 });
