@@ -166,7 +166,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     // In a cluster the other brokers must reach this one before it can serve; early clients wait.
     let listeners = config.cluster === null ? [] : ((await server?.listen()) ?? []);
     await Promise.race([
-      parts.start(listeners),
+      parts.start(listeners, () => server?.closeConnections()),
       trouble.lost,
       ...(abandoned === undefined ? [] : [abandoned]),
     ]);

@@ -284,8 +284,11 @@ export class BrokerParts {
     if (stored.broker.size > 0) security.tls.reload(withDynamicSettings(config, stored));
   }
 
-  /** @param listeners  Bound already in a cluster, where the other brokers must reach this one first. */
-  async start(listeners: readonly BoundListener[]): Promise<void> {
+  /**
+   * @param listeners  Bound already in a cluster, where the other brokers must reach this one first.
+   * @param closeClients  Closes the connections that those listeners have accepted.
+   */
+  async start(listeners: readonly BoundListener[], closeClients: () => void): Promise<void> {
     const { store } = this.#options;
     if (this.#generations !== null) await new Promise<void>((resolve) => this.#generations!.load(resolve));
     const { clusterId, voters } = (await this.#cluster?.form(listeners)) ?? {
@@ -308,7 +311,7 @@ export class BrokerParts {
     await this.#clusterServices?.whenFounded();
     await this.#cluster?.whenLinksSettled();
     // In a cluster, the image is complete only now.
-    if (this.#clusterServices !== null) this.#applyChangedBrokerSettings();
+    if (this.#clusterServices !== null) this.#applyFirstBrokerSettings(closeClients);
     await new Promise<void>((resolve) => {
       this.#isFollowing = true;
       this.#registry.rollbackGuard?.limitTo(this.#machine!.committedImage.topicsById.keys());
@@ -545,6 +548,16 @@ export class BrokerParts {
     if (!this.#isFollowing) return;
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();
     this.#topics.onImage(delta);
+  }
+
+  /** After the loss of its disk, a broker has listened with the TLS settings of its file, which may trust a removed CA. */
+  #applyFirstBrokerSettings(closeClients: () => void): void {
+    const { tls } = this.#options.security;
+    const before = tls.alteredFingerprint;
+    this.#applyChangedBrokerSettings();
+    if (tls.alteredFingerprint === before) return;
+    closeClients();
+    this.#cluster!.links.reconnectAll('they were opened before the altered TLS settings were known');
   }
 
   #applyChangedBrokerSettings(): void {

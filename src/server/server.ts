@@ -32,6 +32,8 @@ export interface Server {
    * @throws ListenError with the address that could not be bound.
    */
   listen(): Promise<readonly BoundListener[]>;
+  /** Closes the connections of all clients at once, and keeps listening. */
+  closeConnections(): void;
   /** Starts to serve requests. */
   open(): void;
   /**
@@ -141,6 +143,11 @@ class RunningServer implements Server {
       }
     }
     return bound;
+  }
+
+  closeConnections(): void {
+    this.#admission.stop();
+    for (const connection of this.#connections) connection.destroy();
   }
 
   open(): void {
