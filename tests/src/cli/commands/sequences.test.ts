@@ -11,10 +11,13 @@ import { Broker } from '../../../../src/embedded';
 import { runOwn } from '../../../support/tool-script';
 
 const folder = mkdtempSync(join(tmpdir(), 'pyralog-commands-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+  delete process.env.PYRALOG_ADMIN_TOKEN;
+});
 
-/** @returns What the command prints. */
-async function run(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
+/** @returns What the command prints, followed by its exit code unless that is 0. */
+async function attempt(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
   let text = '';
   const output = jest.spyOn(process.stdout, 'write').mockImplementation((chunk, written?: unknown) => {
     text += String(chunk);
@@ -26,7 +29,15 @@ async function run(declare: (command: Argv) => Argv, ...words: readonly string[]
   } finally {
     output.mockRestore();
   }
-  expect([words, process.exitCode ?? 0]).toEqual([words, 0]);
+  const { exitCode = 0 } = process;
+  process.exitCode = 0;
+  return exitCode === 0 ? text : `${text}exit ${exitCode}`;
+}
+
+/** @returns What the command prints. */
+async function run(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
+  const text = await attempt(declare, ...words);
+  expect([words, text]).toEqual([words, expect.not.stringMatching(/exit \d+$/)]);
   return text;
 }
 
@@ -48,10 +59,13 @@ test('`group` lists, describes, moves and deletes a share group', async () => {
   expect(await group('delete workers')).toEqual([{ group: 'workers', result: 'deleted' }]);
 });
 
-test('`test` says each of its words to the admin port', async () => {
+test('`test` sends each command to the admin port, with a token that is not ASCII', async () => {
+  const token = 'pässwörd-密';
+  process.env.PYRALOG_ADMIN_TOKEN = token;
   await using broker = await Broker.start({
     adminPort: 0,
     testControls: true,
+    config: { 'admin.token': token },
     seed: [
       { topic: 'prices', partitions: 1, configs: { 'cleanup.policy': 'compact' } },
       { topic: 'prices', key: 'shirt', value: '1' },
@@ -64,9 +78,10 @@ test('`test` says each of its words to the admin port', async () => {
     run(testCommand, ...words, '--admin', `127.0.0.1:${broker.adminPort}`);
   const about = async (topic: string): Promise<string> => (await broker.test.explain({ topic })).join('\n');
 
-  await say('snapshot', 'base');
+  expect(await say('snapshot', 'base')).toMatch(/^Saved snapshot base\n/);
   expect(await say('snapshots')).toContain('base');
   await say('compact', 'prices');
+  await expect(broker.test.compact('brief')).rejects.toThrow('does not include compact');
   expect(await say('explain', '--topic', 'prices')).toContain('compacted up to offset 2');
   await say('freeze');
   const frozenMs = broker.test.now();
@@ -74,12 +89,17 @@ test('`test` says each of its words to the admin port', async () => {
   expect(await say('time')).toBe(`time ${new Date(frozenMs + 5_000).toISOString()}\nfrozen true\n`);
   expect(await say('resume')).toContain('frozen false');
   await say('apply-retention', 'brief');
-  expect(await about('brief')).toContain('offsets 1 to 1');
+  expect(await about('brief')).toMatch(/offsets 1 to 1.*\n.*all records were deleted/);
 
   expect(await say('fault', '--api', 'Fetch', '--lose-answer', '--times', '2')).toBe('id 1\n');
   const rule = { api: ['Fetch'], loseAnswer: true, times: 2 };
   expect(JSON.parse(await say('faults', '--json'))).toMatchObject({ faults: [{ rule }] });
-  await say('remove-fault', '1');
+  await say('fault', '--api', 'Metadata,CreateTopics', '--delay', '1');
+  await run(topicCommand, 'list', '-b', broker.bootstrapServers);
+  expect(await say('wait-for-fault', '2', '--timeout', '5s')).toMatch(/^fault 2 has matched/);
+  expect(await say('wait-for-stable-group', 'g', '--members', '0')).toBe('there is no group g\n');
+  expect(await say('remove-fault', '1')).toMatch(/^Removed fault 1\n/);
+  expect(await say('remove-fault')).toMatch(/^Removed 1 fault\n/);
   expect(broker.test.faults()).toEqual([]);
 
   await say('record');
@@ -90,6 +110,8 @@ test('`test` says each of its words to the admin port', async () => {
   expect(await about('later')).toContain('there is no topic later');
   await say('replay', recording);
   expect(await about('later')).toContain('later-0');
+  const again = await attempt(testCommand, 'replay', recording, '--admin', `127.0.0.1:${broker.adminPort}`);
+  expect(again).toMatch(/TOPIC_ALREADY_EXISTS.*exit 1$/s);
   await say('reset');
   expect(await about('later')).toContain('there is no topic later');
 });

@@ -1,0 +1,39 @@
+import { isOpenToAll, withTestControls } from '../../../../src/cli/start/test-controls';
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
+import { lineLogger } from '../../../support/fixtures';
+
+const parse = (testControls: string | undefined, variable?: string) =>
+  withTestControls({ override: [], testControls }, { PYRALOG_TEST_CONTROLS: variable });
+
+test.each([
+  [undefined, undefined, undefined],
+  [undefined, '', undefined],
+  [undefined, 'false', undefined],
+  [undefined, 'TRUE', 'token'],
+  [undefined, 'all', 'all'],
+  ['', 'all', ''],
+])('the option %j and the variable %j give the scope %j', (option, variable, scope) => {
+  expect(parse(option, variable).testControls).toBe(scope);
+});
+
+test('a file after --test-controls is the properties file', () => {
+  expect(parse('package.json')).toMatchObject({ config: 'package.json', testControls: '' });
+});
+
+test('other values are rejected', () => {
+  expect(() => parse('everyone')).toThrow('--test-controls everyone: expected no value, loopback or all');
+  expect(() => parse(undefined, 'yes')).toThrow(
+    'PYRALOG_TEST_CONTROLS=yes: expected true, loopback, all or false',
+  );
+});
+
+test('other machines need admin.token, unless the scope is all', () => {
+  const log: string[] = [];
+  const isOpen = (scope: string, settings = {}) =>
+    isOpenToAll(scope, defaultBrokerConfig(settings), lineLogger(log));
+  expect([isOpen(''), isOpen('token', { 'admin.token': 'secret' })]).toEqual([false, true]);
+  expect(() => isOpen('token')).toThrow('PYRALOG_TEST_CONTROLS=true needs admin.token');
+  expect(log).toEqual([]);
+  expect(isOpen('all')).toBe(true);
+  expect(log).toEqual([expect.stringContaining('Anyone who reaches the admin port')]);
+});
