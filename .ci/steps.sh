@@ -53,6 +53,7 @@ step all sim-new-seeds 3600 seeds 'npm run -s sim -- brokers --seeds 100 --first
 step all differential-tls 900 suites 'npm run -s differential -- tls'
 step all differential-patterns 600 suites 'npm run -s differential -- patterns --count 20000 --seed 1'
 step all differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
+step all releases 900 one 'npm run -s compat -- releases'
 step all scaling 1800 one 'npm run -s bench -- scaling'
 step all clients-all 3600 suites 'npm run -s compat'
 step all clients-previous 1200 suites 'KAFKA_VERSION=4.3.1 npm run -s compat -- java java-transactions'

@@ -166,6 +166,10 @@ const COMMANDS = {
       build: true,
       about: 'the Helm chart in a real API server',
     },
+    releases: {
+      file: 'tests/oracle/releases/check.ts',
+      about: "--as-version against each Kafka release's jars",
+    },
     suites: { file: 'compat-tests/suites/run.ts', about: 'the test suites of franz-go and librdkafka' },
   },
 };

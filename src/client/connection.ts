@@ -132,7 +132,7 @@ export class ClientConnection {
       const api = exchange.request.name.replace(/Request$/, '');
       throw new BrokerConnectionError(
         'UNSUPPORTED',
-        `${this.#at} supports no version of ${api} that this client knows`,
+        `${this.#at} supports no version of ${api} that this client knows; is it an older Kafka, or started with --as-version?`,
       );
     }
     if (this.#isAccepted) return this.#exchange(exchange, version, body, waitMs);

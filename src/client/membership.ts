@@ -2,7 +2,14 @@
 import type { Cluster, ClusterView, TopicPartition } from './cluster';
 import { BrokerConnectionError } from './errors';
 import { describeFeatures, updateFeatures } from './features';
-import { addVoter, describeQuorum, removeVoter, unregisterBroker, unregisterController } from './quorum';
+import {
+  addVoter,
+  describeQuorum,
+  removeVoter,
+  supportsQuorum,
+  unregisterBroker,
+  unregisterController,
+} from './quorum';
 import {
   alterReassignments,
   describeLogDirs,
@@ -34,6 +41,8 @@ export interface PlacedPartition extends TopicPartition {
 export interface Layout {
   readonly view: ClusterView;
   readonly controllerId: number;
+  /** false: the broker cannot describe its quorum, so the controller and the voters are unknown. */
+  readonly hasQuorum: boolean;
   readonly nodes: readonly ClusterNode[];
   readonly partitions: readonly PlacedPartition[];
   /** By broker, for those that are alive; -1 where a broker cannot tell. */
@@ -53,7 +62,6 @@ export function describeLayout(cluster: Cluster, brokerTimeoutMs?: number): Prom
     const before = await listMoves(cluster);
     const view = await cluster.describe(null);
     const moves = new Map([...before, ...(await listMoves(cluster))]);
-    const aliveIds = view.brokers.map(({ id }) => id);
     const { sizes, spaces } = await describeDisks(cluster, view, brokerTimeoutMs);
     const partitions = view.topics.flatMap(({ name, partitions: all }) =>
       all.map((partition) => {
@@ -68,7 +76,7 @@ export function describeLayout(cluster: Cluster, brokerTimeoutMs?: number): Prom
         };
       }),
     );
-    return { ...(await describeNodes(cluster, aliveIds)), view, partitions, spaces };
+    return { ...(await describeNodes(cluster, view)), view, partitions, spaces };
   });
 }
 
@@ -126,29 +134,45 @@ async function describeDisks(
 
 async function describeNodes(
   cluster: Cluster,
-  aliveIds: readonly number[],
+  view: ClusterView,
 ): Promise<Omit<Layout, 'view' | 'partitions' | 'spaces'>> {
   const { brokers } = await cluster.endpoints(true);
-  const { currentVoters, leaderId, observers } = await describeQuorum(cluster);
+  const hasQuorum = await supportsQuorum(cluster);
+  const { currentVoters, leaderId, observers } = hasQuorum
+    ? await describeQuorum(cluster)
+    : { currentVoters: [], leaderId: -1, observers: [] };
+  const aliveIds = view.brokers.map(({ id }) => id);
+  // Before Kafka 4.0, `brokers` lacks those that are down.
+  const withReplicas = new Set(
+    view.topics.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)),
+  );
   // A node with a new disk appears as an observer, in addition to its old voter entry.
   const members = [...observers, ...currentVoters];
-  const ids = new Set([...brokers.map(({ id }) => id), ...members.map(({ replicaId }) => replicaId)]);
+  const ids = new Set([
+    ...withReplicas,
+    ...brokers.map(({ id }) => id),
+    ...members.map(({ replicaId }) => replicaId),
+  ]);
   const nodes = [...ids]
     .sort((left, right) => left - right)
     .map((id): ClusterNode => {
       const broker = brokers.find((one) => one.id === id);
       const member = members.find(({ replicaId }) => replicaId === id);
-      const isAlive = broker === undefined ? member!.lastFetchTimestamp >= 0 : aliveIds.includes(id);
+      const isAlive =
+        broker === undefined && !withReplicas.has(id)
+          ? member!.lastFetchTimestamp >= 0
+          : aliveIds.includes(id);
       return {
         id,
-        address: broker === undefined ? null : `${broker.host}:${broker.port}`,
+        address:
+          broker === undefined ? (withReplicas.has(id) ? 'unknown' : null) : `${broker.host}:${broker.port}`,
         rack: broker?.rack ?? null,
         isAlive,
         isVoter: currentVoters.some(({ replicaId }) => replicaId === id),
         directoryId: member?.replicaDirectoryId ?? null,
       };
     });
-  return { controllerId: leaderId, nodes };
+  return { controllerId: leaderId, hasQuorum, nodes };
 }
 
 /** Starts a reassignment; `replicas` null cancels it. */

@@ -4,6 +4,7 @@ import {
   AddRaftVoterResponse,
   DescribeQuorumRequest,
   DescribeQuorumResponse,
+  ErrorCode,
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
   UnregisterBrokerRequest,
@@ -26,15 +27,29 @@ export interface Voter {
   readonly voterDirectoryId: string;
 }
 
+const quorumExchange = { request: DescribeQuorumRequest, response: DescribeQuorumResponse };
+
+/** false for a Kafka with ZooKeeper, and for a broker with an `as.version` below 3.3. */
+export const supportsQuorum = async (cluster: Cluster): Promise<boolean> =>
+  (await cluster.any()).versionOf(quorumExchange) !== null;
+
 export async function describeQuorum(cluster: Cluster): Promise<Quorum> {
-  const response = await (await cluster.any()).send(
-    { request: DescribeQuorumRequest, response: DescribeQuorumResponse },
-    { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-  );
+  const response = await (await cluster.any()).send(quorumExchange, {
+    topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+  });
   check(response.errorCode, 'Metadata quorum', response.errorMessage || null);
   const partition = response.topics[0]!.partitions[0]!;
   check(partition.errorCode, 'Metadata quorum', partition.errorMessage);
   return { ...partition, nodes: response.nodes };
+}
+
+/** For commands that must not stop halfway. */
+export async function checkVoterChanges(cluster: Cluster): Promise<void> {
+  const exchange = { request: RemoveRaftVoterRequest, response: RemoveRaftVoterResponse };
+  if ((await cluster.any()).versionOf(exchange) !== null) return;
+  const reason =
+    'Changing voters needs the APIs of Kafka 3.9 or later; the broker is older, or started with --as-version';
+  check(ErrorCode.UNSUPPORTED_VERSION, 'Metadata quorum', reason);
 }
 
 export async function addVoter(

@@ -18,7 +18,7 @@ allow.everyone.if.no.acl.found Whether everyone may access a resource that has n
 alter.config.policy.class.name Class that may veto changes of settings.
 alter.log.dirs.replication.quota.window.num Number of samples kept for the rate of moves between log directories.
 alter.log.dirs.replication.quota.window.size.seconds Length of a sample of the rate of moves between log directories.
-as.version Offers only the API versions and features of an older Kafka release: 2.8, 3.9, 4.1 or 4.3.
+as.version Offers only the API versions and features of a Kafka release from 2.8 to 4.4.
 authentication.pending.bytes Memory of all connections that have not authenticated; above it the oldest are closed.
 authentication.timeout.ms Time in which a connection must complete its TLS handshake and SASL authentication.
 authorizer.class.name Turns on ACLs when set to Kafka's StandardAuthorizer; empty for no authorization.

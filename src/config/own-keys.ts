@@ -12,7 +12,13 @@ export const ownKeys = [
   // Id of a new data directory. Kafka sets it with its format tool.
   ['cluster.id', 'STRING', null, 'non-empty string', 'read-only'],
   // The Kafka release whose API versions and features are offered to clients. null: the newest.
-  ['as.version', 'STRING', null, '[2.8, 3.9, 4.1, 4.3]', 'read-only'],
+  [
+    'as.version',
+    'STRING',
+    null,
+    '[2.8, 3.0, 3.1, 3.2, 3.3, 3.4, 3.5, 3.6, 3.7, 3.8, 3.9, 4.0, 4.1, 4.2, 4.3, 4.4]',
+    'read-only',
+  ],
   // SCRAM users of a new cluster (first-users.ts). Kafka adds them with its format tool.
   ['initial.scram.users', 'PASSWORD', null, '', 'read-only'],
   // The JAAS file. Named after the Java system property, and also read from KAFKA_OPTS.

@@ -11,6 +11,7 @@ import {
   setVoter,
   unregister,
 } from '../../client/membership';
+import { checkVoterChanges } from '../../client/quorum';
 import { listElements } from '../../config/keys';
 import { DRAINED_BROKERS } from '../../config/own-keys';
 import {
@@ -43,10 +44,13 @@ async function setDrained(session: Session, nodeId: number, isDrained: boolean):
 }
 
 export async function add(session: Session, nodeId: number, isVoter: boolean): Promise<void> {
+  if (isVoter) await checkVoterChanges(session.cluster);
   if (!Number.isInteger(nodeId) || nodeId < 0)
     throw new ArgumentError('Specify the node by its node.id, a whole number');
-  const layout = await watch(session, ({ nodes }) =>
-    nodes.some(({ directoryId, id, isAlive }) => id === nodeId && isAlive && directoryId !== null)
+  const layout = await watch(session, ({ hasQuorum, nodes }) =>
+    nodes.some(
+      ({ directoryId, id, isAlive }) => id === nodeId && isAlive && (directoryId !== null || !hasQuorum),
+    )
       ? null
       : `Waiting for node ${nodeId}: start it with node.id=${nodeId} and the controller.quorum.* of the others`,
   );
@@ -131,6 +135,7 @@ async function needsHeir(session: Session, { nodes }: Layout, isDrained: boolean
 }
 
 export async function remove(session: Session, nodeId: number, isReplaced: boolean): Promise<void> {
+  await checkVoterChanges(session.cluster);
   const before = await describeLayout(session.cluster);
   const drained = await drainedOf(session);
   // An interrupted command may have left only the drain marker.

@@ -69,7 +69,7 @@ export async function status(session: Session): Promise<void> {
 
 async function showStatus(
   session: Session,
-  { controllerId, nodes: all, partitions, spaces }: Layout,
+  { controllerId, hasQuorum, nodes: all, partitions, spaces }: Layout,
   drained: readonly number[],
   problems: readonly PartitionProblem[],
 ): Promise<void> {
@@ -79,12 +79,13 @@ async function showStatus(
   const nodes = all.map(({ address, id, isAlive, isVoter, rack }) => {
     const own = partitions.filter(({ replicas }) => replicas.includes(id));
     const whileUp = drained.includes(id) ? (own.length > 0 ? 'draining' : 'drained') : 'up';
+    const role = id === controllerId ? 'leader' : isVoter ? 'voter' : 'observer';
     return {
       id,
       address,
       rack,
       state: isAlive ? whileUp : 'down',
-      quorum: id === controllerId ? 'leader' : isVoter ? 'voter' : 'observer',
+      quorum: hasQuorum ? role : null,
       replicas: own.length,
       leaders: own.filter(({ leaderId }) => leaderId === id).length,
       sizeBytes:

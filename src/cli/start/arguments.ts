@@ -92,7 +92,7 @@ export const startOptions = {
   },
   'as-version': {
     type: 'string',
-    describe: 'Offer only the API versions and features of an older Kafka: 2.8, 3.9, 4.1 or 4.3',
+    describe: 'Offer only the API versions and features of a Kafka release from 2.8 to 4.4',
   },
   faults: { type: 'string', describe: 'Inject the faults in this YAML file, for tests' },
 } as const;

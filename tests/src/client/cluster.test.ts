@@ -122,7 +122,7 @@ test('timeouts, closed connections and unsupported APIs are errors that name bro
   const topic = (await cluster.describe(['t'])).topics[0]!;
   await expect(listOffsets(cluster, topic, -1)).rejects.toMatchObject({
     code: 'UNSUPPORTED',
-    message: `127.0.0.1:${small.port} supports no version of ListOffsets that this client knows`,
+    message: `127.0.0.1:${small.port} supports no version of ListOffsets that this client knows; is it an older Kafka, or started with --as-version?`,
   });
 });
 

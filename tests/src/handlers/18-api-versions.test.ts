@@ -1,4 +1,6 @@
 import { ApiVersionsRequest, ApiVersionsResponse, ErrorCode, errorName } from '../../../protocol';
+import { defaultBrokerConfig } from '../../../src/config/broker-config';
+import { releaseNames } from '../../../src/handlers/releases';
 import { servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 
 const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
@@ -137,6 +139,16 @@ test('from version 5 on a client that means another broker or cluster is told to
   expect(await ask({ clusterId: 'other', nodeId: 1 })).toBe('REBOOTSTRAP_REQUIRED');
   expect(await ask({ clusterId })).toBe('INVALID_REQUEST');
   expect(await ask({ nodeId: 1 })).toBe('INVALID_REQUEST');
+});
+
+test('as.version takes exactly the releases of the table, and the last one limits nothing', async () => {
+  expect(() => defaultBrokerConfig({ 'as.version': '2.7' })).toThrow(releaseNames.join(', '));
+  const [plain, last] = await Promise.all(
+    [{}, { 'as.version': releaseNames.at(-1)! }].map(async (settings) =>
+      (await startSimulatedBroker(settings)).ask(ApiVersionsRequest, ApiVersionsResponse, 4, software),
+    ),
+  );
+  expect(last).toEqual(plain);
 });
 
 test('as an older release: its APIs, versions and features, and nothing newer', async () => {
