@@ -90,7 +90,7 @@ export class Closing {
   /** Called when a step of the shutdown may have finished. */
   continue(): void {
     const { checkpointer, commit, lazyWriter, rewrites } = this.#parts;
-    if (this.#done === null || this.#isOver || commit.isBusy) return;
+    if (this.#done === null || this.#isOver || this.#awaitsJournal) return;
     if (commit.isBypassBusy && !this.#isHurried) return;
     if (rewrites.compactionCount > 0) return;
     if (commit.failure !== null) return this.#finish(new StorageFailedError(commit.failure.message));
@@ -109,6 +109,12 @@ export class Closing {
     this.#writeMark();
   }
 
+  /** A journal write that has failed never completes. */
+  get #awaitsJournal(): boolean {
+    const { commit } = this.#parts;
+    return commit.isBusy && commit.failure === null;
+  }
+
   #writeMark(): void {
     const { checkpointer, disk, recycled } = this.#parts;
     this.#isOver = true;
@@ -124,9 +130,9 @@ export class Closing {
   }
 
   #hurry(): void {
-    const { checkpointer, commit, timers } = this.#parts;
+    const { checkpointer, timers } = this.#parts;
     if (this.#isOver) return;
-    if (commit.isBusy) {
+    if (this.#awaitsJournal) {
       // It may wait for the very files that the checkpoint will free.
       this.#timer = timers.after(CLOSE_WRITING_MS_MAX / 10, () => this.#hurry());
       return;
