@@ -59,6 +59,11 @@ const COMMANDS = {
       options: SEEDS,
       about: 'clusters whose disks are wiped, rolled back, cloned and recovered',
     },
+    controls: {
+      file: 'tests/sim/controls-sim.ts',
+      options: SEEDS,
+      about: 'random sequences of test controls, with clients that outlive them',
+    },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
       options: `${SEEDS} --damage`,

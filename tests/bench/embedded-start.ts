@@ -75,6 +75,7 @@ async function main(): Promise<void> {
       `${mb((withMany.heapUsed - after.heapUsed) / 50)} / ${mb((withMany.rss - after.rss) / 50)}`,
     ],
     ...(await states(Broker)),
+    ...(await advance(Broker)),
     ...(await scrape(Broker)),
   ];
   for (const [what, value] of rows) console.log(`| ${what} | ${value} |`);
@@ -139,6 +140,33 @@ async function states(Broker: typeof BrokerClass): Promise<string[][]> {
     await broker.stop();
   }
   rmSync(directory, { recursive: true, force: true });
+  return rows;
+}
+
+/** How long a year takes on an idle broker with ten topics, their records, and a group that has offsets. */
+async function advance(Broker: typeof BrokerClass): Promise<string[][]> {
+  const rows: string[][] = [];
+  const seed = Array.from({ length: 10 }, (_, at) => `t${at}`).flatMap((topic) => [
+    { topic, partitions: 3 },
+    { topic, partition: 0, value: 'x' },
+    { group: 'shipping', topic, partition: 0, offset: 1 },
+  ]);
+  for (const nodes of [1, 3]) {
+    const times: number[] = [];
+    for (let round = 0; round < 5; round++) {
+      const broker = await Broker.start({ nodes, seed });
+      const atMs = performance.now();
+      await broker.test.advance('365d');
+      times.push(performance.now() - atMs);
+      await broker.stop();
+    }
+    times.sort((left, right) => left - right);
+    const where = nodes === 1 ? 'one broker (target: 100 ms)' : 'three brokers';
+    rows.push([
+      `advance by a year, ${where}, p50 / max of 5`,
+      `${ms(quantile(times, 0.5))} / ${ms(times.at(-1)!)}`,
+    ]);
+  }
   return rows;
 }
 

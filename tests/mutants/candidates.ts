@@ -1,4 +1,5 @@
 /** All mutants, and the number of seeds after which one counts as a survivor. */
+import { CONTROL_MUTANTS } from './control-mutants';
 import { COORDINATOR_MUTANTS } from './coordinator-mutants';
 import { GROUP_MUTANTS } from './group-mutants';
 import { LINK_MUTANTS } from './link-mutants';
@@ -32,6 +33,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...SHARE_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   ...STREAMS_MUTANTS.map((mutant) => ({ mutant, seedsMax: 1 })),
   ...PARTITION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 2_000 })),
+  ...CONTROL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
   // Found by tests, which have seeds of their own.
   ...[
