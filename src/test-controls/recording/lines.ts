@@ -37,7 +37,14 @@ export interface TruncationLine {
 
 export type Line = RequestLine | ResponseLine | TruncationLine;
 
-const given = ['producerId', 'memberId', 'sessionId'] as const;
+const given = [
+  'producerId',
+  'producerEpoch',
+  'memberId',
+  'generationId',
+  'memberEpoch',
+  'sessionId',
+] as const;
 
 export function responseInfo(response: unknown): Pick<ResponseLine, 'errors' | 'given'> {
   const errors = new Set<string>();

@@ -81,7 +81,7 @@ function batchFromJson(batch: JsonObject, translate: Translate): Buffer {
     value === null || value === undefined ? null : bytesFromJson(value as JsonObject);
   return buildBatch({
     producerId: translate('producerId', batch.producerId) as number,
-    producerEpoch: batch.producerEpoch as number,
+    producerEpoch: translate('producerEpoch', batch.producerEpoch) as number,
     baseSequence: batch.baseSequence as number,
     isTransactional: batch.isTransactional as boolean,
     compression: batch.compression as CompressionCode,

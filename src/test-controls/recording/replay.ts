@@ -2,13 +2,15 @@
  * Replays a recording. A request is sent once all requests that had completed before it in the recording have
  * completed again, so that sequential requests keep their order and concurrent ones stay concurrent.
  */
-import { type Api, apis, type Fields, type InputOf, type Message, zeroUuid } from '../../../protocol';
+
+import { type Api, apis, type Fields, type InputOf, type Message } from '../../../protocol';
 import type { RunningBroker } from '../../broker/broker';
 import { ClientConnection } from '../../client/connection';
 import type { MonotonicClock } from '../../host/host';
 import { TestControlError } from '../common/errors';
-import { type IssuedValues, type Line, type RequestLine, type ResponseLine, responseInfo } from './lines';
+import { type Line, type RequestLine, type ResponseLine, responseInfo } from './lines';
 import { fromJson } from './readable';
+import { Renamed } from './renamed';
 import { type Body, type Routed, Router } from './routing';
 
 export interface ReplayMode {
@@ -89,8 +91,7 @@ class Replay {
   readonly #connections = new Map<string, Promise<ClientConnection>>();
   readonly #sent = new Map<number, { readonly api: string; readonly outcome: Promise<Outcome> }>();
   readonly #differences: string[] = [];
-  /** Maps the values that the broker issued in the recording, by field and value, to those that it issues now. */
-  readonly #renamed = new Map<string, unknown>();
+  readonly #renamed = new Renamed();
   #isClosed = false;
 
   constructor(lines: readonly Line[], options: ReplayOptions) {
@@ -140,10 +141,7 @@ class Replay {
 
   /** Also opens the connections, so that requests are sent in order. */
   async #route(line: RequestLine): Promise<readonly (readonly [ClientConnection, Body])[]> {
-    const body = fromJson(
-      line.body,
-      (field, value) => this.#renamed.get(`${field} ${value}`) ?? value,
-    ) as Body;
+    const body = fromJson(line.body, this.#renamed.translate) as Body;
     const misrouted = this.#recorded.get(line.request)?.misrouted ?? [];
     const routed: readonly Routed[] = (await this.#router?.route(
       line,
@@ -187,7 +185,7 @@ class Replay {
     const sent = this.#sent.get(recorded.answer);
     if (sent === undefined) return;
     const { errors, given } = await sent.outcome;
-    this.#learn(recorded.given, given);
+    this.#renamed.learn(recorded.given, given);
     const relevant = (error: string): boolean =>
       this.#router === null || !isTransient(error) || errors.includes(error);
     const expected = recorded.errors.filter(relevant).join(', ');
@@ -196,16 +194,6 @@ class Replay {
       this.#differences.push(
         `request ${recorded.answer}, ${sent.api}: ${actual || 'no error'} instead of ${expected || 'none'}`,
       );
-  }
-
-  #learn(then: IssuedValues, now: IssuedValues): void {
-    for (const [name, value] of Object.entries(then)) {
-      const own = now[name];
-      const [field] = name.split(' ');
-      // A session id of 0 and an empty member id stand for none, as does a producer id of -1.
-      const isNone = value === '' || value === (field === 'producerId' ? -1 : 0) || value === zeroUuid;
-      if (own !== undefined && own !== value && !isNone) this.#renamed.set(`${field} ${value}`, own);
-    }
   }
 
   #pause(durationMs: number): Promise<void> {
