@@ -56,6 +56,12 @@ export const servedFeatures: readonly ServedFeature[] = [
   { name: SHARE_VERSION, minLevel: 0, maxLevel: SHARE_VERSION_LEVEL, isLowerable: true },
 ];
 
+/**
+ * Kafka's tools set level 1 of these with every `--release-version`. There is nothing to enable: voters can change
+ * without the first, and Raft elects only complete replicas, which is the purpose of the second.
+ */
+export const impliedFeatures: readonly string[] = ['kraft.version', 'eligible.leader.replicas.version'];
+
 /** Levels that are finalized when a cluster starts for the first time. */
 export const initialFeatureLevels: ReadonlyMap<string, number> = new Map(
   servedFeatures.map(({ name, maxLevel }) => [name, maxLevel]),

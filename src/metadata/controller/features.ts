@@ -1,7 +1,7 @@
 /** Controller operation on finalized feature levels (KIP-584, KIP-778). */
 import { ErrorCode } from '../../../protocol';
 import { type ApiError, refused } from '../api-error';
-import { servedFeatures } from '../features';
+import { impliedFeatures, METADATA_VERSION, servedFeatures } from '../features';
 import type { MetadataRecord } from '../records';
 import type { FeatureUpdate, Result } from '../types';
 import type { ControllerOutcome, ControllerState } from './state';
@@ -17,8 +17,10 @@ export function updateFeatures(
   { updates, validateOnly }: UpdateFeatures,
 ): ControllerOutcome<Result> {
   const records: MetadataRecord[] = [];
+  const isRelease = updates.some(({ name }) => name === METADATA_VERSION);
   for (const update of updates) {
     const { name, level } = update;
+    if (isRelease && level === 1 && impliedFeatures.includes(name)) continue;
     const present = image.features.get(name) ?? 0;
     const wrong = checkUpdate(update, present);
     if (wrong !== null) return { records: [], response: wrong };

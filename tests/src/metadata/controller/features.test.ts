@@ -48,6 +48,12 @@ test('levels out of range, downgrades and features that are not served are refus
   expect(update([to(28, 'safe-downgrade')], 25)).toEqual(['INVALID_UPDATE_VERSION']);
 });
 
+test('the update for a whole release may name the features of Kafka that need no level here', () => {
+  const implied = [to(1, 'upgrade', 'kraft.version'), to(1, 'upgrade', 'eligible.leader.replicas.version')];
+  expect(update([...implied, to(33)], 25)).toEqual(['NONE', 'metadata.version=33']);
+  expect(update([to(2, 'upgrade', 'kraft.version'), to(33)], 25)).toEqual(['INVALID_UPDATE_VERSION']);
+});
+
 test('one invalid update prevents all others', () => {
   expect(update([to(33), to(1, 'upgrade', 'nope')], 25)).toEqual(['INVALID_UPDATE_VERSION']);
 });
