@@ -220,12 +220,13 @@ const decided = <Request, Response>(
 /** The ids of a lost response are never used, which does no harm. */
 export const producerIdAllocation = decided<{ readonly brokerId: number }, ProducerIdBlock>(
   'allocate-producer-ids',
-  (state, { brokerId }, { idFloors }) =>
+  (state, { brokerId }, { controllerEpoch, idFloors }) =>
     allocateProducerIdBlock(
       state,
       brokerId,
       state.image.brokers.get(brokerId)?.epoch ?? -1,
       idFloors?.producerId,
+      controllerEpoch?.(),
     ),
 );
 

@@ -1,7 +1,14 @@
 /** Blocks of producer ids (KIP-730): a broker assigns the ids of its block without asking the controller. */
+import { RECOVERY_TERM_GAP } from '../../partition/raft/recovered';
 import type { ControllerOutcome, ControllerState } from './state';
 
 export const PRODUCER_ID_BLOCK_SIZE = 1000;
+
+/**
+ * A recovered metadata log may lack blocks that were assigned, and a partition would drop the first batches of a
+ * producer with a reused id as duplicates. So each recovery begins a new range of this size.
+ */
+const IDS_PER_RECOVERY = 2 ** 36;
 
 export interface ProducerIdBlock {
   readonly firstProducerId: number;
@@ -14,8 +21,10 @@ export function allocateProducerIdBlock(
   brokerId: number,
   brokerEpoch: number,
   producerIdMin = 0,
+  controllerEpoch = 0,
 ): ControllerOutcome<ProducerIdBlock> {
-  const firstProducerId = Math.max(state.nextProducerId, producerIdMin);
+  const recoveries = Math.floor(controllerEpoch / RECOVERY_TERM_GAP);
+  const firstProducerId = Math.max(state.nextProducerId, producerIdMin, recoveries * IDS_PER_RECOVERY);
   const nextProducerId = firstProducerId + PRODUCER_ID_BLOCK_SIZE;
   return {
     records: [{ kind: 'producer-ids', brokerId, brokerEpoch, nextProducerId }],

@@ -47,6 +47,7 @@ import type { ClusterImage } from '../image';
 import type { LeaderTable } from '../leaders';
 import { encodeMetadataRecord } from '../records';
 import { newTopicId } from '../topic-id';
+import { METADATA_TOPIC_ID } from '../topic-names';
 import { originOf } from '../transitions';
 import type {
   AlteredCredentials,
@@ -151,7 +152,16 @@ export class BrokerMetadata implements Metadata {
     const highestEpoch = (topic: TopicImage): number => this.#highestEpoch(topic);
     const isAlive = (id: number): boolean => id === nodeId || peers?.isAlive(id) === true;
     const { idFloors, random } = host;
-    this.#context = { config, random, idFloors, charge, highestEpoch, configuredVoterIds, isAlive };
+    this.#context = {
+      config,
+      random,
+      idFloors,
+      charge,
+      highestEpoch,
+      configuredVoterIds,
+      isAlive,
+      controllerEpoch: () => options.partitions.get(METADATA_TOPIC_ID, 0)?.leaderEpoch ?? 0,
+    };
     this.#producerIds = new ProducerIdStock((done) =>
       this.#change(producerIdAllocation, { brokerId: nodeId }, CHANGE_TIMEOUT_MS, (response) =>
         done(resultOf(response)),

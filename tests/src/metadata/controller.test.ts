@@ -372,6 +372,16 @@ describe('brokers and producer ids', () => {
     applyRecords(machine, first.records);
     expect(allocateProducerIdBlock(machine, 2, 6).response).toEqual({ firstProducerId: 1000, size: 1000 });
   });
+
+  test('a recovered metadata log skips the producer ids that it may have forgotten', () => {
+    const machine = metadataMachine({ brokers: [1] });
+    const firstIds = [7, 1_000_007, 1_000_008, 2_000_008].map((controllerEpoch) => {
+      const { records, response } = allocateProducerIdBlock(machine, 1, 5, 0, controllerEpoch);
+      applyRecords(machine, records);
+      return response.firstProducerId;
+    });
+    expect(firstIds).toEqual([0, 2 ** 36, 2 ** 36 + 1000, 2 ** 37]);
+  });
 });
 
 // Clients act on the error code; administrators read the message, which must say what is wrong.
