@@ -89,6 +89,8 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   /** Records were dropped on the current link, so the contact must start again before any is sent. */
   #hasWithheld = false;
   #offer: OfferedLink | null = null;
+  /** Whether this node has reached the present process by dialling it. `missed`: it has dialled twice meanwhile. */
+  #dialBack: 'pending' | 'reached' | 'missed' = 'pending';
   #identity: PeerIdentity | null = null;
   #out: DialledLink | null = null;
   #in: AcceptedLink | null = null;
@@ -190,16 +192,24 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     return route !== null && route.target !== 'any-link' && this.#out?.address.isInterBroker !== true;
   }
 
+  /** The first attempt to make contact has neither succeeded nor failed yet. */
+  get isConnecting(): boolean {
+    return !this.#isComplete && this.#failures === 0 && (this.#out !== null || this.#in !== null);
+  }
+
   /** The contact is about to start again at the inter-broker listener. */
   get isMoving(): boolean {
     if (!Array.isArray(this.#route?.target) || !this.isHeard || this.#routeObstacle !== null) return false;
     return this.withholdsRecords || !this.#isComplete;
   }
 
-  /** The peer should open a connection for this node's link, because this node may have no address to dial. */
+  /**
+   * The peer should open a connection for this node's link, because this node may have no address to dial. Behind
+   * NAT, or with several interfaces, the peer does not listen at the address that its links come from.
+   */
   get wantsOffer(): boolean {
     if (this.#out?.state === 'open' || this.#address.isConfigured) return false;
-    return this.#context.hasCredentials || this.#in?.hello.port === 0;
+    return this.#context.hasCredentials || this.#in?.hello.port === 0 || this.#dialBack === 'missed';
   }
 
   setRecordTarget(target: RecordTarget): void {
@@ -321,6 +331,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     const { self, limits } = this.#context;
     const before = this.#in?.hello;
     if (before?.bootId === hello.bootId && before.link >= hello.link) return null;
+    if (this.#identity?.bootId === hello.bootId && this.#dialBack === 'pending') this.#dialBack = 'missed';
     this.#meet(hello, null);
     this.#in?.close();
     this.onHeard();
@@ -412,6 +423,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     }
     this.#meet(response as PeerIdentity, link);
     this.#address.reached();
+    if (this.#dialBack === 'pending') this.#dialBack = 'reached';
     this.#isRefused = this.#hasWithheld = false;
     this.onHeard();
     if (link.address.isInterBroker === true) this.#noteMoved(link);
@@ -514,6 +526,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     if (this.#identity?.bootId === bootId) return;
     if (this.#identity !== null) this.#lose('another process took its place', link);
     this.#isPresumedGone = false;
+    this.#dialBack = 'pending';
     this.#silenceLimit.restart();
     this.#identity = { nodeId, incarnation, bootId };
   }

@@ -57,6 +57,10 @@ const REFUSALS_MAX = 1_000;
 /** Far above the size of any cluster: bounds the memory that invented node ids can take. */
 const PEER_CONNECTIONS_MAX = 1_000;
 
+const SECOND_CLUSTER_ADVICE =
+  'If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory ' +
+  'aside, which alone has what clients wrote to it since, and start it again while the other node runs';
+
 export class PeerLinks implements Peers {
   readonly self: PeerIdentity;
   readonly traffic = new LinkTraffic();
@@ -159,6 +163,11 @@ export class PeerLinks implements Peers {
   /** Some link is about to move to the inter-broker listener, which fails the requests in flight on it. */
   get isMoving(): boolean {
     return [...this.#contacts.values()].some(({ isMoving }) => isMoving);
+  }
+
+  /** See `PeerConnection.isConnecting`. */
+  get isConnecting(): boolean {
+    return [...this.#contacts.values()].some(({ isConnecting }) => isConnecting);
   }
 
   /** Dials an address until the node there reports its id, and then treats it like any other. It may be this one. */
@@ -325,13 +334,10 @@ export class PeerLinks implements Peers {
     const clusterId = this.#options.clusterId();
     const ours = this.#formats;
     if (clusterId !== null && hello.clusterId !== null && clusterId !== hello.clusterId)
-      return `node ${hello.nodeId} belongs to cluster ${hello.clusterId}, node ${this.self.nodeId} to ${clusterId}`;
+      return `node ${hello.nodeId} belongs to cluster ${hello.clusterId}, node ${this.self.nodeId} to ${clusterId}. ${SECOND_CLUSTER_ADVICE}`;
     const founding = this.#options.founding?.() ?? null;
     if (founding !== null && (hello.founding ?? founding) !== founding)
-      return (
-        `nodes ${hello.nodeId} and ${this.self.nodeId} belong to two clusters that were both founded with the id ${clusterId}. ` +
-        'If one of them has lost its disk, empty its directory again and start it while the other one runs'
-      );
+      return `nodes ${hello.nodeId} and ${this.self.nodeId} belong to two clusters that were both founded with the id ${clusterId}. ${SECOND_CLUSTER_ADVICE}`;
     if (commonFormat(ours, hello.formats) === null)
       return (
         `node ${hello.nodeId} speaks versions ${hello.formats.join(' to ')} of the link between brokers, ` +

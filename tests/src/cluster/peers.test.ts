@@ -343,12 +343,12 @@ test('a node with another cluster, a used id or an unknown version is refused, a
 {
   "cluster": [
     [
-      "warn Refusing a link from node 2: node 2 belongs to cluster two, node 1 to one",
-      "warn Refused by node 2 (10.0.0.2:9092): node 1 belongs to cluster one, node 2 to two",
+      "warn Refusing a link from node 2: node 2 belongs to cluster two, node 1 to one. If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory aside, which alone has what clients wrote to it since, and start it again while the other node runs",
+      "warn Refused by node 2 (10.0.0.2:9092): node 1 belongs to cluster one, node 2 to two. If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory aside, which alone has what clients wrote to it since, and start it again while the other node runs",
     ],
     [
-      "warn Refused by node 1 (10.0.0.1:9092): node 2 belongs to cluster two, node 1 to one",
-      "warn Refusing a link from node 1: node 1 belongs to cluster one, node 2 to two",
+      "warn Refused by node 1 (10.0.0.1:9092): node 2 belongs to cluster two, node 1 to one. If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory aside, which alone has what clients wrote to it since, and start it again while the other node runs",
+      "warn Refusing a link from node 1: node 1 belongs to cluster one, node 2 to two. If one of them has started on an empty disk, it has founded a second cluster: stop it, move its data directory aside, which alone has what clients wrote to it since, and start it again while the other node runs",
     ],
   ],
   "version": [
