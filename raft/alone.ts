@@ -21,11 +21,11 @@ export function isIndispensable<E extends Entry>(raft: Raft<E>): boolean {
 }
 
 /**
- * Demotes all other replicas to learners, in a term that none of them can lead because they would need this
- * replica's vote.
+ * Demotes all other replicas to learners. None of them may be able to lead `term`: that holds if this replica
+ * is indispensable, because they would need its vote.
  */
 export function goOnAlone<E extends Entry>(raft: Raft<E>, term: number): void {
-  assert(term > raft.term && isIndispensable(raft));
+  assert(term > raft.term && raft.conflict === null);
   const { host, log, self } = raft;
   const learners = allReplicas(raft.membership!).filter((id) => !sameReplica(id, self));
   const bytes = encodeMembership({ voters: [self], outgoing: NOTHING, learners, learnersNext: NOTHING });

@@ -297,6 +297,14 @@ export class Node<E extends Entry> {
     else becomeFollower(raft, term + 1, null);
   }
 
+  /**
+   * Becomes the only voter in `term`, without a quorum. This is unsafe: committed entries that this log lacks are
+   * lost. It is for a group whose majority an operator has declared lost.
+   */
+  continueAlone(term: number): void {
+    goOnAlone(this.#raft, term);
+  }
+
   /** Gives up leadership, for a host that cannot lead (its disk failed, its state machine refused). */
   stepDown(): void {
     const raft = this.#raft;

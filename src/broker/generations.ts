@@ -56,6 +56,7 @@ export class Generations {
   #timer: Timer | null = null;
   #delayMs = DELAY_MS_MIN;
   #savedAtMs = Number.NEGATIVE_INFINITY;
+  #announcing = 0;
   #isOpen = false;
   #isClosed = false;
 
@@ -82,6 +83,11 @@ export class Generations {
       }
       done();
     });
+  }
+
+  /** Some peer has not responded to an announcement yet, and may object. */
+  get isAnnouncing(): boolean {
+    return this.#announcing > 0;
   }
 
   /** The response arrives before that peer's response to any later request for a vote. */
@@ -183,7 +189,9 @@ export class Generations {
   #announce(nodeId: number, done: () => void): void {
     const request: AnnouncementRequest = { ...this.#durable, metadataIndex: this.#metadataIndexAtStart };
     const body = Buffer.from(JSON.stringify(request));
+    this.#announcing++;
     this.#options.peers.ask(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
+      this.#announcing--;
       const lost: number | null = error === null ? JSON.parse(response!.toString()) : null;
       if (lost !== null && lost > this.#wanted.startedAt && this.#isOpen) this.#onObjection(nodeId, lost);
       done();

@@ -6,7 +6,7 @@ import type { PartitionName } from '../metadata/controller/changes';
 import type { ClusterImage } from '../metadata/image';
 import type { LeaderTable } from '../metadata/leaders';
 import type { ImageDelta } from '../metadata/log/machine';
-import { isSuperseded } from '../metadata/strays';
+import { isSuperseded, predatesRecovery } from '../metadata/strays';
 import { hostsOf, originOf, targetOf } from '../metadata/transitions';
 import type { PartitionImage, TopicImage } from '../metadata/types';
 import type { Assignment } from '../partition/context';
@@ -162,9 +162,15 @@ export class HostedTopics {
     }
   }
 
-  /** The replica has moved to another broker. */
+  /** The replica has moved to another broker. Its log is deleted, unless it may have another history. */
   remove(replica: PartitionReplica): void {
-    this.#close(replica, () => this.#options.registry.remove(replica.topicId, replica.index));
+    const { image, registry, strays } = this.#options;
+    const { index, log, membership, topicId } = replica;
+    const partition = image().topicsById.get(topicId)?.partitions[index];
+    const mayDiffer = membership.isFenced || (partition !== undefined && predatesRecovery(log, partition));
+    const isKept = mayDiffer && log.endOffset > 0;
+    this.#close(replica, () => (isKept ? registry.release(replica) : registry.remove(topicId, index)));
+    if (isKept) strays.keep(log);
   }
 
   /** An unclean election has restarted the partition without the log of this replica. */

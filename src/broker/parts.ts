@@ -63,7 +63,7 @@ import { InProcessClients } from './in-process-clients';
 import { LinkAccess } from './link-access';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
-import { guardMetadataLog } from './restored-controller';
+import { guardMetadataLog, whenWitnessed } from './restored-controller';
 import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
 import { TokenSweep } from './token-sweep';
@@ -299,6 +299,9 @@ export class BrokerParts {
     const namesNoVoters = this.#options.config.cluster?.voters.length === 0;
     if (this.#cluster !== null && found?.quarantine === null)
       this.#cluster.meet(await new Promise((resolve) => readUnappliedNodes(found, namesNoVoters, resolve)));
+    const isOnlyFounder = voters.every(({ incarnation }) => incarnation === store.identity.incarnation);
+    if (this.#cluster !== null && found !== undefined && isOnlyFounder)
+      await whenWitnessed(this.#options.host.monotonic, this.#cluster.links, this.#generations!);
     if (this.#isClosed) return;
     this.#machine = new MetadataMachine(clusterId, (_image, delta) => this.#onImage(delta));
     await this.#loadMetadata(voters);

@@ -4,10 +4,28 @@
  * copies are the only ones with those entries (docs/decisions/0022-rollbacks.md).
  */
 import type { Membership, ReplicaId } from '../../raft';
+import type { PeerLinks } from '../cluster/peers';
 import type { PeerListener } from '../cluster/types';
+import type { MonotonicClock } from '../host/host';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import type { PartitionRegistry } from '../partition/hosted/partitions';
 import type { Generations } from './generations';
+
+const witnessWaitMs = { poll: 2, max: 300 } as const;
+
+/**
+ * A node that founded its cluster alone may have been restored from the time before the other voters were added.
+ * It lets the nodes that it can reach object before it elects itself.
+ */
+export async function whenWitnessed(
+  clock: MonotonicClock,
+  links: PeerLinks,
+  generations: Generations,
+): Promise<void> {
+  const endMs = clock.nowMs() + witnessWaitMs.max;
+  while ((links.isConnecting || generations.isAnnouncing) && clock.nowMs() < endMs)
+    await new Promise<void>((resolve) => clock.after(witnessWaitMs.poll, resolve));
+}
 
 /** The listener of `registry`, which fences the metadata log here instead of following such a voter. */
 export function guardMetadataLog(registry: PartitionRegistry, generations: Generations): PeerListener {

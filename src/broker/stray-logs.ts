@@ -56,6 +56,12 @@ export class StrayLogs {
     schedule();
   }
 
+  /** Sets a closed log aside, whatever the metadata says: it may have records that the other replicas lack. */
+  keep(log: StoredLog): void {
+    this.#setAside(log, this.#topicName(log));
+    this.#options.schedule();
+  }
+
   /**
    * Prepares the key of a replica that is about to be opened. Returns false if a stray has to be moved first:
    * then `done` is called when the key is free, or with the reason why it stays taken.

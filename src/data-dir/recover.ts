@@ -25,6 +25,10 @@ export function surveyDirectory(
 }
 
 /** The caller holds the lock of the directory. */
-export function carryOut(directory: string, steps: readonly RecoveryStep[]): Promise<void> {
-  return applyRecovery(nodeHost(nodeDisk(directory, monotonicMs)), steps);
+export function carryOut(
+  directory: string,
+  steps: readonly RecoveryStep[],
+  lost: readonly number[] = [],
+): Promise<void> {
+  return applyRecovery(nodeHost(nodeDisk(directory, monotonicMs)), steps, lost);
 }

@@ -13,13 +13,13 @@ import {
   type StoredLog,
   writeGenerations,
 } from '../../storage';
-import { strayMark } from '../metadata/strays';
+import { markedName, strayMark } from '../metadata/strays';
 import { METADATA_TOPIC_ID } from '../metadata/topic-names';
 import { copyLog } from '../partition/copies/local-copy';
 import { isDamage } from '../partition/errors';
 import { encodeSavedState } from '../partition/log/saved-state';
 import { ProducerState } from '../partition/producers/producer-state';
-import { RECOVERY_TERM_GAP, recoveryFloor } from '../partition/raft/recovered';
+import { lossMark, RECOVERY_TERM_GAP, recoveryFloor } from '../partition/raft/recovered';
 import { RescueError } from './errors';
 import { NO_IDENTITY, type OfflineHost, promised, withStore } from './offline-store';
 import type { RecoveryStep } from './recovery-plan';
@@ -32,13 +32,18 @@ const GENERATION_GAP = 2 ** 36;
 const isMetadata = ({ topicId }: RecoveryStep): boolean => topicId === METADATA_TOPIC_ID;
 
 /** @throws RescueError, and errors of the storage */
-export async function applyRecovery(host: OfflineHost, steps: readonly RecoveryStep[]): Promise<void> {
+export async function applyRecovery(
+  host: OfflineHost,
+  steps: readonly RecoveryStep[],
+  lost: readonly number[],
+): Promise<void> {
   const write = (work: (store: LogStore) => Promise<unknown>): Promise<void> =>
     withStore(host, NO_IDENTITY, work);
   await write(async (store) => {
     const damaged = steps.find((step) => step.fate === 'kept' && store.log(step)?.quarantine);
     if (damaged !== undefined)
       throw new RescueError(`${damaged.name} is damaged here: see pyralog log verify. Nothing was changed`);
+    if (lost.length > 0) markOtherLogs(store, steps, lost);
   });
   await resetGenerations(host.disk, steps);
   for (const phase of [steps.filter((step) => !isMetadata(step)), steps.filter(isMetadata)]) {
@@ -55,6 +60,15 @@ export async function applyRecovery(host: OfflineHost, steps: readonly RecoveryS
       // One at a time, so that the disk needs room for one copy only.
       for (const step of dropped) if (await maybeSetAside(store, step)) await empty(store.log(step)!);
     });
+  }
+}
+
+/** The metadata of this node may be wrong about their majorities: see `RecoveryElections`. */
+function markOtherLogs(store: LogStore, steps: readonly RecoveryStep[], lost: readonly number[]): void {
+  const planned = new Set(steps.filter(({ fate }) => fate !== 'gone').map((step) => store.log(step)));
+  for (const log of store.logs()) {
+    const isReplica = log.key.topicId !== METADATA_TOPIC_ID && markedName(log.hardState) === null;
+    if (isReplica && log.lastIndex > 0 && !planned.has(log)) log.saveHardState(lossMark(log.hardState, lost));
   }
 }
 

@@ -4,6 +4,7 @@
  * (docs/decisions/0023-identity-and-stray-logs.md).
  */
 import type { HardState, StoredLog } from '../../storage';
+import { NO_NODE, recoveryFloor } from '../partition/raft/recovered';
 import type { DeletedTopics } from './deleted-topics';
 import { METADATA_TOPIC_ID } from './topic-names';
 import { hostsOf } from './transitions';
@@ -23,8 +24,6 @@ export interface LocalMetadata {
   readonly deletedTopics: Pick<DeletedTopics, 'has'>;
 }
 
-/** A log is marked as set aside by a vote for no replica, which the store keeps as durably as any vote. */
-const NO_NODE = 0x7fff_ffff;
 const MARK = 'stray:';
 
 /** @param topicName  '' if the metadata does not know the topic. */
@@ -60,9 +59,13 @@ export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: Local
   return partition !== undefined && hasMovedAway(log, partition) ? 'moved' : 'stray';
 }
 
+/** `cluster recover` has continued the partition from another copy, which may lack records of this log. */
+export const predatesRecovery = (log: JudgedLog, { transition }: PartitionImage): boolean =>
+  recoveryFloor(transition?.floor?.term ?? 0, log.lastTerm) !== null;
+
 /** The current replicas have committed an entry at or after the end of this log. */
 function hasMovedAway(log: JudgedLog, partition: PartitionImage): boolean {
   const floor = partition.transition?.floor ?? null;
-  if (floor === null || isSuperseded(log, partition)) return false;
+  if (floor === null || isSuperseded(log, partition) || predatesRecovery(log, partition)) return false;
   return log.lastTerm === floor.term ? log.lastIndex <= floor.index : log.lastTerm < floor.term;
 }

@@ -82,17 +82,20 @@ export const runRecover = (argv: {
     if (both !== undefined)
       throw new ArgumentError(`Node ${both} is named as lost, so its copies cannot be kept`);
     const recover = async (steps: readonly SurveyedStep[]): Promise<unknown> => {
-      if (steps.length === 0)
+      if (steps.length === 0) {
+        // The metadata of this node may be out of date, so its logs are marked all the same.
+        if (argv.yes && lost.length > 0) await carryOut(argv.dir, steps, lost);
         return write(
           'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
         );
+      }
       const rows = steps.map(({ endOffset, fate, name }) => [name, endOffset, outcomeMessages[fate]]);
       await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], rows));
       if (!argv.yes)
         return write(
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );
-      await carryOut(argv.dir, steps);
+      await carryOut(argv.dir, steps, lost);
       if (steps.some(({ endOffset, fate }) => fate === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
       const warning = lost.length === 0 ? '' : `. Nodes ${argv.lost} may only return with empty directories`;

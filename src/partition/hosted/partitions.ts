@@ -21,6 +21,8 @@ import type { PartitionDriver } from '../replica/driver';
 import { type PartitionContext, PartitionReplica } from '../replica/partition';
 import { logConfigOf } from '../settings';
 import type { ParkedFetch, Partitions } from '../types';
+import { serveCopyStates } from './copy-states';
+import { RecoveryElections } from './recovery-elections';
 import { RollbackGuard } from './rollback-guard';
 
 /** Limit on replicas that are deleted in one turn of the event loop: a thousand take tens of milliseconds. */
@@ -81,7 +83,8 @@ export interface ReplicaSpec {
 /** The replicas on this broker: creates, finds, configures and deletes them as the metadata says. */
 export class PartitionRegistry implements Partitions {
   /** null: there are no other brokers. */
-  readonly rollbackGuard: RollbackGuard | null;
+  readonly rollbackGuard: RollbackGuard | null = null;
+  readonly #recoveryElections: RecoveryElections | null = null;
   readonly #context: PartitionContext;
   readonly #liveness: Liveness;
   readonly #topics = new Map<string, (PartitionReplica | undefined)[]>();
@@ -127,6 +130,7 @@ export class PartitionRegistry implements Partitions {
       onLeadershipChanged: (replica) => {
         const { member } = replica.membership;
         if (member !== null) this.#liveness.noteLeadership(member);
+        this.#recoveryElections?.onLeadershipChanged(replica);
         options.onLeadershipChanged?.(replica);
       },
       replicaLagMsMax: options.replicaLagMsMax ?? 30_000,
@@ -135,17 +139,13 @@ export class PartitionRegistry implements Partitions {
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,
       producerMemory: options.producerMemory,
     };
-    this.rollbackGuard =
-      options.peers === undefined
-        ? null
-        : new RollbackGuard({
-            clock: host.monotonic,
-            peers: options.peers,
-            store,
-            logger,
-            find: ({ topicId, partition }) => this.get(topicId, partition),
-            all: () => this.all(),
-          });
+    if (options.peers !== undefined) {
+      const find = ({ topicId, partition }: LogKey) => this.get(topicId, partition);
+      const shared = { clock: host.monotonic, peers: options.peers, logger, find };
+      serveCopyStates(options.peers, store, find);
+      this.rollbackGuard = new RollbackGuard({ ...shared, all: () => this.all() });
+      this.#recoveryElections = new RecoveryElections(shared);
+    }
     driver.attach(store);
   }
 
@@ -230,6 +230,7 @@ export class PartitionRegistry implements Partitions {
     }
     driver.add(replica);
     this.rollbackGuard?.onCreated(replica);
+    this.#recoveryElections?.onCreated(replica);
     const isNewGroup = isFirst && replica.log.lastIndex === 0;
     replica.open((error) => {
       this.#liveness.opened(key, replica.membership, isNewGroup);
@@ -333,6 +334,7 @@ export class PartitionRegistry implements Partitions {
     // The next start deletes the logs of these deleted topics.
     this.#leaving = [];
     this.rollbackGuard?.close();
+    this.#recoveryElections?.close();
     this.#liveness.close();
     this.#context.driver.close();
     this.#context.wheel.close();

@@ -4,32 +4,21 @@
  * far the other copies reach. That position becomes its floor, and normal replication does the rest.
  */
 import type { LogPosition } from '../../../raft';
-import type { LogKey, LogStore } from '../../../storage';
+import type { LogKey } from '../../../storage';
 import type { Peers } from '../../cluster/types';
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { Logger } from '../../telemetry/logger';
 import { isBefore, laterOf } from '../raft/positions';
 import type { PartitionReplica } from '../replica/partition';
+import { type CopyState, KEYS_PER_REQUEST, requestCopyStates } from './copy-states';
 
-const POSITIONS = 'partition.positions';
 const INTERVAL_MS = 100;
-const REQUEST_TIMEOUT_MS = 2_000;
-const KEYS_PER_REQUEST = 2_000;
 const NOTICE_AFTER_MS = 5_000;
 const NAMES_MAX = 10;
 
-/** The state of a copy on another node. */
-interface CopyState {
-  readonly term: number;
-  /** The last committed entry on a ready leader; the last entry on any other copy. */
-  readonly position: LogPosition;
-  readonly isLeader: boolean;
-}
-
 export interface RollbackGuardOptions {
   readonly clock: MonotonicClock;
-  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peers' | 'self'>;
-  readonly store: Pick<LogStore, 'log'>;
+  readonly peers: Pick<Peers, 'ask' | 'peers' | 'self'>;
   readonly logger: Logger;
   find(key: LogKey): PartitionReplica | undefined;
   all(): Iterable<PartitionReplica>;
@@ -53,10 +42,6 @@ export class RollbackGuard {
 
   constructor(options: RollbackGuardOptions) {
     this.#options = options;
-    options.peers.onRequest(POSITIONS, (_from, body, respond) => {
-      const keys: readonly LogKey[] = JSON.parse(body.toString());
-      respond(Buffer.from(JSON.stringify(keys.map((key) => this.#stateOf(key)))));
-    });
   }
 
   /** The directory was rolled back. `onCaughtUp` is called when every replica has stored what it lacked. */
@@ -85,14 +70,22 @@ export class RollbackGuard {
     this.#suspended.clear();
   }
 
+  /** Until the topics are known, the replica is the metadata log, which may have got other voters since. */
   #suspend(replica: PartitionReplica): void {
-    if (this.#otherNodes(replica).length === 0) return;
+    if (this.#knowsTopics && this.#otherNodes(replica).length === 0) return;
     replica.membership.suspend();
     this.#suspended.set(replica, new Map());
   }
 
-  #otherNodes({ membership }: PartitionReplica): readonly number[] {
-    return membership.possibleVoters.filter((nodeId) => nodeId !== this.#options.peers.self.nodeId);
+  /** No assignment names the voters of the metadata log: a longer copy knows them better than this one. */
+  #otherNodes(replica: PartitionReplica): readonly number[] {
+    const { log, membership } = replica;
+    const own = { index: log.lastIndex, term: log.lastTerm };
+    const responses = this.#knowsTopics ? [] : [...(this.#suspended.get(replica)?.values() ?? [])];
+    const later = responses.flatMap(({ position, voterIds = [] }) =>
+      isBefore(own, position) ? voterIds : [],
+    );
+    return [...membership.possibleVoters, ...later].filter((id) => id !== this.#options.peers.self.nodeId);
   }
 
   readonly #poll = (): void => {
@@ -127,12 +120,11 @@ export class RollbackGuard {
     // Move them to the end of the queue, so that every replica gets its turn.
     for (const [replica, responses] of some)
       if (this.#suspended.delete(replica)) this.#suspended.set(replica, responses);
-    const body = Buffer.from(JSON.stringify(some.map(([{ log }]) => log.key)));
+    const replicas = some.map(([replica]) => replica);
     this.#asked.add(nodeId);
-    this.#options.peers.ask(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) => {
+    requestCopyStates(this.#options.peers, nodeId, replicas, (states) => {
       this.#asked.delete(nodeId);
-      if (error !== null) return;
-      const states: readonly CopyState[] = JSON.parse(response!.toString());
+      if (states === null) return;
       for (const [at, [replica, responses]] of some.entries()) {
         responses.set(nodeId, states[at]!);
         if (this.#suspended.get(replica) === responses) this.#maybeResume(replica, responses);
@@ -145,6 +137,7 @@ export class RollbackGuard {
     const { member } = replica.membership;
     if (member === null) return;
     const others = this.#otherNodes(replica);
+    if (!this.#knowsTopics && ![...responses.values()].some(({ voterIds }) => voterIds !== undefined)) return;
     const states = [...responses].filter(([id, { isLeader }]) => isLeader || others.includes(id));
     const term = Math.max(0, ...states.map(([, state]) => state.term));
     const leader = states.find(
@@ -158,28 +151,16 @@ export class RollbackGuard {
     replica.membership.resume(floor, term);
   }
 
-  #stateOf(key: LogKey): CopyState {
-    const { find, store } = this.#options;
-    const node = find(key)?.membership.node ?? null;
-    if (node === null) {
-      const log = store.log(key);
-      const position = { index: log?.lastIndex ?? 0, term: log?.lastTerm ?? 0 };
-      return { term: log?.hardState.term ?? 0, position, isLeader: false };
-    }
-    const isLeader = node.isTermCommitted;
-    const position = { index: isLeader ? node.commitIndex : node.lastIndex, term: node.state.log.lastTerm };
-    return { term: node.term, position, isLeader };
-  }
-
   #reportWaiting(): void {
     if (this.#suspended.size === 0) return;
     this.#noticeAtMs = Number.POSITIVE_INFINITY;
     const missing = [...this.#suspended].flatMap(([replica, responses]) =>
       this.#otherNodes(replica).filter((nodeId) => !responses.has(nodeId)),
     );
+    const nodes = missing.length === 0 ? 'the other nodes' : `nodes ${[...new Set(missing)].join(', ')}`;
     const names = [...this.#suspended.keys()].slice(0, NAMES_MAX).map(({ name }) => name);
     this.#options.logger.warn(
-      `After the rollback, ${this.#suspended.size} replicas (${names.join(', ')}) wait for nodes ${[...new Set(missing)].join(', ')}, ` +
+      `After the rollback, ${this.#suspended.size} replicas (${names.join(', ')}) wait for ${nodes}, ` +
         'which may have records that are missing here. If their disks are lost, start them with empty directories.',
     );
   }

@@ -251,6 +251,15 @@ export class RaftMember implements NodeHost<LogEntry> {
     this.#owner.mark();
   }
 
+  /** See `Node.continueAlone`. Returns false while the member is paused or fenced. */
+  continueAlone(term: number): boolean {
+    if (!this.#isPaused) this.takeReady();
+    if (this.#isPaused || this.node.conflict !== null) return false;
+    this.node.continueAlone(term);
+    this.#owner.mark();
+    return true;
+  }
+
   transferLeadership(nodeId: number): boolean {
     const { node } = this;
     const target = node.membership?.voters.find((id) => id.nodeId === nodeId);

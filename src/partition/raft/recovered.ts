@@ -1,5 +1,6 @@
 /** How a replica recognises that `cluster recover` has continued its log from another copy. */
 import type { LogPosition } from '../../../raft';
+import type { HardState, StoredLog } from '../../../storage';
 
 /**
  * `cluster recover` raises the term of every surviving copy by this much. Elections never get that far, so the
@@ -16,4 +17,25 @@ export const RECOVERY_TERM_GAP = 1_000_000;
 export function recoveryFloor(term: number, knownTerm: number): LogPosition | null {
   const floorTerm = term - RECOVERY_TERM_GAP / 2;
   return floorTerm > knownTerm ? { term: floorTerm, index: 0 } : null;
+}
+
+/** A vote for this node id is a mark: no replica gets it, and the store keeps it as durably as any vote. */
+export const NO_NODE = 0x7fff_ffff;
+const LOSS_MARK = 'lost:';
+
+/** Notes in a log which nodes the operator has declared lost. See `RecoveryElections`. */
+export const lossMark = ({ term }: HardState, lost: readonly number[]): HardState => ({
+  term: term + 1,
+  votedFor: NO_NODE,
+  votedForIncarnation: LOSS_MARK + lost.join(),
+});
+
+/** The nodes in the mark of this log; null if it has none, or has had a leader since. */
+export function markedAsLost({
+  hardState,
+  lastTerm,
+}: Pick<StoredLog, 'hardState' | 'lastTerm'>): readonly number[] | null {
+  const { term, votedForIncarnation: text } = hardState;
+  if (lastTerm >= term || !text.startsWith(LOSS_MARK)) return null;
+  return text.slice(LOSS_MARK.length).split(',').map(Number);
 }

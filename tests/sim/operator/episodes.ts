@@ -34,16 +34,24 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
 
   async found(): Promise<void> {
     const site = this.#site;
-    const { isFounderLate, layout } = site.plan;
+    const { isFounderLate, isFounderRestored, layout } = site.plan;
     if (isFounderLate) {
       site.servers[1]!.start();
       await site.pause(12_000);
     }
     await site.startInAnyOrder(site.servers);
     await this.#remedies.settle('the first start');
+    const founder = site.servers[this.#remedies.metadata!.voterIds[0]! - 1]!;
+    const snapshot = founder.machine.disk.snapshot();
     if (layout.laterVoters !== undefined) await this.#remedies.appointVoters(layout.laterVoters);
     for (let count = 1; count <= Math.min(3, site.brokers.length); count++)
       await this.#remedies.createTopic(site.draw(site.brokers, count));
+    if (!isFounderRestored) return;
+    await this.#remedies.settle('the new voters');
+    site.count('restored founders');
+    await founder.stop(true);
+    await this.#records.destroying(() => founder.replaceDisk(snapshot));
+    founder.start();
   }
 
   async restart(): Promise<void> {
@@ -155,18 +163,21 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await this.#remedies.recover(lost);
   }
 
-  /** A broker is lost while a partition with two replicas moves to it. */
+  /** A broker is lost while a partition with two replicas moves to it. The copy that is kept often starts last. */
   async lostTarget(): Promise<void> {
     const site = this.#site;
     if (site.brokers.length < 3) return;
-    const [staying, leaving, target] = site.draw(site.brokers, 3) as [Server, Server, Server];
+    const { voterIds } = this.#remedies.metadata!;
+    const votes = ({ nodeId }: Server): number => Number(voterIds.includes(nodeId));
+    const drawn = site.draw(site.brokers).sort((one, other) => votes(one) - votes(other));
+    const [staying, target, leaving] = drawn as [Server, Server, Server];
     const name = await this.#remedies.createTopic([staying, leaving]);
     await this.#remedies.settle('a new topic');
     const topic = this.#remedies.topics.find((one) => one.name === name)!;
     await target.stop();
     await this.#remedies.move(topic, [staying, target]);
     await site.pause(300);
-    await this.#remedies.recover([target]);
+    await this.#remedies.recover([target], this.#random.chance(0.7) ? staying : null);
   }
 
   /** The others create a topic and move one while this node is down. */

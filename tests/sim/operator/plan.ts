@@ -50,6 +50,8 @@ export interface OperatorPlan {
   readonly clusterId: string | null;
   /** Node 1 starts long after the others, which may then found the cluster without it. */
   readonly isFounderLate: boolean;
+  /** The founder is restored from a snapshot that was taken before the other voters were appointed. */
+  readonly isFounderRestored: boolean;
   readonly snapshotsOften: boolean;
   readonly episodes: readonly Episode[];
 }
@@ -63,5 +65,6 @@ export function drawOperatorPlan(random: SeededRandom): OperatorPlan {
     isFounderLate: layout.name === 'one bootstrap server' && random.chance(0.3),
     snapshotsOften: random.chance(0.3),
     episodes: Array.from({ length: random.between(1, 4) }, () => random.pick(weighted)),
+    isFounderRestored: layout.laterVoters !== undefined && random.chance(0.3),
   };
 }

@@ -12,13 +12,12 @@ import type { Server, Site } from './site';
 
 const timeoutMs = 1_000;
 const SETTLE_MS_MAX = 15_000;
+const LATE_START_MS = 2_000;
 
 export class Remedies {
   readonly #site: Site;
   readonly #records: Records;
   #topicCount = 0;
-  /** The nodes that a recovery has named as lost since the cluster last settled. */
-  #lost: readonly Server[] | null = null;
 
   constructor(site: Site, records: Records) {
     this.#site = site;
@@ -115,20 +114,13 @@ export class Remedies {
 
   /** Demands a healthy cluster, and audits its records. */
   async settle(after: string): Promise<void> {
-    let isHealthy = await this.heals(SETTLE_MS_MAX);
-    // Survivors with different metadata may have left a partition out. They have the same now.
-    if (!isHealthy && this.#lost !== null && /^t\d+ has no leader/.test(this.ailment ?? '')) {
-      this.#site.count('repeated recoveries');
-      await this.recover(this.#lost);
-      isHealthy = await this.heals(SETTLE_MS_MAX);
-    }
-    this.#lost = null;
+    const isHealthy = await this.heals(SETTLE_MS_MAX);
     check(isHealthy, () => `progress: after ${after}, ${this.ailment ?? 'a topic takes no writes'}`);
     await this.#records.audit();
   }
 
-  /** "A lost majority" of the manual. */
-  async recover(lost: readonly Server[]): Promise<void> {
+  /** "A lost majority" of the manual. `late`: a survivor that starts well after the others. */
+  async recover(lost: readonly Server[], late: Server | null = null): Promise<void> {
     const site = this.#site;
     const survivors = site.servers.filter((server) => !lost.includes(server));
     await site.stopAll();
@@ -136,7 +128,6 @@ export class Remedies {
       for (const server of lost) server.replaceDisk();
     });
     site.count('recoveries');
-    this.#lost = lost;
     const lostIds = lost.map(({ nodeId }) => nodeId);
     const preferred = await choosePreferred(survivors, lostIds);
     for (const server of survivors) {
@@ -144,10 +135,12 @@ export class Remedies {
         const { host } = server.machine;
         const steps = await survey(server, lostIds, preferred);
         server.note(`recovers: ${steps.map(({ fate, name }) => `${name} ${fate}`).join(', ')}`);
-        await applyRecovery(host, steps);
+        await applyRecovery(host, steps, lostIds);
       });
     }
-    await site.startInAnyOrder(survivors);
+    await site.startInAnyOrder(survivors.filter((server) => server !== late));
+    if (late !== null) await site.pause(LATE_START_MS);
+    late?.start();
     await site.startInAnyOrder(lost);
   }
 

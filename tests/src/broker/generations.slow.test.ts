@@ -84,6 +84,9 @@ describe('one of two replicas that is rolled back', () => {
     await start(cluster, 5);
     await cluster.eventually(() => cluster.replicaOn(5)!.membership.isFenced);
     expect([cluster.replicaOn(5)!.endOffset, cluster.replicaOn(4)!.inSyncReplicas]).toEqual([3, [4]]);
+    await cluster.move([4, 3]);
+    await cluster.settled();
+    expect(linesOf(cluster, 5, /stray log .* of t-0 is set aside .* offsets 0 to 2/)).toHaveLength(1);
   });
 });
 
@@ -118,6 +121,23 @@ describe('one of three replicas that is rolled back, and votes on metadata', () 
     await cluster.until(Promise.all([...starts, cluster.launch(1)]));
     expect(await cluster.read()).toBe('a b');
   });
+});
+
+test('a founder that is restored from the time when it was the only voter follows the later voters', async () => {
+  const config = { 'controller.quorum.voters': '1@10.0.0.1:9093' };
+  const cluster = new MovingCluster({ nodeIds: [1, 2, 3] });
+  await cluster.until(cluster.launch(1, config));
+  await cluster.stop(1);
+  const snapshot = takeSnapshot(cluster, 1);
+  await cluster.start();
+  await cluster.pass(1_000);
+  expect(await cluster.voters()).toEqual([1, 2, 3]);
+  await cluster.stop(1);
+  await restoreSnapshot(cluster, 1, snapshot);
+  await start(cluster, 1);
+  await cluster.eventually(() => linesOf(cluster, 1, /All replicas have caught up/).length > 0);
+  expect([1, 2, 3].flatMap((nodeId) => linesOf(cluster, nodeId, /fenced/))).toEqual([]);
+  expect(cluster.broker(1).services.metadata.image.nodes.size).toBe(3);
 });
 
 test('restarts and power cuts are not mistaken for rollbacks', async () => {

@@ -23,7 +23,7 @@ async function recover(
   metadataFrom: number | null = null,
 ) {
   const steps = await surveyRecovery(await inspect(cluster, nodeId), lost, preferred, metadataFrom);
-  if (steps.length > 0) await applyRecovery(cluster.node(nodeId).machine.host, steps);
+  await applyRecovery(cluster.node(nodeId).machine.host, steps, lost);
   return steps.map(({ fate, name }) => `${name} ${fate}`);
 }
 
@@ -112,6 +112,27 @@ test('brokers do not follow an only voter that was rolled back, and give it thei
   await cluster.eventually(() => cluster.metadata.controllerId === 1);
   await cluster.set('topic', { 'retention.ms': '1000000' });
   expect(cluster.running.map(({ broker }) => broker!.services.metadata.controllerId)).toEqual([1, 1, 1]);
+});
+
+test('a partition that has moved since the metadata that is kept continues from its longest copy', async () => {
+  const cluster = await MovingCluster.with([[4, 5, 2]], { nodeIds: [1, 2, 3, 4, 5, 6, 7] });
+  await cluster.write('a');
+  await cluster.stop(1);
+  await cluster.move([5, 6, 7]);
+  await cluster.settled();
+  await cluster.write('b');
+  await cluster.pass(50);
+  for (const { nodeId } of cluster.running) cluster.crash(nodeId);
+  const survivors = [1, 4, 5, 6, 7];
+  const steps = await cluster.until(Promise.all(survivors.map((nodeId) => recover(cluster, nodeId, [2, 3]))));
+  expect(steps.flat().filter((step) => step.startsWith('t-0'))).toEqual([]);
+  await cluster.until(Promise.all([1, 5].map((nodeId) => cluster.launch(nodeId))));
+  await cluster.pass(2_500);
+  // Node 4 may have the longest copy.
+  expect(cluster.leaders).toEqual([]);
+  await cluster.until(cluster.launch(4));
+  expect([await cluster.write('c'), await cluster.read()]).toEqual(['NONE', 'a b c']);
+  expect(cluster.node(5).lines.join()).toContain('t-0 has no majority after the recovery');
 });
 
 test('a recovery that a power cut interrupts at any point can be repeated', async () => {

@@ -24,6 +24,7 @@ test.each([
   ['a log of an unknown partition', { key: { topicId: 'id', partition: 1 } }, { replicas: [1] }, 'stray'],
   ['a log that has moved away', {}, movedAt(5, 9), 'moved'],
   ['a log that is newer than the last known move', {}, movedAt(5, 8), 'stray'],
+  ['a log that has moved away after a recovery without it', {}, movedAt(1_000_005, 9), 'stray'],
   ['a log of a partition that is not known to have moved', {}, { replicas: [2] }, 'stray'],
   ['a marked log that later moves have passed', { hardState: strayMark(vote, 't') }, movedAt(9, 1), 'stray'],
   [

@@ -1,0 +1,55 @@
+/** Queries how far the copies of a log reach on other nodes, outside of its Raft group. */
+import type { LogPosition } from '../../../raft';
+import type { LogKey, LogStore } from '../../../storage';
+import type { Peers } from '../../cluster/types';
+import type { PartitionReplica } from '../replica/partition';
+
+const POSITIONS = 'partition.positions';
+const REQUEST_TIMEOUT_MS = 2_000;
+export const KEYS_PER_REQUEST = 2_000;
+
+export interface CopyState {
+  readonly term: number;
+  /** The last committed entry on a ready leader; the last entry on any other copy. */
+  readonly position: LogPosition;
+  readonly isLeader: boolean;
+  /** The voters of its newest membership. Absent while the log is not open. */
+  readonly voterIds?: readonly number[];
+}
+
+export function serveCopyStates(
+  peers: Pick<Peers, 'onRequest'>,
+  store: Pick<LogStore, 'log'>,
+  find: (key: LogKey) => PartitionReplica | undefined,
+): void {
+  const stateOf = (key: LogKey): CopyState => {
+    const node = find(key)?.membership.node ?? null;
+    if (node === null) {
+      const log = store.log(key);
+      const position = { index: log?.lastIndex ?? 0, term: log?.lastTerm ?? 0 };
+      return { term: log?.hardState.term ?? 0, position, isLeader: false };
+    }
+    const isLeader = node.isTermCommitted;
+    const position = { index: isLeader ? node.commitIndex : node.lastIndex, term: node.state.log.lastTerm };
+    const { outgoing = [], voters = [] } = node.membership ?? {};
+    const voterIds = [...voters, ...outgoing].map(({ nodeId }) => nodeId);
+    return { term: node.term, position, isLeader, voterIds };
+  };
+  peers.onRequest(POSITIONS, (_from, body, respond) => {
+    const keys: readonly LogKey[] = JSON.parse(body.toString());
+    respond(Buffer.from(JSON.stringify(keys.map(stateOf))));
+  });
+}
+
+/** Calls `done` with one state for each replica, or with null if the node does not respond. */
+export function requestCopyStates(
+  peers: Pick<Peers, 'ask'>,
+  nodeId: number,
+  replicas: readonly PartitionReplica[],
+  done: (states: readonly CopyState[] | null) => void,
+): void {
+  const body = Buffer.from(JSON.stringify(replicas.map(({ log }) => log.key)));
+  peers.ask(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) =>
+    done(error === null ? JSON.parse(response!.toString()) : null),
+  );
+}
