@@ -191,7 +191,8 @@ export class HostedTopics {
   /** See `MetadataOptions`. */
   epochIfLost({ topicId, index }: PartitionName): number | null {
     const node = this.#options.registry.get(topicId, index)?.membership.node;
-    return node?.lastIndex === 0 && node.leader === null ? node.term : null;
+    // A first voter that has never had a leader has only the membership that it wrote itself, in term 0.
+    return node?.state.log.lastTerm === 0 && node.leader === null ? node.term : null;
   }
 
   /** Brokers have registered with new disks: their replicas are lost and must be replaced. */
@@ -284,7 +285,7 @@ export class HostedTopics {
     if (replica !== undefined) coordinators.attach(topic, index, replica);
     if (
       originOf(partition).join() === String(this.#options.config.nodeId) &&
-      this.epochIfLost(spec) !== null
+      replica?.membership.node?.lastIndex === 0
     ) {
       logger.warn(
         `${name} has no leader: its only replica was on an earlier disk of this broker. Start the broker on that disk, or give the records up with: pyralog cluster abandon ${topic.name} --partitions ${index}`,

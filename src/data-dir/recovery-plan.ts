@@ -6,8 +6,11 @@ import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names'
 import { hostsOf, originOf, targetOf, without } from '../metadata/transitions';
 import type { MetadataImage } from '../metadata/types';
 
-/** `kept`: this copy becomes the only voter. `dropped`: another one does. `gone`: no copy is left. */
-export type RecoveryOutcome = 'kept' | 'dropped' | 'gone';
+/**
+ * `kept`: this copy becomes the only voter. `dropped`: another one does. `gone`: no copy is left. `moved`: the
+ * partition has moved to other nodes. The metadata that is kept may not know that, and name this node as a first voter.
+ */
+export type RecoveryOutcome = 'kept' | 'dropped' | 'gone' | 'moved';
 
 export interface RecoveryStep {
   /** `topic-index`, for messages. */
@@ -61,6 +64,7 @@ export function planRecovery(
   const nodeIds = [...image.nodes.keys()].sort((left, right) => left - right);
   if (metadataFrom === null) consider(metadata, voterSets, [...voterSets.flat(), ...nodeIds, nodeId]);
   else steps.push({ ...metadata, fate: metadataFrom === nodeId ? 'kept' : 'dropped' });
+  const losesMetadata = steps[0]?.fate === 'dropped';
   for (const { id: topicId, name, partitions } of image.topicsById.values()) {
     for (const partition of partitions) {
       const { epochFloor, index, transition } = partition;
@@ -69,11 +73,10 @@ export function planRecovery(
       const origin = originOf(partition);
       // The copies that are most likely complete come first.
       const candidates = [...(permit === null ? [] : [permit.nodeId]), ...origin, ...hostsOf(partition)];
-      consider(
-        { name: `${name}-${index}`, topicName: name, topicId, partition: index, knownTerm },
-        [origin, targetOf(partition)],
-        candidates,
-      );
+      const log = { name: `${name}-${index}`, topicName: name, topicId, partition: index, knownTerm };
+      consider(log, [origin, targetOf(partition)], candidates);
+      if (losesMetadata && partition.voters.length === 0 && !candidates.includes(nodeId))
+        steps.push({ ...log, fate: 'moved' });
     }
   }
   return steps;

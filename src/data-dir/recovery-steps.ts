@@ -50,7 +50,7 @@ export async function applyRecovery(
     if (phase.length === 0) continue;
     await write(async (store) => {
       for (const step of phase) {
-        if (step.fate === 'dropped') markDropped(store, step);
+        if (step.fate === 'dropped' || step.fate === 'moved') markDropped(store, step);
         else if (step.fate === 'kept') makeOnlyVoter(store, step);
       }
     });

@@ -33,8 +33,9 @@ export async function surveyRecovery(
   const ends = new Map(
     inspection.logs.map(({ endOffset, key }) => [`${key.topicId}/${key.partition}`, endOffset]),
   );
-  return planRecovery(survivor, lost, preferred, metadataFrom).map((step) => {
+  return planRecovery(survivor, lost, preferred, metadataFrom).flatMap((step) => {
     const endOffset = ends.get(`${step.topicId}/${step.partition}`) ?? null;
+    if (step.fate === 'moved' && endOffset !== null) return [];
     return { ...step, endOffset, fate: step.fate === 'kept' && endOffset === null ? 'gone' : step.fate };
   });
 }

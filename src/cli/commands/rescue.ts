@@ -52,7 +52,7 @@ export const recoverCommand = (command: Argv) =>
       describe: 'Do it; without this, only say what may be lost',
     });
 
-const outcomeMessages: Readonly<Record<RecoveryOutcome, string>> = {
+const outcomeMessages: Readonly<Record<Exclude<RecoveryOutcome, 'moved'>, string>> = {
   kept: 'goes on from this copy; what only the lost nodes had is lost',
   dropped: 'this copy is set aside, and replaced by that of another survivor',
   gone: 'no survivor has it: use cluster abandon, or delete the topic',
@@ -89,7 +89,9 @@ export const runRecover = (argv: {
           'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
         );
       }
-      const rows = steps.map(({ endOffset, fate, name }) => [name, endOffset, outcomeMessages[fate]]);
+      const rows = steps.flatMap(({ endOffset, fate, name }) =>
+        fate === 'moved' ? [] : [[name, endOffset, outcomeMessages[fate]]],
+      );
       await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], rows));
       if (!argv.yes)
         return write(

@@ -122,7 +122,7 @@ export interface MetadataOptions {
   readonly quorum: () => QuorumImage | null;
   /** Transfers a partition that this broker leads. `done` when the new leader leads, or after a failure. */
   readonly transfer: (request: Transfer, done: (isMoved: boolean) => void) => void;
-  /** The leader epoch of the local replica if that has neither an entry nor a leader, else null. */
+  /** The leader epoch of the local replica if that has never had a leader, else null. */
   readonly epochIfLost: (partition: PartitionName) => number | null;
   /** Calls `done` when this broker knows a leader of the partition. */
   whenLeaderStands(topicId: string, partitionIndex: number, done: () => void): void;

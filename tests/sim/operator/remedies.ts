@@ -196,7 +196,8 @@ async function choosePreferred(
   for (const preferred of [[], ...survivors.map(({ nodeId }) => [nodeId])]) {
     const steps = (await Promise.all(survivors.map((server) => survey(server, lost, preferred)))).flat();
     const keepersOf = (name: string) => steps.filter((step) => step.name === name && step.fate === 'kept');
-    if (steps.every(({ fate, name }) => fate === 'gone' || keepersOf(name).length === 1)) return preferred;
+    if (steps.every(({ fate, name }) => fate === 'gone' || fate === 'moved' || keepersOf(name).length === 1))
+      return preferred;
   }
   return [];
 }

@@ -115,7 +115,7 @@ test('brokers do not follow an only voter that was rolled back, and give it thei
 });
 
 test('a partition that has moved since the metadata that is kept continues from its longest copy', async () => {
-  const cluster = await MovingCluster.with([[4, 5, 2]], { nodeIds: [1, 2, 3, 4, 5, 6, 7] });
+  const cluster = await MovingCluster.with([[4, 5, 8]], { nodeIds: [1, 2, 3, 4, 5, 6, 7, 8] });
   await cluster.write('a');
   await cluster.stop(1);
   await cluster.move([5, 6, 7]);
@@ -123,14 +123,14 @@ test('a partition that has moved since the metadata that is kept continues from 
   await cluster.write('b');
   await cluster.pass(50);
   for (const { nodeId } of cluster.running) cluster.crash(nodeId);
-  const survivors = [1, 4, 5, 6, 7];
+  const survivors = [1, 4, 5, 6, 7, 8];
   const steps = await cluster.until(Promise.all(survivors.map((nodeId) => recover(cluster, nodeId, [2, 3]))));
-  expect(steps.flat().filter((step) => step.startsWith('t-0'))).toEqual([]);
-  await cluster.until(Promise.all([1, 5].map((nodeId) => cluster.launch(nodeId))));
-  await cluster.pass(2_500);
-  // Node 4 may have the longest copy.
+  expect(steps.flat().filter((step) => step.startsWith('t-0'))).toEqual(['t-0 moved', 't-0 moved']);
+  await cluster.until(Promise.all([1, 4, 8].map((nodeId) => cluster.launch(nodeId))));
+  await cluster.pass(1_500);
+  // Nodes 4 and 8 are a majority of the first voters, and have deleted their copies.
   expect(cluster.leaders).toEqual([]);
-  await cluster.until(cluster.launch(4));
+  await cluster.until(cluster.launch(5));
   expect([await cluster.write('c'), await cluster.read()]).toEqual(['NONE', 'a b c']);
   expect(cluster.node(5).lines.join()).toContain('t-0 has no majority after the recovery');
 });
