@@ -1,4 +1,5 @@
 /** Checks of broker settings that depend on several keys. */
+import { DIRECT_NETWORKS, directNetworksProblems } from './direct-networks';
 import { parseFirstUsers } from './first-users';
 import { integerValue, listElements } from './keys';
 import { DRAINED_BROKERS } from './own-keys';
@@ -34,6 +35,7 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
       'Invalid value 0 for configuration max.connections.per.ip: nobody could connect without max.connections.per.ip.overrides',
     );
   }
+  problems.push(...directNetworksProblems(value(DIRECT_NETWORKS) ?? ''));
   const drained = value(DRAINED_BROKERS) ?? '';
   if (!listElements(drained).every((id) => /^\d+$/.test(id)))
     problems.push(`Invalid value ${drained} for configuration ${DRAINED_BROKERS}: expected broker ids`);

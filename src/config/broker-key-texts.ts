@@ -13,6 +13,7 @@ admin.allowed.hosts Public DNS names that requests to the admin port may have in
 admin.host Address of the admin port; empty for all interfaces. With TLS, SASL or an authorizer it defaults to localhost, unless admin.token is set.
 admin.port HTTP port for health checks and metrics; -1 turns it off.
 admin.token Bearer token that the admin port requires in the Authorization header, except for its probes.
+advertised.direct.networks IPv4 ranges of clients that are told the address at which their connection arrived, in place of this broker's advertised listener; a range after ! is excluded.
 advertised.listeners Addresses that clients are told to connect to. By default, each client gets the address at which its connection arrived.
 allow.everyone.if.no.acl.found Whether everyone may access a resource that has no ACLs.
 alter.config.policy.class.name Class that may veto changes of settings.

@@ -28,6 +28,8 @@ export const ownKeys = [
   // Kafka's authorizer reads these two, which its own list of keys lacks.
   ['super.users', 'STRING', '', '', 'read-only'],
   ['allow.everyone.if.no.acl.found', 'BOOLEAN', 'false', '', 'read-only'],
+  // See direct-networks.ts.
+  ['advertised.direct.networks', 'LIST', '', '', 'read-only'],
   // -1 disables the admin port.
   ['admin.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
   ['admin.host', 'STRING', '', '', 'read-only'],

@@ -13,6 +13,7 @@ import { delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 import { keptIn, whenInternalTopic } from './internal-topics';
 import { rejectionMessage } from './rejection-message';
+import { endpointForClient } from './topics';
 
 type Response = InputOf<typeof FindCoordinatorResponse>;
 
@@ -80,13 +81,14 @@ function askedKeys(request: FindCoordinatorRequest, { header }: RequestContext):
   return header.apiVersion >= 4 ? request.coordinatorKeys : [request.key];
 }
 
-function coordinatorOf(key: string, topicName: string, { broker, connection }: RequestContext): Found {
+function coordinatorOf(key: string, topicName: string, context: RequestContext): Found {
+  const { broker } = context;
   const { metadata } = broker;
   const topic = metadata.image.topicsByName.get(topicName);
   const partition = keptIn(topicName, key, broker);
   if (topic === undefined || partition === null) return unavailable(`${topicName} does not exist yet.`);
   const { leaderId } = metadata.leadership(topic.id, partition);
-  const endpoint = leaderId < 0 ? null : broker.advertisedEndpoint(leaderId, connection);
+  const endpoint = leaderId < 0 ? null : endpointForClient(context, leaderId);
   if (endpoint === null) return unavailable(`Partition ${topicName}-${partition} has no reachable leader.`);
   return { errorCode: ErrorCode.NONE, errorMessage: '', nodeId: leaderId, ...endpoint };
 }

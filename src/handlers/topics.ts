@@ -1,5 +1,7 @@
 /** Looks up topics and brokers in the metadata image. */
+
 import { ErrorCode, zeroUuid } from '../../protocol';
+import { DIRECT_NETWORKS, isDirectClient } from '../config/direct-networks';
 import type { BrokerImage, TopicImage } from '../metadata/types';
 import type { RequestContext } from './handler';
 
@@ -32,6 +34,19 @@ export interface Endpoint {
   readonly port: number;
 }
 
+/** The address of a broker that this client is told; null if that broker lacks the connection's listener. */
+export function endpointForClient(
+  { broker, connection }: RequestContext,
+  nodeId: number,
+): { readonly host: string; readonly port: number } | null {
+  const endpoint = broker.advertisedEndpoint(nodeId, connection);
+  const isDirect =
+    endpoint !== null &&
+    nodeId === broker.nodeId &&
+    isDirectClient(broker.config.value(DIRECT_NETWORKS), connection.remoteAddress);
+  return isDirect ? { host: connection.localAddress, port: connection.localPort } : endpoint;
+}
+
 /**
  * Brokers that have the connection's listener, by node id; offline ones only with `includeFenced`. This
  * broker is always among them: it is fenced during shutdown, and a client that receives an empty broker list
@@ -42,7 +57,7 @@ export function reachableBrokers(context: RequestContext, includeFenced = false)
   const { metadata, nodeId } = context.broker;
   for (const broker of metadata.image.brokers.values()) {
     if (metadata.isOffline(broker.id) && !includeFenced && broker.id !== nodeId) continue;
-    const endpoint = context.broker.advertisedEndpoint(broker.id, context.connection);
+    const endpoint = endpointForClient(context, broker.id);
     if (endpoint !== null) endpoints.push({ broker, ...endpoint });
   }
   return endpoints.sort((a, b) => a.broker.id - b.broker.id);

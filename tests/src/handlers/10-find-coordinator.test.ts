@@ -172,3 +172,16 @@ test('every broker returns the coordinator, even one without a replica of the to
   }
   expect(leaders.size).toBe(1);
 });
+
+test.each([
+  ['192.0.2.0/24', '127.0.0.1:9092'],
+  ['192.0.2.0/24,!192.0.2.1', 'outside:19092'],
+])('with advertised.direct.networks=%s, Metadata and FindCoordinator name %s', async (networks, expected) => {
+  const broker = await startGroupBroker({
+    'advertised.listeners': 'PLAINTEXT://outside:19092',
+    'advertised.direct.networks': networks,
+  });
+  const { brokers } = await broker.ask(MetadataRequest, MetadataResponse, 12, { topics: [] });
+  const addresses = [...brokers, await find(broker, 3, ['a'])].map(({ host, port }) => `${host}:${port}`);
+  expect(addresses).toEqual([expected, expected]);
+});
