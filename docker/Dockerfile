@@ -16,13 +16,16 @@ RUN --mount=type=secret,id=certificates \
 COPY . .
 RUN npm run executable
 
-# What scripts in containers use: bash, curl, nc and the usual small programs. What nobody reads in a container goes.
+# What scripts in containers use: bash, curl, wget, nc, ps, netstat and the usual small programs. Documentation and
+# the tools for disks are removed.
 FROM debian:bookworm-slim AS system
-RUN apt-get update && apt-get install -y --no-install-recommends curl netcat-openbsd && \
-  rm -rf /var/lib/apt/lists/* /var/cache/* /var/log/* /usr/lib/*/gconv /usr/share/doc /usr/share/locale /usr/share/man
+RUN apt-get update && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps wget && \
+  dpkg --purge --force-remove-protected e2fsprogs libext2fs2 libss2 logsave && \
+  rm -rf /var/lib/apt/lists/* /var/lib/dpkg/*-old /var/cache/* /var/log/* /usr/lib/*/gconv && \
+  cd /usr/share && rm -rf bash-completion doc info lintian locale man
 COPY --from=program /pyralog/dist/pyralog /usr/local/bin/
 COPY docker /docker
-RUN sh /docker/arrange.sh && rm -r /docker
+RUN sh /docker/arrange.sh && rm -r /docker /var/lib/dpkg/info/*.md5sums /var/lib/dpkg/info/*.symbols
 
 # The copy leaves the space of removed files behind.
 FROM scratch
@@ -34,4 +37,5 @@ VOLUME /var/lib/kafka/data
 EXPOSE 9092
 HEALTHCHECK --interval=3s --timeout=5s --start-period=60s \
   CMD curl -fs "http://localhost:${KAFKA_ADMIN_PORT:-9644}/readyz"
+ENTRYPOINT ["/entrypoint.sh"]
 CMD ["/etc/kafka/docker/run"]

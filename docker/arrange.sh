@@ -21,21 +21,42 @@ for folder in /opt/kafka/bin /opt/bitnami/kafka/bin /usr/bin; do
 done
 place zookeeper-server-start /usr/bin/zookeeper-server-start /opt/kafka/bin/zookeeper-server-start.sh
 
-# What starts the broker.
+# The scripts that start the broker.
 place start /etc/kafka/docker/run /etc/kafka/docker/launch /etc/confluent/docker/run /etc/confluent/docker/launch \
   /opt/bitnami/scripts/kafka/run.sh /run.sh /usr/bin/start-kafka.sh
 
-# What comes before the start in those images. There is nothing to do, but scripts of users run it, include it or
-# write to it.
-place entrypoint /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh
-for step in configure ensure bash-config; do
-  echo '#!/bin/sh' >"/etc/confluent/docker/$step"
+place entrypoint /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
+mkdir -p /usr/share/pyralog
+pyralog --help | sed -n 's/^  pyralog \([a-z]*\).*/\1/p' >/usr/share/pyralog/commands
+grep -qx topic /usr/share/pyralog/commands
+
+# The setup steps of those images. The broker needs none, but users' scripts run, source or edit them.
+place configure /etc/confluent/docker/configure
+for step in /etc/confluent/docker/ensure /etc/confluent/docker/bash-config /opt/bitnami/scripts/kafka/setup.sh \
+  /opt/bitnami/scripts/kafka-env.sh; do
+  echo '#!/bin/sh' >"$step"
+  chmod a+rx "$step"
 done
 chmod -R a+rwx /etc/confluent/docker
 
-# Where users mount a volume. A new volume gets the rights of the folder, and the container may run as any user.
-for folder in /var/lib/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs /bitnami/kafka /kafka /var/lib/kafka; do
-  mkdir -p "$folder"
-  chmod 1777 "$folder"
+# The configuration directories, which any user may edit. The broker compares their files with the unedited sample.
+install -m 644 "$here/config/server.properties" /usr/share/pyralog/
+for folder in /opt/kafka/config /etc/kafka /opt/bitnami/kafka/config /kafka/config; do
+  install -d -m 777 "$folder" "$folder/kraft"
+  install -m 666 "$here"/config/*.properties "$folder"
+  install -m 666 "$here/config/server.properties" "$folder/kraft"
 done
+install -m 666 "$here/config/server.properties" /etc/kafka/kafka.properties
+install -m 666 /dev/null /etc/kafka/docker/initial-users
+install -d -m 777 /etc/kafka/secrets /opt/bitnami/kafka/config/certs /mnt/shared/config
+
+# Where users mount a volume or store data. A new volume gets the permissions of the directory, and the container may
+# run as any user.
+install -d -m 1777 /var/lib/kafka /var/lib/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs /bitnami/kafka /kafka \
+  /kafka/data /kafka/logs /opt/kafka/logs /var/log/kafka /data
+
+# Commands for the images of Strimzi and Debezium name these relative to the working directory.
+ln -s /opt/kafka/bin /opt/kafka/config /var/lib/kafka/
+ln -s /opt/kafka/bin /kafka/
+
 echo 'appuser:x:1000:0::/var/lib/kafka:/bin/bash' >>/etc/passwd

@@ -4,13 +4,19 @@ export * from './disk/disk';
 export { MemoryDisk } from './disk/disk-memory';
 export { nodeDisk } from './disk/disk-node';
 export * from './errors';
-export { type JoinedCluster, readJoinedCluster, writeJoinedCluster } from './format/cluster-file';
+export {
+  decodeJoinedCluster,
+  type JoinedCluster,
+  readJoinedCluster,
+  writeJoinedCluster,
+} from './format/cluster-file';
 export {
   type Generations,
   readGenerations,
   type WitnessedGeneration,
   writeGenerations,
 } from './format/generations-file';
+export { decodeIdentity } from './format/identity';
 export type { Damage } from './inspect/damage';
 export {
   type InspectedJournal,

@@ -112,6 +112,38 @@ async function triesImage(report: Report): Promise<void> {
       assert.match(`${stderr}${stdout}`, /Cannot write to data directory \/var\/lib\/kafka\/data: .*\n$/);
     },
   );
+  await report.case('a bind mount of another user names the fixes, and works as root', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'pyralog-volume-'));
+    chmodSync(folder, 0o755);
+    const mount = ['-v', `${folder}:/var/lib/kafka/data`];
+    try {
+      const { code, stdout, stderr } = await tryContainer('run', '--rm', '--user', '4711', ...mount, IMAGE);
+      assert.equal(code, 1);
+      assert.match(`${stderr}${stdout}`, /chown -R 4711 DIR.*user: root/);
+      await withContainer(['--user', 'root', ...mount], serves);
+    } finally {
+      await tryContainer(
+        'run',
+        '--rm',
+        '--user',
+        'root',
+        ...mount,
+        IMAGE,
+        'find',
+        'data',
+        '-mindepth',
+        '1',
+        '-delete',
+      );
+      rmSync(folder, { recursive: true });
+    }
+  });
+  await report.case('commands and options run pyralog, and other programs run as they are', async () => {
+    assert.match(await container('run', '--rm', IMAGE, '--help'), /pyralog start/);
+    assert.match(await container('run', '--rm', IMAGE, 'topic', '--help'), /pyralog topic list/);
+    assert.match(await container('run', '--rm', IMAGE, 'pyralog', '--version'), /^\d+\.\d+/);
+    await container('run', '--rm', IMAGE, 'test', '-w', '/etc/kafka/server.properties');
+  });
   await report.case('too little memory ends the start, and the last line names the limit', async () => {
     const { code, stdout, stderr } = await tryContainer('run', '--rm', '--memory', '48m', IMAGE);
     assert.equal(code, 1);
@@ -119,7 +151,7 @@ async function triesImage(report: Report): Promise<void> {
   });
   await report.case('the programs that scripts in containers use are there', async () => {
     const words =
-      'bash --version && curl --version && nc -h; sed --version && grep --version && awk 1 /dev/null';
+      'bash --version && curl --version && nc -h; sed --version && grep --version && awk 1 /dev/null; wget --version; ps aux; netstat -ltn';
     await container('run', '--rm', IMAGE, 'bash', '-ec', words);
   });
 }

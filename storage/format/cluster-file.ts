@@ -27,16 +27,22 @@ export function readJoinedCluster(
   readSmallFile(disk, PATH, (error, bytes) => {
     if (error?.code === 'ENOENT') return done(null, null);
     if (error !== null) return done(error, null);
-    const end = bytes.length - 4;
-    if (end < 8 || bytes.readUInt32LE(0) !== MAGIC)
-      return done(new DamagedStoreError(PATH, 0, 'it does not have a cluster file header'), null);
-    const version = bytes.readUInt32LE(4);
-    if (version > VERSION) return done(new NewerFormatError(PATH, version, VERSION), null);
-    if (crc32c(bytes, 0, end) !== bytes.readUInt32LE(end))
-      return done(new DamagedStoreError(PATH, 0, 'it fails its checksum'), null);
-    const fields = new FieldReader(bytes, 8);
-    done(null, { clusterId: fields.string(), note: fields.string() });
+    const decoded = decodeJoinedCluster(bytes);
+    if (decoded instanceof Error) done(decoded, null);
+    else done(null, decoded);
   });
+}
+
+export function decodeJoinedCluster(bytes: Buffer): JoinedCluster | DamagedStoreError | NewerFormatError {
+  const end = bytes.length - 4;
+  if (end < 8 || bytes.readUInt32LE(0) !== MAGIC)
+    return new DamagedStoreError(PATH, 0, 'it does not have a cluster file header');
+  const version = bytes.readUInt32LE(4);
+  if (version > VERSION) return new NewerFormatError(PATH, version, VERSION);
+  if (crc32c(bytes, 0, end) !== bytes.readUInt32LE(end))
+    return new DamagedStoreError(PATH, 0, 'it fails its checksum');
+  const fields = new FieldReader(bytes, 8);
+  return { clusterId: fields.string(), note: fields.string() };
 }
 
 /** Durable when `done` is called. Errors: DiskError. */

@@ -75,7 +75,7 @@ export const startOptions = {
     // The value is optional.
     requiresArg: false,
     describe:
-      'Read settings from the environment variables of a Kafka image: apache, confluent, bitnami or wurstmeister',
+      'Read settings from the environment variables of a Kafka image: apache, confluent, bitnami, wurstmeister or debezium',
     defaultDescription: 'off; without a value, the image is detected',
   },
   seed: {

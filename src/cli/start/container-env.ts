@@ -1,14 +1,16 @@
 /** `--env`: reads the container's environment and files as the Kafka images do. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
-import { IMAGE_ADDRESS } from '../../config/environment/apache';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { withDefaultAddresses } from '../../config/environment/addresses';
 import { dialects, type Environment, isDialect, readEnvironment } from '../../config/environment/environment';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, UsageError } from './arguments';
 
 /** null without `--env`: settings come from elsewhere. @throws UsageError */
 export function containerSettings(
-  { config, env: name, port }: StartArguments,
+  { config, dataDir, env: name, nodes, override, port, processes }: StartArguments,
   env: NodeJS.ProcessEnv,
   logger: Logger,
 ): Environment | null {
@@ -18,22 +20,78 @@ export function containerSettings(
   if (config !== undefined)
     throw new UsageError(`${config} cannot be combined with --env: use a properties file or the environment`);
   const variables = Object.entries(env).filter((pair): pair is [string, string] => pair[1] !== undefined);
-  const environment = readEnvironment(
-    { variables: new Map(variables), file: fileOrNull, isVolume, run: outputOf },
-    name === '' ? null : name,
-  );
+  const sources = { variables: new Map(variables), file: fileOrNull, isVolume, run: outputOf, findHost };
+  const environment = readEnvironment(sources, name === '' ? null : name);
   const { dialect, problems, unknown, warnings } = environment;
   logger.info(`Reading settings from the environment, with the conventions of the ${dialect} image`);
   for (const warning of warnings) logger.warn(warning);
   if (unknown.length > 0) logger.warn(`Ignoring variables that match no setting: ${unknown.join(', ')}`);
   if (problems.length > 0) throw new UsageError(problems.join('\n'));
-  const settings = new Map(environment.settings);
-  const key = 'advertised.listeners';
-  // With a different port, advertise the address that each client connected to.
-  if (port !== undefined && settings.get(key) === IMAGE_ADDRESS && !environment.variableOf.has(key))
-    settings.delete(key);
-  return { ...environment, settings };
+  const overrides = (pattern: RegExp): boolean => override.some((text) => pattern.test(text));
+  if (!overrides(/^\s*log\.dirs?\s*=/))
+    checkVolume(dataDir ?? environment.settings.get('log.dirs') ?? environment.settings.get('log.dir')!);
+  const hasOwnAddresses =
+    (port ?? nodes ?? processes) !== undefined ||
+    overrides(/^\s*(?:(?:advertised\.)?listeners|controller\.quorum\.[\w.]+)\s*=/);
+  const addresses = withDefaultAddresses(environment, sources, {
+    hasOwnAddresses,
+    hasOwnPort: port !== undefined,
+    interfaces,
+  });
+  if (addresses.problem !== null) throw new UsageError(addresses.problem);
+  if (addresses.notice !== null) logger.info(addresses.notice);
+  return { ...environment, settings: addresses.settings };
 }
+
+function interfaces(): readonly string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) =>
+      all.flatMap(({ cidr, family, internal }) => (family === 'IPv4' && !internal ? (cidr ?? []) : [])),
+    );
+  } catch {
+    // Some sandboxes deny the system call.
+    return [];
+  }
+}
+
+/** A container engine creates a missing host directory as root, and the image does not run as root. */
+function checkVolume(directory: string): void {
+  let path = resolve(directory);
+  try {
+    while (statSync(path, { throwIfNoEntry: false }) === undefined) path = dirname(path);
+    accessSync(path, constants.W_OK);
+  } catch (error) {
+    // The broker reports other errors when it opens the directory.
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') return;
+    const user = process.getuid?.();
+    const fix = isVolume(path)
+      ? `Run \`chown -R ${user} DIR\` on the host directory that is mounted at ${path}, use a named volume,`
+      : 'Mount a volume at /var/lib/kafka/data and store the data there,';
+    throw new UsageError(
+      `Cannot write to data directory ${directory}: user ${user} may not write to ${path} (EACCES). ${fix} or run the container as root (\`user: root\` in a compose file).`,
+    );
+  }
+}
+
+/** Settings are read synchronously, and Node has no synchronous resolver. */
+function findHost(names: readonly string[], timeoutMs: number): string | null {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (;;) {
+    for (const name of names) {
+      const { error, status } = spawnSync('getent', ['ahostsv4', name], {
+        stdio: 'ignore',
+        timeout: LOOKUP_MS_MAX,
+      });
+      if (status === 0) return name;
+      if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT') return null;
+    }
+    if (performance.now() >= deadlineMs) return null;
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOKUP_PAUSE_MS);
+  }
+}
+
+const LOOKUP_MS_MAX = 1_000;
+const LOOKUP_PAUSE_MS = 200;
 
 function fileOrNull(path: string): Uint8Array | null {
   try {

@@ -3,7 +3,7 @@
 import { sampleValues } from '../sample-values';
 import { isSecurityKey } from '../security-settings';
 import { MOUNTED_FILE } from './apache';
-import { addMountedCertificates, valueOrFile } from './secrets';
+import { addMountedCertificates, IMAGE_FOLDER, valueOrFile } from './secrets';
 import { addUsers } from './users';
 import {
   addSetting,
@@ -90,6 +90,7 @@ export const bitnami: Dialect = {
     ['/bitnami/kafka', '/bitnami/kafka/data'],
     ['/bitnami', '/bitnami/kafka/data'],
   ],
+  baseFiles: [`${IMAGE_FOLDER}/server.properties`, `${IMAGE_FOLDER}/kraft/server.properties`],
   read(sources) {
     const { variables } = sources;
     const folder = variables.get('KAFKA_MOUNTED_CONF_DIR') || CONFIG_FOLDER;

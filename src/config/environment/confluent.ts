@@ -1,4 +1,5 @@
 /** The variables of `confluentinc/cp-kafka` and of the images that are built on it. */
+import { GENERATED_FILE } from './base-files';
 import { withSecrets } from './secrets';
 import { addSetting, type Dialect, listenersBehind, settingsOf } from './variables';
 
@@ -9,6 +10,8 @@ import { addSetting, type Dialect, listenersBehind, settingsOf } from './variabl
 export const confluent: Dialect = {
   prefix: 'KAFKA_',
   volumes: [],
+  // Files for wurstmeister's image often have the same variables.
+  baseFiles: [GENERATED_FILE, '/opt/kafka/config/server.properties'],
   read(sources) {
     const { variables } = sources;
     const named = settingsOf(variables, 'KAFKA_');

@@ -2,10 +2,13 @@
 import { brokerKeys } from '../broker-config';
 import { baseKeyOfListenerKey } from '../listener-keys';
 import { apache, MOUNTED_FILE } from './apache';
+import { withBaseFiles } from './base-files';
 import { bitnami, isForBitnami } from './bitnami';
 import { confluent } from './confluent';
+import { debezium, isForDebezium } from './debezium';
 import { withSecurityVariables } from './security-variables';
 import { otherBrokers } from './several-brokers';
+import { withStagedUsers } from './staged-users';
 import { LOGIN_FILE, loginFileOf } from './users';
 import {
   type ContainerSources,
@@ -16,7 +19,7 @@ import {
 } from './variables';
 import { ownVariables, wurstmeister } from './wurstmeister';
 
-export const dialects = { apache, confluent, bitnami, wurstmeister } as const;
+export const dialects = { apache, confluent, bitnami, wurstmeister, debezium } as const;
 export type DialectName = keyof typeof dialects;
 
 export const isDialect = (name: string): name is DialectName => Object.hasOwn(dialects, name);
@@ -41,6 +44,7 @@ export function dialectOf(sources: ContainerSources): DialectName {
   const has = (pattern: RegExp): boolean => [...variables.keys()].some((name) => pattern.test(name));
   if (isForBitnami(sources)) return 'bitnami';
   if (file(MOUNTED_FILE) !== null) return 'apache';
+  if (isForDebezium(sources)) return 'debezium';
   if (ownVariables.some((name) => variables.has(name))) return 'wurstmeister';
   return variables.get('KAFKA_ADVERTISED_LISTENERS') && has(ofConfluent) ? 'confluent' : 'apache';
 }
@@ -48,15 +52,19 @@ export function dialectOf(sources: ContainerSources): DialectName {
 /** @param name  null: detected from the variables. */
 export function readEnvironment(sources: ContainerSources, name: DialectName | null): Environment {
   const dialect = name ?? dialectOf(sources);
-  const image = withSecurityVariables(withLoginFile(dialects[dialect].read(sources), sources), sources);
+  const own = withLoginFile(dialects[dialect].read(sources), sources);
+  const image = withStagedUsers(
+    withBaseFiles(withSecurityVariables(own, sources), dialects[dialect], sources),
+    sources,
+  );
   const settings = new Map(image.settings);
   if (!settings.has('log.dirs') && !settings.has('log.dir'))
     settings.set('log.dirs', directoryOf(sources, dialect));
   // As in all images, the id applies only to a new directory; an existing one keeps its id.
   const directory = settings.get('log.dirs') ?? settings.get('log.dir');
   if (sources.file(`${directory}/identity`) !== null) settings.delete('cluster.id');
-  const cluster = otherBrokers(image);
-  if (cluster.voters !== null) settings.set('controller.quorum.voters', cluster.voters);
+  const cluster = otherBrokers(image, sources, directory!);
+  for (const [key, value] of cluster.settings) settings.set(key, value);
   const named: Environment['named'] = (message, others) =>
     inVariables(message, dialects[dialect], image, others ?? new Map());
   return {
@@ -84,7 +92,9 @@ function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSe
 const commonVolume: Readonly<Volume> = ['/var/lib/kafka/data', '/var/lib/kafka/data'];
 
 /** The data directory in the first mounted volume, or the usual default if none is mounted. */
-function directoryOf({ isVolume }: ContainerSources, dialect: DialectName): string {
+function directoryOf({ file, isVolume }: ContainerSources, dialect: DialectName): string {
+  // Earlier releases did not know Debezium's volume, and stored the data in the common one.
+  if (dialect === 'debezium' && file(`${commonVolume[1]}/identity`) !== null) return commonVolume[1];
   const volumes = [...dialects[dialect].volumes, commonVolume];
   return volumes.find(([mountPoint]) => isVolume(mountPoint))?.[1] ?? './data';
 }

@@ -15,6 +15,8 @@ export interface ContainerSources {
    * @throws with a reason that does not repeat the command.
    */
   run(command: string): string;
+  /** Waits until one of the host names resolves, and returns the first that does; null after `timeoutMs`. */
+  findHost(names: readonly string[], timeoutMs: number): string | null;
 }
 
 export interface ImageSettings {
@@ -33,6 +35,8 @@ export interface Dialect {
   readonly prefix: string;
   /** Where users of the image mount their volume, and the data directory in it. */
   readonly volumes: readonly Volume[];
+  /** The properties files on which the image bases its settings. Users edit them, or mount others in their place. */
+  readonly baseFiles: readonly string[];
   read(sources: ContainerSources): ImageSettings;
 }
 

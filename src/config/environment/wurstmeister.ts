@@ -32,6 +32,7 @@ export const ownVariables: readonly string[] = [
 export const wurstmeister: Dialect = {
   prefix: 'KAFKA_',
   volumes: [['/kafka', '/kafka/kafka-logs']],
+  baseFiles: ['/opt/kafka/config/server.properties'],
   read(sources) {
     const warnings: string[] = [];
     const variables = withCommands(sources, warnings);

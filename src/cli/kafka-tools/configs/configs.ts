@@ -15,6 +15,7 @@ import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings
 import { OptionError, UsageError } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
+import { isBeforeStart, stageUser } from './before-start';
 import {
   type ConfigsArgs,
   type ConfigType,
@@ -35,6 +36,22 @@ export const configsTool: Tool = {
     try {
       checkActions(options);
       const entities = entitiesOf(options);
+      if (
+        options.has('zookeeper') &&
+        !options.has('bootstrap-server') &&
+        options.has('alter') &&
+        isBeforeStart()
+      ) {
+        await stageUser(entities, await changesOf(options));
+        // A broker that has started meanwhile may have read the file too early.
+        if (isBeforeStart()) {
+          terminal.tell(
+            'Kafka no longer uses ZooKeeper: the user is created when this broker founds its cluster\n',
+          );
+          await terminal.print(`Completed updating config for user ${entities[0]!.name}.\n`);
+          return 0;
+        }
+      }
       const controllers = options.text('bootstrap-controller');
       const servers = controllers ?? options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
       const settings = await readSettings(options.text('command-config'));

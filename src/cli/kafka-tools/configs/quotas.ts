@@ -29,7 +29,7 @@ const entityOf = (entities: readonly Entity[]): readonly QuotaEntity[] =>
 /** The key of a password is the name of its SCRAM mechanism. */
 type PasswordChange = ConfigChange & { readonly key: (typeof passwordMechanisms)[number] };
 
-const isPassword = (change: ConfigChange): change is PasswordChange =>
+export const isPassword = (change: ConfigChange): change is PasswordChange =>
   passwordMechanisms.some((mechanism) => mechanism === change.key);
 
 export async function alterClientConfigs(
@@ -96,25 +96,28 @@ function unexpected(entities: readonly Entity[], changes: readonly ConfigChange[
   );
 }
 
+export async function saltedOf({ key, value }: PasswordChange): ReturnType<typeof saltPassword> {
+  const { ITERATIONS_MIN } = await loadScram();
+  const match = /^(?:iterations=(-?\d*),)?password=(.*)$/.exec(value ?? '');
+  if (match === null) throw illegal(`Invalid credential property ${key}=${value}`);
+  const iterations = match[1] === undefined || match[1] === '-1' ? ITERATIONS_MIN : Number(match[1]);
+  if (iterations < ITERATIONS_MIN)
+    throw illegal(`Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${key}`);
+  return saltPassword(key, match[2]!, iterations);
+}
+
 async function alterPasswords(
   cluster: Cluster,
   user: string,
   changes: readonly PasswordChange[],
 ): Promise<void> {
-  const { ITERATIONS_MIN } = await loadScram();
   const set = changes
     .filter(({ operation }) => operation === 'set')
-    .map(async ({ key, value }) => {
-      const match = /^(?:iterations=(-?\d*),)?password=(.*)$/.exec(value ?? '');
-      if (match === null) throw illegal(`Invalid credential property ${key}=${value}`);
-      const iterations = match[1] === undefined || match[1] === '-1' ? ITERATIONS_MIN : Number(match[1]);
-      if (iterations < ITERATIONS_MIN)
-        throw illegal(
-          `Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${key}`,
-        );
-      const salted = await saltPassword(key, match[2]!, iterations);
-      return { name: user, mechanism: mechanismCode(key), ...salted };
-    });
+    .map(async (change) => ({
+      name: user,
+      mechanism: mechanismCode(change.key),
+      ...(await saltedOf(change)),
+    }));
   const deletions = changes
     .filter(({ operation }) => operation === 'delete')
     .map(({ key }) => ({ name: user, mechanism: mechanismCode(key) }));

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { installTools } from '../../../../src/cli/kafka-tools/install';
-import { brokersIn } from '../../../../src/cli/kafka-tools/server-stop';
+import { brokersIn } from '../../../../src/cli/kafka-tools/shell/processes';
 
 test.each([
   [true, 'node /usr/lib/pyralog/dist/pyralog.js start --port 9092'],

@@ -27,7 +27,7 @@ test('without --env the environment says nothing; an unknown dialect and a file 
   const read = (options: object) => () => containerSettings({ override: [], ...options }, {}, lineLogger());
   expect(read({})()).toBeNull();
   expect(read({ env: 'redhat' })).toThrow(
-    '--env redhat: expected apache, confluent, bitnami, wurstmeister, or no value',
+    '--env redhat: expected apache, confluent, bitnami, wurstmeister, debezium, or no value',
   );
   expect(read({ env: '', config: 'a.properties' })).toThrow('a.properties cannot be combined with --env');
 });

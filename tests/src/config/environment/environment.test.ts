@@ -8,7 +8,7 @@ import { type Command, testTranscripts } from '../../../support/datadriven';
 
 /**
  * A container: lines `NAME=value` are its variables, `file PATH: text` and `volume PATH` what is there, `command
- * WORDS: text` what a command prints. A command that is not there fails.
+ * WORDS: text` what a command prints. A command that is not there fails. `host NAME` is a name that resolves.
  */
 function sourcesOf(lines: readonly string[]): ContainerSources {
   const of = (kind: string): ReadonlyMap<string, string> =>
@@ -20,7 +20,7 @@ function sourcesOf(lines: readonly string[]): ContainerSources {
           return [name!, text.replaceAll('\\n', '\n')];
         }),
     );
-  const [files, volumes, commands] = [of('file'), of('volume'), of('command')];
+  const [files, volumes, commands, hosts] = [of('file'), of('volume'), of('command'), of('host')];
   return {
     variables: new Map(
       lines.flatMap((line) => {
@@ -30,6 +30,7 @@ function sourcesOf(lines: readonly string[]): ContainerSources {
     ),
     file: (path) => (files.has(path) ? Buffer.from(files.get(path)!) : null),
     isVolume: (path) => volumes.has(path),
+    findHost: (names) => names.find((name) => hosts.has(name)) ?? null,
     run: (command) => {
       if (!commands.has(command)) throw new Error('exit code 127');
       return commands.get(command)!;

@@ -1,0 +1,49 @@
+/** Finds the brokers among the processes of this machine. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+
+export interface ProcessInfo {
+  readonly id: number;
+  readonly userId: number;
+  /** The program with its arguments. */
+  readonly words: readonly string[];
+}
+
+/** The processes that are brokers: `pyralog start` and `kafka-server-start`, by any path. */
+export function brokersIn(processes: readonly ProcessInfo[], userId: number): readonly number[] {
+  return processes.filter((one) => one.userId === userId && isBroker(one.words)).map(({ id }) => id);
+}
+
+export function isBroker(args: readonly string[]): boolean {
+  // Only Node and its options may precede the program name.
+  const at = args.findIndex(
+    (word, index) =>
+      !(index === 0 && /^node(?:js)?(?:\.exe)?$/.test(basename(word))) && !word.startsWith('-'),
+  );
+  const name = basename(args[at] ?? '');
+  if (/^kafka-server-start(?:\.sh)?$/.test(name)) return true;
+  return /^pyralog(?:\.js)?$/.test(name) && args[at + 1] === 'start';
+}
+
+/** Lists the system's processes; empty if there is no `/proc`. */
+export function processesHere(): readonly ProcessInfo[] {
+  const found: ProcessInfo[] = [];
+  for (const name of entriesOf('/proc')) {
+    if (!/^\d+$/.test(name)) continue;
+    try {
+      const words = readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0').slice(0, -1);
+      found.push({ id: Number(name), userId: statSync(`/proc/${name}`).uid, words });
+    } catch {
+      // The process has exited in the meantime.
+    }
+  }
+  return found;
+}
+
+function entriesOf(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,86 @@
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadBrokerConfig } from '../../../../src/config/broker-config';
+import { readEnvironment } from '../../../../src/config/environment/environment';
+import { startInDirectory } from '../../../../src/launch/directory-broker';
+import { lineLogger } from '../../../support/fixtures';
+
+/** The voters of the broker with this number, if the brokers in `running` resolve; null if it has no list. */
+function votersOf(
+  number: number,
+  replicas: number,
+  running: readonly number[],
+  directory = '/none',
+): string | null {
+  const variables = {
+    KAFKA_BROKER_ID: String(number),
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://kafka${number}:9092`,
+    KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: String(replicas),
+    KAFKA_LOG_DIRS: directory,
+  };
+  const { settings } = readEnvironment(
+    {
+      variables: new Map(Object.entries(variables)),
+      file: (path) =>
+        path.startsWith(directory) && statSync(path, { throwIfNoEntry: false }) ? readFileSync(path) : null,
+      isVolume: () => false,
+      run: () => '',
+      findHost: (names) => names.find((name) => running.some((other) => name === `kafka${other}`)) ?? null,
+    },
+    null,
+  );
+  return settings.get('controller.quorum.voters') ?? null;
+}
+
+const clusters = [0, 1].flatMap((first) =>
+  [2, 3, 4, 5].flatMap((size) =>
+    [1, 2, 3]
+      .filter((replicas) => replicas <= size)
+      .map((replicas) => ({ replicas, numbers: Array.from({ length: size }, (_, at) => first + at) })),
+  ),
+);
+
+test('all brokers of a cluster derive the same voters, and each voter exists', () => {
+  for (const { numbers, replicas } of clusters) {
+    const lists = new Set(numbers.map((number) => votersOf(number, replicas, numbers)));
+    expect(lists.size).toBe(1);
+    const ids = [...lists][0]!.split(',').map((voter) => Number.parseInt(voter, 10));
+    expect(ids).toHaveLength(replicas);
+    expect(numbers).toEqual(expect.arrayContaining(ids));
+  }
+});
+
+test('every derived list includes broker 1, whichever brokers have started', () => {
+  for (let started = 0; started < 32; started++) {
+    const running = [0, 1, 2, 3, 4].filter((number) => started & (1 << number));
+    const lists = running.flatMap((number) =>
+      [1, 2, 3].flatMap((replicas) => votersOf(number, replicas, running) ?? []),
+    );
+    expect(lists.filter((list) => !list.includes('1@kafka1:'))).toEqual([]);
+  }
+});
+
+test.each([
+  ['a single broker stays alone', {}, [0, 1], null],
+  [
+    'a member of a cluster keeps its voters',
+    { 'controller.quorum.voters': '0@localhost:1' },
+    [0],
+    '1@kafka1:9643',
+  ],
+])('after a restart %s, whichever names resolve', async (_, quorum, running, expected) => {
+  const directory = mkdtempSync(join(tmpdir(), 'pyralog-history-'));
+  const overrides = {
+    'node.id': '0',
+    listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    'controller.listener.names': 'CONTROLLER',
+    ...quorum,
+  };
+  const { config } = loadBrokerConfig({ file: null, overrides: new Map(Object.entries(overrides)) });
+  await (await startInDirectory({ directory, config: config!, logger: lineLogger() })).stop();
+  const voters = votersOf(0, 1, running, directory);
+  rmSync(directory, { recursive: true });
+  expect(voters).toBe(expected);
+});
