@@ -33,6 +33,13 @@ const COMMANDS = {
       options: '--only WORD,WORD --size N',
       about: 'growth of each API with its arrays; memory limits',
     },
+    cost: {
+      file: 'tests/bench/cost/run.ts',
+      build: true,
+      options: '--only CASE,CASE --functions N --update',
+      about: 'function calls, allocations and system calls for each request, against budgets',
+    },
+    floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
       file: 'compat-tests/kafka-tools/start-times.ts',

@@ -5,6 +5,7 @@
  *   --against COMMIT     another commit of this repository, built and started like the present source
  *   --against processes  the present source with `--processes 2`, in scenarios of one broker
  *   --caching            a third side: this broker with write.caching
+ *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
  *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
@@ -33,6 +34,7 @@ import { ofBuild, ofKafka, ofOurs } from './lifecycle';
 import {
   CACHING,
   DISK,
+  FLOOR,
   keptFigures,
   type Measured,
   OURS,
@@ -50,6 +52,7 @@ import {
   folder,
   restDisk,
   runProgram,
+  startFloor,
   startOurs,
   startProcesses,
   UsageError,
@@ -79,12 +82,16 @@ interface Options {
   /** What the tables call it. */
   readonly rival: string | null;
   readonly hasCaching: boolean;
+  readonly hasFloor: boolean;
   readonly rounds: number;
   readonly copies: number;
   readonly seconds: number;
 }
 
 const brokersOf = (setup: Setup): number => (setup === 'three' ? 3 : 1);
+
+const suitsFloor = ({ load, setup }: Scenario): boolean =>
+  setup === 'one' && typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!);
 
 /** Otherwise the delay before the first rebalance would dominate the results for groups. */
 const ofBoth = ['group.initial.rebalance.delay.ms=0'];
@@ -160,6 +167,10 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
       if (options.against === 'processes' && setup === 'one') {
         started.push(await startProcesses('processes', 2, ofBoth));
         sides.push(sideOf(options.rival!, started.at(-1)!));
+      }
+      if (options.hasFloor && suitsFloor(scenario)) {
+        started.push(await startFloor());
+        sides.push(sideOf(FLOOR, started.at(-1)!));
       }
       if (rival !== null) sides.push(sideOf(options.rival!, rival));
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
@@ -293,6 +304,7 @@ async function main(): Promise<number> {
     otherBuild: isCommit ? await buildOf(against, 'build') : null,
     rival: against === 'kafka' ? await nameOfKafka() : against,
     hasCaching: has('--caching'),
+    hasFloor: has('--floor'),
     rounds: Number(after('--rounds', '3')),
     copies: Number(after('--copies', '1')),
     seconds: Number(after('--seconds', '2')),

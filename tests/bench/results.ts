@@ -6,6 +6,7 @@ import { type Figures, medianOf, ratioOf } from './turns';
 
 export const OURS = 'Pyralog';
 export const CACHING = 'with write.caching';
+export const FLOOR = 'Node floor';
 export const DISK = 'bare disk';
 
 export interface Measured {
@@ -141,6 +142,7 @@ export function renderTables(results: Results, reader: 'manual' | 'terminal'): s
       ...mainColumns(rival),
       ...(isTerminal && rival !== null ? [TARGET] : []),
       ...(hasCaching ? [sideColumn(CACHING, 'with `write.caching`')] : []),
+      ...(has(FLOOR) ? [sideColumn(FLOOR)] : []),
       ...(has(DISK) ? [sideColumn(DISK, 'disk alone')] : []),
     ];
     return [`### ${section}`, table(columns, rows)];

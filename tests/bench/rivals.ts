@@ -179,6 +179,20 @@ export async function startProcesses(
   return { addresses: `127.0.0.1:${port}`, pids, stop, kill: async () => void (await broker.kill()) };
 }
 
+/** The minimal durable broker of floor/server.ts. */
+export async function startFloor(): Promise<Brokers> {
+  const port = (await freePorts(1))[0]!;
+  const journal = join(folder, 'floor-journal');
+  const command = [process.execPath, 'tests/support/run.cjs', 'tests/bench/floor/server.ts'];
+  const floor = await startBrokerProcess({ name: 'the floor', command, args: [String(port), journal], port });
+  const kill = async (): Promise<void> => void (await floor.kill());
+  const stop = async (): Promise<void> => {
+    await kill();
+    rmSync(journal);
+  };
+  return { addresses: `127.0.0.1:${port}`, pids: [floor.child.pid!], stop, kill };
+}
+
 /** Ends the process with this program at the latest. */
 export function watch(child: ChildProcess): void {
   children.add(child);
