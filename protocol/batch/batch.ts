@@ -32,9 +32,33 @@ const CRC_AT = 17;
 const CRC_FROM = 21;
 const TWO_POW_32 = 4294967296;
 
+// Buffer's methods validate their arguments in several calls, and a Produce request makes dozens of reads. So these
+// functions call them only to throw their RangeError.
+
+function readInt16(buffer: Buffer, at: number): number {
+  if (!(at >= 0 && at + 2 <= buffer.length)) return buffer.readInt16BE(at);
+  return ((buffer[at]! << 24) | (buffer[at + 1]! << 16)) >> 16;
+}
+
+function readInt32(buffer: Buffer, at: number): number {
+  if (!(at >= 0 && at + 4 <= buffer.length)) return buffer.readInt32BE(at);
+  return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
+}
+
+export function writeInt32(buffer: Buffer, at: number, value: number): void {
+  if ((value | 0) !== value || !(at >= 0 && at + 4 <= buffer.length)) {
+    buffer.writeInt32BE(value, at);
+    return;
+  }
+  buffer[at] = value >> 24;
+  buffer[at + 1] = value >> 16;
+  buffer[at + 2] = value >> 8;
+  buffer[at + 3] = value;
+}
+
 /** Two 32-bit reads take a quarter of the time that reading and converting a BigInt takes. */
 export function readInt64(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at) * TWO_POW_32 + buffer.readUInt32BE(at + 4);
+  return readInt32(buffer, at) * TWO_POW_32 + (readInt32(buffer, at + 4) >>> 0);
 }
 
 /** `value` must be a whole number. Beyond 63 bits the nearest int64 is written. */
@@ -45,28 +69,29 @@ export function writeInt64(buffer: Buffer, at: number, value: number): void {
     buffer.writeUInt32BE(high > 0 ? 0xffff_ffff : 0, at + 4);
     return;
   }
-  buffer.writeInt32BE(high, at);
-  buffer.writeUInt32BE(value - high * TWO_POW_32, at + 4);
+  writeInt32(buffer, at, high);
+  writeInt32(buffer, at + 4, (value - high * TWO_POW_32) | 0);
 }
 
 export const baseOffsetOf = (buffer: Buffer, at: number): number => readInt64(buffer, at);
 /** Size of the whole batch, with its first twelve bytes. */
 export const sizeBytesOf = (buffer: Buffer, at: number): number =>
-  LOG_OVERHEAD_BYTES + buffer.readInt32BE(at + 8);
-export const leaderEpochOf = (buffer: Buffer, at: number): number => buffer.readInt32BE(at + 12);
-export const magicOf = (buffer: Buffer, at: number): number => buffer.readInt8(at + 16);
-export const crcOf = (buffer: Buffer, at: number): number => buffer.readUInt32BE(at + CRC_AT);
-export const attributesOf = (buffer: Buffer, at: number): number => buffer.readInt16BE(at + 21);
-export const lastOffsetDeltaOf = (buffer: Buffer, at: number): number => buffer.readInt32BE(at + 23);
+  LOG_OVERHEAD_BYTES + readInt32(buffer, at + 8);
+export const leaderEpochOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 12);
+export const magicOf = (buffer: Buffer, at: number): number =>
+  ((buffer[at + 16] ?? buffer.readInt8(at + 16)) << 24) >> 24;
+export const crcOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + CRC_AT) >>> 0;
+export const attributesOf = (buffer: Buffer, at: number): number => readInt16(buffer, at + 21);
+export const lastOffsetDeltaOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 23);
 /** If `hasDeleteHorizon`, this field holds the delete horizon. */
 export const baseTimestampOf = (buffer: Buffer, at: number): number => readInt64(buffer, at + 27);
 export const maxTimestampOf = (buffer: Buffer, at: number): number => readInt64(buffer, at + 35);
 /** -1: the producer is not idempotent. */
 export const producerIdOf = (buffer: Buffer, at: number): number => readInt64(buffer, at + 43);
-export const producerEpochOf = (buffer: Buffer, at: number): number => buffer.readInt16BE(at + 51);
+export const producerEpochOf = (buffer: Buffer, at: number): number => readInt16(buffer, at + 51);
 /** -1: none. */
-export const baseSequenceOf = (buffer: Buffer, at: number): number => buffer.readInt32BE(at + 53);
-export const recordCountOf = (buffer: Buffer, at: number): number => buffer.readInt32BE(at + 57);
+export const baseSequenceOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 53);
+export const recordCountOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 57);
 
 /** The offset after the last one of the batch. */
 export const nextOffsetOf = (buffer: Buffer, at: number): number =>
@@ -94,9 +119,8 @@ export function lastSequenceOf(buffer: Buffer, at: number): number {
 export const setBaseOffset = (buffer: Buffer, at: number, offset: number): void =>
   writeInt64(buffer, at, offset);
 /** The checksum does not cover this field, so it stays valid. */
-export const setLeaderEpoch = (buffer: Buffer, at: number, epoch: number): void => {
-  buffer.writeInt32BE(epoch, at + 12);
-};
+export const setLeaderEpoch = (buffer: Buffer, at: number, epoch: number): void =>
+  writeInt32(buffer, at + 12, epoch);
 // The checksum covers the fields below: call `stampCrc` after setting them.
 export const setAttributes = (buffer: Buffer, at: number, attributes: number): void => {
   buffer.writeInt16BE(attributes, at + 21);
@@ -112,7 +136,7 @@ export const setProducer = (
 ): void => {
   writeInt64(buffer, at + 43, producerId);
   buffer.writeInt16BE(producerEpoch, at + 51);
-  buffer.writeInt32BE(baseSequence, at + 53);
+  writeInt32(buffer, at + 53, baseSequence);
 };
 
 /** Sets the two fields that the leader assigns. The checksum stays valid. */
@@ -125,7 +149,7 @@ export const computeCrc = (buffer: Buffer, at: number): number =>
   crc32c(buffer, at + CRC_FROM, at + sizeBytesOf(buffer, at));
 
 export const stampCrc = (buffer: Buffer, at: number): void => {
-  buffer.writeUInt32BE(computeCrc(buffer, at), at + CRC_AT);
+  writeInt32(buffer, at + CRC_AT, computeCrc(buffer, at) | 0);
 };
 
 /** The buffer must hold the whole batch. */

@@ -15,6 +15,7 @@ import {
   recordCountOf,
   setProducer,
   stampCrc,
+  writeInt32,
   writeInt64,
 } from './batch';
 import { compressSteps, copySteps, type Step } from './codec-steps';
@@ -127,15 +128,15 @@ function writeHeader(batch: Buffer, shape: BatchShape, summary: Summary): void {
   if (shape.isControl === true) attributes |= Attribute.control;
   if (shape.deleteHorizonMs !== undefined) attributes |= Attribute.deleteHorizon;
   writeInt64(batch, 0, shape.baseOffset ?? 0);
-  batch.writeInt32BE(batch.length - LOG_OVERHEAD_BYTES, 8);
-  batch.writeInt32BE(shape.leaderEpoch ?? -1, 12);
+  writeInt32(batch, 8, batch.length - LOG_OVERHEAD_BYTES);
+  writeInt32(batch, 12, shape.leaderEpoch ?? -1);
   batch.writeInt8(2, 16);
   batch.writeInt16BE(attributes, 21);
-  batch.writeInt32BE(summary.lastOffsetDelta, 23);
+  writeInt32(batch, 23, summary.lastOffsetDelta);
   writeInt64(batch, 27, summary.baseTimestamp);
   writeInt64(batch, 35, shape.logAppendTimeMs ?? summary.maxTimestamp);
   setProducer(batch, 0, shape.producerId ?? -1, shape.producerEpoch ?? -1, shape.baseSequence ?? -1);
-  batch.writeInt32BE(summary.recordCount, 57);
+  writeInt32(batch, 57, summary.recordCount);
 }
 
 /**
