@@ -1,17 +1,24 @@
 /** Little-endian 64-bit integers as numbers: exact within ±2^53, the nearest double beyond. */
 
+import {
+  readInt32LittleEndian,
+  readUint32LittleEndian,
+  writeInt32LittleEndian,
+  writeUint32LittleEndian,
+} from './int32';
+
 const TWO_POW_32 = 0x1_0000_0000;
 const HIGH_MAX = 0x7fff_ffff;
 
 export function writeInt64LittleEndian(into: Buffer, at: number, value: number): void {
   const high = Math.floor(value / TWO_POW_32);
   // As a number, 2^63 - 1 is rounded to 2^63, which does not fit an int64.
-  into.writeUInt32LE(high > HIGH_MAX ? 0xffff_ffff : value - high * TWO_POW_32, at);
-  into.writeInt32LE(Math.min(high, HIGH_MAX), at + 4);
+  writeUint32LittleEndian(into, at, high > HIGH_MAX ? 0xffff_ffff : value - high * TWO_POW_32);
+  writeInt32LittleEndian(into, at + 4, Math.min(high, HIGH_MAX));
 }
 
 export const readInt64LittleEndian = (from: Buffer, at: number): number =>
-  joined(from.readInt32LE(at + 4), from.readUInt32LE(at));
+  joined(readInt32LittleEndian(from, at + 4), readUint32LittleEndian(from, at));
 
 /**
  * Joins two halves. V8 stores a product with 2^32 as a double, even if it is 0. A field that held one double

@@ -20,6 +20,7 @@
  */
 
 import { crc32c } from '../../protocol/batch';
+import { writeUint32LittleEndian } from './int32';
 import { readInt64LittleEndian, writeInt64LittleEndian } from './int64';
 
 export const JOURNAL_VERSION = 2;
@@ -75,19 +76,19 @@ export interface JournalHeader {
 
 export function writeJournalHeader(into: Buffer, at: number, header: JournalHeader, salt: number): void {
   into.fill(0, at, at + JOURNAL_HEADER_SIZE_BYTES);
-  into.writeUInt32LE(JOURNAL_MAGIC, at);
+  writeUint32LittleEndian(into, at, JOURNAL_MAGIC);
   into.writeUInt16LE(JOURNAL_VERSION, at + 4);
   into.writeUInt16LE(header.flags, at + 6);
-  into.writeUInt32LE(header.fileGeneration, at + 8);
-  into.writeUInt32LE(header.boot, at + 12);
+  writeUint32LittleEndian(into, at + 8, header.fileGeneration);
+  writeUint32LittleEndian(into, at + 12, header.boot);
   writeInt64LittleEndian(into, at + 16, header.sequence);
-  into.writeUInt32LE(header.sizeBytes, at + 24);
-  into.writeUInt32LE(header.usedSizeBytes, at + 28);
-  into.writeUInt32LE(header.recordCount, at + 32);
-  into.writeUInt32LE(header.previousGeneration, at + 36);
-  into.writeUInt32LE(header.previousEnd, at + 40);
-  into.writeUInt32LE(salt, at + 44);
-  into.writeUInt32LE(crc32c(into, at, at + CHECKSUM_AT), at + CHECKSUM_AT);
+  writeUint32LittleEndian(into, at + 24, header.sizeBytes);
+  writeUint32LittleEndian(into, at + 28, header.usedSizeBytes);
+  writeUint32LittleEndian(into, at + 32, header.recordCount);
+  writeUint32LittleEndian(into, at + 36, header.previousGeneration);
+  writeUint32LittleEndian(into, at + 40, header.previousEnd);
+  writeUint32LittleEndian(into, at + 44, salt);
+  writeUint32LittleEndian(into, at + CHECKSUM_AT, crc32c(into, at, at + CHECKSUM_AT));
 }
 
 /** Reads the header at `at`; null if there is no valid header of this directory. */
@@ -119,10 +120,10 @@ export function writeRecordHeader(
   logNumber: number,
   stamp: number,
 ): void {
-  into.writeUInt32LE(type, at);
-  into.writeUInt32LE(bodySizeBytes, at + 4);
-  into.writeUInt32LE(logNumber, at + 8);
-  into.writeUInt32LE(stamp, at + 12);
+  writeUint32LittleEndian(into, at, type);
+  writeUint32LittleEndian(into, at + 4, bodySizeBytes);
+  writeUint32LittleEndian(into, at + 8, logNumber);
+  writeUint32LittleEndian(into, at + 12, stamp);
 }
 
 export const recordType = (from: Buffer, at: number): number => from.readUInt32LE(at);

@@ -17,6 +17,12 @@
  */
 
 import { crc32c } from '../../protocol/batch';
+import {
+  readInt32LittleEndian,
+  readUint32LittleEndian,
+  writeInt32LittleEndian,
+  writeUint32LittleEndian,
+} from './int32';
 import { joined, readInt64LittleEndian, writeInt64LittleEndian } from './int64';
 
 export const ROW_SIZE_BYTES = 48;
@@ -39,42 +45,42 @@ export interface RowFields {
 }
 
 export function writeRow(into: Buffer, at: number, row: RowFields, timestampOrChecksum: number): void {
-  into.writeUInt32LE(row.index >>> 0, at);
+  writeUint32LittleEndian(into, at, row.index >>> 0);
   into.writeUInt16LE(Math.floor(row.index / 0x1_0000_0000), at + 4);
   into.writeUInt16LE(row.kind, at + 6);
-  into.writeInt32LE(row.term, at + 8);
-  into.writeUInt32LE(row.generation, at + 12);
+  writeInt32LittleEndian(into, at + 8, row.term);
+  writeUint32LittleEndian(into, at + 12, row.generation);
   writeInt64LittleEndian(into, at + 16, row.baseOffset);
   writeInt64LittleEndian(into, at + 24, timestampOrChecksum);
-  into.writeUInt32LE(row.nextOffset - row.baseOffset, at + 32);
-  into.writeUInt32LE(row.position, at + 36);
-  into.writeUInt32LE(row.length, at + 40);
-  into.writeUInt32LE(crc32c(into, at, at + CHECKSUM_AT), at + CHECKSUM_AT);
+  writeUint32LittleEndian(into, at + 32, row.nextOffset - row.baseOffset);
+  writeUint32LittleEndian(into, at + 36, row.position);
+  writeUint32LittleEndian(into, at + 40, row.length);
+  writeUint32LittleEndian(into, at + CHECKSUM_AT, crc32c(into, at, at + CHECKSUM_AT));
 }
 
 export const rowIndex = (from: Buffer, at: number): number =>
-  joined(from.readUInt16LE(at + 4), from.readUInt32LE(at));
+  joined(from.readUInt16LE(at + 4), readUint32LittleEndian(from, at));
 export const rowKind = (from: Buffer, at: number): number => from.readUInt8(at + 6);
-export const rowTerm = (from: Buffer, at: number): number => from.readInt32LE(at + 8);
-export const rowGeneration = (from: Buffer, at: number): number => from.readUInt32LE(at + 12);
+export const rowTerm = (from: Buffer, at: number): number => readInt32LittleEndian(from, at + 8);
+export const rowGeneration = (from: Buffer, at: number): number => readUint32LittleEndian(from, at + 12);
 export const rowBaseOffset = (from: Buffer, at: number): number => readInt64LittleEndian(from, at + 16);
 /** -1 if the entry is not a batch. */
 export const rowMaxTimestamp = (from: Buffer, at: number): number =>
   rowKind(from, at) === 0 ? readInt64LittleEndian(from, at + 24) : -1;
-export const rowPayloadChecksum = (from: Buffer, at: number): number => from.readUInt32LE(at + 24);
+export const rowPayloadChecksum = (from: Buffer, at: number): number => readUint32LittleEndian(from, at + 24);
 export const rowNextOffset = (from: Buffer, at: number): number =>
-  rowBaseOffset(from, at) + from.readUInt32LE(at + 32);
-export const rowPosition = (from: Buffer, at: number): number => from.readUInt32LE(at + 36);
-export const rowLength = (from: Buffer, at: number): number => from.readUInt32LE(at + 40);
+  rowBaseOffset(from, at) + readUint32LittleEndian(from, at + 32);
+export const rowPosition = (from: Buffer, at: number): number => readUint32LittleEndian(from, at + 36);
+export const rowLength = (from: Buffer, at: number): number => readUint32LittleEndian(from, at + 40);
 export const isOverflowSlot = (from: Buffer, at: number): boolean => rowKind(from, at) === OVERFLOW_KIND;
 
 /** Whether the slot holds an undamaged row of this generation. */
 export const isRowValid = (from: Buffer, at: number, generation: number): boolean =>
   rowGeneration(from, at) === generation &&
-  from.readUInt32LE(at + CHECKSUM_AT) === crc32c(from, at, at + CHECKSUM_AT);
+  readUint32LittleEndian(from, at + CHECKSUM_AT) === crc32c(from, at, at + CHECKSUM_AT);
 
 export const isOverflowValid = (from: Buffer, at: number, generation: number): boolean =>
-  from.readUInt32LE(at + CHECKSUM_AT) === crc32c(from, at, at + CHECKSUM_AT, generation);
+  readUint32LittleEndian(from, at + CHECKSUM_AT) === crc32c(from, at, at + CHECKSUM_AT, generation);
 
 /** Number of slots of an entry in the row file: one for the row, plus the payload's if it is not a batch. */
 export const slotsOf = (kind: number, length: number): number =>
@@ -92,12 +98,12 @@ export function writeOverflow(
   for (let from = 0; from < payload.length; from += OVERFLOW_SIZE_BYTES) {
     const used = Math.min(OVERFLOW_SIZE_BYTES, payload.length - from);
     into.fill(0, slot, slot + ROW_SIZE_BYTES);
-    into.writeUInt32LE(index >>> 0, slot);
+    writeUint32LittleEndian(into, slot, index >>> 0);
     into.writeUInt16LE(Math.floor(index / 0x1_0000_0000), slot + 4);
     into.writeUInt8(OVERFLOW_KIND, slot + 6);
     into.writeUInt8(used, slot + 7);
     payload.copy(into, slot + OVERFLOW_AT, from, from + used);
-    into.writeUInt32LE(crc32c(into, slot, slot + CHECKSUM_AT, generation), slot + CHECKSUM_AT);
+    writeUint32LittleEndian(into, slot + CHECKSUM_AT, crc32c(into, slot, slot + CHECKSUM_AT, generation));
     slot += ROW_SIZE_BYTES;
   }
 }

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { crc32c, crcOf } from '../../protocol/batch';
 import type { Arena, Slab } from '../disk/arena';
 import { FieldWriter } from '../format/fields';
+import { writeUint32LittleEndian } from '../format/int32';
 import {
   BYPASSED_SIZE_BYTES,
   JOURNAL_HEADER_SIZE_BYTES,
@@ -221,7 +222,7 @@ export class JournalWriteBuilder {
     const { memory } = this.#slab!;
     writeRow(memory, at, entry, rowTimestampOrChecksum(entry, entry.bytes!));
     // The file may be a recycled one, with a valid batch of another log at exactly this position.
-    memory.writeUInt32LE(crcOf(entry.bytes!, 0), at + ROW_SIZE_BYTES);
+    writeUint32LittleEndian(memory, at + ROW_SIZE_BYTES, crcOf(entry.bytes!, 0));
     entry.journaled(this.#sequence);
   }
 
@@ -231,7 +232,7 @@ export class JournalWriteBuilder {
     const { memory } = this.#slab!;
     body.copy(memory, at);
     const end = at + body.length;
-    memory.writeUInt32LE(crc32c(memory, at - RECORD_HEADER_SIZE_BYTES, end), end);
+    writeUint32LittleEndian(memory, end, crc32c(memory, at - RECORD_HEADER_SIZE_BYTES, end));
   }
 
   /** Makes room for a record, in the next write if need be; returns where its body goes. */
@@ -243,7 +244,7 @@ export class JournalWriteBuilder {
     const at = this.#at;
     const { memory } = this.#slab!;
     // The last word first: it is padding unless the body is longer, and is overwritten then.
-    memory.writeUInt32LE(0, at + sizeBytes - 4);
+    writeUint32LittleEndian(memory, at + sizeBytes - 4, 0);
     writeRecordHeader(memory, at, type, bodySizeBytes, logNumber, this.#stamp);
     this.#at += sizeBytes;
     this.#recordCount++;
