@@ -89,6 +89,11 @@ export interface Stream {
   readonly hasTls?: boolean;
   /** The buffers must not change until `written` is called. Writes keep their order. */
   write(buffers: readonly Uint8Array[], written: () => void): void;
+  /**
+   * Writes small buffers at once, in order with other writes, if that needs no waiting. They may change afterwards.
+   * Returns false if it has written nothing: use `write` then.
+   */
+  tryWrite?(buffers: readonly Uint8Array[]): boolean;
   pauseReading(): void;
   resumeReading(): void;
   /** Sends the buffered data, then closes. */

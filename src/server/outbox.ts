@@ -60,7 +60,7 @@ export class Outbox {
     if (slot.request !== null) this.counters.responsesWaiting++;
   }
 
-  /** Sends the responses that are ready, in order, up to the first one that is not. */
+  /** Sends the responses that are ready, in order, up to the first one that is not. The caller must `proceed`. */
   flush(nowMs: number): void {
     const slots = this.#slots;
     const buffers: Uint8Array[] = [];
@@ -78,8 +78,14 @@ export class Outbox {
     }
     const finished = slots.splice(0, taken);
     for (const slot of finished) this.#count(slot, nowMs);
-    if (buffers.length > 0) this.stream.write(buffers, () => this.#written(sizeBytes, sent, finished));
-    else for (const done of sent) this.owner.notify(done);
+    if (buffers.length === 0) for (const done of sent) this.owner.notify(done);
+    else if (this.stream.tryWrite?.(buffers)) this.#written(sizeBytes, sent, finished);
+    else {
+      this.stream.write(buffers, () => {
+        this.#written(sizeBytes, sent, finished);
+        this.owner.proceed();
+      });
+    }
     if (this.isEnded) this.stream.end();
   }
 
@@ -120,7 +126,6 @@ export class Outbox {
     for (const slot of finished) {
       if (slot.apiKey >= 0) this.counters.sent(slot.apiKey, elapsedUs(slot, nowMs) - slot.sentUs);
     }
-    this.owner.proceed();
   }
 }
 

@@ -1,4 +1,5 @@
 /** Wraps a Node socket as a host stream: it reads into the handler's memory, and yields to other streams. */
+import { writeSync } from 'node:fs';
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
@@ -43,6 +44,14 @@ const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
  */
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
+/** `tryWrite` joins its buffers here, and takes no more than fit. */
+const joined = Buffer.allocUnsafeSlow(16 * 1024);
+
+/** Node's handle of a TCP socket. `fd` is negative once it is closed, and always on Windows. */
+interface SocketHandle {
+  readonly fd?: number;
+}
+
 /** Shared by all streams of one network. */
 export interface ClusterServices {
   /** Number of reads from streams whose last write was not large. */
@@ -67,6 +76,8 @@ export class NodeStream implements Stream {
   peerCertificate: Buffer | null = null;
   hasTls = false;
   #socket: Socket;
+  /** Only of accepted plaintext sockets: other bytes must pass through Node. */
+  #handle: SocketHandle | null = null;
   /** During a TLS handshake: whether to read the stream afterwards. */
   #readsAfterHandshake: boolean | null = null;
   #closeError: Error | null = null;
@@ -96,12 +107,13 @@ export class NodeStream implements Stream {
   }
 
   startAccepted(handler: StreamHandler): void {
-    const handle = (this.#socket as unknown as { readonly _handle?: unknown })._handle;
+    const handle = (this.#socket as unknown as { readonly _handle?: SocketHandle | null })._handle;
     // Moves the accepted handle into a new socket that reads into the handler's buffers. If Node has no such
     // handle, the data is copied instead.
     if (handle !== undefined && handle !== null) {
       this.#socket = socketReadingInto(handler, this.#read, handle);
       this.#socket.setNoDelay(true);
+      this.#handle = handle;
     } else {
       const socket = this.#socket;
       socket.on('data', (chunk) => deliver(socket, handler, chunk));
@@ -161,6 +173,29 @@ export class NodeStream implements Stream {
     if (fitsTurn && this.#unwritten.length === 0) return this.#handOver(buffers, written);
     this.#unwritten.push({ buffers, written, next: 0, skipped: 0 });
     if (this.#unwritten.length === 1) this.#writeTurn();
+  }
+
+  /** Writes to the descriptor. `Socket.write` adds a native request object, a tick and dozens of calls. */
+  tryWrite(buffers: readonly Uint8Array[]): boolean {
+    const socket = this.#socket;
+    if (this.#handle === null || this.#isEnding || socket.destroyed) return false;
+    if (this.#unwritten.length > 0 || socket.writableLength > 0) return false;
+    // Not cached: after a close, the same number may be a file of the log.
+    const { fd = -1 } = this.#handle;
+    let sizeBytes = 0;
+    for (const buffer of buffers) sizeBytes += buffer.length;
+    if (fd < 0 || sizeBytes > joined.length) return false;
+    const bytes = buffers.length === 1 ? buffers[0]! : join(buffers);
+    let writtenBytes: number;
+    try {
+      writtenBytes = writeSync(fd, bytes, 0, sizeBytes);
+    } catch {
+      // The socket is full or broken. `write` waits for room, or reports the error.
+      return false;
+    }
+    this.#isBulk = false;
+    if (writtenBytes < sizeBytes) socket.write(Buffer.from(bytes.subarray(writtenBytes, sizeBytes)));
+    return true;
   }
 
   readonly #read = (sizeBytes: number): void => {
@@ -234,6 +269,16 @@ export class NodeStream implements Stream {
   destroy(): void {
     this.#socket.destroy();
   }
+}
+
+/** The result is valid until the next call, and may be longer than the buffers. */
+function join(buffers: readonly Uint8Array[]): Buffer {
+  let at = 0;
+  for (const buffer of buffers) {
+    joined.set(buffer, at);
+    at += buffer.length;
+  }
+  return joined;
 }
 
 /** Takes the next bytes of a write, up to the limit of a turn. */

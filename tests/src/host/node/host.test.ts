@@ -161,6 +161,30 @@ test.each(['accepted', 'dialled'])(
   },
 );
 
+test('tryWrite keeps the order of bytes when the socket fills up, and refuses large writes and closed streams', async () => {
+  const { listener, accepted } = await listen();
+  const client = await dial(listener.port);
+  await eachTurnUntil('the connection', () => accepted.length === 1);
+  const { stream } = accepted[0]!;
+  expect(stream.tryWrite!([Buffer.alloc(100_000)])).toBe(false);
+
+  // The client cannot read during this loop. An odd size makes the last write a partial one.
+  const sent: Buffer[] = [];
+  const reused = Buffer.alloc(16_001);
+  while (stream.tryWrite!([reused.fill(sent.length % 251).subarray(0, 7), reused.subarray(7)]))
+    sent.push(Buffer.from(reused));
+  expect(sent.length > 0).toBe(process.platform !== 'win32');
+  const last = Buffer.from('last');
+  stream.write([last], () => {});
+  expect(stream.tryWrite!([Buffer.from('too early')])).toBe(false);
+  stream.end();
+  const received: Buffer[] = [];
+  for await (const chunk of client) received.push(chunk);
+  expect(Buffer.concat(received).equals(Buffer.concat([...sent, last]))).toBe(true);
+  await eachTurnUntil('the close', () => accepted[0]!.isClosed);
+  expect(stream.tryWrite!([last])).toBe(false);
+});
+
 test('a paused stream is not read until it resumes', async () => {
   const { listener, accepted } = await listen();
   const client = await dial(listener.port);
