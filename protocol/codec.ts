@@ -9,6 +9,7 @@ import { sizeSource, writeSource } from './compile-write';
 import { DecodeError, EncodeError } from './errors';
 import { requestHeaderSize, responseHeaderSize, writeRequestHeader, writeResponseHeader } from './header';
 import { layoutOf } from './layout';
+import { RecentText, RecentUuid } from './recent';
 import type { Fields, InputOf, Message, ValueOf } from './schema';
 import * as types from './types';
 
@@ -73,7 +74,18 @@ function refused(path: string, expected: string): EncodeError {
 }
 
 /** The names that compiled code may use. */
-const environment = { ...types, Buffer, none: [], malformed, fault, partsSize, writeParts, refused };
+const environment = {
+  ...types,
+  Buffer,
+  RecentText,
+  RecentUuid,
+  none: [],
+  malformed,
+  fault,
+  partsSize,
+  writeParts,
+  refused,
+};
 
 function compile<F extends Fields>(message: Message<F>, version: number): Plan {
   const layout = layoutOf(message, version);

@@ -17,6 +17,8 @@ const STRING_SIZE_BYTES_MAX = 0x7fff;
 const ELEMENTS_MAX = 1_000_000;
 /** Numbers of fewer bytes count as elements too: each takes eight bytes in memory. */
 const COUNTED_SIZE_BYTES_BELOW = 4;
+/** Strings that tend to be the same in consecutive messages, and are never secrets. */
+const REPEATING_FIELD = /(?:^|\.)(?:name|topic|groupId)$/;
 /** Part of a template literal in the generated code. */
 const LEFT = `\${end - p} bytes left`;
 
@@ -33,6 +35,7 @@ export function readSource(layout: StructLayout, mode: 'read' | 'check'): string
   const elements = mode === 'check' ? '  let elements = 0, numbers = 0;' : '';
   const report = mode === 'check' ? '  onElements?.(elements + numbers);' : '';
   return [
+    source.outerText(),
     `function ${mode}(b, p, end, onElements) {`,
     elements,
     source.text(),
@@ -93,7 +96,12 @@ function readFixedRun(context: Context, run: readonly PresentField[], values: Ma
   let at = 0;
   for (const { name, layout } of run) {
     const value = source.variable();
-    source.line(`const ${value} = ${fixedExpression(layout, at === 0 ? 'p' : `p + ${at}`)};`);
+    const position = at === 0 ? 'p' : `p + ${at}`;
+    const expression =
+      name === 'topicId' && layout.kind === 'uuid'
+        ? `${source.shared('new RecentUuid()')}.read(b, ${position})`
+        : fixedExpression(layout, position);
+    source.line(`const ${value} = ${expression};`);
     values.set(name, value);
     at += sizeBytesMin(layout);
   }
@@ -216,12 +224,16 @@ function readSized(context: Context, layout: Layout & { kind: 'string' | 'bytes'
   }
   refuse(context, `${n} > end - p`, at, `length \${${n}}, ${LEFT}`);
   if (!checks) {
-    source.line(`${value} = ${kind === 'string' ? `readText(b, p, ${n})` : `b.subarray(p, p + ${n})`};`);
+    const bytes = kind === 'string' ? `${textReader(context)}(b, p, ${n})` : `b.subarray(p, p + ${n})`;
+    source.line(`${value} = ${bytes};`);
   }
   source.line(`p += ${n};`);
   if (nullable) source.close('}');
   return value;
 }
+
+const textReader = ({ path, source }: Context): string =>
+  REPEATING_FIELD.test(path) ? `${source.shared('new RecentText()')}.read` : 'readText';
 
 function readArray(context: Context, layout: Layout & { kind: 'array' }): string {
   const { source, checks } = context;

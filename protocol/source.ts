@@ -3,6 +3,7 @@ import type { Layout } from './layout';
 /** Text of generated JavaScript, line by line. */
 export class Source {
   private readonly declarations: string[] = [];
+  private readonly outerLines: string[] = [];
   private readonly lines: string[] = [];
   private depth = 1;
   private variables = 0;
@@ -31,6 +32,18 @@ export class Source {
     const name = this.variable();
     this.declarations.push(`  let ${name};`);
     return name;
+  }
+
+  /** A constant that is made once, for all calls of the function. */
+  shared(expression: string): string {
+    const name = `shared${this.outerLines.length}`;
+    this.outerLines.push(`const ${name} = ${expression};`);
+    return name;
+  }
+
+  /** The declarations that must precede the function. */
+  outerText(): string {
+    return this.outerLines.join('\n');
   }
 
   /** A name not used before in this function. */
