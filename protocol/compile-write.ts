@@ -57,6 +57,12 @@ export function writeSource(layout: StructLayout): string {
   return ['function write(value, b, p, splits) {', source.text(), '  return p;', '}'].join('\n');
 }
 
+// Lengths and counts are uvarints, nearly always of one byte. The generated functions are too large for V8 to inline
+// all of their calls, so that case needs none.
+const lengthSize = (length: string): string => `(${length} < 128 ? 1 : uvarintSize(${length}))`;
+const lengthStatement = (length: string): string =>
+  `if (${length} < 128) b[p++] = ${length}; else p = writeUvarint(b, p, ${length});`;
+
 function refuse(context: Context, condition: string, path: string, expected: string): void {
   if (!context.checks) return;
   context.source.line(
@@ -160,7 +166,7 @@ function sizeValue(context: Context, layout: Layout, value: string, path: string
           path,
           `at most ${STRING_SIZE_BYTES_MAX} bytes of text`,
         );
-        source.line(`${sum} += ${layout.compact ? `uvarintSize(${n} + 1)` : '2'} + ${n};`);
+        source.line(`${sum} += ${layout.compact ? lengthSize(`${n} + 1`) : '2'} + ${n};`);
       });
       return;
     case 'bytes':
@@ -169,7 +175,7 @@ function sizeValue(context: Context, layout: Layout, value: string, path: string
         const n = source.variable();
         source.line(`const ${n} = partsSize(${value});`);
         refuse(context, `${n} < 0`, path, layout.kind === 'bytes' ? 'bytes' : 'bytes or an array of bytes');
-        source.line(`${sum} += ${layout.compact ? `uvarintSize(${n} + 1)` : '4'};`);
+        source.line(`${sum} += ${layout.compact ? lengthSize(`${n} + 1`) : '4'};`);
         source.line(`${context.copyAll ? '' : `if (${n} <= ${INLINE_SIZE_BYTES_MAX}) `}${sum} += ${n};`);
       });
       return;
@@ -233,7 +239,7 @@ function sizeRepeated(
 function sizeArray(context: Context, layout: Layout & { kind: 'array' }, value: string, path: string): void {
   const { source, sum } = context;
   refuse(context, `!Array.isArray(${value})`, path, layout.nullable ? 'an array or null' : 'an array');
-  source.line(`${sum} += ${layout.compact ? `uvarintSize(${value}.length + 1)` : '4'};`);
+  source.line(`${sum} += ${layout.compact ? lengthSize(`${value}.length + 1`) : '4'};`);
   const { element } = layout;
   if ('sizeBytes' in element) {
     source.line(`${sum} += ${value}.length * ${element.sizeBytes};`);
@@ -307,7 +313,7 @@ function sizeTags(context: Context, layout: StructLayout, of: string, path: stri
     source.line(`${sum} += uvarintSize(${field.tag}) + uvarintSize(${inner}) + ${inner};`);
     source.close('}');
   }
-  source.line(`${sum} += uvarintSize(${count});`);
+  source.line(`${sum} += ${lengthSize(count)};`);
 }
 
 /** Generates the size of a tagged value in its own variable. A nullable structure begins with a uvarint. */
@@ -323,7 +329,7 @@ function writeStruct(context: Context, layout: StructLayout, of: string): void {
   for (const field of layout.plain) writeValue(context, field.layout, property(source, field, of));
   if (!layout.flexible) return;
   const { unknown, count, fields } = presentTags(context, layout, of, '');
-  source.line(`p = writeUvarint(b, p, ${count});`);
+  source.line(lengthStatement(count));
   let tagFirst = 0;
   for (const { field, value, isPresent } of fields) {
     const before = `p = writeUnknownTags(b, p, ${unknown}, ${tagFirst}, ${field.tag});`;
@@ -458,6 +464,6 @@ function writeMaybe(
 }
 
 function writeLength(source: Source, compact: boolean, wideBytes: 2 | 4, length: string): void {
-  if (compact) source.line(`p = writeUvarint(b, p, ${length} + 1);`);
+  if (compact) source.line(lengthStatement(`${length} + 1`));
   else source.line(`p = ${wideBytes === 2 ? 'writeInt16' : 'writeInt32'}(b, p, ${length});`);
 }

@@ -82,8 +82,17 @@ export function writeInt64(b: Uint8Array, p: number, value: Int64): number {
     writeInt32(b, p, Number(BigInt.asIntN(32, value >> 32n)));
     return writeInt32(b, p + 4, Number(BigInt.asIntN(32, value)));
   }
-  writeInt32(b, p, Math.floor(value / TWO_POW_32));
-  return writeInt32(b, p + 4, value | 0);
+  const high = Math.floor(value / TWO_POW_32);
+  const low = value | 0;
+  b[p] = high >> 24;
+  b[p + 1] = high >> 16;
+  b[p + 2] = high >> 8;
+  b[p + 3] = high;
+  b[p + 4] = low >> 24;
+  b[p + 5] = low >> 16;
+  b[p + 6] = low >> 8;
+  b[p + 7] = low;
+  return p + 8;
 }
 
 export function isInt64(value: unknown): boolean {
