@@ -8,7 +8,7 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'producer ids start again after a reset',
     rule: 'nothing is issued twice',
     file: 'src/metadata/controller/producer-ids.ts',
-    find: 'Math.max(state.nextProducerId, producerIdMin)',
+    find: 'state.nextProducerId, producerIdMin',
     replace: 'state.nextProducerId',
     simulation,
   },
