@@ -44,7 +44,12 @@ export interface RecordSeed {
   readonly topic: string;
   readonly key?: unknown;
   readonly value: unknown;
-  readonly headers?: readonly { readonly name: string; readonly value: string | null }[] | undefined;
+  readonly headers?:
+    | Readonly<Record<string, string | Uint8Array | null>>
+    | readonly { readonly name: string; readonly value: string | Uint8Array | null }[]
+    | undefined;
+  /** Defaults to the next offset of the partition. */
+  readonly offset?: number | undefined;
   /** Defaults to the key's partition, or round-robin for records without a key. */
   readonly partition?: number | undefined;
   /** Unix milliseconds. Defaults to the broker's start time. */

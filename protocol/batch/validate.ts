@@ -136,7 +136,9 @@ function checkHeader(batch: Buffer, config: ValidateConfig): RefusedBatch | null
   }
   const lastOffsetDelta = lastOffsetDeltaOf(batch, 0);
   const recordCount = recordCountOf(batch, 0);
-  if (lastOffsetDelta < 0 || recordCount <= 0 || lastOffsetDelta + 1 !== recordCount) {
+  const fits =
+    lastOffsetDelta + 1 === recordCount || (config.allowsGaps === true && lastOffsetDelta >= recordCount);
+  if (lastOffsetDelta < 0 || recordCount <= 0 || !fits) {
     return refused(
       AppendErrorCode.INVALID_RECORD,
       `a last offset delta of ${lastOffsetDelta} does not fit ${recordCount} records in ${config.partitionName}`,
@@ -330,7 +332,13 @@ function validateRecords(
   plainSizeBytesMax: number,
 ): BatchResult {
   const sourceCode = compressionOf(source, 0) as CompressionCode;
-  const target = config.compression === 'producer' ? sourceCode : compressionCodeOf(config.compression);
+  const recordCount = recordCountOf(source, 0);
+  const lastOffsetDelta = lastOffsetDeltaOf(source, 0);
+  // Re-compression would close the gaps.
+  const target =
+    config.compression === 'producer' || lastOffsetDelta >= recordCount
+      ? sourceCode
+      : compressionCodeOf(config.compression);
   const isPlain = sourceCode === CompressionCode.none;
   const plain = isPlain
     ? null
@@ -368,12 +376,11 @@ function validateRecords(
       `the batch has ${batch.length} bytes, but the segment size is ${config.segmentSizeBytesMax}`,
     );
   }
-  const recordCount = recordCountOf(source, 0);
   return {
     errorCode: AppendErrorCode.NONE,
     batch,
     recordCount,
-    lastOffsetDelta: recordCount - 1,
+    lastOffsetDelta,
     maxTimestamp,
     offsetOfMaxTimestampDelta: isAppendTime ? 0 : walk.indexOfMaxTimestamp,
     producerId: producerIdOf(source, 0),

@@ -28,6 +28,8 @@ export interface ValidateConfig {
   readonly compression: 'producer' | 'uncompressed' | CodecName;
   /** compression.<codec>.level, or null for the default of the codec. */
   readonly compressionLevel: number | null;
+  /** The batch may span more offsets than it has records, like a compacted one. It is then not re-compressed. */
+  readonly allowsGaps?: boolean;
 }
 
 export interface ValidBatch {

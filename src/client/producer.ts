@@ -6,7 +6,7 @@ import {
   ProduceRequest,
   ProduceResponse,
 } from '../../protocol';
-import { buildBatch, type CompressionCode, type NewRecord } from '../../protocol/batch';
+import { buildBatch, type CompressionCode, lastOffsetDeltaOf, type NewRecord } from '../../protocol/batch';
 import type { Cluster, Topic } from './cluster';
 import { check, ResponseError } from './errors';
 import { partitionOf } from './partitioner';
@@ -44,6 +44,8 @@ export interface ProducerOptions {
 /** A record with its own partition; without one, `ProducerOptions` decides. */
 export interface ProducedRecord extends NewRecord {
   readonly partition?: number | null;
+  /** Offsets to leave unused before this record. Pyralog accepts that only from a broker, for seed data. */
+  readonly gap?: number;
 }
 
 export interface Written {
@@ -160,8 +162,13 @@ export class Producer {
     const { topic, transaction } = this.#options;
     await transaction?.include({ topic, partition });
     const baseSequence = this.#producerId < 0 ? -1 : (this.#sequences.get(partition) ?? 0);
+    let offsetDelta = -1;
+    const spaced = (record: ProducedRecord): NewRecord => {
+      offsetDelta += 1 + (record.gap ?? 0);
+      return { ...record, offsetDelta };
+    };
     const batch = buildBatch({
-      records,
+      records: records.some(({ gap }) => gap) ? records.map(spaced) : records,
       compression: this.#options.compression,
       producerId: this.#producerId,
       producerEpoch: this.#producerEpoch,
@@ -188,7 +195,8 @@ export class Producer {
       },
       () => isKnown,
     );
-    if (baseSequence >= 0) this.#sequences.set(partition, baseSequence + records.length);
+    if (baseSequence >= 0)
+      this.#sequences.set(partition, (baseSequence + lastOffsetDeltaOf(batch, 0) + 1) % 2 ** 31);
     return { partition, baseOffset, count: records.length };
   }
 

@@ -1,6 +1,7 @@
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
 import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
+import { thisBroker } from '../security/principal';
 import { delayed, unlessFatal } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { withoutRepeats } from './repeated-partitions';
@@ -199,6 +200,7 @@ class Produce {
         timeoutMs: Math.max(this.#request.timeoutMs, timeoutMsMin),
         apiVersion: this.#context.header.apiVersion,
         origin: 'client',
+        allowsGaps: this.#context.connection.session.principal === thisBroker,
         verification: joined?.verification,
       },
       new BatchAppend(this, partition, into, at),

@@ -33,6 +33,8 @@ export interface AppendRequest {
   readonly apiVersion: number;
   /** `client`: fully validated. `coordinator`: written by this broker; control batches are allowed. */
   readonly origin: 'client' | 'coordinator';
+  /** The batch may skip offsets. Brokers need that for seed data; a client could use up all offsets with it. */
+  readonly allowsGaps?: boolean;
   /**
    * For a transactional batch: the result of `verify`, after the coordinator has confirmed the transaction.
    * If omitted, the transaction is not checked.

@@ -1,26 +1,77 @@
-/** Faults injected at startup: a YAML or JSON file with a list of rules. */
+/** Faults injected at startup: a YAML list of rules, or JSON in any layout that a seed file may have. */
+import { decodeText, InputError, NOT_UTF8 } from '../text/encoding';
+import { type JsonItem, JsonStream } from '../text/json-stream';
+import { jsonBytesOf, membersOf, plainValueOf } from '../text/json-syntax';
 import { TestControlError, type TestControls } from './controls';
 
-export function injectFaults(controls: TestControls, path: string, text: string): void {
-  // Loaded only if there is such a file.
-  const { LineCounter, parseDocument } = require('yaml') as typeof import('yaml');
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter, prettyErrors: false });
-  const [problem] = document.errors;
-  if (problem !== undefined)
-    throw new TestControlError(`${path}:${lineCounter.linePos(problem.pos[0]).line}: ${problem.message}`);
-  const rules: unknown = document.toJS();
-  if (!Array.isArray(rules))
+interface RuleAt {
+  readonly line: number;
+  readonly rule: unknown;
+}
+
+/** These fields are names, even if they are written as `2024` or `007`. */
+const nameFields: readonly unknown[] = ['topic', 'group', 'transaction', 'clientId'];
+
+export function injectFaults(controls: TestControls, path: string, file: Uint8Array | string): void {
+  const errorAt = (line: number, message: string): TestControlError =>
+    new TestControlError(message.replace(/^/gm, () => `${path}:${line}: `));
+  let rules: readonly RuleAt[] | null;
+  try {
+    rules = rulesIn(typeof file === 'string' ? file : decodeText(file, 'replace'));
+  } catch (error) {
+    throw error instanceof InputError ? errorAt(error.line, error.reason) : error;
+  }
+  if (rules === null)
     throw new TestControlError(`${path}: expected a list of faults, such as - { api: Produce, delay: 2s }`);
-  for (const [at, rule] of rules.entries()) {
+  for (const { line, rule } of rules) {
     try {
+      if (JSON.stringify(rule).includes('\ufffd'))
+        throw new Error(`the text is ${NOT_UTF8}: save it as UTF-8`);
       controls.fault(rule);
     } catch (error) {
-      const start =
-        (document.getIn([at], true) as { readonly range?: readonly number[] | null }).range?.[0] ?? 0;
-      const { line } = lineCounter.linePos(start);
-      const lines = (error as Error).message.split('\n').map((words) => `${path}:${line}: ${words}`);
-      throw new TestControlError(lines.join('\n'));
+      throw errorAt(line, (error as Error).message);
     }
   }
+}
+
+/** null: the file is not a list. @throws InputError */
+function rulesIn(text: string): readonly RuleAt[] | null {
+  const items = new JsonStream().add(Buffer.from(text), true);
+  const problem = items.find((item) => item instanceof InputError);
+  if (problem === undefined) return (items as readonly JsonItem[]).map(jsonRule);
+  try {
+    return yamlRules(text);
+  } catch (error) {
+    const isMeantAsJson = /^[[\s]*\{\s*"/.test(text.replace(/^\s*(?:#|\/\/).*/gm, ''));
+    throw isMeantAsJson ? problem : error;
+  }
+}
+
+function jsonRule({ line, node }: JsonItem): RuleAt {
+  const rule = plainValueOf(node);
+  for (const [key, value] of node.kind === 'object' ? membersOf(node) : []) {
+    const name = plainValueOf(key) as string;
+    if (nameFields.includes(name) && value.kind === 'number')
+      (rule as Record<string, unknown>)[name] = jsonBytesOf(value).toString();
+  }
+  return { line, rule };
+}
+
+function yamlRules(text: string): readonly RuleAt[] | null {
+  // Loaded only if there is such a file.
+  const { LineCounter, isScalar, isSeq, parseDocument, visit } = require('yaml') as typeof import('yaml');
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text.replace(/\r\n?/g, '\n'), { lineCounter, prettyErrors: false });
+  const [problem] = document.errors;
+  if (problem !== undefined) throw new InputError(lineCounter.linePos(problem.pos[0]).line, problem.message);
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (isScalar(key) && nameFields.includes(key.value) && isScalar(value) && value.value !== null)
+        value.value = value.source;
+    },
+  });
+  const { contents } = document;
+  if (!isSeq(contents)) return document.toJS() === null ? [] : null;
+  const rules = document.toJS() as readonly unknown[];
+  return rules.map((rule, at) => ({ rule, line: lineCounter.linePos(contents.items[at]!.range[0]).line }));
 }

@@ -1,7 +1,18 @@
-/** Parses records from the lines of standard input: plain text, or the output of `consume --json`. */
+/** Parses records from standard input: lines of text, or with `--json` the records of a seed file. */
 import type { NewHeader } from '../../../protocol/batch';
 import type { ProducedRecord } from '../../client/producer';
-import { isRecordJson, recordOfJson } from '../../client/record-json';
+import {
+  expectFields,
+  type Fields,
+  fieldsOf,
+  recordFields,
+  recordOf,
+  subjectOf,
+  wrongUnitOf,
+} from '../../client/record-json';
+import { InputError, Utf8Stream } from '../../text/encoding';
+import { type JsonItem, JsonStream } from '../../text/json-stream';
+import { LineSplitter } from './lines';
 import { ArgumentError } from './output';
 import { unescaped } from './record-format';
 
@@ -22,68 +33,171 @@ export interface InputRecord extends ProducedRecord {
 
 type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
 
-const BYTE_ORDER_MARK = Buffer.from('\ufeff');
 const CARRIAGE_RETURN = 13;
-/** UTF-16 byte order marks. These bytes never occur in UTF-8. */
-const wideMarks: readonly Buffer[] = [Buffer.from([0xff, 0xfe]), Buffer.from([0xfe, 0xff])];
+/** Input is held until its format is known. Only comments, or one large value, can fill this. */
+const HELD_SIZE_BYTES_MAX = 128 * 1024 * 1024;
+const AS_TEXT = "To send every line as text, add -D '\\n'";
+const RECORD_START = `[[\\s]*\\{\\s*["'\\u201c]?(?:${recordFields.join('|')})["'\\u201d]?\\s*:`;
+const beginsAsRecord = new RegExp(`^(?:\\s*(?:#|//).*[\\r\\n])*${RECORD_START}`);
 
 export class InputRecords {
   readonly #options: InputOptions;
+  readonly #warn: (message: string) => void;
+  readonly #warned = new Set<string>();
   readonly #fromText: ToRecord;
   readonly #headers: readonly NewHeader[];
-  /** Decided by the first line. */
-  #areJson = false;
+  readonly #json = new JsonStream();
+  readonly #text = new Utf8Stream(true);
+  readonly #lines: LineSplitter;
+  /** null until the first JSON value, or the first thing that is not one, has arrived. */
+  #format: 'json' | 'text' | null;
+  #held: Buffer[] = [];
+  #heldSizeBytes = 0;
   #line = 0;
 
   /** @throws ArgumentError  for invalid options. */
-  constructor(options: InputOptions) {
+  constructor(options: InputOptions, warn: (message: string) => void) {
     this.#options = options;
+    this.#warn = warn;
     this.#headers = options.header.map((word) => {
       const at = word.search(/[=:]/);
       if (at <= 0) throw new ArgumentError(`--header ${word}: expected name=value`);
       return { key: word.slice(0, at), value: Buffer.from(word.slice(at + 1)) };
     });
     this.#fromText = textReader(options, this.#headers);
+    const { delimiter, json, key, keyDelimiter, nullOnEmpty, timestamp = 0 } = options;
+    this.#lines = new LineSplitter(unescaped(delimiter ?? '\\n'));
+    // Options for splitting a line imply text input.
+    const splits = nullOnEmpty || [delimiter, key, keyDelimiter].some((option) => option !== undefined);
+    this.#format = json && !splits ? null : 'text';
+    if (delimiter !== undefined || !json) this.#warned.add('text');
+    const unit = wrongUnitOf(timestamp);
+    if (unit !== null) warn(`--timestamp ${timestamp} looks like ${unit}, but is taken as Unix milliseconds`);
   }
 
-  /** null: an empty line between JSON records. @throws ArgumentError  with the number of the line. */
-  take(bytes: Buffer, nowMs: number): InputRecord | null {
-    const line = ++this.#line;
-    const own = this.#options.delimiter === undefined ? plainLine(bytes, line === 1) : bytes;
-    if (line === 1) this.#areJson = this.#mayBeJson && isRecordJson(own);
-    const timestamp = this.#options.timestamp ?? nowMs;
-    if (!this.#areJson) return this.#fromText(own, timestamp, line);
-    if (own.length === 0) return null;
+  /**
+   * Yields the records that are now complete.
+   * @throws ArgumentError  with the number of the line, after the records before it.
+   */
+  *add(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
+    const items = this.#format === 'text' ? [] : this.#json.add(chunk, isLast);
+    let chunks = [chunk];
+    if (this.#format === null) {
+      this.#held.push(chunk);
+      this.#heldSizeBytes += chunk.length;
+      if (items[0] !== undefined) this.#format = this.#formatOf(items[0]);
+      else if (isLast) this.#format = this.#json.hadArray ? 'json' : 'text';
+      else if (this.#heldSizeBytes > HELD_SIZE_BYTES_MAX) this.#format = 'text';
+      else return;
+      chunks = this.#held.splice(0);
+    }
     try {
-      const record = recordOfJson(JSON.parse(own.toString()), nowMs);
-      const headers = [...(record.headers ?? []), ...this.#headers];
-      return { ...record, headers, timestamp: this.#options.timestamp ?? record.timestamp, line };
+      if (this.#format === 'json') yield* this.#jsonRecords(items, nowMs);
+      else yield* this.#textRecords(chunks.length === 1 ? chunk : Buffer.concat(chunks), isLast, nowMs);
     } catch (error) {
-      throw new ArgumentError(
-        `Line ${line} is not a record in the format of consume --json: ${(error as Error).message}`,
-      );
+      throw error instanceof InputError ? new ArgumentError(`Line ${error.line}: ${error.reason}`) : error;
     }
   }
 
-  /** Options for splitting a line imply text input. */
-  get #mayBeJson(): boolean {
-    const { delimiter, json, key, keyDelimiter, nullOnEmpty } = this.#options;
-    return json && !nullOnEmpty && [delimiter, key, keyDelimiter].every((option) => option === undefined);
+  /** `--json` also selects the output format, so the input may be text, including JSON that is not a record. */
+  #formatOf(first: JsonItem | InputError): 'json' | 'text' {
+    if (first instanceof InputError) {
+      if (!beginsAsRecord.test(this.#heldText())) return 'text';
+      throw new ArgumentError(`Line ${first.line}: ${first.reason}. ${AS_TEXT}`);
+    }
+    if (first.node.kind !== 'object') return 'text';
+    try {
+      expectRecord(fieldsOf(first.node));
+      return 'json';
+    } catch (error) {
+      const reason = (error as Error).message;
+      this.#warnOnce('text', first.line, `not a record (${reason}), so every line is sent as text`);
+      return 'text';
+    }
+  }
+
+  #heldText(): string {
+    try {
+      return new Utf8Stream()
+        .add(Buffer.concat(this.#held, Math.min(this.#heldSizeBytes, 65_536)))
+        .toString();
+    } catch {
+      // The text reader reports the encoding.
+      return '';
+    }
+  }
+
+  *#jsonRecords(items: readonly (JsonItem | InputError)[], nowMs: number): Generator<InputRecord> {
+    for (const item of items) {
+      if (item instanceof InputError) throw item;
+      const record = this.#jsonRecord(item, nowMs);
+      if (record !== null) yield record;
+    }
+  }
+
+  #jsonRecord({ line, node }: JsonItem, nowMs: number): InputRecord | null {
+    try {
+      const fields = fieldsOf(node);
+      if (isSeedDefinition(fields)) {
+        this.#warnOnce(
+          'seed',
+          line,
+          'topics and group offsets are skipped; pyralog start --seed applies them',
+        );
+        return null;
+      }
+      const record = recordOf(fields, nowMs, (kind, message) => this.#warnOnce(kind, line, message));
+      const { key, partition, value } = record;
+      const headers = [...(record.headers ?? []), ...this.#headers];
+      return { timestamp: this.#options.timestamp ?? record.timestamp, partition, key, value, headers, line };
+    } catch (error) {
+      throw new InputError(line, (error as Error).message);
+    }
+  }
+
+  /** Unless `-D` sets the delimiter, a byte order mark and a carriage return before a line feed are not data. */
+  *#textRecords(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
+    const isRaw = this.#options.delimiter !== undefined;
+    const lines = this.#lines.add(isRaw ? chunk : this.#text.add(chunk, isLast));
+    if (isLast) lines.push(...this.#lines.end());
+    for (const bytes of lines) {
+      const line = ++this.#line;
+      if (!this.#warned.has('text') && beginsAsRecord.test(bytes.toString('latin1', 0, 32)))
+        this.#warnOnce(
+          'text',
+          line,
+          'sent as text, because --json reads records only if the input begins with one, and without -k, -K and -Z',
+        );
+      const own = !isRaw && bytes.at(-1) === CARRIAGE_RETURN ? bytes.subarray(0, -1) : bytes;
+      yield this.#fromText(own, this.#options.timestamp ?? nowMs, line);
+    }
+  }
+
+  #warnOnce(kind: string, line: number, message: string): void {
+    if (!this.#warned.has(kind)) this.#warn(`Line ${line}: ${message}`);
+    this.#warned.add(kind);
   }
 }
 
-/**
- * Strips a trailing carriage return and a leading byte order mark, which Windows adds.
- *
- * @throws ArgumentError  for UTF-16 text, as produced by PowerShell redirection
- */
-function plainLine(line: Buffer, isFirst: boolean): Buffer {
-  if (isFirst && wideMarks.some((mark) => line.subarray(0, mark.length).equals(mark)))
-    throw new ArgumentError("The input is in UTF-16: save it as UTF-8, or send its raw bytes with -D '\\n'");
-  const isMarked = isFirst && line.subarray(0, BYTE_ORDER_MARK.length).equals(BYTE_ORDER_MARK);
-  const hasReturn = line[line.length - 1] === CARRIAGE_RETURN;
-  if (!isMarked && !hasReturn) return line;
-  return line.subarray(isMarked ? BYTE_ORDER_MARK.length : 0, hasReturn ? -1 : line.length);
+function isSeedDefinition(fields: Fields): boolean {
+  const subject = subjectOf(fields);
+  const known =
+    subject === 'topic'
+      ? ['topic', 'partitions', 'replicas', 'configs']
+      : ['group', 'topic', 'partition', 'offset'];
+  return (
+    subject !== 'record' && fields.has('topic') && [...fields.keys()].every((name) => known.includes(name))
+  );
+}
+
+/** @throws with the reason why an object is not meant as a record. */
+function expectRecord(fields: Fields): void {
+  const hasValue = fields.has('value') || fields.has('valueBase64');
+  // With these fields it is a record even if another field is misspelled, which is then an error.
+  if (isSeedDefinition(fields) || (fields.has('topic') && (hasValue || fields.has('tstype')))) return;
+  expectFields(fields, recordFields, fields.has('topic') ? ['ts', 'payload', 'broker'] : []);
+  if (!hasValue && !(fields.has('topic') && subjectOf(fields) === 'record'))
+    throw new Error('it has no value');
 }
 
 function textReader(options: InputOptions, headers: readonly NewHeader[]): ToRecord {

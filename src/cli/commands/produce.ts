@@ -1,11 +1,11 @@
 /** `pyralog produce TOPIC`: each line of standard input is a record. */
+
 import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
 import { Producer, RecordTooLargeError, type Written } from '../../client/producer';
+import { dataSizeOf } from '../../client/record-json';
 import { type InputRecord, InputRecords } from './input-records';
-import { LineSplitter } from './lines';
 import { ArgumentError, tell, write } from './output';
-import { unescaped } from './record-format';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
@@ -31,7 +31,7 @@ const BATCH_RECORDS_MAX = 10_000;
 export function produceCommand(command: Argv): Argv {
   return withSessionOptions(command)
     .usage('$0 produce <topic>  < lines')
-    .describe('json', 'Print JSON, and read records in the format of consume --json')
+    .describe('json', 'Print JSON, and read records in the format of consume --json, kcat -J or a seed file')
     .positional('topic', { type: 'string', demandOption: true, describe: 'Topic' })
     .option('key-delimiter', {
       alias: 'K',
@@ -70,7 +70,7 @@ export function produceCommand(command: Argv): Argv {
     .option('delimiter', {
       alias: 'D',
       type: 'string',
-      describe: 'Divides records',
+      describe: 'Separator between records',
       defaultDescription: 'the end of a line, \\n or \\r\\n',
     })
     .option('null-on-empty', {
@@ -92,7 +92,7 @@ export function runProduce(argv: ProduceArguments): Promise<void> {
 }
 
 async function produce(session: Session, argv: ProduceArguments): Promise<void> {
-  const input = new InputRecords(argv);
+  const input = new InputRecords(argv, (message) => tell(`Warning: ${message}\n`));
   if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
     throw new ArgumentError(`--partition ${argv.partition}: expected a number of at least 0`);
   const producer = new Producer(session.cluster, {
@@ -104,53 +104,47 @@ async function produce(session: Session, argv: ProduceArguments): Promise<void> 
   });
   await producer.start();
   const summary = new Map<number, number>();
-  const told = async (written: readonly Written[]): Promise<void> => {
+  const report = async (written: readonly Written[]): Promise<void> => {
     for (const { partition, baseOffset, count } of written) {
       summary.set(partition, (summary.get(partition) ?? 0) + count);
       if (argv.json) await write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
     }
   };
-  const lines = new LineSplitter(unescaped(argv.delimiter ?? '\\n'));
-  const send = (some: readonly Buffer[]): Promise<void> => writeAll(producer, input, some, told);
+  const send = (chunk: Buffer, isLast: boolean): Promise<void> =>
+    writeAll(producer, input.add(chunk, isLast, Date.now()), report);
   // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
-  for await (const chunk of process.stdin) await send(lines.add(chunk as Buffer));
-  await send(lines.end());
+  for await (const chunk of process.stdin) await send(chunk as Buffer, false);
+  await send(Buffer.alloc(0), true);
   if (process.stderr.isTTY === true && !argv.json) {
     for (const [partition, count] of [...summary].sort(([left], [right]) => left - right))
       tell(`${argv.topic}-${partition}: ${count} written\n`);
   }
 }
 
-/** Writes the records in `lines`. If a line is invalid, the preceding ones are still written. */
+/** Writes records in batches. If a line is invalid, the preceding ones are still written. */
 async function writeAll(
   producer: Producer,
-  input: InputRecords,
-  lines: readonly Buffer[],
-  told: (written: readonly Written[]) => Promise<void>,
+  records: Iterable<InputRecord>,
+  report: (written: readonly Written[]) => Promise<void>,
 ): Promise<void> {
-  let batch: InputRecord[] = [];
+  const batch: InputRecord[] = [];
   let sizeBytes = 0;
   const send = async (): Promise<void> => {
-    if (batch.length > 0) await told(await written(producer, batch));
-    batch = [];
+    const full = batch.splice(0);
     sizeBytes = 0;
+    if (full.length > 0) await report(await written(producer, full));
   };
-  for (const line of lines) {
-    let record: InputRecord | null;
-    try {
-      record = input.take(line, Date.now());
-    } catch (error) {
-      await send();
-      throw error;
+  try {
+    for (const record of records) {
+      const ownSizeBytes = dataSizeOf(record);
+      if (batch.length === BATCH_RECORDS_MAX || sizeBytes + ownSizeBytes > BATCH_SIZE_BYTES_MAX) await send();
+      batch.push(placed(record, producer.partitionCount));
+      sizeBytes += ownSizeBytes;
     }
-    if (record === null) continue;
-    const isFull = batch.length === BATCH_RECORDS_MAX || sizeBytes + line.length > BATCH_SIZE_BYTES_MAX;
-    if (isFull) await send();
-    batch.push(placed(record, producer.partitionCount));
-    sizeBytes += line.length;
+  } finally {
+    await send();
   }
-  await send();
 }
 
 /** A copy of a topic may have fewer partitions: records of the missing ones are partitioned by key. */

@@ -1,8 +1,12 @@
 /** `pyralog test …`: sends commands to a broker that was started with `--test-controls`. */
+
 import { readFileSync } from 'node:fs';
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { Argv, Options } from 'yargs';
 import { type Kind, type TestCommand, words } from '../../test-controls/commands';
+import { InputError } from '../../text/encoding';
+import { JsonStream } from '../../text/json-stream';
+import { plainValueOf } from '../../text/json-syntax';
 import { printable } from '../../text/printable';
 import { ArgumentError, type Cell, errorText, jsonText, tableText, tell, write } from './output';
 
@@ -86,8 +90,10 @@ function parsed(kind: Kind, value: unknown): unknown {
 
 function linesIn(path: unknown): unknown {
   try {
-    const lines = readFileSync(String(path), 'utf8').split('\n');
-    return lines.filter((line) => line.trim() !== '').map((line) => JSON.parse(line) as unknown);
+    return new JsonStream().add(readFileSync(String(path)), true).map((item) => {
+      if (item instanceof InputError) throw item;
+      return plainValueOf(item.node);
+    });
   } catch (error) {
     throw new ArgumentError(`${path}: ${(error as Error).message}`);
   }

@@ -2,23 +2,19 @@
  * Applies seed data to a cluster. Existing state is kept: a topic keeps its settings and records, a group its
  * offsets. The same seeds can therefore be applied on every start, and by several brokers at once.
  */
-import { DescribeProducersRequest, DescribeProducersResponse, ErrorCode } from '../../../protocol';
-import { CompressionCode } from '../../../protocol/batch';
-import { type Cluster, pause, type Topic } from '../../client/cluster';
-import { check, ResponseError } from '../../client/errors';
+import { ErrorCode } from '../../../protocol';
+import { type Cluster, pause } from '../../client/cluster';
+import { ResponseError } from '../../client/errors';
 import { commitOffsets, committedOffsets } from '../../client/groups';
-import { latestTimestamp, listOffsets } from '../../client/offsets';
-import { partitionOf } from '../../client/partitioner';
-import { Producer, RecordTooLargeError } from '../../client/producer';
+import { availableEndOffsets, partitionKey, partitionName } from '../../client/offsets';
 import { createTopics, deleteTopics } from '../../client/topics';
-import {
-  SeedError,
-  type SeedOffset,
-  type SeedRecord,
-  type SeedRecords,
-  type Seeds,
-  type SeedTopic,
-} from './seeds';
+import { SeedBatches } from './batches';
+import type { SeedOffset, Seeds, SeedTopic } from './seeds';
+import { SeedError } from './sources';
+import { TopicWriter } from './topic-writer';
+
+type Warn = (message: string) => void;
+type Writers = ReadonlyMap<string, TopicWriter>;
 
 export interface SeedCounts {
   readonly topics: number;
@@ -33,23 +29,33 @@ export interface SeedCounts {
  */
 export async function applySeeds(
   cluster: Cluster,
-  { offsets, records, topics }: Seeds,
+  seeds: Seeds,
   hasClients: boolean,
+  warn: Warn,
 ): Promise<SeedCounts> {
+  const { offsets, records, topics } = seeds;
   const wanted = new Map<string, SeedTopic>(topics);
   // Records may name an undeclared topic. It gets the partitions that they name, and otherwise the broker's
   // defaults.
-  for (const [name, { records: list }] of records) {
+  for (const [name, { ends, where }] of records) {
     if (wanted.has(name)) continue;
-    const partitions = list.reduce((most, { partition }) => Math.max(most, (partition ?? -2) + 1), -1);
-    wanted.set(name, { name, partitions, replicationFactor: -1, configs: [], where: list[0]!.where });
+    const partitions = [...ends.keys()].reduce<number>(
+      (most, partition) => Math.max(most, (partition ?? -2) + 1),
+      -1,
+    );
+    wanted.set(name, { name, partitions, replicationFactor: -1, configs: [], where });
   }
   const created: string[] = [];
   try {
     await createMissing(cluster, [...wanted.values()], created);
-    let written = 0;
-    for (const [topic, list] of records) written += await writeMissing(cluster, topic, list);
-    return { topics: created.length, records: written, offsets: await setMissing(cluster, offsets) };
+    const writers = new Map<string, TopicWriter>();
+    for (const [name, summary] of records) writers.set(name, await TopicWriter.open(cluster, name, summary));
+    const written = await writeMissing(seeds, writers, warn);
+    return {
+      topics: created.length,
+      records: written,
+      offsets: await setMissing(cluster, offsets, writers, warn),
+    };
   } catch (error) {
     if (error instanceof SeedError && !hasClients && created.length > 0) await deleteTopics(cluster, created);
     throw error;
@@ -81,122 +87,56 @@ async function createMissing(
   }
 }
 
-/** Broker-assigned ids start at 0 and never reach this range. */
-const PRODUCER_IDS_FROM = 2 ** 52;
-const BATCH_SIZE_BYTES_MAX = 256 * 1024;
-const BATCH_RECORDS_MAX = 10_000;
-const ATTEMPTS = 20;
-const ATTEMPT_PAUSE_MS = 100;
-
-/** Another broker has written the same records meanwhile. */
-const aheadCodes: ReadonlySet<number> = new Set<number>([
-  ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
-  ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-]);
-
-async function writeMissing(cluster: Cluster, name: string, seeds: SeedRecords): Promise<number> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await writeOnce(cluster, name, seeds);
-    } catch (error) {
-      if (error instanceof RecordTooLargeError)
-        throw new SeedError(`${(error.record as SeedRecord).where}: ${error.message}`);
-      if (!(error instanceof ResponseError)) throw error;
-      if (!aheadCodes.has(error.errorCode) || attempt === ATTEMPTS)
-        throw new SeedError(`${seeds.records[0]!.where}: ${error.message}`);
-      await pause(ATTEMPT_PAUSE_MS);
-    }
+/** Returns the number of records written. */
+async function writeMissing(seeds: Seeds, writers: Writers, warn: Warn): Promise<number> {
+  const lacking = new Set([...writers.keys()].filter((name) => writers.get(name)!.lacksRecords));
+  if (lacking.size === 0) return 0;
+  const counts = new Map([...lacking].map((name) => [name, writers.get(name)!.partitionCount]));
+  const batches = new SeedBatches(seeds, counts, warn);
+  const writtenCount = (): number => [...writers.values()].reduce((sum, one) => sum + one.writtenCount, 0);
+  for (const round of batches.rounds()) {
+    const before = writtenCount();
+    for (const name of new Set(round.map((batch) => batch[0]!.topic)))
+      await writers.get(name)!.write(round.filter((batch) => batch[0]!.topic === name).flat());
+    // Skipping a large part of a file must not block the event loop.
+    if (writtenCount() === before) await pause(0);
   }
-}
-
-/**
- * Writes to a topic that never had records, or resumes where an earlier start stopped: the records of one
- * file always use the same producer id, so each partition's sequence shows how many it has.
- */
-async function writeOnce(
-  cluster: Cluster,
-  name: string,
-  { checksum, records }: SeedRecords,
-): Promise<number> {
-  const producerId = PRODUCER_IDS_FROM + checksum;
-  const { ends, sequences, topic } = await cluster.retrying(async () => {
-    const found = await cluster.topic(name, true);
-    return {
-      topic: found,
-      ends: await listOffsets(cluster, found, latestTimestamp),
-      sequences: await sequencesOf(cluster, found, producerId),
-    };
-  });
-  const own = (index: number): number => sequences.get(index) ?? 0;
-  const count = topic.partitions.length;
-  const there = topic.partitions.reduce((sum, { index }) => sum + own(index), 0);
-  const isOfOthers = topic.partitions.some(({ index }) => ends.get(index) !== own(index));
-  if (isOfOthers || there >= records.length) return 0;
-  const left = placed(records, name, count).map((list, index) => list.slice(own(index)));
-  const producer = new Producer(cluster, {
-    topic: name,
-    acks: -1,
-    compression: CompressionCode.none,
-    partition: null,
-    allowAutoTopicCreation: false,
-    identity: { producerId, sequences },
-  });
-  await producer.start();
-  while (left.some((list) => list.length > 0)) await producer.write(left.flatMap(takeBatch));
-  return records.length - there;
-}
-
-/** Assigns records to partitions: by explicit partition, by key, or round robin. */
-function placed(records: readonly SeedRecord[], topic: string, count: number): readonly SeedRecord[][] {
-  const lists: SeedRecord[][] = Array.from({ length: count }, () => []);
-  let turn = 0;
-  for (const record of records) {
-    const partition =
-      record.partition ?? (record.key === null ? turn++ % count : partitionOf(record.key, count));
-    if (partition >= count) {
-      const message = `partition: ${topic} has no partition ${partition}, only 0 to ${count - 1}`;
-      throw new SeedError(`${record.where}: ${message}`);
-    }
-    lists[partition]!.push({ ...record, partition });
+  for (const name of lacking) {
+    const writer = writers.get(name)!;
+    if (writer.writtenCount > 0) await writer.startAt(startsOf(name, batches, seeds.offsets, warn));
   }
-  return lists;
+  return writtenCount();
 }
 
-/**
- * Takes the next batch from a list. Its boundary depends only on the records, so that the same batch from
- * another broker is recognized as a duplicate.
- */
-function takeBatch(list: SeedRecord[]): SeedRecord[] {
-  let sizeBytes = 0;
-  const end = list.findIndex(({ key, value }, at) => {
-    sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
-    return at > 0 && (at === BATCH_RECORDS_MAX || sizeBytes > BATCH_SIZE_BYTES_MAX);
-  });
-  return list.splice(0, end < 0 ? list.length : end);
-}
-
-/** The next sequence of a producer in each partition that knows it. */
-async function sequencesOf(
-  cluster: Cluster,
-  topic: Topic,
-  producerId: number,
-): Promise<ReadonlyMap<number, number>> {
-  const sequences = new Map<number, number>();
-  for (const { index, leaderId } of topic.partitions) {
-    const connection = await cluster.broker(leaderId);
-    const response = await connection.send(
-      { request: DescribeProducersRequest, response: DescribeProducersResponse },
-      { topics: [{ name: topic.name, partitionIndexes: [index] }] },
+/** A log starts at its first record, or at an earlier offset of a group, which would otherwise be out of range. */
+function startsOf(
+  topic: string,
+  batches: SeedBatches,
+  offsets: readonly SeedOffset[],
+  warn: Warn,
+): ReadonlyMap<number, number> {
+  const starts = new Map<number, number>();
+  for (const [partition, { firstOffset }] of batches.layoutOf(topic).entries()) {
+    if (firstOffset === null) continue;
+    const earlier = offsets.filter(
+      (one) => one.topic === topic && one.partition === partition && one.offset < firstOffset,
     );
-    const { activeProducers, errorCode, errorMessage } = response.topics[0]!.partitions[0]!;
-    check(errorCode, `Topic ${topic.name}, partition ${index}`, errorMessage);
-    const own = activeProducers.find((producer) => producer.producerId === producerId);
-    if (own !== undefined) sequences.set(index, own.lastSequence + 1);
+    for (const seed of earlier.filter(({ offset }) => offset > 0))
+      warn(
+        `${seed.where}: offset ${seed.offset} is before the first record of ${partitionName(seed)}, so the group starts at offset ${firstOffset}`,
+      );
+    const start = earlier.reduce((least, { offset }) => Math.min(least, offset), firstOffset);
+    if (start > 0) starts.set(partition, start);
   }
-  return sequences;
+  return starts;
 }
 
-async function setMissing(cluster: Cluster, offsets: readonly SeedOffset[]): Promise<number> {
+async function setMissing(
+  cluster: Cluster,
+  offsets: readonly SeedOffset[],
+  writers: Writers,
+  warn: Warn,
+): Promise<number> {
   let count = 0;
   for (const group of new Set(offsets.map((seed) => seed.group))) {
     const known = await committedOffsets(cluster, group);
@@ -212,6 +152,19 @@ async function setMissing(cluster: Cluster, offsets: readonly SeedOffset[]): Pro
       throw error;
     }
     count += missing.length;
+    // Only warnings depend on this, and the leader of a new partition may not be ready.
+    const ends = await availableEndOffsets(cluster, missing).catch(() => new Map<string, number>());
+    for (const seed of missing) {
+      const [about, end] = [`${seed.where}: offset ${seed.offset}`, ends.get(partitionKey(seed))];
+      if (end !== undefined && seed.offset > end)
+        warn(
+          `${about} is after the end of ${partitionName(seed)}, ${end}, so consumers will apply auto.offset.reset`,
+        );
+      else if (writers.get(seed.topic)?.isForeign(seed.partition))
+        warn(
+          `${about} may refer to another record: ${partitionName(seed)} already had records, which were kept`,
+        );
+    }
   }
   return count;
 }

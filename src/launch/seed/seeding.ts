@@ -1,15 +1,15 @@
 /** `--seed` and `KAFKA_CREATE_TOPICS`: data that is loaded into a broker before clients connect. */
-import { readFileSync, statSync } from 'node:fs';
-import type { BeforeClients } from '../../broker/broker';
+import type { BeforeClients, RunningBroker } from '../../broker/broker';
 import { Cluster, type ClusterOptions } from '../../client/cluster';
+import { BrokerConnectionError } from '../../client/errors';
 import { InProcessSocket } from '../../client/in-process-socket';
+import { inProcessEndpoint, nodeIdOfInProcessHost } from '../../config/in-process-listener';
 import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
 import { applySeeds, type SeedCounts } from './apply';
-import { noSeeds, readSeedObjects, readSeeds, readTopicSpecs, SeedError, type Seeds } from './seeds';
+import { noSeeds, readSeeds, readTopicSpecs } from './seeds';
+import { fileSource, objectSource, SeedError } from './sources';
 
-/** Seeds are read into memory. */
-const SIZE_BYTES_MAX = 64 * 1024 * 1024;
 const TIMEOUT_MS = 30_000;
 
 /** Topics from an environment variable. */
@@ -30,57 +30,64 @@ interface ListenerChoice {
   readonly listeners: readonly { readonly name: string; readonly securityProtocol: string }[];
 }
 
+type Route = Pick<ClusterOptions, 'bootstrap' | 'dial'>;
+
 /**
  * A listener that requires neither a certificate nor a password; preferably the inter-broker listener, which
  * all brokers can reach.
  */
-function openListener(config: ListenerChoice, bound: readonly BoundListener[]): BoundListener {
+function openListener(config: ListenerChoice, bound: readonly BoundListener[]): BoundListener | undefined {
   const open = config.listeners.filter((one) => one.securityProtocol === 'PLAINTEXT').map(({ name }) => name);
   const name = open.find((one) => one === config.interBrokerListenerName) ?? open[0];
-  const found = bound.find((one) => one.name === name);
-  if (found !== undefined) return found;
-  throw new SeedError('Seed data was not loaded: in a cluster it needs a PLAINTEXT listener');
+  return bound.find((one) => one.name === name);
+}
+
+/** Reaches every broker over the links of the cluster, with the permissions of a broker. */
+function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Route {
+  return {
+    bootstrap: [inProcessEndpoint(broker.nodeId)],
+    dial: async ({ host }) => {
+      try {
+        return await InProcessSocket.open((stream) =>
+          broker.connect(nodeIdOfInProcessHost(host) ?? -1, stream, brokerCaller),
+        );
+      } catch (error) {
+        throw new BrokerConnectionError('UNREACHABLE', `Cannot reach ${host}: ${(error as Error).message}`);
+      }
+    },
+  };
 }
 
 export class Seeding {
-  readonly #seeds: Seeds;
-  readonly #logger: Logger;
+  readonly #seeds = noSeeds(Date.now());
   /** True if a single broker has been seeded since its last start. */
   #isDone = false;
 
-  private constructor(seeds: Seeds, logger: Logger) {
-    this.#seeds = seeds;
-    this.#logger = logger;
-  }
+  private constructor(
+    private readonly logger: Logger,
+    private readonly warn: (message: string) => void,
+  ) {}
 
   /** @throws SeedError  for an unreadable file or invalid lines. */
-  static read(files: readonly string[], words: TopicSpecs | null, logger: Logger): Seeding {
-    const seeds = noSeeds();
-    let sizeBytes = 0;
-    for (const file of files) {
-      try {
-        sizeBytes += statSync(file).size;
-        if (sizeBytes <= SIZE_BYTES_MAX) readSeeds(seeds, file, readFileSync(file), Date.now());
-      } catch (error) {
-        throw error instanceof SeedError
-          ? error
-          : new SeedError(`Cannot read ${file}: ${(error as Error).message}`);
-      }
-      if (sizeBytes > SIZE_BYTES_MAX) {
-        const limit = `${SIZE_BYTES_MAX / 1024 / 1024} MiB in total, because seed files are read into memory`;
-        throw new SeedError(`${file}: expected ${limit}. Write larger amounts with pyralog produce`);
-      }
-    }
-    if (words !== null) readTopicSpecs(seeds, words.variable, words.text, words.separators);
-    return new Seeding(seeds, logger);
+  static read(files: readonly string[], specs: TopicSpecs | null, logger: Logger): Seeding {
+    const seeding = new Seeding(logger, (message) => logger.warn(message));
+    for (const file of files) seeding.#readFile(file);
+    if (specs !== null) readTopicSpecs(seeding.#seeds, specs.variable, specs.text, specs.separators);
+    return seeding;
   }
 
   /** For embedding programs: a file, or the objects that its lines would hold. @throws SeedError */
   static of(seed: string | readonly object[], logger: Logger): Seeding {
-    if (typeof seed === 'string') return Seeding.read([seed], null, logger);
-    const seeds = noSeeds();
-    readSeedObjects(seeds, seed, Date.now());
-    return new Seeding(seeds, logger);
+    // By default an embedded broker logs only errors, and doubts about the data must not go unseen.
+    const seeding = new Seeding(logger, (message) => logger.error(message));
+    if (typeof seed === 'string') seeding.#readFile(seed);
+    else readSeeds(seeding.#seeds, objectSource(seed), seeding.warn);
+    return seeding;
+  }
+
+  #readFile(path: string): void {
+    if (readSeeds(this.#seeds, fileSource(path), this.warn) === 0)
+      this.warn(`${path}: the file has no seed data`);
   }
 
   /** For a single broker: `connect` serves this process before any client. @throws SeedError */
@@ -91,19 +98,35 @@ export class Seeding {
     await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false);
   };
 
-  /** For a broker in a cluster, which clients can already reach. @throws SeedError */
-  async afterStart(config: ListenerChoice, bound: readonly BoundListener[]): Promise<void> {
-    if (!this.#isDone) await this.#into({ bootstrap: [openListener(config, bound)] }, true);
+  /**
+   * For a broker in a cluster, which clients can already reach. A listener is preferred, because older brokers accept
+   * no clients over their links. Only a broker may skip offsets, though.
+   *
+   * @throws SeedError
+   */
+  async afterStart(
+    config: ListenerChoice,
+    bound: readonly BoundListener[],
+    broker?: Pick<RunningBroker, 'nodeId' | 'connect'>,
+  ): Promise<void> {
+    if (this.#isDone) return;
+    const listener = openListener(config, bound);
+    const hasGaps = [...this.#seeds.records.values()].some((summary) => summary.hasGaps);
+    if (broker !== undefined && (hasGaps || listener === undefined))
+      return this.#into(linkRoute(broker), true);
+    if (listener === undefined)
+      throw new SeedError('Seed data was not loaded: in a cluster it needs a PLAINTEXT listener');
+    return this.#into({ bootstrap: [listener] }, true);
   }
 
-  async #into(options: Pick<ClusterOptions, 'bootstrap' | 'dial'>, hasClients: boolean): Promise<void> {
-    const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...options });
+  async #into(route: Route, hasClients: boolean): Promise<void> {
+    const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...route });
     try {
       // Other brokers may have joined a broker that was configured as standalone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
-      const counts = await applySeeds(cluster, this.#seeds, hasClients);
+      const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn);
       this.#isDone = !hasClients;
-      this.#logger.info(summaryOf(counts));
+      this.logger.info(summaryOf(counts));
     } finally {
       await cluster.close();
     }

@@ -1,171 +1,186 @@
-/** Seed data for a new cluster: topics, records and group offsets, one JSON object per line. */
+/** Seed data for a new cluster: topics, records and group offsets, each a JSON object. */
 import { murmur2 } from '../../client/partitioner';
-import type { ProducedRecord } from '../../client/producer';
-import { recordOfJson } from '../../client/record-json';
+import {
+  expectFields,
+  type Fields,
+  fieldsOf,
+  type JsonRecord,
+  numberOf,
+  recordOf,
+  subjectOf,
+  textOf,
+  unexpected,
+  type Warn,
+} from '../../client/record-json';
 import type { NewTopic } from '../../client/topics';
-
-/** An invalid seed. The message begins with the file and the line. */
-export class SeedError extends Error {
-  override readonly name = 'SeedError';
-  readonly code = 'SEED';
-}
+import { InputError } from '../../text/encoding';
+import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
+import { SeedError, type SeedSource } from './sources';
 
 /** `orders.jsonl:7`, for messages. */
-interface Placed {
+interface Located {
   readonly where: string;
 }
 
-export type SeedTopic = NewTopic & Placed;
-export type SeedRecord = ProducedRecord & Placed;
+export type SeedTopic = NewTopic & Located;
 
-export interface SeedOffset extends Placed {
+export interface SeedRecord extends JsonRecord, Located {
+  readonly topic: string;
+}
+
+export interface SeedOffset extends Located {
   readonly group: string;
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
 }
 
-/** The records of one topic in their order. */
-export interface SeedRecords {
-  readonly records: SeedRecord[];
-  /** Checksum of all their lines; equal for equal records. */
+/** What is known about the records of one topic without reading them again. `where` is the first of them. */
+export interface RecordSummary extends Located {
+  /** Checksum of their JSON; equal for equal records. */
   checksum: number;
+  /** The offset after the last record of each partition; under null, of the records that name no partition. */
+  readonly ends: Map<number | null, number>;
+  /** Their offsets do not count up from 0 in steps of one. */
+  hasGaps: boolean;
 }
 
 export interface Seeds {
   readonly topics: Map<string, SeedTopic>;
-  readonly records: Map<string, SeedRecords>;
+  readonly records: Map<string, RecordSummary>;
   readonly offsets: SeedOffset[];
+  readonly sources: SeedSource[];
+  /** The timestamp of records without one. */
+  readonly nowMs: number;
 }
 
-export const noSeeds = (): Seeds => ({ topics: new Map(), records: new Map(), offsets: [] });
+export const noSeeds = (nowMs: number): Seeds => ({
+  topics: new Map(),
+  records: new Map(),
+  offsets: [],
+  sources: [],
+  nowMs,
+});
 
 /** Maximum number of invalid lines to report at once. */
 const PROBLEMS_MAX = 10;
 
 /**
- * Adds the lines of a file. Empty lines and those that begin with `#` are skipped.
+ * Checks a source and adds it. Its records are only summarized; `recordsOf` reads them.
  *
- * @param nowMs  Timestamp of records without one.
+ * @param warn  Called for the first line with each kind of warning.
+ * @returns The number of its objects.
  * @throws SeedError  for the first invalid lines.
  */
-export function readSeeds(seeds: Seeds, file: string, text: Buffer, nowMs: number): void {
+export function readSeeds(seeds: Seeds, source: SeedSource, warn: (message: string) => void): number {
+  let count = 0;
   const problems: string[] = [];
-  let line = 0;
-  for (let from = 0; from < text.length && problems.length < PROBLEMS_MAX; ) {
-    const newline = text.indexOf(0x0a, from);
-    const end = newline < 0 ? text.length : newline;
-    const bytes = text.subarray(from, end);
-    from = end + 1;
-    line += 1;
-    const words = bytes
-      .toString()
-      .replace(/^\ufeff/, '')
-      .trim();
-    if (words === '' || words.startsWith('#')) continue;
-    const where = `${file}:${line}`;
+  const warned = new Set<string>();
+  for (const item of source.items()) {
+    const where = source.where(item.line);
+    count++;
     try {
-      add(seeds, words, bytes, where, nowMs);
+      if (item instanceof InputError) throw new Error(item.reason);
+      add(seeds, item.node, where, (kind, message) => {
+        if (!warned.has(kind)) warn(`${where}: ${message}`);
+        warned.add(kind);
+      });
     } catch (error) {
-      problems.push(`${where}: ${(error as Error).message}`);
+      if (problems.push(`${where}: ${(error as Error).message}`) === PROBLEMS_MAX) break;
     }
   }
   if (problems.length > 0) throw new SeedError(problems.join('\n'));
+  seeds.sources.push(source);
+  return count;
 }
 
-/**
- * Adds objects in the same format as the lines of a file. Keys and values may also be bytes.
- * @throws SeedError  for the first invalid objects.
- */
-export function readSeedObjects(seeds: Seeds, objects: readonly unknown[], nowMs: number): void {
-  const problems: string[] = [];
-  for (const [index, object] of objects.entries()) {
-    const where = `seed[${index}]`;
-    try {
-      const words = JSON.stringify(withoutBytes(object)) ?? 'null';
-      add(seeds, words, Buffer.from(words), where, nowMs);
-    } catch (error) {
-      problems.push(`${where}: ${(error as Error).message}`);
+/** Reads the records of all sources in their order, each with the size of its JSON. @throws SeedError */
+export function* recordsOf({ nowMs, sources }: Seeds): Generator<readonly [SeedRecord, sizeBytes: number]> {
+  for (const source of sources) {
+    for (const item of source.items()) {
+      const where = source.where(item.line);
+      if (item instanceof InputError) throw new SeedError(`${where}: ${item.reason}`);
+      const fields = fieldsOf(item.node);
+      if (subjectOf(fields) !== 'record') continue;
+      const record = Object.assign(
+        recordOf(fields, nowMs, () => {}),
+        { topic: nameIn(fields, 'topic'), where },
+      );
+      yield [record, item.node.end - item.node.start];
     }
   }
-  if (problems.length > 0) throw new SeedError(problems.slice(0, PROBLEMS_MAX).join('\n'));
 }
 
-function withoutBytes(object: unknown): unknown {
-  if (typeof object !== 'object' || object === null || Array.isArray(object)) return object;
-  const fields = Object.entries(object).map(([name, value]) =>
-    ArrayBuffer.isView(value)
-      ? [`${name}Base64`, Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('base64')]
-      : [name, value],
-  );
-  return Object.fromEntries(fields);
-}
-
-function add(seeds: Seeds, message: string, bytes: Buffer, where: string, nowMs: number): void {
-  const json: unknown = JSON.parse(message);
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) throw new Error('expected an object');
-  const object = json as Readonly<Record<string, unknown>>;
-  const topic = nameIn(object, 'topic');
-  if ('group' in object) {
-    seeds.offsets.push({ ...offsetOf(object), topic, where });
-  } else if ('value' in object || 'valueBase64' in object) {
-    const list = seeds.records.get(topic) ?? { records: [], checksum: 0 };
-    seeds.records.set(topic, list);
-    const record = { ...object, key: textOf(object.key), value: textOf(object.value) };
-    list.records.push({ ...recordOfJson(record, nowMs), where });
-    list.checksum = (Math.imul(list.checksum, 31) + murmur2(bytes)) >>> 0;
+function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
+  const fields = fieldsOf(node);
+  const topic = nameIn(fields, 'topic');
+  const subject = subjectOf(fields);
+  if (subject === 'offset') {
+    seeds.offsets.push({ ...offsetOf(fields), topic, where });
+  } else if (subject === 'record') {
+    const { offset, partition } = recordOf(fields, seeds.nowMs, warn);
+    const summary = seeds.records.get(topic) ?? { checksum: 0, ends: new Map(), hasGaps: false, where };
+    seeds.records.set(topic, summary);
+    summary.checksum = (Math.imul(summary.checksum, 31) + murmur2(jsonBytesOf(node))) >>> 0;
+    const next = summary.ends.get(partition) ?? 0;
+    summary.ends.set(partition, Math.max(next, offset ?? 0) + 1);
+    summary.hasGaps ||= (offset ?? 0) > next;
   } else {
     const other = seeds.topics.get(topic);
     if (other !== undefined) throw new Error(`topic: ${topic} is already defined at ${other.where}`);
-    seeds.topics.set(topic, { ...topicOf(object), name: topic, where });
+    seeds.topics.set(topic, { ...topicOf(fields), name: topic, where });
   }
 }
 
-/** Values that are written as JSON are sent as JSON. */
-const textOf = (value: unknown): unknown =>
-  value === undefined || value === null || typeof value === 'string' ? value : JSON.stringify(value);
-
-function topicOf(object: Readonly<Record<string, unknown>>): Omit<NewTopic, 'name'> {
-  expectFields(object, ['topic', 'partitions', 'replicas', 'configs']);
-  const { configs = {} } = object;
-  if (typeof configs !== 'object' || configs === null || Array.isArray(configs))
+function topicOf(fields: Fields): Omit<NewTopic, 'name'> {
+  expectFields(fields, ['topic', 'partitions', 'replicas', 'configs']);
+  const configs = fields.get('configs');
+  if (configs !== undefined && configs.kind !== 'object')
     throw new Error('configs: expected an object such as {"cleanup.policy":"compact"}');
   return {
-    partitions: 'partitions' in object ? countIn(object, 'partitions', 1) : -1,
-    replicationFactor: 'replicas' in object ? countIn(object, 'replicas', 1) : -1,
-    configs: Object.entries(configs).map(([key, value]) => {
-      if (!['string', 'number', 'boolean'].includes(typeof value))
-        throw new Error(`configs: ${key}: expected a string, a number or a boolean`);
-      return [key, String(value)] as const;
-    }),
+    partitions: fields.has('partitions') ? countIn(fields, 'partitions', 1) : -1,
+    replicationFactor: fields.has('replicas') ? countIn(fields, 'replicas', 1) : -1,
+    configs: [...(configs === undefined ? [] : fieldsOf(configs))].map(
+      ([key, value]) => [key, settingOf(key, value)] as const,
+    ),
   };
 }
 
-function offsetOf(object: Readonly<Record<string, unknown>>): Omit<SeedOffset, 'topic' | 'where'> {
-  expectFields(object, ['group', 'topic', 'partition', 'offset']);
+function settingOf(key: string, node: JsonNode): string {
+  if (node.kind === 'string') return textOf(`configs: ${key}`, node);
+  if (node.kind !== 'number' && node.kind !== 'boolean')
+    throw new Error(`configs: ${key}: expected a string, a number or a boolean`);
+  const text = jsonBytesOf(node).toString();
+  // Integers keep all their digits. `6e4` and `1.0` become integers, as most settings require.
+  return /^(?:-?\d+|true|false)$/.test(text) ? text : String(Number(text));
+}
+
+function offsetOf(fields: Fields): Omit<SeedOffset, 'topic' | 'where'> {
+  expectFields(fields, ['group', 'topic', 'partition', 'offset']);
   return {
-    group: nameIn(object, 'group'),
-    partition: 'partition' in object ? countIn(object, 'partition', 0) : 0,
-    offset: countIn(object, 'offset', 0),
+    group: nameIn(fields, 'group'),
+    partition: fields.has('partition') ? countIn(fields, 'partition', 0) : 0,
+    offset: countIn(fields, 'offset', 0),
   };
 }
 
-function nameIn(object: Readonly<Record<string, unknown>>, field: string): string {
-  const value = object[field];
-  if (typeof value === 'string' && value !== '') return value;
-  throw new Error(`${field}: expected a name${value === undefined ? '' : `, not ${JSON.stringify(value)}`}`);
+function nameIn(fields: Fields, field: string): string {
+  const node = fields.get(field);
+  const name =
+    node?.kind === 'string'
+      ? textOf(field, node)
+      : node?.kind === 'number'
+        ? jsonBytesOf(node).toString()
+        : '';
+  if (name === '') throw unexpected(field, 'a name', node);
+  return name;
 }
 
-function countIn(object: Readonly<Record<string, unknown>>, field: string, least: number): number {
-  const value = object[field];
-  if (Number.isSafeInteger(value) && (value as number) >= least) return value as number;
-  const found = value === undefined ? '' : `, not ${JSON.stringify(value)}`;
-  throw new Error(`${field}: expected a whole number of at least ${least}${found}`);
-}
-
-function expectFields(object: Readonly<Record<string, unknown>>, known: readonly string[]): void {
-  const unknown = Object.keys(object).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`${unknown}: unknown field; expected ${known.join(', ')}`);
+function countIn(fields: Fields, field: string, least: number): number {
+  const node = fields.get(field);
+  const count = node?.kind === 'number' ? numberOf(node) : Number.NaN;
+  if (Number.isSafeInteger(count) && count >= least) return count;
+  throw unexpected(field, `a whole number of at least ${least}`, node);
 }
 
 /**
@@ -178,17 +193,17 @@ function expectFields(object: Readonly<Record<string, unknown>>, known: readonly
 export function readTopicSpecs(seeds: Seeds, variable: string, text: string, separators: string): void {
   // Compose files write a newline in shell syntax, as $'\n'.
   const ends = new Set(separators.replaceAll('\\n', '\n'));
-  const words = Array.from(text, (char) => (ends.has(char) ? '\n' : char)).join('');
-  for (const word of words.split('\n').map((part) => part.trim())) {
-    if (word === '') continue;
-    const [name = '', partitions = '', replicas = '', policy = ''] = word
+  const specs = Array.from(text, (char) => (ends.has(char) ? '\n' : char)).join('');
+  for (const spec of specs.split('\n').map((part) => part.trim())) {
+    if (spec === '') continue;
+    const [name = '', partitions = '', replicas = '', policy = ''] = spec
       .split(':')
       .map((part) => part.trim());
     const count = (field: string, value: string): number => {
       if (value === '') return -1;
       if (/^[1-9]\d{0,8}$/.test(value)) return Number(value);
       throw new SeedError(
-        `${variable}: ${word}: ${field}: expected a whole number of at least 1, not ${value}`,
+        `${variable}: ${spec}: ${field}: expected a whole number of at least 1, not ${value}`,
       );
     };
     if (seeds.topics.has(name)) continue;

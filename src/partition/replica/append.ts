@@ -7,6 +7,7 @@ import {
   markLogAppendTime,
   maxTimestampOf,
   producerIdOf,
+  recordCountOf,
   stampBatch,
   type ValidateConfig,
   validateSmallBatch,
@@ -129,7 +130,7 @@ export class Appends {
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
-      const validation = this.#validation;
+      const validation = request.allowsGaps ? { ...this.#validation, allowsGaps: true } : this.#validation;
       const result = validateSmallBatch(
         records,
         validation,
@@ -217,7 +218,7 @@ export class Appends {
     );
     if (info !== null) this.#noteProducer(entry.index, info);
     this.#context.driver.proposed(batch.length);
-    traffic.messagesIn += nextOffset - baseOffset;
+    traffic.messagesIn += recordCountOf(batch, 0);
     traffic.bytesIn += batch.length;
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {

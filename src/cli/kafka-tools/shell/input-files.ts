@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import type { TopicPartition } from '../../../client/offsets';
 import { decodeText } from '../../../text/encoding';
+import { parseJson, plainValueOf } from '../../../text/json-syntax';
 import { JavaError } from '../java/errors';
 
 /** Reads UTF-8 or UTF-16, with or without a byte order mark. @throws JavaError */
@@ -42,7 +43,7 @@ export class JsonValue {
     const text = await readText(file);
     let root: JsonValue;
     try {
-      root = new JsonValue(JSON.parse(text), file, '');
+      root = new JsonValue(plainValueOf(parseJson(Buffer.from(text))), file, '');
     } catch (error) {
       const reason = text.trim() === '' ? 'the file is empty' : (error as Error).message;
       throw adminOperationError(

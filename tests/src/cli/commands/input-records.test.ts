@@ -11,28 +11,52 @@ const options: InputOptions = {
   nullOnEmpty: false,
 };
 
-function read(lines: readonly (string | Buffer)[], own: Partial<InputOptions> = {}) {
-  const input = new InputRecords({ ...options, ...own });
-  return lines.map((line) => input.take(Buffer.from(line as string), 5));
+let warnings: string[];
+
+/** Feeds the input one byte at a time. */
+function read(input: readonly string[] | Buffer, own: Partial<InputOptions> = {}) {
+  warnings = [];
+  const records = new InputRecords({ ...options, ...own }, (message) => warnings.push(message));
+  const bytes = Buffer.isBuffer(input) ? input : Buffer.from(`${input.join('\n')}\n`);
+  return [...bytes].flatMap((byte, at) => [...records.add(Buffer.of(byte), at === bytes.length - 1, 5)]);
 }
 
-const values = (lines: readonly string[], own?: Partial<InputOptions>): unknown[] =>
-  read(lines, own).map((record) => record?.value?.toString('latin1'));
+const values = (lines: readonly string[] | Buffer, own?: Partial<InputOptions>): unknown[] =>
+  read(lines, own).map((record) => record.value?.toString('latin1'));
 
 test('lines of Windows: neither the carriage return nor the byte order mark is data, unless -D says what divides', () => {
   expect(values(['\ufeffone\r', 'two\r', '\r', 'a\rb'])).toEqual(['one', 'two', '', 'a\rb']);
   expect(values(['one\r'], { delimiter: '\\n' })).toEqual(['one\r']);
 });
 
+test('text with the byte order mark of UTF-16 becomes UTF-8, unless -D sets the delimiter', () => {
+  const little = Buffer.from('\ufeffa\r\nb', 'utf16le');
+  for (const bytes of [little, Buffer.from(little).swap16()]) {
+    expect(values(bytes)).toEqual(['a', 'b']);
+    expect(values(bytes, { json: true })).toEqual(['a', 'b']);
+    expect(read(bytes, { delimiter: '|' })).toMatchObject([{ value: bytes }]);
+  }
+  expect(values(Buffer.from('a\0b\0'))).toEqual(['a\0b\0']);
+});
+
+test('a typed line is a record at once', () => {
+  for (const line of ['a\n', '{"value":"a"}\n']) {
+    const records = new InputRecords({ ...options, json: true }, () => {});
+    expect([...records.add(Buffer.from(line), false, 5)]).toMatchObject([{ value: Buffer.from('a') }]);
+  }
+});
+
 test.each([
-  ['little', [0xff, 0xfe, 97, 0]],
-  ['big', [0xfe, 0xff, 0, 97]],
-])('text in UTF-16 (%s endian) is refused, unless -D says what divides', (_order, bytes) => {
-  const line = Buffer.from(bytes);
-  expect(() => read([line])).toThrow('The input is in UTF-16: save it as UTF-8');
-  expect(() => read([line], { json: true })).toThrow('The input is in UTF-16: save it as UTF-8');
-  expect(read(['a', line]).at(1)?.value).toEqual(line);
-  expect(read([line], { delimiter: '\\n' })).toMatchObject([{ value: line }]);
+  ['a JSON value', ['{"topic":"t","key":"7","value":{"id":7.0}}']],
+  ['a comment and blank lines', ['# Orders', '', '  {"key":"7","value":{"id":7.0}}', ' \t']],
+  ['a pretty-printed array', ['[', ' {', '  "key": "7",', '  "value": {', '   "id": 7.0', '  }', ' }', ']']],
+  ['a line of kcat', ['{"topic":"t","tstype":"create","ts":1,"key":"7","payload":"{\\"id\\":7.0}"}']],
+  ['a seed file', ['{"topic":"t","partitions":1}', '{"topic":"t","key":7,"value":{"id":7.0}}']],
+])('--json reads %s', (_, lines) => {
+  for (const input of [lines, Buffer.from(lines.join('\r\n'), 'utf16le')])
+    expect(read(input, { json: true })).toMatchObject([
+      { key: Buffer.from('7'), value: Buffer.from('{"id":7.0}') },
+    ]);
 });
 
 test('what consume --json prints becomes the same record', () => {
@@ -54,7 +78,6 @@ test('what consume --json prints becomes the same record', () => {
 test('fields may be left out; options of the command win or add', () => {
   expect(read(['{"value":"v"}', ''], { json: true })).toEqual([
     { line: 1, timestamp: 5, partition: null, key: null, value: Buffer.from('v'), headers: [] },
-    null,
   ]);
   const [record] = read(['{"value":"v","timestamp":1,"headers":[{"name":"a","value":"1"}]}'], {
     json: true,
@@ -67,11 +90,21 @@ test('fields may be left out; options of the command win or add', () => {
 test.each([
   ['text', 'first'],
   ['another object', '{"id":1}'],
-  ['a value that is no text', '{"value":1}'],
+  ['an object with other fields', '{"value":1,"unit":"C"}'],
   ['a list', '[1]'],
-  ['cut JSON', '{"value":'],
-])('with --json %s is still the value itself', (_, line) => {
-  expect(values([line, '{"value":"v"}'], { json: true })).toEqual([line, '{"value":"v"}']);
+  ['a log line', '[INFO] started'],
+])('with --json %s is still the value itself, with a warning', (_, line) => {
+  const lines = ['# First', '', line, '{"value":"v"}'];
+  expect(values(lines, { json: true })).toEqual(lines);
+  expect(warnings).toEqual([expect.stringMatching(/^Line [34]: .*sent as text/)]);
+});
+
+test('plain text with --json gets no warning, and a broken first record is not sent as text', () => {
+  expect([values(['one', '# two'], { json: true }), warnings]).toEqual([['one', '# two'], []]);
+  expect(() => read(['# First', '{"key":"k" "value":1}'], { json: true })).toThrow(/^Line 2: invalid JSON/);
+  expect(() => read(['{"topic":"t","value":1,"kye":1}'], { json: true })).toThrow(
+    'Line 1: kye: unknown field',
+  );
 });
 
 test('options that divide lines make them text', () => {
@@ -79,17 +112,14 @@ test('options that divide lines make them text', () => {
 });
 
 test.each([
-  ['{"value":', 'JSON'],
+  ['{"value":}', 'invalid JSON'],
   ['"v"', 'expected an object'],
-  ['{"value":"v","id":1}', 'unknown field id'],
-  ['{"value":1}', 'value must be a string'],
-  ['{"valueBase64":"%"}', 'valueBase64 is not valid base64'],
-  ['{"value":"v","partition":-1}', 'partition must be an integer'],
-  ['{"value":"v","timestamp":"now"}', 'timestamp must be an integer'],
-  ['{"value":"v","headers":{}}', 'headers must be an array'],
-  ['{"value":"v","headers":[null]}', 'a header has no name'],
+  ['{"value":"v","id":1}', 'id: unknown field'],
+  ['{"valueBase64":"%"}', 'valueBase64: expected base64'],
+  ['{"value":"v","partition":-1}', 'partition: expected a whole number'],
+  ['{"value":"v","timestamp":"now"}', 'timestamp: expected Unix milliseconds'],
+  ['{"value":"v","headers":"a"}', 'headers: expected an object'],
+  ['{"value":"v","headers":[null]}', 'headers: expected an object'],
 ])('among records %s is refused with its line', (line, reason) => {
-  expect(() => read(['{"value":"v"}', line], { json: true })).toThrow(
-    new RegExp(`^Line 2 is not a record in the format of consume --json: .*${reason}`),
-  );
+  expect(() => read(['{"value":"v"}', line], { json: true })).toThrow(new RegExp(`^Line 2: ${reason}`));
 });

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { startBroker } from '../../../../src/broker/broker';
 import { Cluster } from '../../../../src/client/cluster';
 import { commitOffsets, committedOffsets } from '../../../../src/client/groups';
-import { latestTimestamp, listOffsets } from '../../../../src/client/offsets';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../../../../src/client/offsets';
+import { Producer } from '../../../../src/client/producer';
 import { Reader } from '../../../../src/client/reader';
 import { deleteTopics, describeTopicConfig } from '../../../../src/client/topics';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
@@ -116,6 +117,81 @@ async function valuesOf(port: number, topic: string): Promise<readonly string[]>
   return values;
 }
 
+const copied = [
+  '{"topic":"s","partitions":2,"configs":{"compression.type":"gzip"}}',
+  ...[1_000, 1_007, 2_000_000_000, 4_000_000_000, 6_000_000_000].map(
+    (offset) => `{"topic":"s","partition":0,"offset":${offset},"value":"${offset}"}`,
+  ),
+  '{"topic":"s","partition":0,"value":"next"}',
+  '{"group":"shipping","topic":"s","partition":0,"offset":1007}',
+];
+const copiedRecords = [
+  '1000 1000',
+  '1007 1007',
+  '2000000000 2000000000',
+  '4000000000 4000000000',
+  '6000000000 6000000000',
+  '6000000001 next',
+];
+
+/** The offset and value of each record in partition 0 of `s`, after its start offset. */
+async function copiedLog(cluster: Cluster): Promise<readonly unknown[]> {
+  const offset = (await listOffsets(cluster, await cluster.topic('s'), earliestTimestamp)).get(0)!;
+  const position = {
+    topic: 's',
+    partition: 0,
+    offset,
+    endOffset: (await listOffsets(cluster, await cluster.topic('s'), latestTimestamp)).get(0)!,
+  };
+  const reader = new Reader(cluster, [position], { isolation: 'read_committed', waitMs: 100 });
+  const found: unknown[] = [offset];
+  while (!reader.isAtEnd)
+    for (const record of await reader.poll()) found.push(`${record.offset} ${record.value}`);
+  return found;
+}
+
+test('records keep their offsets, so that the offset of a group refers to the same record', async () => {
+  for (const summary of ['1 offset', 'the data is already there']) {
+    const [seen, log] = await withSeeds(copied, async (cluster) => [
+      await copiedLog(cluster),
+      await offsetsOf(cluster),
+    ]);
+    expect(seen).toEqual([[1_000, ...copiedRecords], [1_007]]);
+    expect(log).toMatch(new RegExp(`^info Seeded .*${summary}$`));
+  }
+});
+
+test('offsets that cannot be kept are an error if a group refers to them, and otherwise a warning', async () => {
+  const records = [5, 3].map((offset) => `{"topic":"s","offset":${offset},"value":"${offset}"}`);
+  const cause =
+    'seeds.jsonl:2: offset 3 cannot be kept, because an earlier record of its partition has offset 5';
+  await expect(withSeeds([...records, '{"group":"g","topic":"s","offset":5}'], copiedLog)).rejects.toThrow(
+    cause,
+  );
+  const [seen, log] = await withSeeds(
+    [...records, '{"group":"g","topic":"from-variable","offset":9}'],
+    copiedLog,
+  );
+  expect(seen).toEqual([5, '5 5', '6 3']);
+  expect(log).toContain(cause);
+  expect(log).toContain('seeds.jsonl:3: offset 9 is after the end of from-variable-0, 0');
+});
+
+test('a client cannot skip offsets', async () => {
+  const attempt = withSeeds([], async (cluster) => {
+    const producer = new Producer(cluster, {
+      topic: 'from-variable',
+      acks: 1,
+      compression: 0,
+      partition: 0,
+      allowAutoTopicCreation: false,
+    });
+    await producer.start();
+    await producer.write([{ timestamp: 1, key: Buffer.from('k'), value: null, gap: 5 }]);
+  });
+  await expect(attempt).rejects.toThrow('INVALID_RECORD');
+});
+
 test('seeds are exempt from ACLs and connection limits', async () => {
   const log: string[] = [];
   const broker = await startBroker({
@@ -211,11 +287,14 @@ test.each([1, 3])('a program gives seeds to its %d brokers', async (nodes) => {
     nodes,
     seed: [
       { topic: 'a', partitions: 2 },
-      { topic: 'a', partition: 1, value: Buffer.from('1') },
+      { topic: 'a', partition: 1, value: Buffer.from('1'), headers: { of: Buffer.of(0xff) } },
+      ...copied.map((line) => JSON.parse(line)),
       { topic: 'a', partition: 0, key: 7, value: { of: 'JSON' } },
     ],
   });
   expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
+  const cluster = new Cluster({ bootstrap: [broker], clientId: 'test', timeoutMs: 60_000 });
+  expect(await copiedLog(cluster).finally(() => cluster.close())).toEqual([1_000, ...copiedRecords]);
   await broker.test.reset();
   expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
   await broker.stop();

@@ -1,13 +1,25 @@
-import { noSeeds, readSeeds, readTopicSpecs, type Seeds } from '../../../../src/launch/seed/seeds';
+import { noSeeds, readSeeds, readTopicSpecs, recordsOf, type Seeds } from '../../../../src/launch/seed/seeds';
+import { JsonStream } from '../../../../src/text/json-stream';
 
 function read(...lines: readonly string[]): Seeds {
-  const seeds = noSeeds();
-  readSeeds(seeds, 'a.jsonl', Buffer.from(lines.join('\n')), 5);
+  const seeds = noSeeds(5);
+  const items = () => new JsonStream().add(Buffer.from(lines.join('\n')), true);
+  readSeeds(seeds, { items, where: (line) => `a.jsonl:${line}` }, () => {});
   return seeds;
 }
 
+test('a setting keeps all its digits', () => {
+  const { topics } = read('{"topic":2024,"configs":{"retention.ms":9223372036854775807,"segment.ms":6e4}}');
+  expect(topics.get('2024')!.configs.flat()).toEqual([
+    'retention.ms',
+    '9223372036854775807',
+    'segment.ms',
+    '60000',
+  ]);
+});
+
 test('a file has topics, records and offsets, between comments', () => {
-  const { offsets, records, topics } = read(
+  const seeds = read(
     '\ufeff# orders',
     '{"topic":"orders","partitions":3,"replicas":1,"configs":{"cleanup.policy":"compact","retention.ms":-1}}\r',
     '',
@@ -16,6 +28,7 @@ test('a file has topics, records and offsets, between comments', () => {
     '{"topic":"orders","key":"7","value":null}',
     '{"group":"shipping","topic":"orders","offset":2}',
   );
+  const { offsets, topics } = seeds;
   const configs = [
     ['cleanup.policy', 'compact'],
     ['retention.ms', '-1'],
@@ -23,15 +36,30 @@ test('a file has topics, records and offsets, between comments', () => {
   expect([...topics.values()]).toEqual([
     { name: 'orders', partitions: 3, replicationFactor: 1, configs, where: 'a.jsonl:2' },
   ]);
-  const common = { key: Buffer.from('7'), partition: null, timestamp: 5, headers: [] };
-  expect(records.get('orders')!.records).toEqual([
+  const common = {
+    key: Buffer.from('7'),
+    topic: 'orders',
+    partition: null,
+    offset: null,
+    timestamp: 5,
+    headers: [],
+  };
+  expect([...recordsOf(seeds)].map(([record]) => record)).toEqual([
     {
       ...common,
       value: Buffer.from('{"id":7}'),
       headers: [{ key: 'source', value: Buffer.from('shop') }],
       where: 'a.jsonl:4',
     },
-    { ...common, key: null, partition: 2, timestamp: 1, value: Buffer.from([0xff]), where: 'a.jsonl:5' },
+    {
+      ...common,
+      key: null,
+      partition: 2,
+      offset: 9,
+      timestamp: 1,
+      value: Buffer.from([0xff]),
+      where: 'a.jsonl:5',
+    },
     { ...common, value: null, where: 'a.jsonl:6' },
   ]);
   expect(offsets).toEqual([
@@ -42,8 +70,8 @@ test('a file has topics, records and offsets, between comments', () => {
 test('broken lines are named with file, line and field', () => {
   const lines = [
     '{"topic":"a"}',
+    '[1]',
     'orders',
-    '[]',
     '{"topic":""}',
     '{"partitions":1}',
     '{"topic":"b","partitions":0}',
@@ -61,15 +89,15 @@ test('broken lines are named with file, line and field', () => {
       return (error as Error).message;
     }
   })();
-  expect(message.replace(/(a\.jsonl:2: ).*/, '$1…').split('\n')).toEqual([
-    'a.jsonl:2: …',
-    'a.jsonl:3: expected an object',
+  expect(message.split('\n')).toEqual([
+    'a.jsonl:2: expected an object',
+    'a.jsonl:3: invalid JSON: expected a value, not "orders"',
     'a.jsonl:4: topic: expected a name, not ""',
     'a.jsonl:5: topic: expected a name',
     'a.jsonl:6: partitions: expected a whole number of at least 1, not 0',
     'a.jsonl:7: partition_count: unknown field; expected topic, partitions, replicas, configs',
     'a.jsonl:8: configs: cleanup.policy: expected a string, a number or a boolean',
-    'a.jsonl:9: partition must be an integer',
+    'a.jsonl:9: partition: expected a whole number of at least 0, not -1',
     'a.jsonl:10: offset: expected a whole number of at least 0',
     'a.jsonl:11: topic: a is already defined at a.jsonl:1',
   ]);
@@ -77,7 +105,7 @@ test('broken lines are named with file, line and field', () => {
 
 test('topics of a variable', () => {
   const topicsIn = (text: string, separators = ','): readonly unknown[] => {
-    const seeds = noSeeds();
+    const seeds = noSeeds(5);
     readTopicSpecs(seeds, 'KAFKA_CREATE_TOPICS', text, separators);
     return [...seeds.topics.values()].map(({ configs, name, partitions, replicationFactor }) => [
       name,

@@ -23,6 +23,7 @@ test.each([
   ['UTF-16LE with a BOM', utf16(`\ufeff${plan}`)],
   ['UTF-16BE with a BOM', utf16(`\ufeff${plan}`).swap16()],
   ['UTF-16LE', utf16(plan)],
+  ['UTF-8 with comments', `# A plan\r\n\r\n${plan} // The end`],
   ['UTF-16BE', utf16(plan).swap16()],
 ])('a JSON file with CRLF is read in %s', async (_, content) => {
   expect(await read(content)).toEqual([{ topic: 't', partition: 0, replicas: [1], logDirs: ['/dätä'] }]);
@@ -30,7 +31,7 @@ test.each([
 
 test.each([
   ['the file is empty', ''],
-  ['JsonParseException', '{"partitions": [],}'],
+  ['line 2: invalid JSON: expected , or }', '{\n"version": 1\n"partitions": []}'],
   ['neither UTF-8 nor UTF-16', Buffer.from(plan, 'latin1')],
   ['the content must be an object', '[]'],
   ['Not supported version field value 2', '{"version": 2}'],
