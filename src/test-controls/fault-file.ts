@@ -17,7 +17,7 @@ export function injectFaults(controls: TestControls, path: string, file: Uint8Ar
     new TestControlError(message.replace(/^/gm, () => `${path}:${line}: `));
   let rules: readonly RuleAt[] | null;
   try {
-    rules = rulesIn(typeof file === 'string' ? file : decodeText(file, 'replace'));
+    rules = rulesIn(decodeText(typeof file === 'string' ? Buffer.from(file) : file, 'replace'));
   } catch (error) {
     throw error instanceof InputError ? errorAt(error.line, error.reason) : error;
   }

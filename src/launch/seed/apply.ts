@@ -32,6 +32,7 @@ export async function applySeeds(
   seeds: Seeds,
   hasClients: boolean,
   warn: Warn,
+  allowsGaps: boolean,
 ): Promise<SeedCounts> {
   const { offsets, records, topics } = seeds;
   const wanted = new Map<string, SeedTopic>(topics);
@@ -50,7 +51,7 @@ export async function applySeeds(
     await createMissing(cluster, [...wanted.values()], created);
     const writers = new Map<string, TopicWriter>();
     for (const [name, summary] of records) writers.set(name, await TopicWriter.open(cluster, name, summary));
-    const written = await writeMissing(seeds, writers, warn);
+    const written = await writeMissing(seeds, writers, warn, allowsGaps);
     return {
       topics: created.length,
       records: written,
@@ -88,11 +89,16 @@ async function createMissing(
 }
 
 /** Returns the number of records written. */
-async function writeMissing(seeds: Seeds, writers: Writers, warn: Warn): Promise<number> {
+async function writeMissing(
+  seeds: Seeds,
+  writers: Writers,
+  warn: Warn,
+  allowsGaps: boolean,
+): Promise<number> {
   const lacking = new Set([...writers.keys()].filter((name) => writers.get(name)!.lacksRecords));
   if (lacking.size === 0) return 0;
   const counts = new Map([...lacking].map((name) => [name, writers.get(name)!.partitionCount]));
-  const batches = new SeedBatches(seeds, counts, warn);
+  const batches = new SeedBatches(seeds, counts, warn, allowsGaps);
   const writtenCount = (): number => [...writers.values()].reduce((sum, one) => sum + one.writtenCount, 0);
   for (const round of batches.rounds()) {
     const before = writtenCount();

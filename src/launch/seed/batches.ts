@@ -44,8 +44,16 @@ export class SeedBatches {
   readonly #topics = new Map<string, TopicState>();
   readonly #unfinished = new Set<Pending>();
 
-  /** @param partitionCounts  Of all topics that have records. */
-  constructor(seeds: Seeds, partitionCounts: ReadonlyMap<string, number>, warn: (message: string) => void) {
+  /**
+   * @param partitionCounts  Of the topics to write.
+   * @param allowsGaps  The batches are sent as a broker; a client may not skip offsets.
+   */
+  constructor(
+    seeds: Seeds,
+    partitionCounts: ReadonlyMap<string, number>,
+    warn: (message: string) => void,
+    private readonly allowsGaps: boolean,
+  ) {
     this.#seeds = seeds;
     this.#warn = warn;
     for (const [name, length] of partitionCounts) {
@@ -104,7 +112,7 @@ export class SeedBatches {
         `${where}: partition: ${record.topic} has no partition ${partition}, only 0 to ${length - 1}`,
       );
     const next = pending.endOffset;
-    const problem = offsetProblem(record, next, length);
+    const problem = offsetProblem(record, next, length, this.allowsGaps);
     if (problem !== null) this.#renumber(record, topic, partition, problem);
     const offset = problem === null ? (record.offset ?? next) : next;
     pending.firstOffset ??= offset;
@@ -145,10 +153,12 @@ function offsetProblem(
   { offset, partition }: SeedRecord,
   next: number,
   partitionCount: number,
+  allowsGaps: boolean,
 ): string | null {
   if (offset === null || offset === next) return null;
   if (partition === null && partitionCount > 1) return 'the record names no partition';
   if (offset < next) return `an earlier record of its partition has offset ${next - 1}`;
+  if (!allowsGaps) return 'a cluster is seeded through a client listener, which cannot skip offsets';
   return offset - next < BATCH_OFFSETS_MAX
     ? null
     : `a record can skip at most ${BATCH_OFFSETS_MAX - 1} offsets`;

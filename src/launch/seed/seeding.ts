@@ -124,7 +124,7 @@ export class Seeding {
     try {
       // Other brokers may have joined a broker that was configured as standalone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
-      const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn);
+      const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn, route.dial !== undefined);
       this.#isDone = !hasClients;
       this.logger.info(summaryOf(counts));
     } finally {
