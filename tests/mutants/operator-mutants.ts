@@ -102,14 +102,6 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
-    name: 'recover leaves out a partition that the metadata of its survivor misjudges',
-    rule: 'progress after every fault',
-    file: 'src/data-dir/recovery-steps.ts',
-    find: 'if (lost.length > 0) markOtherLogs',
-    replace: 'if (false) markOtherLogs',
-    simulation,
-  },
-  {
     name: 'a restored founder elects itself before its peers can object',
     rule: 'progress after every fault',
     file: 'src/broker/parts.ts',

@@ -23,6 +23,14 @@ export const ROLLBACK_MUTANTS: readonly Mutant[] = [
     simulation: recovery,
   },
   {
+    name: 'recover leaves out a partition that the metadata of its survivor misjudges',
+    rule: 'progress after every fault',
+    file: 'src/data-dir/recovery-steps.ts',
+    find: 'if (lost.length > 0) markOtherLogs',
+    replace: 'if (false) markOtherLogs',
+    simulation: recovery,
+  },
+  {
     name: 'a broker follows an only voter that has lost metadata',
     rule: 'committed entries stay',
     file: 'src/broker/restored-controller.ts',
