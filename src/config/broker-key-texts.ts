@@ -150,6 +150,7 @@ group.streams.rack.aware.assignment.tags Tags of members by which standby replic
 group.streams.session.timeout.ms Session timeout for members of a streams group.
 group.streams.task.offset.interval.ms Interval between reports of task offsets by members of a streams group.
 group.streams.topology.description.plugin.class Class that describes topologies of streams groups.
+ignore.foreign.data Whether to start although the data directory has data that the start does not read, such as Apache Kafka's.
 initial.broker.registration.timeout.ms How long a start waits for the first registration.
 initial.scram.users SCRAM users of a new cluster, as SCRAM-SHA-512=[name=alice,password=SECRET], separated by semicolons.
 inter.broker.listener.name Name of the listener that brokers use among themselves.

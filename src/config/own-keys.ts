@@ -35,6 +35,7 @@ export const ownKeys = [
   ['admin.host', 'STRING', '', '', 'read-only'],
   ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
+  ['ignore.foreign.data', 'BOOLEAN', 'false', '', 'read-only'],
   ['replication.factor.clamp', 'BOOLEAN', 'false', '', 'read-only'],
   ['authentication.timeout.ms', 'INT', '60000', '[1,...]', 'read-only'],
   ['authentication.pending.bytes', 'LONG', '67108864', '[1048576,...]', 'read-only'],

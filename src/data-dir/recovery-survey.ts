@@ -41,7 +41,7 @@ export async function surveyRecovery(
 }
 
 /** Treats every entry of the metadata log as committed. null: a recovery has emptied that log, as its last step. */
-async function readSurvivor({ directory, inspection }: Inspected): Promise<Survivor | null> {
+export async function readSurvivor({ directory, inspection }: Inspected): Promise<Survivor | null> {
   const unreadable = new RescueError(`${directory} has no intact metadata log: see pyralog log verify`);
   const log = inspection.logs.find(({ key }) => key.topicId === METADATA_TOPIC_ID);
   if (log === undefined || inspection.identity === null || !inspection.isWhole) throw unreadable;

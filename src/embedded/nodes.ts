@@ -6,6 +6,7 @@ import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import type { Listener } from '../host/host';
 import { nodeHost } from '../host/node/host';
 import { startInDirectory } from '../launch/directory-broker';
+import { checkDirectory, type Remedy } from '../launch/directory-check';
 import { localNodeOverrides } from '../launch/local-nodes';
 import type { Seeding } from '../launch/seed/seeding';
 import type { TestControls } from '../test-controls/controls';
@@ -73,6 +74,7 @@ export class EmbeddedNodes implements TestWorld {
     const seeding =
       seed === undefined ? null : (await import('../launch/seed/seeding')).Seeding.of(seed, logger);
     const all = new EmbeddedNodes(options, { controls, logger }, seeding);
+    await all.#checkDirectory();
     await all.#start(seeding);
     controls.serve(all);
     return all;
@@ -99,6 +101,19 @@ export class EmbeddedNodes implements TestWorld {
     const config = this.#ports === null ? this.#configOf({}) : this.#configAt(index, this.#ports);
     const started = await startAt(place, { config, abandoned, ...this.#shared });
     this.#brokers = this.#brokers.with(index, started);
+  }
+
+  async #checkDirectory(): Promise<void> {
+    const { nodes = 1, storage } = this.#options;
+    if (!isDirectory(storage)) return;
+    const warnings = await checkDirectory({
+      // The ports of a cluster are not known yet, and do not matter here.
+      config: nodes === 1 ? this.#configOf({}) : this.#configAt(0, [9092]),
+      directory: storage.directory,
+      nodes: nodes === 1 ? null : nodes,
+      spell: startCall,
+    });
+    for (const warning of warnings) this.#shared.logger.warn(warning);
   }
 
   /** @param seeding  null if the data has the seeds already, or should not have them. */
@@ -165,6 +180,18 @@ export class EmbeddedNodes implements TestWorld {
       throw error;
     });
   }
+}
+
+function startCall({ directory, nodes, settings }: Remedy): string {
+  // Unlike `--nodes 1`, the option `nodes: 1` uses the directory itself.
+  if (nodes === 1)
+    return startCall({
+      directory: join(directory, '0'),
+      nodes: null,
+      settings: { ...settings, 'node.id': '0' },
+    });
+  const config = Object.keys(settings).length === 0 ? undefined : settings;
+  return `Broker.start(${JSON.stringify({ nodes: nodes ?? undefined, storage: { directory }, config })})`;
 }
 
 const isDirectory = (storage: Storage | undefined): storage is { readonly directory: string } =>

@@ -30,15 +30,9 @@ export async function startInDirectory(
   const { directory: _directory, ...rest } = options;
   const directory = resolve(options.directory);
   makeDirectory(directory);
-  const isOfKafka = isOfKafkaAlone(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw unlockable(directory, error);
   });
-  if (isOfKafka) {
-    rest.logger.warn(
-      `Data directory ${directory} contains Apache Kafka's data, which is neither read nor changed: this broker starts empty. Remove its logs folder before you start Kafka there again.`,
-    );
-  }
   let broker: RunningBroker;
   try {
     const host = { ...nodeHost(nodeDisk(directory, monotonicMs)), idFloors: readIdFloors(directory) };
@@ -119,15 +113,6 @@ const hasPartitionsOfKafka = (directory: string): boolean =>
   readdirSync(directory, { withFileTypes: true }).some(
     (entry) => entry.isDirectory() && /-\d+$/.test(entry.name),
   );
-
-function isOfKafkaAlone(directory: string): boolean {
-  try {
-    return !hasFile(directory, 'identity') && hasPartitionsOfKafka(directory);
-  } catch (error) {
-    // No permission to enter the directory.
-    throw unlockable(directory, error);
-  }
-}
 
 function makeDirectory(directory: string): void {
   try {

@@ -12,6 +12,7 @@ import {
   mkdirSync,
   mkdtempSync,
   openSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -21,6 +22,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { createAndWait, untilServed, withAdmin } from '../../compat-tests/topics';
+import { encodeIdentity } from '../../storage/format/identity';
 import { BrokerProcess } from '../support/broker-process';
 import { makePackageFolder } from '../support/package-folder';
 import { canConnect, freePort, freePorts } from '../support/ports';
@@ -241,29 +243,15 @@ describe('--processes', () => {
     expect(first.lines).toContain('Node 2 exited with code 1 before it was ready');
   });
 
-  test('the directory of a single broker is refused, and --nodes warns of it', async () => {
+  test('the directory of a single broker is refused with the command that opens it', async () => {
     const data = join(work, 'single');
     mkdirSync(data);
-    writeFileSync(join(data, 'identity'), '');
-    expect(await failure('start', '--processes', '2', '--data-dir', data)).toBe(
-      'exit 1\nWORK/single contains the data of a single broker, which --processes does not use: choose another --data-dir',
-    );
-    const port = await firstOfSixPorts();
-    const nodes = pyralog(
-      'start',
-      '--nodes',
-      '1',
-      '--port',
-      String(port),
-      '--data-dir',
-      data,
-      '--admin-port',
-      '-1',
-    );
-    await allServe(nodes, port);
-    expect(nodes.lines[0]).toContain('which --nodes does not use');
-    nodes.child.kill('SIGTERM');
-    expect(await nodes.exit).toBe(0);
+    writeFileSync(join(data, 'identity'), encodeIdentity({ clusterId: 'c', nodeId: 1, incarnation: 'i' }));
+    for (const option of ['--processes', '--nodes'])
+      expect(await failure('start', option, '2', '--data-dir', data)).toMatch(
+        /^exit 1\nWORK\/single contains .*\nTo use that data: pyralog start --data-dir WORK\/single\n/,
+      );
+    expect(readdirSync(data)).toEqual(['identity']);
   });
 
   test('options for the brokers of one process are refused', async () => {

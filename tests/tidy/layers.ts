@@ -100,6 +100,19 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'handlers',
     'broker',
   ],
+  // Inspection, backup and recovery of the data directory of a stopped broker.
+  'data-dir': [
+    'protocol',
+    'protocol/batch',
+    'storage',
+    'raft',
+    'config',
+    'host',
+    'host/node',
+    'metadata',
+    'partition',
+    'replicated',
+  ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
     'text',
@@ -113,19 +126,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'security',
     'client',
     'broker',
-  ],
-  // Inspection, backup and recovery of the data directory of a stopped broker.
-  'data-dir': [
-    'protocol',
-    'protocol/batch',
-    'storage',
-    'raft',
-    'config',
-    'host',
-    'host/node',
-    'metadata',
-    'partition',
-    'replicated',
+    'data-dir',
   ],
   embedded: [
     'protocol',

@@ -9,6 +9,7 @@ import {
   loadBrokerConfig,
 } from '../../config/broker-config';
 import type { Environment } from '../../config/environment/environment';
+import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
@@ -36,13 +37,19 @@ export function readConfigs(
   logger: Logger | null,
 ): readonly StartConfig[] {
   options.override.forEach(checkOverride);
-  const { processes, port = DEFAULT_PORT, dataDir = DEFAULT_DIRECTORY } = options;
+  const { processes, port = DEFAULT_PORT } = options;
   const nodes = processes ?? options.nodes;
   const option = processes === undefined ? '--nodes' : '--processes';
   if (processes !== undefined) checkProcesses(options);
   const file =
     environment?.settings ?? (options.config === undefined ? null : readFile(options.config, logger));
-  if (nodes === undefined) return [readConfig(options, file, logger, environment)];
+  if (nodes === undefined) {
+    checkOneDirectory(configuredDirectory(options, file) ?? '', environment);
+    const single = readConfig(options, file, logger, environment);
+    if (options.config !== undefined && configuredDirectory(options, file) === undefined)
+      logger?.warn(temporaryDirectoryWarning(options.config, single.config.logDir));
+    return [single];
+  }
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > LOCAL_NODES_MAX)
     throw new UsageError(`${option} ${nodes}: expected a whole number from 1 to ${LOCAL_NODES_MAX}`);
   const listener = clientListener(file?.get('listeners') ?? '', file?.get('controller.listener.names') ?? '');
@@ -53,12 +60,8 @@ export function readConfigs(
   }
   if (port === 0)
     throw new UsageError(`--port 0 ${option}: the nodes need fixed ports to connect to each other`);
-  if (existsSync(join(dataDir, 'identity'))) {
-    const message = `${dataDir} contains the data of a single broker, which ${option} does not use`;
-    // With --nodes this has always been allowed.
-    if (processes !== undefined) throw new UsageError(`${message}: choose another --data-dir`);
-    logger?.warn(`${message}: the nodes store theirs in ${join(dataDir, '0')} and its siblings`);
-  }
+  const dataDir = nodesDirectory(options, file, logger);
+  checkOneDirectory(dataDir, environment);
   const ports = Array.from({ length: nodes }, (_, index) => port + index);
   const shared = file === null ? null : forLocalNodes(file, listener);
   return ports.map((own, index) => {
@@ -71,6 +74,61 @@ export function readConfigs(
     return readConfig(ofOne, shared, index === 0 ? logger : null, environment);
   });
 }
+
+/** undefined if the command relies on a default. */
+function configuredDirectory(
+  { dataDir, override }: StartArguments,
+  file: ReadonlyMap<string, string> | null,
+): string | undefined {
+  const settings = new Map([...(file ?? []), ...overridesIn(override)]);
+  return dataDir ?? settings.get('log.dirs') ?? settings.get('log.dir');
+}
+
+function temporaryDirectoryWarning(file: string, directory: string): string {
+  const advice = existsSync(join(DEFAULT_DIRECTORY, 'identity'))
+    ? `To use the data in ${DEFAULT_DIRECTORY}, add --data-dir ${DEFAULT_DIRECTORY}`
+    : 'Set log.dirs or --data-dir';
+  return `${file} does not set log.dirs, so the data is stored in ${directory}, which the system may empty at any time. ${advice}.`;
+}
+
+/** The directory that contains those of the nodes. */
+function nodesDirectory(
+  options: StartArguments,
+  file: ReadonlyMap<string, string> | null,
+  logger: Logger | null,
+): string {
+  const directory = configuredDirectory(options, file) ?? DEFAULT_DIRECTORY;
+  const hasNodes = (path: string): boolean => existsSync(join(path, '0', 'identity'));
+  // Earlier releases ignored log.dirs here, and their data must stay in use.
+  if (options.dataDir === undefined && !hasNodes(directory) && hasNodes(DEFAULT_DIRECTORY)) {
+    logger?.warn(
+      `log.dirs=${directory} is not used, because the nodes have data in ${DEFAULT_DIRECTORY}. Choose one with --data-dir.`,
+    );
+    return DEFAULT_DIRECTORY;
+  }
+  return directory;
+}
+
+/** Kafka spreads its data over several directories; Pyralog has written to one of them at most. */
+function checkOneDirectory(setting: string, environment: Environment | null): void {
+  const directories = listElements(setting);
+  if (directories.length < 2) return;
+  const hasData = (path: string): boolean =>
+    ['identity', '0/identity'].some((name) => existsSync(join(path, name)));
+  const key = environment?.variableOf.get('log.dirs') ?? 'log.dirs';
+  throw new UsageError(
+    `${key}=${directories.join()}: only one data directory is supported, ${directories.length} are named. ` +
+      `Use ${key}=${directories.find(hasData) ?? directories[0]}`,
+  );
+}
+
+const overridesIn = (override: readonly string[]): Map<string, string> =>
+  new Map(
+    override.map((text) => {
+      const equals = text.indexOf('=');
+      return [text.slice(0, equals).trim(), text.slice(equals + 1).trim()];
+    }),
+  );
 
 /** The text may be a password, or a key with another separator before its value, so only a known key is quoted. */
 function checkOverride(text: string, index: number): void {
@@ -94,11 +152,7 @@ function readConfig(
   logger: Logger | null,
   environment: Environment | null,
 ): StartConfig {
-  const overrides = new Map<string, string>();
-  for (const text of options.override) {
-    const equals = text.indexOf('=');
-    overrides.set(text.slice(0, equals).trim(), text.slice(equals + 1).trim());
-  }
+  const overrides = overridesIn(options.override);
   const setting = (key: string): string | undefined => overrides.get(key) ?? file?.get(key);
   if (options.port !== undefined) {
     const port = checkedPort('--port', options.port);

@@ -22,6 +22,7 @@ import { version } from '../../version';
 import { type StartArguments, UsageError } from './arguments';
 import { readConfigs } from './configs';
 import { containerSettings, kafkaStartupMessages } from './container-env';
+import { checkDirectoryOf } from './data-directory';
 import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
@@ -69,11 +70,9 @@ export async function start(args: StartArguments): Promise<void> {
     levels.setLevel(ROOT_LOGGER, logLevel);
     const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
     if (problem !== null) throw new UsageError(problem);
-    const all = readConfigs(
-      options,
-      containerSettings(options, process.env, logger),
-      index === 0 ? logger : null,
-    );
+    const environment = containerSettings(options, process.env, logger);
+    const all = readConfigs(options, environment, index === 0 ? logger : null);
+    if (index === 0) await checkDirectoryOf(options, environment, all[0]!.config, logger);
     const configs = options.processes === undefined ? all : [all[index]!];
     const { config: first, needsAdmin } = configs[0]!;
     // Seed data is written through a client listener, which a controller-only node does not have.

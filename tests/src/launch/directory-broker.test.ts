@@ -37,26 +37,6 @@ test('the directory is created, reported by its absolute path, and unlocked afte
   await again.stop();
 });
 
-test('data of Kafka in the directory is named once, and stays', async () => {
-  const directory = join(work, 'of-kafka');
-  mkdirSync(join(directory, '__cluster_metadata-0'), { recursive: true });
-  writeFileSync(join(directory, 'meta.properties'), 'version=1');
-  const log: string[] = [];
-  for (let round = 0; round < 2; round++) {
-    const config = defaultBrokerConfig({
-      listeners: 'PLAINTEXT://127.0.0.1:0',
-      'journal.file.bytes': '1048576',
-    });
-    await (await startInDirectory({ directory, config, logger: lineLogger(log) })).stop();
-  }
-  expect(log.filter((line) => line.includes('Apache Kafka'))).toEqual([
-    expect.stringContaining(
-      `warn Data directory ${directory} contains Apache Kafka's data, which is neither read nor changed`,
-    ),
-  ]);
-  expect(readFileSync(join(directory, 'meta.properties'), 'utf8')).toBe('version=1');
-});
-
 describe('a controller', () => {
   const asController = async (directory: string): Promise<DirectoryBroker> =>
     start(directory, {

@@ -1,0 +1,195 @@
+/**
+ * Compares a data directory with the way it is started, before anything is written. A start that would hide
+ * existing data is refused. A directory that the start has used before opens, with a warning about other data.
+ */
+import { basename, dirname, join, resolve } from 'node:path';
+import type { BrokerConfig } from '../config/broker-config';
+import { DataDirectoryError } from './directory-broker';
+import {
+  hasKafkaData,
+  namesIn,
+  numberedNodes,
+  pathsBelow,
+  type StoredNode,
+  storedNode,
+} from './directory-contents';
+
+/** What to change about a start. */
+export interface Remedy {
+  readonly directory: string;
+  /** The number of brokers in `DIR/0`, `DIR/1` and so on; null for one broker in the directory itself. */
+  readonly nodes: number | null;
+  readonly settings: Readonly<Record<string, string>>;
+}
+
+export interface PlannedStart extends Omit<Remedy, 'settings'> {
+  /** Of the first broker. */
+  readonly config: BrokerConfig;
+  /** The start with these changes, as its user would write it. */
+  spell(remedy: Remedy): string;
+}
+
+const IGNORE_KEY = 'ignore.foreign.data';
+
+/** Data that the start would not read. */
+interface ForeignData {
+  readonly what: string;
+  /** How to read it. */
+  readonly advice: string;
+  /** False if the start has data of its own, which stays in use. */
+  readonly isHidden: boolean;
+}
+
+/** Returns warnings. @throws DataDirectoryError */
+export async function checkDirectory(planned: PlannedStart): Promise<readonly string[]> {
+  const start = { ...planned, directory: resolve(planned.directory) };
+  const { config, directory, nodes, spell } = start;
+  const found = await (nodes === null ? checkSingle(start) : checkNodes(start, nodes));
+  const hidden = found.find(({ isHidden }) => isHidden);
+  if (hidden !== undefined && config.value(IGNORE_KEY)?.trim().toLowerCase() !== 'true') {
+    const anyway = spell({ directory, nodes, settings: { [IGNORE_KEY]: 'true' } });
+    throw new DataDirectoryError(
+      `${hidden.what}. Nothing was changed.\n${hidden.advice}\nTo start without that data: ${anyway}`,
+    );
+  }
+  return found.map(({ advice, what }) => `${what}. ${advice}`);
+}
+
+async function checkSingle(start: PlannedStart): Promise<readonly ForeignData[]> {
+  const { directory } = start;
+  const names = namesIn(directory);
+  if (!names.includes('identity')) return aroundNewDirectory(start);
+  const own = await storedNode(directory);
+  if (own !== null) await checkOwner(start, own);
+  const [node] = (await numberedNodes(directory)).values();
+  return [...kafkaData(directory, false), ...(node === undefined ? [] : [await dataOf(start, node, false)])];
+}
+
+/** @throws DataDirectoryError  if the broker cannot run on its directory as configured */
+async function checkOwner(start: PlannedStart, own: StoredNode): Promise<void> {
+  const { config, directory } = start;
+  const conflict = (key: string, configured: string | number, stored: string | number): string =>
+    `The configuration says ${key}=${configured}, and the data directory belongs to ${key}=${stored}`;
+  const isClusterNode = namesIn(directory).includes('cluster');
+  let problem: string | null = null;
+  if (own.nodeId !== config.nodeId) problem = conflict('node.id', config.nodeId, own.nodeId);
+  // A node that has joined a cluster only warns about the setting.
+  else if (!isClusterNode && own.clusterId !== '' && (config.clusterId ?? own.clusterId) !== own.clusterId)
+    problem = conflict('cluster.id', config.clusterId!, own.clusterId);
+  else if (config.cluster === null && (await otherVoters(own)).length > 0)
+    problem = `It belongs to node ${own.nodeId} of a cluster, and the configuration names no other node`;
+  if (problem !== null)
+    throw new DataDirectoryError(`Data directory ${directory}: ${problem}.\n${await adviceFor(start, own)}`);
+}
+
+async function checkNodes(start: PlannedStart, count: number): Promise<readonly ForeignData[]> {
+  const { directory } = start;
+  const all = await numberedNodes(directory);
+  const used = [...all].filter(([index]) => index < count);
+  const found: ForeignData[] = [];
+  const single = await storedNode(directory);
+  if (single !== null && single.clusterId !== '') found.push(await dataOf(start, single, used.length === 0));
+  for (let index = 0; index < count; index++) {
+    const path = join(directory, String(index));
+    found.push(...kafkaData(path, !namesIn(path).includes('identity')));
+  }
+  const first = used[0]?.[1];
+  if (first === undefined) return [...found, ...(await aroundNewDirectory(start))];
+  for (const [index, node] of used) {
+    if (node.nodeId === index && node.clusterId === first.clusterId) continue;
+    const owner = `node ${node.nodeId} of cluster ${node.clusterId}`;
+    const expected = `node ${index}${node.clusterId === first.clusterId ? '' : ` of cluster ${first.clusterId}`}`;
+    throw new DataDirectoryError(
+      `Data directory ${node.directory} belongs to ${owner}, and this start expects ${expected} there.\n${await adviceFor(start, node)}`,
+    );
+  }
+  for (const [index, node] of all) {
+    if (index < count) continue;
+    // The directory of a node that was removed from the cluster has nothing that the others lack.
+    const isMember =
+      node.clusterId === first.clusterId && ((await membersOf(first))?.nodeIds.includes(node.nodeId) ?? true);
+    found.push(await dataOf(start, node, isMember));
+  }
+  return [...found, ...kafkaData(directory, false)];
+}
+
+/** Looks for the data that the user may have meant: in the directory, below it and above it. */
+async function aroundNewDirectory(start: PlannedStart): Promise<readonly ForeignData[]> {
+  const { directory } = start;
+  if (directory.endsWith('.unfinished') && namesIn(directory).includes('copy')) {
+    const what = `${directory} is an incomplete backup`;
+    return [{ what, advice: 'Run pyralog cluster backup again.', isHidden: true }];
+  }
+  const below = pathsBelow(directory);
+  const ofKafka = [directory, ...below].find(hasKafkaData);
+  if (ofKafka === directory) return kafkaData(directory, true);
+  for (const path of [...below, dirname(directory), dirname(dirname(directory))]) {
+    const node = await storedNode(path);
+    if (node !== null && node.clusterId !== '') return [await dataOf(start, node, true)];
+  }
+  return ofKafka === undefined ? [] : kafkaData(ofKafka, true);
+}
+
+function kafkaData(directory: string, isHidden: boolean): readonly ForeignData[] {
+  if (!hasKafkaData(directory)) return [];
+  const what = `${directory} contains Apache Kafka's data, which Pyralog cannot read`;
+  const advice = isHidden
+    ? 'To keep its topics, run Kafka on it and copy them with MirrorMaker to Pyralog in another directory.'
+    : "Kafka's files stay unchanged. Kafka cannot start there again while Pyralog's logs folder exists.";
+  return [{ what, advice, isHidden }];
+}
+
+async function dataOf(start: PlannedStart, node: StoredNode, isHidden: boolean): Promise<ForeignData> {
+  const count = await localClusterSize(node);
+  const what =
+    count === null
+      ? `${node.directory} contains the data of a broker, which this start does not read`
+      : `${dirname(node.directory)} contains the data of ${count === 1 ? 'one node' : `${count} nodes`} (--nodes or --processes), and this start does not read ${node.directory}`;
+  return { what, advice: await adviceFor(start, node), isHidden };
+}
+
+/** How to start the broker that has written this directory. */
+async function adviceFor({ config, nodes, spell }: PlannedStart, node: StoredNode): Promise<string> {
+  const { clusterId, directory, nodeId } = node;
+  const settings: Record<string, string> = {};
+  if (clusterId !== '' && (config.clusterId ?? clusterId) !== clusterId) settings['cluster.id'] = clusterId;
+  const count = await localClusterSize(node);
+  if (count !== null)
+    return `To use that data: ${spell({ directory: dirname(directory), nodes: count, settings })}`;
+  if (nodes !== null || nodeId !== config.nodeId) settings['node.id'] = String(nodeId);
+  const voters = nodes === null ? (config.cluster?.voters ?? []) : [];
+  if (voters.length === 1 && voters[0]!.nodeId === config.nodeId && nodeId !== config.nodeId) {
+    const key = 'controller.quorum.voters';
+    settings[key] = config.value(key)!.replace(/\d+@/, `${nodeId}@`);
+  }
+  const command = spell({ directory, nodes: null, settings });
+  const hasCluster = nodes === null && config.cluster !== null;
+  if (hasCluster || (await otherVoters(node)).length === 0) return `To use that data: ${command}`;
+  const lost = (await membersOf(node))?.nodeIds.filter((id) => id !== nodeId) ?? [];
+  return (
+    `Start it with the configuration of node ${nodeId}, including the controller.quorum.* settings of its cluster. ` +
+    `If it is a backup, or the other nodes are lost for good, run "pyralog cluster recover ${directory} --lost ${lost.join()}" and then: ${command}`
+  );
+}
+
+/** The N of the `--nodes N` that this node belongs to; null if it was started in another way. */
+async function localClusterSize(node: StoredNode): Promise<number | null> {
+  const { clusterId, directory, founders, nodeId } = node;
+  if (basename(directory) !== String(nodeId) || !founders.includes(0)) return null;
+  const siblings = [...(await numberedNodes(dirname(directory)))].filter(
+    ([index, other]) => other.nodeId === index && other.clusterId === clusterId,
+  );
+  // A copy of one node's directory has no siblings.
+  if (siblings.length * 2 <= founders.length) return null;
+  return Math.max(...founders, ...siblings.map(([index]) => index)) + 1;
+}
+
+/** The voters without which this node cannot elect a controller. */
+async function otherVoters(node: StoredNode): Promise<readonly number[]> {
+  // Only nodes of a cluster write these files, so a single broker does not read its metadata twice.
+  if (!namesIn(node.directory).some((name) => name === 'cluster' || name === 'generations')) return [];
+  return (await membersOf(node))?.voters.filter((id) => id !== node.nodeId) ?? [];
+}
+
+const membersOf = async ({ directory }: StoredNode) =>
+  (await import('../data-dir/members')).storedMembers(directory);

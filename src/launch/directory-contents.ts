@@ -1,0 +1,86 @@
+/** Finds out who has written a directory. Changes nothing, and takes what it cannot read for empty. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { decodeIdentity, type JoinedCluster, nodeDisk, readJoinedCluster } from '../../storage';
+
+/** The data directory of one broker. */
+export interface StoredNode {
+  readonly directory: string;
+  readonly nodeId: number;
+  /** '' if the node has not joined a cluster yet, and so has no data. */
+  readonly clusterId: string;
+  /** The first voters of its cluster. */
+  readonly founders: readonly number[];
+}
+
+export function namesIn(directory: string): readonly string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return [];
+  }
+}
+
+/** null unless the directory has a valid identity file. Opening the store reports a damaged one. */
+export async function storedNode(directory: string): Promise<StoredNode | null> {
+  try {
+    const { clusterId, nodeId } = decodeIdentity(readFileSync(join(directory, 'identity')));
+    if (clusterId !== '') return { directory, nodeId, clusterId, founders: [nodeId] };
+    const disk = nodeDisk(directory, () => 0);
+    const joined = await new Promise<JoinedCluster | null>((resolve, reject) => {
+      readJoinedCluster(disk, (error, found) => (error === null ? resolve(found) : reject(error)));
+    });
+    const voters: readonly { readonly nodeId: number }[] = JSON.parse(joined?.note ?? '[]');
+    const founders = voters.map((voter) => voter.nodeId);
+    return { directory, nodeId, clusterId: joined?.clusterId ?? '', founders };
+  } catch {
+    return null;
+  }
+}
+
+/** The brokers with data in `DIR/0`, `DIR/1` and so on, by that number. */
+export async function numberedNodes(directory: string): Promise<ReadonlyMap<number, StoredNode>> {
+  const nodes = new Map<number, StoredNode>();
+  for (const name of namesIn(directory).filter((one) => /^(?:0|[1-9]\d?)$/.test(one))) {
+    const node = await storedNode(join(directory, name));
+    if (node !== null && node.clusterId !== '') nodes.set(Number(name), node);
+  }
+  return nodes;
+}
+
+const KAFKA_PARTITION = /-\d+(?:\.[0-9a-f]{32}-(?:future|stray))?$/;
+const KAFKA_SEGMENT = /^\d{20}\.log(?:\.swap)?$/;
+/** Formatting writes the snapshot at offset 0. */
+const KAFKA_SNAPSHOT = /^(?!0{20})\d{20}-\d{10}\.checkpoint$/;
+
+/** Whether Apache Kafka has stored topics or metadata there. A directory that it only formatted has neither. */
+export function hasKafkaData(directory: string): boolean {
+  return namesIn(directory)
+    .filter((name) => KAFKA_PARTITION.test(name))
+    .some((name) => {
+      const isUsed = (segment: string): boolean =>
+        name !== '__cluster_metadata-0' ||
+        (statSync(join(directory, name, segment), { throwIfNoEntry: false })?.size ?? 0) > 0;
+      return namesIn(join(directory, name)).some(
+        (file) => KAFKA_SNAPSHOT.test(file) || (KAFKA_SEGMENT.test(file) && isUsed(file)),
+      );
+    });
+}
+
+/** Keeps the start fast in a directory with many unrelated files. */
+const PATHS_MAX = 200;
+/** `states` has the snapshots of the test controls. */
+const SKIPPED = /^(?:\..*|node_modules|states|.*\.unfinished)$/;
+
+/** The paths one and two levels below a directory, nearest first. */
+export function pathsBelow(directory: string): readonly string[] {
+  const childrenOf = (parent: string): string[] =>
+    namesIn(parent)
+      .filter((name) => !SKIPPED.test(name))
+      .slice(0, PATHS_MAX)
+      .map((name) => join(parent, name));
+  const children = childrenOf(directory);
+  const paths = [...children];
+  for (const child of children) if (paths.length < PATHS_MAX) paths.push(...childrenOf(child));
+  return paths;
+}
