@@ -19,7 +19,8 @@ type Asked = OffsetCommitRequest['topics'][number];
  * Behaviour: stores offsets for a group member, or for a consumer without membership while the group is
  * empty. Each partition succeeds or fails independently; an unknown one gets UNKNOWN_TOPIC_OR_PARTITION. The
  * response is sent once the offsets are stored, so that a later OffsetFetch on the connection returns them.
- * An offset of a deleted topic, which its leader epoch shows, is not stored for a new topic of that name.
+ * If its leader epoch shows that an offset is from a deleted topic of that name, a member gets
+ * OFFSET_OUT_OF_RANGE; for other clients it is stored without the epoch.
  * Versions: v2-4 retention time; v6 leader epoch; v7 static members; v9 GROUP_ID_NOT_FOUND
  * (ILLEGAL_GENERATION before); v10 topic ids.
  */

@@ -128,6 +128,7 @@ export class TransactionalWriter {
     topic: string,
     committedOffset: number,
     member: { readonly generationIdOrMemberEpoch?: number; readonly memberId?: string } = {},
+    committedLeaderEpoch = -1,
   ): Promise<string> {
     const { producerEpoch, producerId, transactionalId } = this;
     if (this.version === 1) {
@@ -146,7 +147,12 @@ export class TransactionalWriter {
         producerEpoch,
         ...member,
         topics: [
-          { name: topic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] },
+          {
+            name: topic,
+            partitions: [
+              { partitionIndex: 0, committedOffset, committedLeaderEpoch, committedMetadata: null },
+            ],
+          },
         ],
       },
     );

@@ -139,11 +139,14 @@ export function commitOffsets(
       if (metadata.length > context.settings.offsetMetadataLengthMax) {
         return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE };
       }
-      if (requested.isOutdated === true) return { partitionIndex, errorCode: ErrorCode.NONE };
+      const isOutdated = requested.isOutdated === true;
+      if (isOutdated && request.generationId >= 0)
+        return { partitionIndex, errorCode: outdatedErrorOf(request) };
       const committed = {
         topicId: expireTimestampMs === -1 ? topicId : zeroUuid,
         offset: requested.committedOffset,
-        leaderEpoch: expireTimestampMs === -1 ? requested.committedLeaderEpoch : -1,
+        // With the old epoch, a consumer would take the offset for truncated and discard it.
+        leaderEpoch: expireTimestampMs === -1 && !isOutdated ? requested.committedLeaderEpoch : -1,
         metadata,
         commitTimestampMs: nowMs,
         expireTimestampMs,
@@ -173,6 +176,10 @@ export function commitOffsets(
     },
   };
 }
+
+/** Clients do not retry these errors. Within a transaction, most others would be fatal for the producer. */
+const outdatedErrorOf = ({ transaction }: CommitOffsets): ErrorCode =>
+  transaction === undefined ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.ILLEGAL_GENERATION;
 
 /** A missing group is created if the client commits without being a member. */
 function checkCommit(context: GroupContext, group: Group | undefined, request: CommitOffsets): ErrorCode {

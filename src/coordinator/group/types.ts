@@ -71,7 +71,10 @@ export interface CommitOffsets {
       /** -1: unknown. */
       readonly committedLeaderEpoch: number;
       readonly committedMetadata: string | null;
-      /** The offset belongs to a deleted topic of that name. The commit succeeds, but the offset is discarded. */
+      /**
+       * The offset was read from a deleted topic of that name. A member gets an error, since the group would skip
+       * records. From any other client, such as a tool that restores a backup, the offset is stored.
+       */
       readonly isOutdated?: boolean;
     }[];
   }[];

@@ -1,6 +1,7 @@
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
+  ErrorCode,
   type InputOf,
   OffsetCommitRequest,
   OffsetCommitResponse,
@@ -153,23 +154,40 @@ test('acknowledged offsets survive a power cut', async () => {
   expect(await committedOffsets(broker, 'g')).toEqual(['t-0: 11', 't-2: 22']);
 });
 
-// The consumer has not heard yet that its topic was deleted and created again. It must not skip records of
-// the new one.
-test('an offset of a deleted topic is not stored for a new topic of that name', async () => {
+// A member has not heard yet that its topic was deleted and created again, and must not skip records of the new
+// one. A client without membership may be restoring a backup.
+test('after a topic was recreated, every commit is either stored or rejected', async () => {
   const { metadata } = broker.broker.services;
   const epochNow = () => metadata.leadership(metadata.image.topicsByName.get('t')!.id, 0).leaderEpoch;
   const older = epochNow();
   await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
   await createTopic(broker, 't', { partitions: 3 });
-  const at = async (offset: number, committedLeaderEpoch: number) => {
-    const partitions = [{ ...part(0, offset), committedLeaderEpoch }];
-    expect(await commit(9, { groupId: 'g', topics: [{ name: 't', partitions }] })).toEqual(['t: 0=0']);
-    return committedOffsets(broker, 'g');
+  const member = await (await Member.connect(broker, 'members')).alone();
+  const clients = [
+    { groupId: 'admin' },
+    { groupId: 'members', memberId: member.memberId, generationIdOrMemberEpoch: member.generationId },
+  ];
+  const stored = async (groupId: string): Promise<string> => {
+    const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, {
+      groups: [{ groupId, topics: [{ name: 't', partitionIndexes: [0] }] }],
+    });
+    const { committedLeaderEpoch, committedOffset } = groups[0]!.topics[0]!.partitions[0]!;
+    return `${committedOffset} at epoch ${committedLeaderEpoch}`;
   };
-  expect(await at(7, older)).toEqual([]);
-  expect(await at(0, older)).toEqual(['t-0: 0']);
-  expect(await at(3, epochNow())).toEqual(['t-0: 3']);
-  expect(await at(7, older)).toEqual(['t-0: 3']);
-  expect(await at(4, 0)).toEqual(['t-0: 4']);
-  expect(await at(5, -1)).toEqual(['t-0: 5']);
+  const commits = [6, 7, 8, 9].flatMap((version) =>
+    [older, epochNow(), 0, -1].flatMap((epoch) => [version, 0].map((offset) => ({ epoch, offset, version }))),
+  );
+  for (const client of clients) {
+    for (const { epoch, offset, version } of commits) {
+      const before = await stored(client.groupId);
+      const partitions = [{ ...part(0, offset), committedLeaderEpoch: epoch }];
+      const [response] = await commit(version, { ...client, topics: [{ name: 't', partitions }] });
+      const isOutdated = epoch === older && offset > 0;
+      expect([response, await stored(client.groupId)]).toEqual(
+        isOutdated && client.groupId === 'members'
+          ? [`t: 0=${ErrorCode.OFFSET_OUT_OF_RANGE}`, before]
+          : ['t: 0=0', `${offset} at epoch ${isOutdated ? -1 : epoch}`],
+      );
+    }
+  }
 });

@@ -1,4 +1,6 @@
 import {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
   errorName,
   OffsetFetchRequest,
   OffsetFetchResponse,
@@ -120,6 +122,21 @@ test('refuses an empty group id and a wrong producer epoch', async () => {
   expect(await writer.commitOffset('', 't', 1)).toBe('INVALID_GROUP_ID');
   writer.producerEpoch = 7;
   expect(await writer.commitOffset(groupId, 't', 1)).toBe('INVALID_PRODUCER_EPOCH');
+});
+
+test("a member's offset from a deleted topic of that name gets an error that aborts the transaction", async () => {
+  const { metadata } = broker.broker.services;
+  const { leaderEpoch } = metadata.leadership(await createTopic(broker, 'recreated'), 0);
+  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+    topicNames: ['recreated'],
+    timeoutMs: 5_000,
+  });
+  await createTopic(broker, 'recreated');
+  const { generationId, memberId } = await (await Member.connect(broker, groupId)).alone();
+  const member = { generationIdOrMemberEpoch: generationId, memberId };
+  const writer = await begun();
+  expect(await writer.commitOffset(groupId, 'recreated', 7, member, leaderEpoch)).toBe('ILLEGAL_GENERATION');
+  expect(await writer.commitOffset(groupId, 'recreated', 7, member, leaderEpoch + 1)).toBe('NONE');
 });
 
 async function begun(): Promise<TransactionalWriter> {
