@@ -2,6 +2,8 @@
 import {
   type Damage,
   type InspectedJournal,
+  type Inspection,
+  readJoinedCluster,
   type StoreIdentity,
   type StrayFiles,
   strayFiles,
@@ -56,7 +58,7 @@ export async function verifyReport({ directory, inspection, names }: OpenedDirec
   return {
     directory,
     isWhole: damages.length === 0,
-    identity: inspection.identity,
+    identity: await identityOf(inspection),
     manifestSequence: inspection.manifest?.sequence ?? null,
     journal: inspection.journal,
     logs,
@@ -66,6 +68,15 @@ export async function verifyReport({ directory, inspection, names }: OpenedDirec
     })),
     ...stray,
   };
+}
+
+/** A node of a cluster learns the cluster id after it has written its identity, and stores it in another file. */
+async function identityOf({ disk, identity }: Inspection): Promise<StoreIdentity | null> {
+  if (identity?.clusterId !== '') return identity;
+  const clusterId = await new Promise<string>((resolve) => {
+    readJoinedCluster(disk, (_error, joined) => resolve(joined?.clusterId ?? ''));
+  });
+  return { ...identity, clusterId };
 }
 
 function stateDamage(bytes: Buffer): string | null {
@@ -86,7 +97,7 @@ export function reportLines(report: VerifyReport): {
   const before = [`directory ${report.directory}`];
   if (identity !== null) {
     const { clusterId, nodeId, incarnation } = identity;
-    before.push(`identity  cluster ${clusterId}, node ${nodeId}, incarnation ${incarnation}`);
+    before.push(`identity  cluster ${clusterId || 'unknown'}, node ${nodeId}, incarnation ${incarnation}`);
   }
   if (manifestSequence !== null) before.push(`manifest  ${manifestSequence}`);
   if (journal !== null) before.push(...journalLines(journal));

@@ -7,7 +7,9 @@ import { readConfigs } from '../../../../src/cli/start/configs';
 import { containerSettings } from '../../../../src/cli/start/container-env';
 import { checkDirectoryOf } from '../../../../src/cli/start/data-directory';
 import { backUp } from '../../../../src/data-dir/backup';
+import { withDirectory } from '../../../../src/data-dir/directory';
 import { carryOut, surveyDirectory } from '../../../../src/data-dir/recover';
+import { verifyReport } from '../../../../src/data-dir/verify';
 import { Broker, type BrokerOptions } from '../../../../src/embedded';
 import { lineLogger } from '../../../support/fixtures';
 
@@ -166,3 +168,8 @@ test.each([
   },
   60_000,
 );
+
+test("the report on a node's backup has the id of its cluster", async () => {
+  const { identity } = await withDirectory(at('node-backup'), verifyReport);
+  expect(identity).toMatchObject({ clusterId: clusterIds.three, nodeId: 1 });
+});
