@@ -264,6 +264,8 @@ export {
   transactionRecords,
 } from './records/transaction';
 export {
+  type AnyField,
+  type AnyType,
   array,
   between,
   bool,

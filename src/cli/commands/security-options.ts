@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import type { ClientSecurity } from '../../client/security';
-import { ArgumentError } from './output';
+import { unappliedSettings, unappliedWarning } from '../../client/unapplied-settings';
+import { ArgumentError, tell } from './output';
 import { passwordIn, typedPassword } from './passwords';
 
 export interface SecurityArguments {
@@ -52,7 +53,9 @@ export function withSecurityOptions<T>(command: Argv<T>): Argv<T & SecurityArgum
 }
 
 /** @throws ArgumentError, ClientSecurityError */
-export async function protectionOf(argv: SecurityArguments): Promise<ClientSecurity> {
+export async function protectionOf(
+  argv: SecurityArguments & { readonly bootstrap?: string | undefined },
+): Promise<ClientSecurity> {
   const settings = new Map(await settingsIn(argv.commandConfig ?? process.env[CONFIG_VARIABLE]));
   const protocol = settings.get('security.protocol') ?? 'PLAINTEXT';
   const { ca, cert, sasl: user, saslMechanism: mechanism, saslPasswordFile: file } = argv;
@@ -68,6 +71,12 @@ export async function protectionOf(argv: SecurityArguments): Promise<ClientSecur
   if (ca !== undefined) settings.set('ssl.truststore.location', ca);
   if (cert !== undefined) settings.set('ssl.keystore.location', cert);
   if (user !== undefined) settings.set('sasl.mechanism', mechanism ?? STRONGEST);
+  // The address comes from the options, so another one in the file has no effect.
+  const unapplied = unappliedSettings(
+    settings,
+    settings.get('bootstrap.servers') === argv.bootstrap ? ['bootstrap.servers'] : [],
+  );
+  if (unapplied.length > 0) tell(`pyralog: warning: ${unappliedWarning(unapplied)}\n`);
   const { clientSecurity } = await import('../../client/security');
   return clientSecurity(
     settings,

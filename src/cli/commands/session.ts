@@ -1,6 +1,7 @@
 /** Shared by all commands that connect to a broker: options, connection, exit code. */
 import type { Argv } from 'yargs';
 import { Cluster, parseBootstrap } from '../../client/cluster';
+import { AuthenticationError } from '../../client/errors';
 import { printable } from '../../text/printable';
 import type { Cell } from './output';
 import { ArgumentError, errorText, jsonText, tableText, tell, write } from './output';
@@ -50,6 +51,11 @@ export async function inSession(
 ): Promise<void> {
   const failed = (error: unknown): void => {
     tell(errorText(error));
+    const usesDefault = argv.sasl !== undefined && argv.saslMechanism === undefined;
+    if (usesDefault && error instanceof AuthenticationError && error.code === 'SASL')
+      tell(
+        'pyralog: --sasl uses SCRAM-SHA-512. For a user of a JAAS configuration, add --sasl-mechanism PLAIN\n',
+      );
     process.exitCode = 1;
   };
   let cluster: Cluster | null = null;

@@ -1,8 +1,10 @@
 /** `kafka-groups`: the groups of all types. */
+
 import type { Cluster } from '../../client/cluster';
 import { type ListedGroup, listGroups } from '../../client/groups';
 import { exceptionText, illegal, sentenceOf, traceText } from './java/errors';
-import { adminOf, awaitAdmin, readSettings } from './shell/connect';
+import { adminSettings } from './shell/client-settings';
+import { adminOf, awaitAdmin } from './shell/connect';
 import { exclude, flag, type ParsedOptions, text, UsageError } from './shell/options';
 import { padded, type Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
@@ -48,7 +50,7 @@ export const allGroupsTool: Tool = {
     try {
       cluster = await adminOf(
         options.text('bootstrap-server')!,
-        await readSettings(options.text('command-config')),
+        await adminSettings(options, terminal, ['request.timeout.ms']),
       );
       await awaitAdmin(cluster, terminal, 'listGroups', MAX_WAIT_MS);
       await print((await listGroups(cluster)).filter(filterOf(options, type)), terminal);

@@ -1,9 +1,11 @@
 /** `kafka-broker-api-versions`: the APIs that each broker supports. Often used as a liveness check. */
+
 import { type Api, ApiVersionsRequest, ApiVersionsResponse, apis } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
 import { JavaError, sentenceOf, traceText } from './java/errors';
-import { clusterOf, durationOf, readSettings } from './shell/connect';
+import { adminSettings } from './shell/client-settings';
+import { clusterOf, durationOf } from './shell/connect';
 import { type ParsedOptions, require, text } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
@@ -20,7 +22,7 @@ export const brokerApiVersionsTool: Tool = {
     require(parsed, 'bootstrap-server');
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(parsed.text('command-config'));
+      const settings = await adminSettings(parsed, terminal, ['request.timeout.ms']);
       cluster = await clusterOf({
         servers: parsed.text('bootstrap-server')!,
         settings,

@@ -1,5 +1,7 @@
 /** `cub`, which scripts in Confluent's images use to wait for brokers. */
+
 import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
+import { unappliedSettings, unappliedWarning } from '../../client/unapplied-settings';
 import { illegal, sentenceOf } from './java/errors';
 import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
 import { type ParsedOptions, text, whole } from './shell/options';
@@ -52,8 +54,13 @@ async function kafkaReady(options: ParsedOptions, terminal: Terminal): Promise<n
     const settings = new Map(await readSettings(options.text('config')));
     const protocol = options.text('security');
     if (protocol !== null) settings.set('security.protocol', protocol);
+    const unapplied = unappliedSettings(settings, ['bootstrap.servers']);
+    if (unapplied.length > 0) terminal.tell(`${unappliedWarning(unapplied)}\n`);
     const security = await securityOf(settings);
-    const servers = options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
+    const servers =
+      options.text('bootstrap-server') ??
+      settings.get('bootstrap.servers') ??
+      bootstrapWithoutZookeeper(terminal);
     const bootstrap = parseServers(servers);
     const found = await awaitBrokers({ ...security, bootstrap }, expected!, seconds! * 1_000);
     if (found.length >= expected!) return 0;

@@ -1,11 +1,13 @@
 /** `kafka-delete-records`: deletes the records before the offsets listed in a file. */
+
 import { ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
 import { ResponseError } from '../../client/errors';
 import { partitionName } from '../../client/offsets';
 import { deleteRecords } from '../../client/topics';
 import { exceptionText, sentenceOf, traceText } from './java/errors';
-import { adminOf, awaitAdmin, maxWaitOf, readSettings } from './shell/connect';
+import { adminSettings } from './shell/client-settings';
+import { adminOf, awaitAdmin, maxWaitOf } from './shell/connect';
 import { commandFailure, duplicatesOf, JsonValue } from './shell/input-files';
 import { OptionError, type ParsedOptions, require, text, UsageError } from './shell/options';
 import type { Terminal } from './shell/terminal';
@@ -27,7 +29,7 @@ export const deleteRecordsTool: Tool = {
     require(parsed, 'bootstrap-server', 'offset-json-file');
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(parsed.text('command-config'));
+      const settings = await adminSettings(parsed, terminal);
       cluster = await adminOf(parsed.text('bootstrap-server')!, settings);
       const wanted = await wantedOf(parsed.text('offset-json-file')!);
       await awaitAdmin(cluster, terminal, 'deleteRecords(api=METADATA)', maxWaitOf(settings));

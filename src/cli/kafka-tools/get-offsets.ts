@@ -1,10 +1,12 @@
 /** `kafka-get-offsets`: offsets of partitions as `topic:partition:offset`. */
+
 import type { Cluster, Topic } from '../../client/cluster';
 import { AuthenticationError } from '../../client/errors';
 import { listOffsets } from '../../client/offsets';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from './java/errors';
 import { type PartitionFilter, partitionFilter } from './partition-filter';
-import { adminOf, awaitAdmin, maxWaitOf, readSettings } from './shell/connect';
+import { adminSettings } from './shell/client-settings';
+import { adminOf, awaitAdmin, maxWaitOf } from './shell/connect';
 import { flag, type ParsedOptions, require, text, UsageError, whole } from './shell/options';
 import type { Terminal } from './shell/terminal';
 import type { Tool } from './shell/tool';
@@ -42,7 +44,7 @@ export const getOffsetsTool: Tool = {
         throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
       const chosen = filterOf(options);
       const timestamp = timestampOf(options.text('time') ?? 'latest');
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal);
       cluster = await adminOf(servers, settings);
       await awaitAdmin(cluster, terminal, 'listTopics', maxWaitOf(settings));
       await print(cluster, chosen, timestamp, options.has('exclude-internal-topics'), terminal);

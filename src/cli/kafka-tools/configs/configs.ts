@@ -1,4 +1,5 @@
 /** `kafka-configs`: shows and changes settings of topics, brokers, groups, users and others. */
+
 import type { Cluster } from '../../../client/cluster';
 import {
   alterConfigs,
@@ -11,8 +12,10 @@ import {
 } from '../../../client/configs';
 import { listGroups } from '../../../client/groups';
 import { illegal, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
+import { adminSettings } from '../shell/client-settings';
 import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings } from '../shell/connect';
 import { OptionError, UsageError } from '../shell/options';
+import { withoutSecrets } from '../shell/secrets';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { isBeforeStart, stageUser } from './before-start';
@@ -54,7 +57,7 @@ export const configsTool: Tool = {
       }
       const controllers = options.text('bootstrap-controller');
       const servers = controllers ?? options.text('bootstrap-server') ?? bootstrapWithoutZookeeper(terminal);
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal);
       cluster = await adminOf(servers, settings, controllers !== null);
       if (options.has('alter')) {
         const changes = await changesOf(options);
@@ -69,7 +72,9 @@ export const configsTool: Tool = {
       if (error instanceof UsageError || error instanceof OptionError) throw error;
       if (isPlain(error)) terminal.tell(`${sentenceOf(error)}\n`);
       else {
-        terminal.tell(`Error while executing config command with args '${options.words.join(' ')}'\n`);
+        terminal.tell(
+          `Error while executing config command with args '${withoutSecrets(options.words).join(' ')}'\n`,
+        );
         terminal.tell(traceText(error));
       }
       return 1;

@@ -99,7 +99,8 @@ function unexpected(entities: readonly Entity[], changes: readonly ConfigChange[
 export async function saltedOf({ key, value }: PasswordChange): ReturnType<typeof saltPassword> {
   const { ITERATIONS_MIN } = await loadScram();
   const match = /^(?:iterations=(-?\d*),)?password=(.*)$/.exec(value ?? '');
-  if (match === null) throw illegal(`Invalid credential property ${key}=${value}`);
+  if (match === null)
+    throw illegal(`Invalid credential property ${key}: expected ${key}=[iterations=N,password=PASSWORD]`);
   const iterations = match[1] === undefined || match[1] === '-1' ? ITERATIONS_MIN : Number(match[1]);
   if (iterations < ITERATIONS_MIN)
     throw illegal(`Iterations ${iterations} is less than the minimum ${ITERATIONS_MIN} required for ${key}`);

@@ -5,6 +5,7 @@ import type { ReadRecord } from '../../../client/reader';
 import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
 import type { Point } from '../../commands/points';
 import { exceptionText, JavaError, traceText } from '../java/errors';
+import { choiceOf, isEnabled, warnOfUnapplied } from '../shell/client-settings';
 import {
   awaitBroker,
   bootstrapWithoutZookeeper,
@@ -20,6 +21,8 @@ import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { patternOf } from '../topics/names';
 import { type Format, formatOf } from './formatter';
+import { END, missingOffsets, resetPoint, START } from './offset-reset';
+import { Properties } from './properties';
 
 const FORMATTER = 'org.apache.kafka.tools.consumer.DefaultMessageFormatter';
 
@@ -105,12 +108,27 @@ interface Plan {
   readonly format: Format;
 }
 
+const appliedKeys: readonly string[] = [
+  'allow.auto.create.topics',
+  'default.api.timeout.ms',
+  'enable.auto.commit',
+  'exclude.internal.topics',
+  'group.id',
+  'group.protocol',
+  'isolation.level',
+];
+
 async function planOf(options: ConsumerArgs, servers: string, terminal: Terminal): Promise<Plan> {
   const settings = new Map([
     ...(await readSettings(options.text('command-config'))),
     ...pairsOf(options.texts('command-property')),
   ]);
   const reading = readingOf(options, settings);
+  warnOfUnapplied(
+    settings,
+    [...appliedKeys, ...(options.has('offset') ? [] : ['auto.offset.reset'])],
+    terminal,
+  );
   const format = await formatFor(options, terminal);
   const timeoutMs = durationOf(settings, 'default.api.timeout.ms', 60_000);
   return {
@@ -167,7 +185,12 @@ function check(options: ConsumerArgs): void {
   if (!options.has('zookeeper')) require(options, 'bootstrap-server');
 }
 
-type Reading = Omit<Consuming, 'topics'>;
+interface Reading extends Omit<Consuming, 'topics'> {
+  /** Whether `--include` leaves out internal topics. */
+  readonly skipsInternal: boolean;
+  /** A partition without a committed offset is an error. */
+  readonly needsOffsets: boolean;
+}
 
 function readingOf(options: ConsumerArgs, settings: Settings): Reading {
   const partition = options.whole('partition');
@@ -182,7 +205,7 @@ function readingOf(options: ConsumerArgs, settings: Settings): Reading {
   const [group = null] = groups;
   if (group !== null && partition !== null)
     throw new UsageError('Options group and partition cannot be specified together.');
-  if (settings.get('group.protocol')?.toLowerCase() === 'consumer')
+  if (choiceOf(settings, 'group.protocol', ['classic', 'consumer']) === 'consumer')
     throw new UsageError(
       'group.protocol=consumer is not supported by Pyralog: this tool joins classic groups',
     );
@@ -196,24 +219,24 @@ function readingOf(options: ConsumerArgs, settings: Settings): Reading {
     group,
     isolation,
     endsAtEnd: false,
-    createsTopics: true,
+    createsTopics: isEnabled(settings, 'allow.auto.create.topics'),
+    skipsInternal: isEnabled(settings, 'exclude.internal.topics'),
+    needsOffsets: !options.has('offset') && settings.get('auto.offset.reset')?.trim() === 'none',
     partitions: partition === null ? undefined : String(partition),
     point: pointOf(options, settings),
-    commits: settings.get('enable.auto.commit')?.toLowerCase() !== 'false',
+    commits: isEnabled(settings, 'enable.auto.commit'),
   };
 }
 
-const START: Point = { kind: 'start', plus: 0 };
-const END: Point = { kind: 'end', minus: 0 };
-
 function pointOf(options: ConsumerArgs, settings: Settings): Point {
-  const reset = settings.get('auto.offset.reset');
+  const reset = settings.get('auto.offset.reset')?.trim();
   if (options.has('from-beginning') && (reset ?? 'earliest') !== 'earliest')
     throw new OptionError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     );
   const offset = options.text('offset')?.toLowerCase() ?? null;
-  if (offset === null) return options.has('from-beginning') || reset === 'earliest' ? START : END;
+  if (offset === null)
+    return options.has('from-beginning') ? START : resetPoint(reset ?? 'latest', Date.now());
   if (offset === 'earliest') return START;
   if (offset === 'latest') return END;
   if (/^\+?\d+$/.test(offset) && Number.isSafeInteger(Number(offset)))
@@ -225,15 +248,19 @@ function pointOf(options: ConsumerArgs, settings: Settings): Point {
 }
 
 async function formatFor(options: ConsumerArgs, terminal: Terminal): Promise<Format> {
-  const properties = new Map(await readSettings(options.text('formatter-config')));
+  const values = new Map(await readSettings(options.text('formatter-config')));
   for (const what of ['key', 'value'] as const) {
     const className = options.text(`${what}-deserializer`);
-    if (className) properties.set(`${what}.deserializer`, className);
+    if (className) values.set(`${what}.deserializer`, className);
   }
-  for (const [name, value] of pairsOf(options.texts('formatter-property'))) properties.set(name, value);
+  for (const [name, value] of pairsOf(options.texts('formatter-property'))) values.set(name, value);
+  const properties = new Properties(values);
+  const className = options.text('formatter') ?? FORMATTER;
   const warn = (message: string): void => terminal.tell(logLine('ERROR', message, FORMATTER));
   try {
-    return formatOf(options.text('formatter') ?? FORMATTER, properties, warn);
+    const format = formatOf(className, properties, warn);
+    for (const warning of properties.warnings(className)) terminal.tell(logLine('WARN', warning, SOURCE));
+    return format;
   } catch (error) {
     throw error instanceof JavaError ? new UsageError(error.message) : error;
   }
@@ -252,8 +279,11 @@ async function read(
   const ending = new Ending(most < 0 ? undefined : most, idleMs < 0 ? undefined : idleMs);
   try {
     while (!ending.isReached && !(await awaitBroker(cluster, terminal, ending.pollMs, SOURCE)));
-    const topics = ending.isReached ? [] : await topicsOf(cluster, options, ending);
-    if (topics.length > 0)
+    const topics = ending.isReached ? [] : await topicsOf(cluster, options, reading, ending);
+    const missing =
+      reading.needsOffsets && topics.length > 0 ? await missingOffsets(cluster, reading.group, topics) : null;
+    if (missing !== null) terminal.tell(endLine(missing));
+    else if (topics.length > 0)
       await consumeRecords(cluster, { ...reading, topics }, (records) => printer.show(records), ending);
     if (ending.isIdle) terminal.tell(endLine('org.apache.kafka.common.errors.TimeoutException'));
     return ending.signalCode;
@@ -263,14 +293,19 @@ async function read(
 }
 
 /** Waits until there is a topic that matches. */
-async function topicsOf(cluster: Cluster, options: ConsumerArgs, ending: Ending): Promise<readonly string[]> {
+async function topicsOf(
+  cluster: Cluster,
+  options: ConsumerArgs,
+  { skipsInternal }: Reading,
+  ending: Ending,
+): Promise<readonly string[]> {
   const topic = options.text('topic');
   if (topic !== null) return [topic];
   const matches = patternOf(options.text('include'));
   for (;;) {
     const { topics } = await cluster.describe(null);
     const found = topics
-      .filter(({ isInternal, name }) => !isInternal && matches(name))
+      .filter(({ isInternal, name }) => !(isInternal && skipsInternal) && matches(name))
       .map(({ name }) => name);
     if (found.length > 0 || ending.isReached) return found;
     await new Promise((over) => setTimeout(over, ending.pollMs));

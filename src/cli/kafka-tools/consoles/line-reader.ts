@@ -3,6 +3,7 @@
 import type { NewHeader } from '../../../../protocol/batch';
 import { JavaPattern } from '../../../text/regex/java-pattern';
 import { JavaError } from '../java/errors';
+import type { Properties } from './properties';
 
 export interface LineRecord {
   readonly key: Buffer | null;
@@ -12,16 +13,15 @@ export interface LineRecord {
 
 /** The keys of `--reader-property`, with their defaults. */
 const defaults = {
-  'parse.key': 'false',
   'key.separator': '\t',
-  'parse.headers': 'false',
   'headers.delimiter': '\t',
   'headers.separator': ',',
   'headers.key.separator': ':',
-  'ignore.error': 'false',
 } as const;
 
-type Key = keyof typeof defaults | 'null.marker';
+const flags = ['parse.key', 'parse.headers', 'ignore.error'] as const;
+
+type Key = keyof typeof defaults | (typeof flags)[number] | 'null.marker';
 
 const refused = (message: string): JavaError =>
   new JavaError('org.apache.kafka.common.KafkaException', message);
@@ -34,9 +34,10 @@ export class LineReader {
   #headersSeparator: JavaPattern | null = null;
 
   /** @throws JavaError  for ambiguous separators */
-  constructor(properties: ReadonlyMap<string, string>) {
-    this.#text = (key) => properties.get(key) ?? (defaults as Partial<Record<Key, string>>)[key];
-    this.#is = (key) => this.#text(key)!.trim().toLowerCase() === 'true';
+  constructor(properties: Properties) {
+    this.#text = (key) => properties.text(key) ?? (defaults as Partial<Record<Key, string>>)[key];
+    const enabled: readonly Key[] = flags.filter((key) => properties.isTrue(key));
+    this.#is = (key) => enabled.includes(key);
     this.#nullMarker = this.#text('null.marker');
     const distinct: readonly (readonly [Key, Key])[] = [
       ['headers.delimiter', 'headers.separator'],

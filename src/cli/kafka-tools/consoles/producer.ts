@@ -3,8 +3,10 @@ import { CompressionCode } from '../../../../protocol/batch';
 import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
 import { type ProducedRecord, Producer } from '../../../client/producer';
+import { unappliedWarning } from '../../../client/unapplied-settings';
 import { LineSplitter } from '../../commands/lines';
 import { exceptionText, JavaError, traceText } from '../java/errors';
+import { isEnabled, warnOfUnapplied } from '../shell/client-settings';
 import {
   awaitBroker,
   bootstrapWithoutZookeeper,
@@ -27,6 +29,7 @@ import { pairsOf } from '../shell/pairs';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { LineReader } from './line-reader';
+import { Properties } from './properties';
 
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader';
 
@@ -46,7 +49,7 @@ const options = {
   'retry-backoff-ms': whole('ms', 'Has no effect: retries back off up to 100 ms'),
   timeout: whole('ms', 'Has no effect: records are sent without lingering'),
   'request-required-acks': text('acks', 'all, -1, 1 or 0; all is the default'),
-  'request-timeout-ms': whole('ms', 'How long to wait for a response'),
+  'request-timeout-ms': whole('ms', 'Has no effect: a request may take until the delivery timeout'),
   'metadata-expiry-ms': whole('ms', 'Has no effect: metadata is refreshed when a leader changes'),
   'max-block-ms': whole('ms', 'How long to wait for a broker and the topic; 60000 is the default'),
   'max-memory-bytes': whole('bytes', 'Has no effect: input is read only as fast as it can be produced'),
@@ -96,19 +99,43 @@ const acksOf: Readonly<Record<string, -1 | 0 | 1>> = { all: -1, '-1': -1, '0': 0
 
 const SOURCE = 'org.apache.kafka.tools.ConsoleProducer';
 
-async function produce(options: ProducerArgs, servers: string, terminal: Terminal): Promise<number> {
-  if ((options.text('line-reader') ?? LINE_READER) !== LINE_READER)
-    throw new JavaError('java.lang.ClassNotFoundException', options.text('line-reader')!);
-  const reader = new LineReader(
+async function readerOf(options: ProducerArgs, terminal: Terminal): Promise<LineReader> {
+  const className = options.text('line-reader') ?? LINE_READER;
+  if (className !== LINE_READER && className !== 'kafka.tools.ConsoleProducer$LineMessageReader')
+    throw new JavaError('java.lang.ClassNotFoundException', className);
+  const properties = new Properties(
     new Map([
       ...(await readSettings(options.text('reader-config'))),
       ...pairsOf(options.texts('reader-property')),
     ]),
   );
+  const reader = new LineReader(properties);
+  for (const warning of properties.warnings(className)) terminal.tell(logLine('WARN', warning, SOURCE));
+  return reader;
+}
+
+const appliedKeys: readonly string[] = [
+  'acks',
+  'compression.type',
+  'delivery.timeout.ms',
+  'enable.idempotence',
+  'max.block.ms',
+];
+
+/** Options that stand for client settings which are not applied. */
+const idleOptions = (Object.keys(options) as (keyof typeof options)[]).filter((name) =>
+  options[name].describe.startsWith('Has no effect'),
+);
+
+async function produce(options: ProducerArgs, servers: string, terminal: Terminal): Promise<number> {
+  const reader = await readerOf(options, terminal);
   const settings = new Map([
     ...(await readSettings(options.text('command-config'))),
     ...pairsOf(options.texts('command-property')),
   ]);
+  warnOfUnapplied(settings, appliedKeys, terminal);
+  const idle = idleOptions.filter((name) => options.has(name)).map((name) => `--${name}`);
+  if (idle.length > 0) terminal.tell(logLine('WARN', unappliedWarning(idle), SOURCE));
   const codec = options.has('compression-codec')
     ? options.text('compression-codec') || 'gzip'
     : (settings.get('compression.type') ?? 'none');
@@ -124,6 +151,9 @@ async function produce(options: ProducerArgs, servers: string, terminal: Termina
       CONFIG_EXCEPTION,
       `Invalid value ${acksText} for configuration acks: String must be one of: all, -1, 0, 1`,
     );
+  const isIdempotent = isEnabled(settings, 'enable.idempotence');
+  if (acks !== -1 && isIdempotent && settings.has('enable.idempotence'))
+    throw new JavaError(CONFIG_EXCEPTION, 'enable.idempotence=true requires acks=all');
   const maxWaitMs = options.whole('max-block-ms', 64) ?? durationOf(settings, 'max.block.ms', 60_000);
   const cluster = await clusterOf({
     servers,
@@ -137,6 +167,7 @@ async function produce(options: ProducerArgs, servers: string, terminal: Termina
       new Producer(cluster, {
         topic,
         acks,
+        isIdempotent,
         partition: null,
         allowAutoTopicCreation: true,
         compression: CompressionCode[codec as keyof typeof CompressionCode],

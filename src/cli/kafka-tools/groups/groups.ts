@@ -4,7 +4,8 @@ import type { Cluster } from '../../../client/cluster';
 import { deleteGroup } from '../../../client/groups';
 import { compilePattern } from '../../../text/regex/re2';
 import { exceptionText, JavaError, sentenceOf, traceText, wrapped } from '../java/errors';
-import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
+import { adminSettings } from '../shell/client-settings';
+import { adminOf, awaitAdmin } from '../shell/connect';
 import { exclude, require, UsageError } from '../shell/options';
 import { padded, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -37,7 +38,7 @@ export const consumerGroupsTool: Tool = {
     if (options.has('validate-regex')) return validateRegex(options.text('validate-regex')!, terminal);
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal, ['request.timeout.ms']);
       const timeoutMs = options.whole('timeout', 64) ?? 30_000;
       const servers = options.text('bootstrap-server')!;
       cluster = await adminOf(servers, settings);

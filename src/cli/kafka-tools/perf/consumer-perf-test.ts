@@ -1,4 +1,5 @@
 /** `kafka-consumer-perf-test`: consumes records in a group and prints the throughput as CSV. */
+
 import type { Cluster } from '../../../client/cluster';
 import { type Consumed, consumeLoad } from '../../../client/perf/consume-load';
 import { MEBIBYTE, throughputOf } from '../../../client/perf/meter';
@@ -6,13 +7,14 @@ import { randomOctets } from '../../../client/random';
 import { illegal } from '../java/errors';
 import { dateFormatOf } from '../java/time';
 import { exitCodeOf, serverOptions } from '../shell/admin';
+import { choiceOf } from '../shell/client-settings';
 import { readSettings } from '../shell/connect';
 import { flag, type ParsedOptions, require, text, UsageError, whole } from '../shell/options';
 import { pairsOf } from '../shell/pairs';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
 import { patternOf } from '../topics/names';
-import { choiceOf, metricsText, withPerfClient } from './settings';
+import { metricsText, withPerfClient } from './settings';
 
 const options = {
   ...serverOptions,

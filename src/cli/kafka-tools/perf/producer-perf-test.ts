@@ -1,4 +1,5 @@
 /** `kafka-producer-perf-test`: produces generated records and prints throughput and latency. */
+
 import { resolve } from 'node:path';
 import { CompressionCode } from '../../../../protocol/batch';
 import type { Measurement } from '../../../client/perf/meter';
@@ -14,13 +15,15 @@ import { TransactionSession } from '../../../client/transaction-session';
 import { JavaPattern } from '../../../text/regex/java-pattern';
 import { illegal, JavaError } from '../java/errors';
 import { exitCodeOf } from '../shell/admin';
+import { choiceOf } from '../shell/client-settings';
 import { CONFIG_EXCEPTION, durationOf, readSettings, type Settings } from '../shell/connect';
 import { readText } from '../shell/input-files';
 import { flag, OptionError, type ParsedOptions, several, text, whole } from '../shell/options';
 import { pairsOf } from '../shell/pairs';
+import { withoutSecrets } from '../shell/secrets';
 import { requireOneOf, type Subcommand } from '../shell/subcommands';
 import type { Terminal } from '../shell/terminal';
-import { choiceOf, metricsText, withPerfClient } from './settings';
+import { metricsText, withPerfClient } from './settings';
 
 const options = {
   'bootstrap-server': text('host:port,...', 'The brokers to connect to; overrides bootstrap.servers'),
@@ -140,7 +143,7 @@ function keysOf(options: PerfArgs, random: RandomInt): ProduceLoad['keyAt'] {
 async function settingsOf(options: PerfArgs): Promise<Settings> {
   const properties = options.texts('command-property');
   const invalid = properties.find((property) => !/^[^=]+=./s.test(property));
-  if (invalid !== undefined) throw illegal(`Invalid property: ${invalid}`);
+  if (invalid !== undefined) throw illegal(`Invalid property: ${withoutSecrets([invalid])[0]}`);
   const settings = new Map([...(await readSettings(options.text('command-config'))), ...pairsOf(properties)]);
   if (options.has('bootstrap-server')) settings.set('bootstrap.servers', options.text('bootstrap-server')!);
   if (options.has('transactional-id')) settings.set('transactional.id', options.text('transactional-id')!);

@@ -1,19 +1,9 @@
 /** Client settings and metrics of the two performance tools. */
 import type { Cluster } from '../../../client/cluster';
 import { JavaError } from '../java/errors';
-import { awaitBroker, CONFIG_EXCEPTION, clusterOf, durationOf, type Settings } from '../shell/connect';
-import { logLine, type Terminal } from '../shell/terminal';
-
-/** @throws JavaError */
-export function choiceOf<T extends string>(settings: Settings, key: string, choices: readonly T[]): T {
-  const value = settings.get(key)?.trim() ?? choices[0];
-  const choice = choices.find((one) => one === value?.toLowerCase());
-  if (choice !== undefined) return choice;
-  throw new JavaError(
-    CONFIG_EXCEPTION,
-    `Invalid value ${value} for configuration ${key}: String must be one of: ${choices.join(', ')}`,
-  );
-}
+import { warnOfUnapplied } from '../shell/client-settings';
+import { awaitBroker, clusterOf, durationOf, type Settings } from '../shell/connect';
+import type { Terminal } from '../shell/terminal';
 
 export interface PerfClient {
   readonly settings: Settings;
@@ -31,15 +21,7 @@ export async function withPerfClient<T>(
   terminal: Terminal,
   work: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
-  const isOfConnection = (key: string): boolean =>
-    /^(?:bootstrap\.servers$|client\.id$|security\.|ssl\.|sasl\.)/.test(key);
-  const unused = [...settings.keys()].filter(
-    (key) => !isOfConnection(key) && key !== timeoutKey && !appliedKeys.includes(key),
-  );
-  if (unused.length > 0)
-    terminal.tell(
-      logLine('WARN', `Pyralog's client does not apply these settings: ${unused.join(', ')}`, source),
-    );
+  warnOfUnapplied(settings, [...appliedKeys, timeoutKey], terminal);
   const timeoutMs = durationOf(settings, timeoutKey, 60_000);
   const cluster = await clusterOf({
     servers: settings.get('bootstrap.servers') ?? '',

@@ -1,4 +1,5 @@
 /** `kafka-share-groups`: administers share groups. */
+
 import type { Cluster } from '../../../client/cluster';
 import { ResponseError } from '../../../client/errors';
 import { deleteGroup } from '../../../client/groups';
@@ -11,7 +12,8 @@ import {
 import { filterOf, printError } from '../groups/options';
 import { csvOf, partitionsNamed, planOf, tableOf as planTable } from '../groups/reset';
 import { exceptionText, JavaError, sentenceOf, traceText } from '../java/errors';
-import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
+import { adminSettings } from '../shell/client-settings';
+import { adminOf, awaitAdmin } from '../shell/connect';
 import { type ParsedOptions, UsageError } from '../shell/options';
 import type { Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -25,7 +27,7 @@ export const shareGroupsTool: Tool = {
     checkOptions(options);
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal, ['request.timeout.ms']);
       cluster = await adminOf(options.text('bootstrap-server')!, settings);
       const call = options.has('list') ? 'listGroups' : 'describeShareGroups(api=FIND_COORDINATOR)';
       await awaitAdmin(cluster, terminal, call, options.whole('timeout', 64) ?? 30_000);

@@ -1,8 +1,10 @@
 /** The lifecycle of an admin tool: connects to brokers or controllers, runs, and reports errors as Java does. */
+
 import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, BrokerConnectionError, ResponseError } from '../../../client/errors';
 import { JavaError, sentenceOf, TerseError, traceText, wrapped } from '../java/errors';
-import { adminOf, awaitAdmin, maxWaitOf, readSettings, type Settings } from './connect';
+import { adminSettings } from './client-settings';
+import { adminOf, awaitAdmin, maxWaitOf, type Settings } from './connect';
 import { OptionError, type OptionTable, type ParsedOptions, text, UsageError } from './options';
 import { requireOneOf, type Subcommand } from './subcommands';
 import type { Terminal } from './terminal';
@@ -30,7 +32,7 @@ export async function withAdmin<T>(
   call: string,
   work: (cluster: Cluster, settings: Settings) => Promise<T>,
 ): Promise<T> {
-  const settings = await readSettings(options.text('command-config'));
+  const settings = await adminSettings(options, terminal);
   const controllers = options.text('bootstrap-controller');
   const cluster = await adminOf(
     controllers ?? options.text('bootstrap-server')!,

@@ -1,9 +1,11 @@
 /** `kafka-streams-groups`: Kafka Streams applications whose tasks the broker assigns. */
+
 import type { Cluster } from '../../../client/cluster';
 import { excludeScenarios, filterOf, printError } from '../groups/options';
 import { deletePositions } from '../groups/positions';
 import { sentenceOf, traceText } from '../java/errors';
-import { adminOf, awaitAdmin, readSettings } from '../shell/connect';
+import { adminSettings } from '../shell/client-settings';
+import { adminOf, awaitAdmin } from '../shell/connect';
 import { exclude, require, UsageError } from '../shell/options';
 import { padded, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -26,7 +28,7 @@ export const streamsGroupsTool: Tool = {
       );
     let cluster: Cluster | null = null;
     try {
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal, ['request.timeout.ms']);
       cluster = await adminOf(options.text('bootstrap-server')!, settings);
       const call = options.has('list') ? 'listGroups' : 'describeStreamsGroups(api=FIND_COORDINATOR)';
       await awaitAdmin(cluster, terminal, call, options.whole('timeout', 64) ?? 30_000);

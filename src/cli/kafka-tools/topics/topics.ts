@@ -1,10 +1,12 @@
 /** `kafka-topics`: creates, lists, describes, alters and deletes topics. */
+
 import { ErrorCode } from '../../../../protocol';
 import type { Cluster } from '../../../client/cluster';
 import type { ResponseError } from '../../../client/errors';
 import { createPartitions, createTopics, deleteTopics } from '../../../client/topics';
 import { illegal, JavaError, sentenceOf, traceText } from '../java/errors';
-import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf, readSettings } from '../shell/connect';
+import { adminSettings } from '../shell/client-settings';
+import { adminOf, awaitAdmin, bootstrapWithoutZookeeper, maxWaitOf } from '../shell/connect';
 import { exclude, require, UsageError } from '../shell/options';
 import { logLine, type Terminal } from '../shell/terminal';
 import type { Tool } from '../shell/tool';
@@ -30,7 +32,7 @@ export const topicsTool: Tool = {
     let cluster: Cluster;
     let maxWaitMs: number;
     try {
-      const settings = await readSettings(options.text('command-config'));
+      const settings = await adminSettings(options, terminal);
       cluster = await adminOf(servers, settings);
       maxWaitMs = maxWaitOf(settings);
     } catch (error) {
