@@ -33,7 +33,7 @@ export const transactionStates: readonly string[] = [
 const jsonFormat =
   (
     schemas: Readonly<Record<string, { readonly key: Message; readonly value: Message }>>,
-    decode: (key: Buffer, value: Buffer | null) => { name: string; key: Values; value: Values | null } | null,
+    decode: (key: Buffer, value: Buffer | null) => { name: string; key: object; value: object | null } | null,
     shown = /^/,
   ) =>
   ({ key, value }: Pick<ReadRecord, 'key' | 'value'>): Buffer => {
@@ -58,13 +58,13 @@ export const jsonFormats = {
 } as const;
 
 /** The fields of that version, in their order. `JSON.stringify` cannot write all 64-bit integers. */
-function structJson(fields: Fields, values: Values, version: number): string {
+function structJson(fields: Fields, values: object, version: number): string {
   const members = Object.entries(fields).flatMap(([name, field]) => {
-    const value = values[name];
+    const value = (values as Values)[name];
     if ('type' in field && isOmitted(field, value, version)) return [];
     const json =
       name === 'transactionStatus'
-        ? `"${transactionStates[value as number] ?? '8'}"`
+        ? `"${transactionStates[value as number] ?? value}"`
         : valueJson('type' in field ? field.type : field, value, version);
     return [`"${name}":${json}`];
   });
@@ -85,7 +85,7 @@ function valueJson({ shape }: AnyType, value: unknown, version: number): string 
     case 'array':
       return `[${(value as unknown[]).map((element) => valueJson(shape.element, element, version)).join()}]`;
     case 'struct':
-      return structJson(shape.fields, value as Values, version);
+      return structJson(shape.fields, value as object, version);
     case 'uuid':
       return `"${uuidText(value as string)}"`;
     case 'bytes':
