@@ -79,7 +79,7 @@ async function checkOwner(start: PlannedStart, own: StoredNode): Promise<void> {
   else if (config.cluster === null && (await otherVoters(own)).length > 0)
     problem = `It belongs to node ${own.nodeId} of a cluster, and the configuration names no other node`;
   if (problem !== null)
-    throw new DataDirectoryError(`Data directory ${directory}: ${problem}.\n${await adviceFor(start, own)}`);
+    throw new DataDirectoryError(`Data directory ${directory}: ${problem}. ${await adviceFor(start, own)}`);
 }
 
 async function checkNodes(start: PlannedStart, count: number): Promise<readonly ForeignData[]> {
@@ -100,7 +100,7 @@ async function checkNodes(start: PlannedStart, count: number): Promise<readonly 
     const owner = `node ${node.nodeId} of cluster ${node.clusterId}`;
     const expected = `node ${index}${node.clusterId === first.clusterId ? '' : ` of cluster ${first.clusterId}`}`;
     throw new DataDirectoryError(
-      `Data directory ${node.directory} belongs to ${owner}, and this start expects ${expected} there.\n${await adviceFor(start, node)}`,
+      `Data directory ${node.directory} belongs to ${owner}, and this start expects ${expected} there. ${await adviceFor(start, node)}`,
     );
   }
   for (const [index, node] of all) {
