@@ -175,10 +175,12 @@ export class EmbeddedNodes implements TestWorld {
       await abandoned;
     }
     this.#brokers = running;
-    await seeding?.afterStart(this.#configAt(0, ports), running[0]!.listeners).catch(async (error: Error) => {
-      await this.stop();
-      throw error;
-    });
+    await seeding
+      ?.afterStart(this.#configAt(0, ports), running[0]!.listeners, running[0])
+      .catch(async (error: Error) => {
+        await this.stop();
+        throw error;
+      });
   }
 }
 

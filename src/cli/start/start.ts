@@ -103,7 +103,7 @@ export async function start(args: StartArguments): Promise<void> {
       );
     // Clients are already using the cluster, so it keeps running if seeding fails.
     const seedLater = async (seeds: Seeding | null): Promise<void> =>
-      seeds?.afterStart(first, brokers[0]!.listeners).catch((error: Error) => {
+      seeds?.afterStart(first, brokers[0]!.listeners, brokers[0]).catch((error: Error) => {
         for (const line of error.message.split('\n')) logger.error(line);
       });
     const othersServe = index === 0 ? others.start(options.processes ?? 1) : null;
@@ -172,13 +172,13 @@ function controlsOf(
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
   const controls = new TestControls();
   controls.expectNodes(configs);
-  if (faults !== undefined) injectFaults(controls, faults, readText(faults));
+  if (faults !== undefined) injectFaults(controls, faults, readBytes(faults));
   return controls;
 }
 
-function readText(path: string): string {
+function readBytes(path: string): Buffer {
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(path);
   } catch (error) {
     throw new UsageError(`Cannot read ${path}: ${(error as Error).message}`);
   }

@@ -288,13 +288,13 @@ test.each([1, 3])('a program gives seeds to its %d brokers', async (nodes) => {
     seed: [
       { topic: 'a', partitions: 2 },
       { topic: 'a', partition: 1, value: Buffer.from('1'), headers: { of: Buffer.of(0xff) } },
-      ...(nodes === 1 ? copied : []).map((line) => JSON.parse(line)),
+      ...copied.map((line) => JSON.parse(line)),
       { topic: 'a', partition: 0, key: 7, value: { of: 'JSON' } },
     ],
   });
   expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
   const cluster = new Cluster({ bootstrap: [broker], clientId: 'test', timeoutMs: 60_000 });
-  if (nodes === 1) expect(await copiedLog(cluster)).toEqual([1_000, ...copiedRecords]);
+  expect(await copiedLog(cluster)).toEqual([1_000, ...copiedRecords]);
   await cluster.close();
   await broker.test.reset();
   expect(await valuesOf(broker.port, 'a')).toEqual(['{', '1']);
