@@ -7,6 +7,7 @@ export * from './errors';
 export {
   decodeJoinedCluster,
   type JoinedCluster,
+  readClusterId,
   readJoinedCluster,
   writeJoinedCluster,
 } from './format/cluster-file';

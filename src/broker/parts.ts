@@ -1,7 +1,7 @@
 /** Constructs and connects everything between the store and the server. */
 
 import { hostForClient } from '../../protocol';
-import { CorruptEntryError, type LogStore } from '../../storage';
+import { CorruptEntryError, type LogStore, readClusterId } from '../../storage';
 import {
   type BrokerConfig,
   type DynamicSettings,
@@ -292,7 +292,9 @@ export class BrokerParts {
     const { store } = this.#options;
     if (this.#generations !== null) await new Promise<void>((resolve) => this.#generations!.load(resolve));
     const { clusterId, voters } = (await this.#cluster?.form(listeners)) ?? {
-      clusterId: store.identity.clusterId,
+      clusterId: await new Promise<string>((resolve) =>
+        readClusterId(this.#options.host.disk, store.identity, resolve),
+      ),
       voters: [{ nodeId: store.identity.nodeId, incarnation: store.identity.incarnation }],
     };
     const found = store.log({ topicId: METADATA_TOPIC_ID, partition: 0 });

@@ -3,7 +3,7 @@ import {
   type Damage,
   type InspectedJournal,
   type Inspection,
-  readJoinedCluster,
+  readClusterId,
   type StoreIdentity,
   type StrayFiles,
   strayFiles,
@@ -70,13 +70,9 @@ export async function verifyReport({ directory, inspection, names }: OpenedDirec
   };
 }
 
-/** A node of a cluster learns the cluster id after it has written its identity, and stores it in another file. */
 async function identityOf({ disk, identity }: Inspection): Promise<StoreIdentity | null> {
-  if (identity?.clusterId !== '') return identity;
-  const clusterId = await new Promise<string>((resolve) => {
-    readJoinedCluster(disk, (_error, joined) => resolve(joined?.clusterId ?? ''));
-  });
-  return { ...identity, clusterId };
+  if (identity === null) return null;
+  return { ...identity, clusterId: await new Promise((resolve) => readClusterId(disk, identity, resolve)) };
 }
 
 function stateDamage(bytes: Buffer): string | null {

@@ -59,3 +59,16 @@ export function writeJoinedCluster(
   fields.uint32(crc32c(fields.view()));
   replaceSmallFile(disk, { path: PATH, temporaryPath: `${PATH}.new` }, fields.view(), done);
 }
+
+/**
+ * The cluster id of a data directory, or '' if it has not joined a cluster yet. A node of a cluster learns the id only
+ * after it has written its identity.
+ */
+export function readClusterId(
+  disk: Disk,
+  identity: { readonly clusterId: string },
+  done: (clusterId: string) => void,
+): void {
+  if (identity.clusterId !== '') done(identity.clusterId);
+  else readJoinedCluster(disk, (_error, joined) => done(joined?.clusterId ?? ''));
+}

@@ -49,7 +49,7 @@ export const recoverCommand = (command: Argv) =>
     .option('yes', {
       type: 'boolean',
       default: false,
-      describe: 'Do it; without this, only say what may be lost',
+      describe: 'Recover; without this option, only print what may be lost',
     });
 
 const outcomeMessages: Readonly<Record<Exclude<RecoveryOutcome, 'moved'>, string>> = {
@@ -57,6 +57,26 @@ const outcomeMessages: Readonly<Record<Exclude<RecoveryOutcome, 'moved'>, string
   dropped: 'this copy is set aside, and replaced by that of another survivor',
   gone: 'no survivor has it: use cluster abandon, or delete the topic',
 };
+
+const INTERNAL_PARTITION = /^(__consumer_offsets|__transaction_state|__share_group_state)-\d+$/;
+
+/** One row for each partition, except that the many partitions of an internal topic share a row for each outcome. */
+export function recoveryRows(steps: readonly Pick<SurveyedStep, 'endOffset' | 'fate' | 'name'>[]) {
+  const rows = new Map<string, { count: number; cells: [string, SurveyedStep['endOffset'] | '', string] }>();
+  for (const { endOffset, fate, name } of steps) {
+    if (fate === 'moved') continue;
+    const topic = INTERNAL_PARTITION.exec(name)?.[1];
+    const key = `${fate} ${topic ?? name}`;
+    const count = (rows.get(key)?.count ?? 0) + 1;
+    const message = outcomeMessages[fate];
+    const cells =
+      count === 1
+        ? ([name, endOffset, message] as const)
+        : ([`${topic} (${count} partitions)`, '', message] as const);
+    rows.set(key, { count, cells: [...cells] });
+  }
+  return [...rows.values()].map(({ cells }) => cells);
+}
 
 function nodeIdsOf(option: string, text: string): number[] {
   if (!/^\d+(,\d+)*$/.test(text)) throw new ArgumentError(`${option} ${text}: expected ids of nodes, as 2,3`);
@@ -89,10 +109,7 @@ export const runRecover = (argv: {
           'Every log of this node still has a majority, or has been recovered: there is nothing to recover\n',
         );
       }
-      const rows = steps.flatMap(({ endOffset, fate, name }) =>
-        fate === 'moved' ? [] : [[name, endOffset, outcomeMessages[fate]]],
-      );
-      await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], rows));
+      await write(tableText(['PARTITION', 'END HERE', 'WHAT HAPPENS'], recoveryRows(steps)));
       if (!argv.yes)
         return write(
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',

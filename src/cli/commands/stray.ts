@@ -59,7 +59,7 @@ export function strayCommand(command: Argv): Argv {
         ofLogs(own).option('yes', {
           type: 'boolean',
           default: false,
-          describe: 'Do it; without this, only list what would be deleted',
+          describe: 'Delete; without this option, only list what would be deleted',
         }),
       ({ dir, log, yes }) => run(dir, (opened) => drop(opened, log, yes)),
     )

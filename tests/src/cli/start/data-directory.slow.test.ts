@@ -173,3 +173,8 @@ test("the report on a node's backup has the id of its cluster", async () => {
   const { identity } = await withDirectory(at('node-backup'), verifyReport);
   expect(identity).toMatchObject({ clusterId: clusterIds.three, nodeId: 1 });
 });
+
+test('a recovered node that is started alone keeps the id of its cluster', async () => {
+  cpSync(at('recovered'), at('recovered-alone'), { recursive: true });
+  expect(await run('recovered-alone', { config: { 'node.id': 1 } })).toBe(clusterIds.three);
+});
