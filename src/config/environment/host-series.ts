@@ -15,6 +15,34 @@ export function hostSeriesOf(names: readonly string[], id: number | null): HostS
   return all.find(({ own }) => own === id) ?? all[0] ?? null;
 }
 
+/**
+ * Finds the series if the first broker has no number, as in `kafka`, `kafka2`, `kafka3`. null if the other names do not
+ * resolve in time.
+ *
+ * @param series  That of this broker's name; null if it has no number, and so may be the first.
+ */
+export function seriesWithPlainFirst(
+  names: readonly string[],
+  series: HostSeries | null,
+  find: (names: readonly string[]) => string | null,
+): HostSeries | null {
+  const plainOf = (second: string): string => second.replace(/[-_]?2$/, '');
+  const second =
+    series?.nameOf(2) ??
+    find(
+      names
+        .filter(isServiceName)
+        .flatMap((name) => ['', '-', '_'].map((separator) => `${name}${separator}2`)),
+    );
+  if (second === null || plainOf(second) === second) return null;
+  const { nameOf } = seriesOf(second)!;
+  // The plain name may also be an alias of all brokers, so the numbered one gets its time first.
+  if (series !== null && (find([nameOf(1)]) !== null || find([plainOf(second)]) === null)) return null;
+  return { own: series?.own ?? 1, nameOf: (number) => (number === 1 ? plainOf(second) : nameOf(number)) };
+}
+
+const isServiceName = (name: string): boolean => name !== 'localhost' && /^[a-z][a-z_-]*$/i.test(name);
+
 function seriesOf(name: string): HostSeries | null {
   // A container without a host name gets the start of its id.
   if (/^[\da-f]{12}$/.test(name)) return null;

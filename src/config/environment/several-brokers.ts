@@ -8,7 +8,7 @@
  */
 import { decodeIdentity, decodeJoinedCluster } from '../../../storage';
 import { listElements } from '../keys';
-import { type HostSeries, hostSeriesOf } from './host-series';
+import { type HostSeries, hostSeriesOf, seriesWithPlainFirst } from './host-series';
 import { protocolOfListener } from './secrets';
 import type { ContainerSources, ImageSettings } from './variables';
 
@@ -70,10 +70,14 @@ export function otherBrokers(
   const id = settings.has(idKey) ? Number(settings.get(idKey)) : null;
   const advertised = hostsIn(settings.get('advertised.listeners'));
   const bound = hostsIn(settings.get('listeners'));
-  const series = hostSeriesOf([...advertised, ...bound, sources.variables.get('HOSTNAME') ?? ''], id);
-  const isNamedById = series?.own === (id ?? 1) && advertised.includes(series.nameOf(series.own));
+  const numbered = hostSeriesOf([...advertised, ...bound, sources.variables.get('HOSTNAME') ?? ''], id);
+  const isNamedById = numbered?.own === (id ?? 1) && advertised.includes(numbered.nameOf(numbered.own));
   const sign = signOfSeveral(image, idKey, isNamedById);
-  const count = replicasOf(settings, series !== null).count;
+  const count = replicasOf(settings, numbered !== null).count;
+  const mayHavePlainFirst = count > 1 && (numbered === null ? id === 1 : isNamedById && numbered.own > 1);
+  const find = (names: readonly string[]): string | null =>
+    names.length === 0 ? null : sources.findHost(names, waitMs.optional);
+  const series = (mayHavePlainFirst ? seriesWithPlainFirst(advertised, numbered, find) : null) ?? numbered;
   // The port for other brokers is open on all interfaces, and must not expose a listener for local clients.
   const isLocal = sign === null && bound.some((host) => /^(?:localhost|127\..*)$/.test(host));
   const history = historyOf(sources, directory);

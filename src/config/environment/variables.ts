@@ -94,7 +94,8 @@ export function addSetting(found: NamedSettings, setting: string, value: string,
   if (value.trim() === '') return;
   // Kafka's sentinel for an id that ZooKeeper assigns.
   if (setting === 'broker.id' && value.trim() === '-1') return;
-  found.settings.set(setting, value);
+  // The images write the value to a properties file, where a backslash continues the line.
+  found.settings.set(setting, value.replace(/\\\r?\n[ \t]*/g, ''));
   found.variableOf.set(setting, variable);
 }
 

@@ -82,3 +82,22 @@ test('a message about users names the variables that could set them', () => {
     'PLAIN has no users; set KAFKA_LISTENER_NAME_SASL__SSL_PLAIN_SASL_JAAS_CONFIG, or KAFKA_JAVA_SECURITY_AUTH_LOGIN_CONFIG to a JAAS file',
   );
 });
+
+test('a backslash at the end of a line continues the value of a variable', () => {
+  const variables = new Map([
+    ['KAFKA_SASL_JAAS_CONFIG', 'Module required \\\n  user="a\\b" \\\r\n\tother="c";'],
+  ]);
+  const { settings } = readEnvironment({ ...sourcesOf([]), variables }, null);
+  expect(settings.get('sasl.jaas.config')).toBe('Module required user="a\\b" other="c";');
+});
+
+test.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'])(
+  '%s selects the standard authorizer, with a warning',
+  (name) => {
+    const { settings, warnings } = readEnvironment(sourcesOf([`KAFKA_AUTHORIZER_CLASS_NAME=${name}`]), null);
+    expect(settings.get('authorizer.class.name')).toBe(
+      'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    );
+    expect(warnings).toEqual([expect.stringContaining('ACLs in ZooKeeper are not read')]);
+  },
+);
