@@ -4,7 +4,9 @@ import { classicJoin, consumerJoin, initProducer, streamsJoin, subtopology, WIDE
 import { Target, times } from './target';
 
 const HEAP_MIB = 256;
-/** The largest requests here write 160,000 batches. */
+/** Just below what the default `max.request.memory.bytes` allows with that heap. */
+const ELEMENTS_MAX = 96_000;
+/** The largest requests here write one batch for each element. */
 const CPU_MS_MAX = 10_000;
 const PARTITIONS = 2_000;
 const REPEATS = 50_000;
@@ -144,7 +146,10 @@ const requestsFor = (topicId: string): readonly Request[] => [
     'as many elements as the limit allows',
     'ElectLeaders',
     2,
-    () => ({ electionType: 0, topicPartitions: [{ topic: WIDE_TOPIC, partitions: repeated(0, 160_000) }] }),
+    () => ({
+      electionType: 0,
+      topicPartitions: [{ topic: WIDE_TOPIC, partitions: repeated(0, ELEMENTS_MAX) }],
+    }),
   ],
   [
     'as many elements as the limit allows',
@@ -152,14 +157,14 @@ const requestsFor = (topicId: string): readonly Request[] => [
     2,
     () => ({
       timeoutMs: 60_000,
-      topics: [{ name: WIDE_TOPIC, partitions: repeated({ partitionIndex: 0, offset: 0 }, 160_000) }],
+      topics: [{ name: WIDE_TOPIC, partitions: repeated({ partitionIndex: 0, offset: 0 }, ELEMENTS_MAX) }],
     }),
   ],
   [
     'as many elements as the limit allows',
     'DeleteGroups',
     2,
-    () => ({ groupsNames: times(160_000, String) }),
+    () => ({ groupsNames: times(ELEMENTS_MAX, String) }),
   ],
   [
     'as many elements as the limit allows',
@@ -172,7 +177,7 @@ const requestsFor = (topicId: string): readonly Request[] => [
           producerEpoch: 0,
           transactionResult: false,
           coordinatorEpoch: 0,
-          topics: [{ name: WIDE_TOPIC, partitionIndexes: repeated(0, 160_000) }],
+          topics: [{ name: WIDE_TOPIC, partitionIndexes: repeated(0, ELEMENTS_MAX) }],
         },
       ],
     }),
@@ -198,7 +203,7 @@ const requestsFor = (topicId: string): readonly Request[] => [
     () => ({
       groupId: 'idle',
       topics: [
-        { topicName: WIDE_TOPIC, partitions: repeated({ partitionIndex: 0, startOffset: 0 }, 160_000) },
+        { topicName: WIDE_TOPIC, partitions: repeated({ partitionIndex: 0, startOffset: 0 }, ELEMENTS_MAX) },
       ],
     }),
   ],
