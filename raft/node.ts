@@ -48,10 +48,10 @@ import {
   type LogPosition,
   type Membership,
   type MembershipAt,
-  type MembershipRefusal,
+  type MembershipRejection,
   type Message,
   type NodeHost,
-  type ProposalRefusal,
+  type ProposalRejection,
   type RaftConfig,
   RaftEntryKind,
   type Ready,
@@ -196,7 +196,7 @@ export class Node<E extends Entry> {
   }
 
   /** Why `propose` would be rejected now, or null. Check this before entries get offsets and timestamps. */
-  proposalRefusal(sizeBytes: number): ProposalRefusal | null {
+  proposalRefusal(sizeBytes: number): ProposalRejection | null {
     const raft = this.#raft;
     if (raft.role !== 'leader') return 'not-leader';
     if (raft.transferTarget !== null) return 'leadership-transfer';
@@ -206,7 +206,7 @@ export class Node<E extends Entry> {
   }
 
   /** Appends the leader's next entry: index `lastIndex + 1`, the current term. */
-  propose(entry: E): ProposalRefusal | null {
+  propose(entry: E): ProposalRejection | null {
     const raft = this.#raft;
     const sizeBytes = entry.bytes.byteLength;
     const refusal = this.proposalRefusal(sizeBytes);
@@ -233,7 +233,7 @@ export class Node<E extends Entry> {
    * Starts a change of membership, through a joint configuration when voters change. It is complete when a
    * later Ready commits the final configuration; a new leader continues an unfinished change.
    */
-  changeMembership(target: MembershipTarget): MembershipRefusal | null {
+  changeMembership(target: MembershipTarget): MembershipRejection | null {
     const raft = this.#raft;
     if (raft.role !== 'leader' || raft.membership === null) return 'not-leader';
     if (raft.transferTarget !== null) return 'leadership-transfer';

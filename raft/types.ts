@@ -210,8 +210,8 @@ export interface NodeHost<E extends Entry> {
   shared(membership: Membership): Membership;
 }
 
-export type ProposalRefusal = 'not-leader' | 'leadership-transfer' | 'uncommitted-limit';
-export type MembershipRefusal =
+export type ProposalRejection = 'not-leader' | 'leadership-transfer' | 'uncommitted-limit';
+export type MembershipRejection =
   | 'not-leader'
   | 'leadership-transfer'
   | 'change-in-progress'

@@ -61,7 +61,7 @@ export class BrokerCluster {
   #forming: Forming | null = null;
   #waitNotice: Timer | null = null;
   /** See `BOOTSTRAP_SERVER_WITHIN_MS`. */
-  #patience: Timer | null = null;
+  #bootstrapTimer: Timer | null = null;
   #delay: Timer | null = null;
   /** Port at which other brokers reach this one. */
   #port = 0;
@@ -247,7 +247,7 @@ export class BrokerCluster {
   /** Only the node at the one bootstrap server founds the cluster: two clusters could have the same id. */
   #askWhoIsAt({ host: name, port }: BrokerAddress): void {
     const { host, logger } = this.#options;
-    this.#patience = host.monotonic.after(BOOTSTRAP_SERVER_WITHIN_MS, () => {
+    this.#bootstrapTimer = host.monotonic.after(BOOTSTRAP_SERVER_WITHIN_MS, () => {
       if (this.#forming!.clusterId !== null) return;
       logger.warn(
         `No node has responded at ${name}:${port} (controller.quorum.bootstrap.servers) for ${BOOTSTRAP_SERVER_WITHIN_MS} ms: this node assumes that the address is its own, and founds a cluster. To join another node's cluster, start this node with an empty data directory while the other is running.`,
@@ -255,14 +255,14 @@ export class BrokerCluster {
       this.#forming!.vote();
     });
     this.links.seek(name, port, (nodeId) => {
-      this.#patience?.cancel();
+      this.#bootstrapTimer?.cancel();
       if (nodeId === this.links.self.nodeId) this.#forming!.vote();
     });
   }
 
   close(): void {
     this.#delay?.cancel();
-    this.#patience?.cancel();
+    this.#bootstrapTimer?.cancel();
     this.#waitNotice?.cancel();
     this.links.close();
   }

@@ -63,7 +63,7 @@ export class RemoteHighWatermarks {
     };
     for (const [leaderId, places] of byLeader) {
       missing++;
-      this.#askOne(
+      this.#requestOne(
         leaderId,
         places.map((at) => names[at]!),
         (found) => {
@@ -75,7 +75,7 @@ export class RemoteHighWatermarks {
     onResponse();
   }
 
-  #askOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
+  #requestOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
     const body = Buffer.from(JSON.stringify(names));
     this.#options.peers.ask(leaderId, TOPIC, body, TIMEOUT_MS, (_error, response) =>
       done(response === null ? [] : (JSON.parse(response.toString()) as readonly number[])),
@@ -118,7 +118,7 @@ export class RemoteHighWatermarks {
       };
       if (leaderId < 0) take([]);
       else
-        this.#askOne(
+        this.#requestOne(
           leaderId,
           remotes.map(({ name }) => name),
           take,

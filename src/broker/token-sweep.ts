@@ -1,6 +1,6 @@
 import type { Host, Timer } from '../host/host';
 import type { Metadata } from '../metadata/types';
-import { isOver } from '../security/sasl/delegation-token';
+import { isExpired } from '../security/sasl/delegation-token';
 
 /** Removes expired delegation tokens. They are already unusable, but take memory. */
 export class TokenSweep {
@@ -39,7 +39,7 @@ export class TokenSweep {
     const { controllerId, image } = this.#metadata();
     if (controllerId !== this.#nodeId) return [];
     const atMs = this.#time.nowMs() + aheadMs;
-    return [...image.tokens.values()].filter((token) => isOver(token, atMs)).map(({ id }) => id);
+    return [...image.tokens.values()].filter((token) => isExpired(token, atMs)).map(({ id }) => id);
   }
 
   close(): void {

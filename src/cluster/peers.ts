@@ -50,7 +50,7 @@ export interface PeerLinksOptions {
 }
 
 type Told = (from: PeerIdentity, body: Buffer) => void;
-type Asked = (from: PeerIdentity, body: Buffer, respond: (body: Buffer) => void) => void;
+type RequestHandler = (from: PeerIdentity, body: Buffer, respond: (body: Buffer) => void) => void;
 
 /** Limit for remembered refusals, which are kept to log each one once. */
 const REFUSALS_MAX = 1_000;
@@ -68,7 +68,7 @@ export class PeerLinks implements Peers {
   readonly #context: PeerConnectionContext;
   readonly #contacts = new Map<number, PeerConnection>();
   readonly #told = new Map<string, Told>();
-  readonly #asked = new Map<string, Asked>();
+  readonly #asked = new Map<string, RequestHandler>();
   readonly #refusals = new Map<number, string>();
   readonly #seekers = new Set<PeerDiscovery>();
   #timer: Timer | null = null;
@@ -136,7 +136,7 @@ export class PeerLinks implements Peers {
     this.#told.set(topic, take);
   }
 
-  onRequest(topic: string, take: Asked): void {
+  onRequest(topic: string, take: RequestHandler): void {
     assert(!this.#asked.has(topic));
     this.#asked.set(topic, take);
   }

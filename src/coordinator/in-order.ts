@@ -2,12 +2,12 @@
 const PENDING_MAX = 2_000;
 
 /** Calls `ask` for each item with bounded concurrency, then `done` with the results in the items' order. */
-export function inOrder<Item, Answer>(
+export function inOrder<Item, Result>(
   items: readonly Item[],
-  ask: (item: Item, answered: (response: Answer) => void) => void,
-  done: (responses: readonly Answer[]) => void,
+  ask: (item: Item, answered: (response: Result) => void) => void,
+  done: (responses: readonly Result[]) => void,
 ): void {
-  const responses: Answer[] = [];
+  const responses: Result[] = [];
   let startedCount = 0;
   let finishedCount = 0;
   let isStarting = false;

@@ -1,6 +1,6 @@
 import { coordinatorPartition } from '../../protocol';
 import type { Host, Timer } from '../host/host';
-import type { Machine, Refusal } from '../replicated/machine';
+import type { Machine, Rejection } from '../replicated/machine';
 import { LogRuntime, type MachineLog } from '../replicated/runtime';
 
 /** A partition of the coordinator's topic on this node. */
@@ -12,9 +12,9 @@ export interface CoordinatorShard<M extends Machine, Log extends MachineLog = Ma
 
 export interface CoordinatorShardsOptions<M extends Machine, Log extends MachineLog> {
   readonly host: Pick<Host, 'brokerTime' | 'monotonic'>;
-  /** See `RuntimeOptions.patience`. */
+  /** See `RuntimeOptions.waitLimit`. */
   readonly timeoutMs: number;
-  readonly refusals: { readonly notLeader: Refusal; readonly loading: Refusal };
+  readonly refusals: { readonly notLeader: Rejection; readonly loading: Rejection };
   readonly newMachine: (partitionIndex: number) => M;
   /** Called each time this node leads a partition and has replayed its log. */
   readonly onReady: (shard: CoordinatorShard<M, Log>) => void;
@@ -56,7 +56,7 @@ export class CoordinatorShards<M extends Machine, Log extends MachineLog = Machi
       nowMs: () => host.brokerTime.nowMs(),
       batchSizeBytesMax,
       refusals,
-      patience: { timeoutMs, clock: host.monotonic },
+      waitLimit: { timeoutMs, clock: host.monotonic },
       onReady: ready,
       onFailed: (error) => onFailed(partitionIndex, error),
     });

@@ -18,7 +18,7 @@ export interface RecoveryStep {
   readonly topicName: string;
   readonly topicId: string;
   readonly partition: number;
-  readonly fate: RecoveryOutcome;
+  readonly outcome: RecoveryOutcome;
   /** The highest term of the group that the metadata knows. */
   readonly knownTerm: number;
 }
@@ -44,15 +44,15 @@ export function planRecovery(
 ): readonly RecoveryStep[] {
   const steps: RecoveryStep[] = [];
   const consider = (
-    log: Omit<RecoveryStep, 'fate'>,
+    log: Omit<RecoveryStep, 'outcome'>,
     sets: Survivor['voterSets'],
     candidates: readonly number[],
   ): void => {
     if (sets.every((voters) => without(voters, lost).length * 2 > voters.length)) return;
     const [keeper] = without([...preferred.filter((id) => candidates.includes(id)), ...candidates], lost);
-    if (keeper === undefined) steps.push({ ...log, fate: 'gone' });
+    if (keeper === undefined) steps.push({ ...log, outcome: 'gone' });
     else if (candidates.includes(nodeId))
-      steps.push({ ...log, fate: keeper === nodeId ? 'kept' : 'dropped' });
+      steps.push({ ...log, outcome: keeper === nodeId ? 'kept' : 'dropped' });
   };
   const metadata = {
     name: `${METADATA_TOPIC_NAME}-0`,
@@ -63,8 +63,8 @@ export function planRecovery(
   };
   const nodeIds = [...image.nodes.keys()].sort((left, right) => left - right);
   if (metadataFrom === null) consider(metadata, voterSets, [...voterSets.flat(), ...nodeIds, nodeId]);
-  else steps.push({ ...metadata, fate: metadataFrom === nodeId ? 'kept' : 'dropped' });
-  const losesMetadata = steps[0]?.fate === 'dropped';
+  else steps.push({ ...metadata, outcome: metadataFrom === nodeId ? 'kept' : 'dropped' });
+  const losesMetadata = steps[0]?.outcome === 'dropped';
   for (const { id: topicId, name, partitions } of image.topicsById.values()) {
     for (const partition of partitions) {
       const { epochFloor, index, transition } = partition;
@@ -76,7 +76,7 @@ export function planRecovery(
       const log = { name: `${name}-${index}`, topicName: name, topicId, partition: index, knownTerm };
       consider(log, [origin, targetOf(partition)], candidates);
       if (losesMetadata && partition.voters.length === 0 && !candidates.includes(nodeId))
-        steps.push({ ...log, fate: 'moved' });
+        steps.push({ ...log, outcome: 'moved' });
     }
   }
   return steps;

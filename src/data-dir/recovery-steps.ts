@@ -40,7 +40,7 @@ export async function applyRecovery(
   const write = (work: (store: LogStore) => Promise<unknown>): Promise<void> =>
     withStore(host, NO_IDENTITY, work);
   await write(async (store) => {
-    const damaged = steps.find((step) => step.fate === 'kept' && store.log(step)?.quarantine);
+    const damaged = steps.find((step) => step.outcome === 'kept' && store.log(step)?.quarantine);
     if (damaged !== undefined)
       throw new RescueError(`${damaged.name} is damaged here: see pyralog log verify. Nothing was changed`);
     if (lost.length > 0) markOtherLogs(store, steps, lost);
@@ -50,11 +50,11 @@ export async function applyRecovery(
     if (phase.length === 0) continue;
     await write(async (store) => {
       for (const step of phase) {
-        if (step.fate === 'dropped' || step.fate === 'moved') markDropped(store, step);
-        else if (step.fate === 'kept') makeOnlyVoter(store, step);
+        if (step.outcome === 'dropped' || step.outcome === 'moved') markDropped(store, step);
+        else if (step.outcome === 'kept') makeOnlyVoter(store, step);
       }
     });
-    const dropped = phase.filter(({ fate }) => fate === 'dropped');
+    const dropped = phase.filter(({ outcome }) => outcome === 'dropped');
     if (dropped.length === 0) continue;
     await write(async (store) => {
       // One at a time, so that the disk needs room for one copy only.
@@ -65,7 +65,7 @@ export async function applyRecovery(
 
 /** The metadata of this node may be wrong about their majorities: see `RecoveryElections`. */
 function markOtherLogs(store: LogStore, steps: readonly RecoveryStep[], lost: readonly number[]): void {
-  const planned = new Set(steps.filter(({ fate }) => fate !== 'gone').map((step) => store.log(step)));
+  const planned = new Set(steps.filter(({ outcome }) => outcome !== 'gone').map((step) => store.log(step)));
   for (const log of store.logs()) {
     const isReplica = log.key.topicId !== METADATA_TOPIC_ID && markedName(log.hardState) === null;
     if (isReplica && log.lastIndex > 0 && !planned.has(log)) log.saveHardState(lossMark(log.hardState, lost));
@@ -78,7 +78,7 @@ function markOtherLogs(store: LogStore, steps: readonly RecoveryStep[], lost: re
  */
 async function resetGenerations(disk: Disk, steps: readonly RecoveryStep[]): Promise<void> {
   let generations = await new Promise<Generations>((resolve) => readGenerations(disk, resolve));
-  if (steps.some((step) => step.fate === 'kept' && !isMetadata(step)))
+  if (steps.some((step) => step.outcome === 'kept' && !isMetadata(step)))
     generations = {
       ...generations,
       generation: generations.generation + GENERATION_GAP,

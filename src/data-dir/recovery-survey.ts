@@ -35,8 +35,12 @@ export async function surveyRecovery(
   );
   return planRecovery(survivor, lost, preferred, metadataFrom).flatMap((step) => {
     const endOffset = ends.get(`${step.topicId}/${step.partition}`) ?? null;
-    if (step.fate === 'moved' && endOffset !== null) return [];
-    return { ...step, endOffset, fate: step.fate === 'kept' && endOffset === null ? 'gone' : step.fate };
+    if (step.outcome === 'moved' && endOffset !== null) return [];
+    return {
+      ...step,
+      endOffset,
+      outcome: step.outcome === 'kept' && endOffset === null ? 'gone' : step.outcome,
+    };
   });
 }
 

@@ -12,7 +12,7 @@ import { findTopic } from './topics';
 
 type Response = InputOf<typeof ListOffsetsResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
-type Asked = ListOffsetsRequest['topics'][number]['partitions'][number];
+type Requested = ListOffsetsRequest['topics'][number]['partitions'][number];
 
 /**
  * First version with each special timestamp: latest, earliest, max timestamp, earliest local, latest tiered,
@@ -84,7 +84,7 @@ class ListOffsets {
     };
   }
 
-  #lookUp(name: string, requested: Asked, into: PartitionResponse[], at: number): void {
+  #lookUp(name: string, requested: Requested, into: PartitionResponse[], at: number): void {
     const { partitionIndex, currentLeaderEpoch } = requested;
     const topic = findTopic(this.#context, { name });
     const partition = topic && this.#context.broker.partitions.get(topic.id, partitionIndex);
@@ -106,7 +106,7 @@ class ListOffsets {
   #refusal(
     key: string,
     timestamp: number,
-    { currentLeaderEpoch }: Asked,
+    { currentLeaderEpoch }: Requested,
     partition: Partition | undefined,
   ): number {
     if (this.#repeated.has(key)) return ErrorCode.INVALID_REQUEST;

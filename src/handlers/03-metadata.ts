@@ -15,7 +15,7 @@ import { reachableBrokers, topicNameProblem } from './topics';
 
 type Response = InputOf<typeof MetadataResponse>;
 type TopicResponse = Response['topics'][number];
-type Asked = NonNullable<MetadataRequest['topics']>[number];
+type Requested = NonNullable<MetadataRequest['topics']>[number];
 
 /** How long the response waits for a topic that the request creates. The topic is created even if this runs out. */
 const autoCreateTimeoutMs = 5_000;
@@ -69,12 +69,12 @@ export const metadata: Handler<MetadataRequest, Response> = {
 };
 
 /** If the request has a topic id, names without an id are ignored. */
-function namedOneWay(topics: readonly Asked[]): readonly Asked[] {
+function namedOneWay(topics: readonly Requested[]): readonly Requested[] {
   const byId = topics.filter(({ topicId }) => topicId !== zeroUuid);
   return byId.length > 0 ? byId : topics;
 }
 
-function withoutRepeats(topics: readonly Asked[]): Asked[] {
+function withoutRepeats(topics: readonly Requested[]): Requested[] {
   const seen = new Set<string>();
   return topics.filter(({ name, topicId }) => {
     const key = topicId === zeroUuid ? (name ?? topicId) : topicId;
@@ -85,7 +85,7 @@ function withoutRepeats(topics: readonly Asked[]): Asked[] {
 }
 
 function mayBeCreated(
-  { name, topicId }: Asked,
+  { name, topicId }: Requested,
   request: MetadataRequest,
   { broker }: RequestContext,
 ): boolean {
@@ -100,7 +100,7 @@ function mayBeCreated(
 }
 
 function create(
-  missing: readonly Asked[],
+  missing: readonly Requested[],
   context: RequestContext,
   done: (failures: ReadonlyMap<string, CreatedTopic>) => void,
 ): void {
@@ -117,7 +117,7 @@ function create(
 }
 
 function answerAsked(
-  requested: readonly Asked[],
+  requested: readonly Requested[],
   request: MetadataRequest,
   context: RequestContext,
   failures: ReadonlyMap<string, CreatedTopic>,

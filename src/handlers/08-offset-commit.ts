@@ -11,7 +11,7 @@ import type { Handler, RequestContext } from './handler';
 import { findTopic, topicMissing } from './topics';
 
 type Response = InputOf<typeof OffsetCommitResponse>;
-type Asked = OffsetCommitRequest['topics'][number];
+type Requested = OffsetCommitRequest['topics'][number];
 
 /**
  * OffsetCommit: v2-10.
@@ -57,7 +57,7 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
 };
 
 function reply(
-  sorted: readonly SortedTopic<Asked>[],
+  sorted: readonly SortedTopic<Requested>[],
   codes: readonly ErrorCode[],
   { header }: RequestContext,
 ): Response {

@@ -8,7 +8,7 @@ import { longestWaitMs, mutationOrigin } from './quota-client';
 
 type Response = InputOf<typeof CreateTopicsResponse>;
 type TopicResponse = Response['topics'][number];
-type Asked = CreateTopicsRequest['topics'][number];
+type Requested = CreateTopicsRequest['topics'][number];
 
 /**
  * CreateTopics: v2-7.
@@ -45,7 +45,7 @@ export const createTopics: Handler<CreateTopicsRequest, Response> = {
   }),
 };
 
-function partitionByRepeat(topics: readonly Asked[]): { once: Asked[]; twice: string[] } {
+function partitionByRepeat(topics: readonly Requested[]): { once: Requested[]; twice: string[] } {
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
   return {
@@ -54,7 +54,13 @@ function partitionByRepeat(topics: readonly Asked[]): { once: Asked[]; twice: st
   };
 }
 
-function creatable({ name, numPartitions, replicationFactor, assignments, configs }: Asked): CreatableTopic {
+function creatable({
+  name,
+  numPartitions,
+  replicationFactor,
+  assignments,
+  configs,
+}: Requested): CreatableTopic {
   return {
     name,
     numPartitions,
@@ -70,7 +76,7 @@ function failed(name: string, errorCode: number, errorMessage: string | null): T
 
 /** Builds the results of one request. Topics with the same settings share the list of configs. */
 function answering(
-  requested: readonly Asked[],
+  requested: readonly Requested[],
   { broker }: RequestContext,
 ): (result: CreatedTopic) => TopicResponse {
   const askedByName = new Map(requested.map((topic) => [topic.name, topic]));

@@ -11,7 +11,7 @@ import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
 
 type Response = InputOf<typeof DeleteTopicsResponse>;
-interface Asked {
+interface Requested {
   readonly name: string | null;
   readonly topicId: string;
 }
@@ -34,7 +34,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
       return { response: deleteTopics.errorResponse(request, errorCode, context) };
     }
     const refused: Response['responses'][number][] = [];
-    const topics: Asked[] = [];
+    const topics: Requested[] = [];
     for (const topic of requested) {
       const problem = problemOf(topic);
       if (problem === null) topics.push(topic);
@@ -65,7 +65,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
  * Up to v5 clients send names, from v6 on names or ids. The field that a version lacks decodes to an empty
  * list.
  */
-function askedTopics({ topics, topicNames }: DeleteTopicsRequest): Asked[] {
+function askedTopics({ topics, topicNames }: DeleteTopicsRequest): Requested[] {
   return [
     ...topics.map(({ name, topicId }) => ({ name, topicId })),
     ...topicNames.map((name) => ({ name, topicId: zeroUuid })),
@@ -81,7 +81,7 @@ function withoutTimeoutMessage(result: DeletedTopic): DeletedTopic {
  * Checks one topic of the request. The controller finds repeated topics, because it knows the name of each
  * id.
  */
-function problemOf({ name, topicId }: Asked): string | null {
+function problemOf({ name, topicId }: Requested): string | null {
   if (name === null && topicId === zeroUuid) return 'Neither topic name nor id were specified.';
   if (name !== null && topicId !== zeroUuid) return 'You may not specify both topic name and topic id.';
   return null;

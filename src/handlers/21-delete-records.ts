@@ -11,7 +11,7 @@ import { findTopic } from './topics';
 
 type Response = InputOf<typeof DeleteRecordsResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
-type Asked = DeleteRecordsRequest['topics'][number]['partitions'][number];
+type Requested = DeleteRecordsRequest['topics'][number]['partitions'][number];
 
 /**
  * DeleteRecords: v0-2.
@@ -61,7 +61,7 @@ class DeleteRecords {
     };
   }
 
-  #delete(name: string, { partitionIndex, offset }: Asked, into: PartitionResponse[], at: number): void {
+  #delete(name: string, { partitionIndex, offset }: Requested, into: PartitionResponse[], at: number): void {
     const topic = findTopic(this.#context, { name });
     const partition = topic && this.#context.broker.partitions.get(topic.id, partitionIndex);
     if (topic === undefined || partition === undefined) {

@@ -9,7 +9,7 @@ import { findTopic } from './topics';
 
 type Response = InputOf<typeof OffsetForLeaderEpochResponse>;
 type PartitionResponse = Response['topics'][number]['partitions'][number];
-type Asked = OffsetForLeaderEpochRequest['topics'][number]['partitions'][number];
+type Requested = OffsetForLeaderEpochRequest['topics'][number]['partitions'][number];
 
 /**
  * OffsetForLeaderEpoch: v2-4.
@@ -38,7 +38,7 @@ export const offsetForLeaderEpoch: Handler<OffsetForLeaderEpochRequest, Response
   }),
 };
 
-function lookUp(topicName: string, requested: Asked, context: RequestContext): PartitionResponse {
+function lookUp(topicName: string, requested: Requested, context: RequestContext): PartitionResponse {
   const topic = findTopic(context, { name: topicName });
   const partition = topic && context.broker.partitions.get(topic.id, requested.partition);
   if (partition === undefined)

@@ -17,7 +17,7 @@ import { findTopic, topicMissing } from './topics';
 import { type JoinedPartition, joinPartitions } from './transactions';
 
 type Response = InputOf<typeof TxnOffsetCommitResponse>;
-type Asked = TxnOffsetCommitRequest['topics'][number];
+type Requested = TxnOffsetCommitRequest['topics'][number];
 
 /**
  * TxnOffsetCommit: v0-6.
@@ -109,7 +109,7 @@ const codesOf = ({ topics }: CommittedOffsets): readonly ErrorCode[] =>
 
 /** @param codeOf  Error code of the nth existing partition, in the order of the request. */
 function reply(
-  sorted: readonly SortedTopic<Asked>[],
+  sorted: readonly SortedTopic<Requested>[],
   codeOf: (at: number) => ErrorCode,
   { header }: RequestContext,
 ): Response {

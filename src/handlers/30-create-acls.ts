@@ -7,7 +7,7 @@ import { delayed } from './delayed';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof CreateAclsResponse>;
-type Asked = CreateAclsRequest['creations'][number];
+type Requested = CreateAclsRequest['creations'][number];
 
 /**
  * CreateAcls: v1-3.
@@ -48,7 +48,7 @@ export const createAcls: Handler<CreateAclsRequest, Response> = {
   }),
 };
 
-function problemOf({ resourceName, resourceType }: Asked): Result | null {
+function problemOf({ resourceName, resourceType }: Requested): Result | null {
   if (resourceType !== Resource.cluster || resourceName === CLUSTER_NAME) return null;
   return refused(
     ErrorCode.INVALID_REQUEST,

@@ -5,7 +5,7 @@ import type { Handler } from './handler';
 import { longestWaitMs, mutationOrigin } from './quota-client';
 
 type Response = InputOf<typeof CreatePartitionsResponse>;
-type Asked = CreatePartitionsRequest['topics'][number];
+type Requested = CreatePartitionsRequest['topics'][number];
 
 /**
  * CreatePartitions: v0-3.
@@ -41,7 +41,7 @@ export const createPartitions: Handler<CreatePartitionsRequest, Response> = {
     ),
 };
 
-function reply(topics: readonly Asked[], results: readonly Result[]): Response {
+function reply(topics: readonly Requested[], results: readonly Result[]): Response {
   const byName = new Map(topics.map(({ name }, at) => [name, results[at]!]));
   return {
     throttleTimeMs: longestWaitMs(results),

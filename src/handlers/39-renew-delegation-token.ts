@@ -4,7 +4,7 @@ import {
   type RenewDelegationTokenRequest,
   type RenewDelegationTokenResponse,
 } from '../../protocol';
-import { isOver } from '../security/sasl/delegation-token';
+import { isExpired } from '../security/sasl/delegation-token';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
 
@@ -30,7 +30,7 @@ export const renewDelegationToken: Handler<RenewDelegationTokenRequest, Response
     const token = tokens.find(hmac);
     const nowMs = host.brokerTime.nowMs();
     if (token === undefined) return refused(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
-    if (isOver(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+    if (isExpired(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
     if (!mayRenew(token, requesterOf(context))) return refused(ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH);
     const longestMs = config.int('delegation.token.expiry.time.ms');
     const requestedMs = Number(renewPeriodMs);

@@ -4,7 +4,7 @@ import {
   type ExpireDelegationTokenResponse,
   type InputOf,
 } from '../../protocol';
-import { isOver } from '../security/sasl/delegation-token';
+import { isExpired } from '../security/sasl/delegation-token';
 import { delayed } from './delayed';
 import type { Handler } from './handler';
 import { changedToken, mayRenew, requesterOf, tokenProblem } from './tokens';
@@ -46,7 +46,7 @@ export const expireDelegationToken: Handler<ExpireDelegationTokenRequest, Respon
         }),
       };
     }
-    if (isOver(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
+    if (isExpired(token, nowMs)) return refused(ErrorCode.DELEGATION_TOKEN_EXPIRED);
     return {
       response: changedToken(context, { ...token, endsMs: Math.min(token.latestMs, nowMs + periodMs) }),
     };

@@ -11,7 +11,7 @@ import { asIs, delayed } from './delayed';
 import type { Handler, RequestContext } from './handler';
 
 type Response = InputOf<typeof AlterClientQuotasResponse>;
-type Asked = AlterClientQuotasRequest['entries'][number];
+type Requested = AlterClientQuotasRequest['entries'][number];
 
 /**
  * AlterClientQuotas: v0-1.
@@ -50,7 +50,7 @@ async function alter(
 }
 
 async function read(
-  { entity: names, ops }: Asked,
+  { entity: names, ops }: Requested,
   { broker }: RequestContext,
 ): Promise<AlteredQuotas | Result> {
   const invalid = (reason: string): Result => refused(ErrorCode.INVALID_REQUEST, reason);

@@ -6,7 +6,7 @@ import {
   type ShareFetchResponse,
 } from '../../protocol';
 import type { ParkedFetch } from '../partition/types';
-import { ShareRefusal } from '../share/partition/types';
+import { ShareError } from '../share/partition/types';
 import { type Fetched, unfetched } from '../share/share-fetch';
 import { CLOSES, OPENS, type TopicPartitionId } from '../share/share-sessions';
 import { delayed } from './delayed';
@@ -175,7 +175,7 @@ class ShareFetching {
     for (const place of shares.sessions.partitionsOf(this.#member, epoch)) {
       const errorCode = readError(place, this.#context);
       if (errorCode === ErrorCode.NONE) partitions.push(place);
-      else failed.push(unfetched(place, new ShareRefusal(errorCode, null)));
+      else failed.push(unfetched(place, new ShareError(errorCode, null)));
     }
     const sizeBytesMax = Math.min(maxBytes, config.fetchSizeBytesMax, Math.max(1, allowedSizeBytes));
     let isDone = false;

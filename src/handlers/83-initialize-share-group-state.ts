@@ -1,7 +1,7 @@
 import { asOffset, type InitializeShareGroupStateRequest } from '../../protocol';
 import { stateHandler } from './share-states';
 
-type Asked = InitializeShareGroupStateRequest['topics'][number]['partitions'][number];
+type Requested = InitializeShareGroupStateRequest['topics'][number]['partitions'][number];
 
 /**
  * InitializeShareGroupState: v0.
@@ -11,7 +11,7 @@ type Asked = InitializeShareGroupStateRequest['topics'][number]['partitions'][nu
 export const initializeShareGroupState = stateHandler(
   83,
   'initialize',
-  ({ startOffset, stateEpoch }: Asked) => ({
+  ({ startOffset, stateEpoch }: Requested) => ({
     stateEpoch,
     startOffset: asOffset(startOffset),
     keepsBegun: false,

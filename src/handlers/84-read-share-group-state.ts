@@ -1,7 +1,7 @@
 import type { ReadShareGroupStateRequest } from '../../protocol';
 import { stateHandler } from './share-states';
 
-type Asked = ReadShareGroupStateRequest['topics'][number]['partitions'][number];
+type Requested = ReadShareGroupStateRequest['topics'][number]['partitions'][number];
 
 /**
  * ReadShareGroupState: v0.
@@ -12,7 +12,7 @@ type Asked = ReadShareGroupStateRequest['topics'][number]['partitions'][number];
 export const readShareGroupState = stateHandler(
   84,
   'read',
-  ({ leaderEpoch }: Asked) => ({ leaderEpoch }),
+  ({ leaderEpoch }: Requested) => ({ leaderEpoch }),
   (result, found) => ({
     ...result,
     stateEpoch: found?.stateEpoch ?? 0,

@@ -1,7 +1,7 @@
 import { asOffset, type WriteShareGroupStateRequest } from '../../protocol';
 import { stateHandler } from './share-states';
 
-type Asked = WriteShareGroupStateRequest['topics'][number]['partitions'][number];
+type Requested = WriteShareGroupStateRequest['topics'][number]['partitions'][number];
 
 /**
  * WriteShareGroupState: v0-1.
@@ -12,7 +12,7 @@ type Asked = WriteShareGroupStateRequest['topics'][number]['partitions'][number]
 export const writeShareGroupState = stateHandler(
   85,
   'write',
-  ({ deliveryCompleteCount, leaderEpoch, startOffset, stateBatches, stateEpoch }: Asked) => ({
+  ({ deliveryCompleteCount, leaderEpoch, startOffset, stateBatches, stateEpoch }: Requested) => ({
     stateEpoch,
     leaderEpoch,
     startOffset: asOffset(startOffset),

@@ -31,16 +31,16 @@ interface RequestedTopic {
  * A topic of a request, and which of its partitions exist. Looked up once, because topics may change before
  * the response.
  */
-export interface SortedTopic<Asked extends RequestedTopic> {
-  readonly asked: Asked;
+export interface SortedTopic<Requested extends RequestedTopic> {
+  readonly asked: Requested;
   readonly topic: TopicImage | undefined;
   readonly isThere: readonly boolean[];
 }
 
-export function sortOut<Asked extends RequestedTopic>(
-  topics: readonly Asked[],
-  find: (requested: Asked) => TopicImage | undefined,
-): SortedTopic<Asked>[] {
+export function sortOut<Requested extends RequestedTopic>(
+  topics: readonly Requested[],
+  find: (requested: Requested) => TopicImage | undefined,
+): SortedTopic<Requested>[] {
   return topics.map((asked) => {
     const topic = find(asked);
     const isThere = asked.partitions.map(
@@ -94,11 +94,11 @@ function isOfDeletedTopic(
  * Merges the results into the order of the request. `codes` has one code for each existing partition, in that
  * order. An existing topic without partitions is left out.
  */
-export function mergeCodes<Asked extends RequestedTopic>(
-  topics: readonly SortedTopic<Asked>[],
+export function mergeCodes<Requested extends RequestedTopic>(
+  topics: readonly SortedTopic<Requested>[],
   codes: readonly ErrorCode[],
-  topicMissing: (requested: Asked) => ErrorCode,
-): { readonly asked: Asked; readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[] }[] {
+  topicMissing: (requested: Requested) => ErrorCode,
+): { readonly asked: Requested; readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[] }[] {
   let next = 0;
   const merged = topics.map(({ asked, topic, isThere }) => {
     const missing = topic === undefined ? topicMissing(asked) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

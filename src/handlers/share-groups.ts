@@ -3,7 +3,7 @@ import { asOffset, ErrorCode, type Int64 } from '../../protocol';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import { SHARE_VERSION } from '../metadata/features';
 import { Operation, Resource } from '../security/authorizer/actions';
-import { type AcknowledgedBatch, AcknowledgeType, ShareRefusal } from '../share/partition/types';
+import { type AcknowledgedBatch, AcknowledgeType, ShareError } from '../share/partition/types';
 import type { TopicPartitionId } from '../share/share-sessions';
 import type { RequestContext } from './handler';
 import { leaderEndpoints } from './topics';
@@ -57,7 +57,7 @@ export interface AcknowledgeRequest {
 }
 
 export interface Acknowledged extends TopicPartitionId {
-  readonly refusal: ShareRefusal | null;
+  readonly refusal: ShareError | null;
 }
 
 /** One result for each partition of the request, in order, when all are durable. */
@@ -84,7 +84,7 @@ export function acknowledgeAll(
       let errorCode = readError({ topicId, partition }, context);
       if (errorCode !== ErrorCode.UNKNOWN_TOPIC_ID && !areInOrder(batches, canRenew, isRenewAck))
         errorCode = ErrorCode.INVALID_REQUEST;
-      const refusal = errorCode === ErrorCode.NONE ? null : new ShareRefusal(errorCode, null);
+      const refusal = errorCode === ErrorCode.NONE ? null : new ShareError(errorCode, null);
       results.push({ topicId, partition, refusal });
       if (refusal !== null || batches.length === 0) continue;
       const place: SharePartitionId = { groupId, topicId, partition };

@@ -16,7 +16,7 @@ import type { MetadataImage, PartitionImage } from './types';
  */
 export type LogStatus = 'assigned' | 'obsolete' | 'moved' | 'stray' | 'displaced';
 
-export type JudgedLog = Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'lastIndex' | 'lastTerm'>;
+export type LogSummary = Pick<StoredLog, 'endOffset' | 'hardState' | 'key' | 'lastIndex' | 'lastTerm'>;
 
 export interface LocalMetadata {
   readonly nodeId: number;
@@ -40,11 +40,11 @@ export const markedName = ({ votedForIncarnation }: HardState): string | null =>
   votedForIncarnation.startsWith(MARK) ? votedForIncarnation.slice(MARK.length) : null;
 
 /** The log dates from before an unclean election restarted its partition. */
-export const isSuperseded = (log: JudgedLog, { epochFloor, isRestarted }: PartitionImage): boolean =>
+export const isSuperseded = (log: LogSummary, { epochFloor, isRestarted }: PartitionImage): boolean =>
   isRestarted === true &&
   (log.hardState.term < epochFloor || (log.endOffset > 0 && log.lastTerm <= epochFloor));
 
-export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: LocalMetadata): LogStatus {
+export function statusOf(log: LogSummary, { deletedTopics, image, nodeId }: LocalMetadata): LogStatus {
   const { topicId } = log.key;
   if (topicId === METADATA_TOPIC_ID) return 'assigned';
   const partition = image.topicsById.get(topicId)?.partitions[log.key.partition];
@@ -60,11 +60,11 @@ export function statusOf(log: JudgedLog, { deletedTopics, image, nodeId }: Local
 }
 
 /** `cluster recover` has continued the partition from another copy, which may lack records of this log. */
-export const predatesRecovery = (log: JudgedLog, { transition }: PartitionImage): boolean =>
+export const predatesRecovery = (log: LogSummary, { transition }: PartitionImage): boolean =>
   recoveryFloor(transition?.floor?.term ?? 0, log.lastTerm) !== null;
 
 /** The current replicas have committed an entry at or after the end of this log. */
-function hasMovedAway(log: JudgedLog, partition: PartitionImage): boolean {
+function hasMovedAway(log: LogSummary, partition: PartitionImage): boolean {
   const floor = partition.transition?.floor ?? null;
   if (floor === null || isSuperseded(log, partition) || predatesRecovery(log, partition)) return false;
   return log.lastTerm === floor.term ? log.lastIndex <= floor.index : log.lastTerm < floor.term;

@@ -334,7 +334,7 @@ export interface Metadata {
       readonly validateOnly: boolean;
       readonly isForAllNodes?: boolean;
     },
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void;
   /** One result per topic, in their order. */
   createPartitions(
@@ -344,7 +344,7 @@ export interface Metadata {
       readonly timeoutMs: number;
       readonly origin?: MutationOrigin | undefined;
     },
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void;
   /** Applies all updates or none. */
   updateFeatures(
@@ -356,12 +356,9 @@ export interface Metadata {
     done: (result: Result) => void,
   ): void;
   /** One result per user. */
-  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserResult[]) => void): void;
+  alterCredentials(request: AlteredCredentials, done: (results: readonly UserResult[]) => void): void;
   /** One result per ACL, in order. */
-  createAcls(
-    request: { readonly acls: readonly NewAcl[] },
-    done: (verdicts: readonly Result[]) => void,
-  ): void;
+  createAcls(request: { readonly acls: readonly NewAcl[] }, done: (results: readonly Result[]) => void): void;
   /** One result per filter, in their order. */
   deleteAcls(
     request: { readonly filters: readonly AclFilter[] },
@@ -370,7 +367,7 @@ export interface Metadata {
   /** One result per entity, in their order. */
   alterQuotas(
     request: { readonly quotas: readonly AlteredQuotas[]; readonly validateOnly: boolean },
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void;
   alterTokens(request: AlteredTokens, done: (result: Result) => void): void;
   /** Starts or cancels reassignments. One result per partition, in order. */
@@ -380,7 +377,7 @@ export interface Metadata {
       readonly mayChangeFactor: boolean;
       readonly timeoutMs: number;
     },
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void;
   /** Adds or removes a voter of the metadata log. */
   changeVoter(request: VoterChange, done: (result: Result) => void): void;

@@ -1,6 +1,6 @@
 /** Maps storage errors and Raft rejections to Kafka error codes. */
 import { ErrorCode } from '../../protocol';
-import type { ProposalRefusal } from '../../raft';
+import type { ProposalRejection } from '../../raft';
 import {
   CorruptEntryError,
   DiskError,
@@ -17,7 +17,7 @@ export function storageErrorCode(error: Error): ErrorCode {
 }
 
 /** Both codes are retriable and mean that nothing was appended. */
-export function proposalErrorCode(refusal: ProposalRefusal): ErrorCode {
+export function proposalErrorCode(refusal: ProposalRejection): ErrorCode {
   switch (refusal) {
     case 'not-leader':
     case 'leadership-transfer':

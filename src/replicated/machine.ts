@@ -73,14 +73,14 @@ export interface Machine {
 }
 
 /** Why an operation has no response. Error codes are Kafka's numbers. */
-export interface Refusal {
+export interface Rejection {
   readonly errorCode: number;
   readonly message: string;
 }
 
 export type OperationResult<Response> =
   | { readonly refused: null; readonly response: Response }
-  | { readonly refused: Refusal; readonly response: null };
+  | { readonly refused: Rejection; readonly response: null };
 
 /**
  * `placed` is for callers that go on to write only to this broker's disk. If the log has no other copy, a

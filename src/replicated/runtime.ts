@@ -11,7 +11,7 @@ import assert from 'node:assert/strict';
 import { ErrorCode } from '../../protocol';
 import type { MonotonicClock, Timer } from '../host/host';
 import type { MachinePartition, PartitionListener } from '../partition/types';
-import type { Machine, OperationResult, Outcome, Refusal, RespondWhen, Runtime } from './machine';
+import type { Machine, OperationResult, Outcome, Rejection, RespondWhen, Runtime } from './machine';
 import { encodeMachineBatch, replayBatch } from './records';
 
 /** The part of a partition that a runtime uses. */
@@ -39,12 +39,12 @@ export interface RuntimeOptions<M extends Machine> {
   readonly batchSizeBytesMax: () => number;
   readonly refusals: {
     /** This node does not lead the partition. */
-    readonly notLeader: Refusal;
+    readonly notLeader: Rejection;
     /** This node leads the partition, but has not replayed all of it yet. */
-    readonly loading: Refusal;
+    readonly loading: Rejection;
   };
   /** Operations that take longer get REQUEST_TIMED_OUT but may be committed. Absent: no limit. */
-  readonly patience?: { readonly timeoutMs: number; readonly clock: MonotonicClock };
+  readonly waitLimit?: { readonly timeoutMs: number; readonly clock: MonotonicClock };
   /** Called each time the machine becomes ready. */
   readonly onReady?: () => void;
   /** The log cannot be read, or the machine does not accept a record. The machine stays out of service. */
@@ -54,13 +54,13 @@ export interface RuntimeOptions<M extends Machine> {
 /** A response that waits until the log is committed up to `endOffset`. */
 interface Ticket {
   readonly endOffset: number;
-  /** Time of the request, on `patience.clock`. */
+  /** Time of the request, on `waitLimit.clock`. */
   readonly requestedMs: number;
   isCommitted: boolean;
   isDropped: boolean;
   /** The response was sent early or timed out. The ticket stays, so that the machine learns of the commit. */
   hasResponse: boolean;
-  settle(refusal: Refusal | null): void;
+  settle(refusal: Rejection | null): void;
 }
 
 export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListener {
@@ -150,7 +150,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     const nowMs = clock();
     const outcome = operation(this.machine, nowMs);
     const { end, records, response } = outcome;
-    const settle = (refused: Refusal | null): void =>
+    const settle = (refused: Rejection | null): void =>
       done(refused === null ? { refused, response } : { refused, response: null });
     if (records.length === 0 && end === undefined) {
       this.#awaitCommitted(settle, respondWhen);
@@ -225,10 +225,10 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   }
 
   #wait(isCommitted: boolean, settle: Ticket['settle']): Ticket {
-    const { patience } = this.#options;
+    const { waitLimit } = this.#options;
     const ticket = {
       endOffset: this.#replayedOffset,
-      requestedMs: patience?.clock.nowMs() ?? 0,
+      requestedMs: waitLimit?.clock.nowMs() ?? 0,
       isCommitted,
       isDropped: false,
       hasResponse: false,
@@ -240,10 +240,10 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   }
 
   #setTimer(): void {
-    const { patience } = this.#options;
+    const { waitLimit } = this.#options;
     const first = this.#tickets.find(({ hasResponse }) => !hasResponse);
-    if (patience === undefined || first === undefined) return;
-    const { clock, timeoutMs } = patience;
+    if (waitLimit === undefined || first === undefined) return;
+    const { clock, timeoutMs } = waitLimit;
     const run = (): void => this.#expireTickets(timeoutMs, clock.nowMs());
     this.#timer = clock.after(Math.max(first.requestedMs + timeoutMs - clock.nowMs(), 0), run);
   }
@@ -274,7 +274,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
   }
 
   /** Leaves service. Uncommitted records that were applied cannot be undone, so the machine is then reset. */
-  #drop(refusal: Refusal): void {
+  #drop(refusal: Rejection): void {
     const dropped = this.#tickets;
     const holdsMore = this.#isReady && this.machine.isMoreThanItsLog === true;
     this.#tickets = [];
@@ -331,7 +331,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     this.#options.onReady?.();
   }
 
-  #refusalOf(errorCode: ErrorCode): Refusal {
+  #refusalOf(errorCode: ErrorCode): Rejection {
     const { notLeader } = this.#options.refusals;
     if (errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) return notLeader;
     return { errorCode, message: 'The log for this operation is not accepting records.' };

@@ -178,7 +178,7 @@ export class Connection
    */
   #handOver(frame: Frame): boolean {
     const { acceptPeer } = this.#context;
-    if (!isHello(frame) || !acceptPeer || this.info.session.judge(HELLO_API_KEY) !== null) return false;
+    if (!isHello(frame) || !acceptPeer || this.info.session.checkApi(HELLO_API_KEY) !== null) return false;
     // A broker sends its hello once it has authenticated, and then waits for the response.
     if (this.#outbox.count + this.#inbox.count + this.#inbox.pendingSizeBytes > 0) return false;
     const hello = Buffer.from(frame.buffer);

@@ -104,7 +104,7 @@ export function dispatcher(
   /** @throws DecodeError, RefusedRequestError */
   const begin = (frame: Frame, connection: ConnectionInfo): StartedRequest => {
     const { apiKey, apiVersion } = peekApi(frame.buffer);
-    const result = connection.session.judge(apiKey);
+    const result = connection.session.checkApi(apiKey);
     if (result !== null && result.errorCode === undefined) throw new RefusedRequestError(result.reason);
     const handler = byKey[apiKey];
     const api = apiByKey(apiKey);

@@ -3,17 +3,17 @@ import type { Api, Fields } from '../../protocol';
 import type { BrokerCounters } from '../telemetry/counters';
 
 /** A field that is an error code or contains error codes. */
-interface Place {
+interface ErrorField {
   readonly name: string;
   /** null for an error code. */
-  readonly within: readonly Place[] | null;
+  readonly within: readonly ErrorField[] | null;
 }
 
 type Shape = Extract<Fields[string], { readonly shape: unknown }>['shape'];
 
 /** Returns a function that counts the errors in a response. The error fields of each API are located once. */
 export function errorCounter(counters: BrokerCounters): (api: Api, response: unknown) => void {
-  const placesByApi: (readonly Place[] | undefined)[] = [];
+  const placesByApi: (readonly ErrorField[] | undefined)[] = [];
   return ({ key, response }, result) => {
     placesByApi[key] ??= placesOf(response.fields);
     visit(placesByApi[key], result as Record<string, unknown>, key, counters);
@@ -21,7 +21,7 @@ export function errorCounter(counters: BrokerCounters): (api: Api, response: unk
 }
 
 function visit(
-  places: readonly Place[],
+  places: readonly ErrorField[],
   value: Readonly<Record<string, unknown>>,
   apiKey: number,
   counters: BrokerCounters,
@@ -35,15 +35,15 @@ function visit(
   }
 }
 
-function placesOf(fields: Fields): readonly Place[] {
-  return Object.entries(fields).flatMap(([name, field]): Place[] => {
+function placesOf(fields: Fields): readonly ErrorField[] {
+  return Object.entries(fields).flatMap(([name, field]): ErrorField[] => {
     if (/errorCode$/i.test(name)) return [{ name, within: null }];
     const within = placesWithin('shape' in field ? field.shape : field.type.shape);
     return within.length === 0 ? [] : [{ name, within }];
   });
 }
 
-function placesWithin(shape: Shape): readonly Place[] {
+function placesWithin(shape: Shape): readonly ErrorField[] {
   if (shape.kind === 'struct') return placesOf(shape.fields);
   if (shape.kind === 'array') return placesWithin(shape.element.shape);
   return shape.kind === 'nullable' ? placesWithin(shape.of.shape) : [];

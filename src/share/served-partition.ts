@@ -21,8 +21,8 @@ import {
   type AcknowledgedBatch,
   type GivenUp,
   type ReadBatch,
+  ShareError,
   type ShareLimits,
-  ShareRefusal,
 } from './partition/types';
 import { type SettingsSource, shareLimits, startTimestamp } from './settings';
 
@@ -35,15 +35,15 @@ export interface ServedPartitionOptions extends SettingsSource {
   readonly onFenced: (served: ServedPartition) => void;
 }
 
-export type Settled = (refusal: ShareRefusal | null) => void;
+export type Settled = (refusal: ShareError | null) => void;
 
 const READ_SIZE_BYTES_MIN = 65_536;
 
-const refusalOf = (errorCode: ErrorCode, message?: string | null): ShareRefusal =>
-  new ShareRefusal(errorCode, message ?? errorOf(errorCode)?.description ?? null);
+const refusalOf = (errorCode: ErrorCode, message?: string | null): ShareError =>
+  new ShareError(errorCode, message ?? errorOf(errorCode)?.description ?? null);
 
 /** The error for a client whose change the coordinator did not store. */
-function storedError({ errorCode, errorMessage }: StateResult<'read' | 'write'>): ShareRefusal {
+function storedError({ errorCode, errorMessage }: StateResult<'read' | 'write'>): ShareError {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:
@@ -193,10 +193,10 @@ export class ServedPartition {
   }
 
   /** Loads the durable state unless it is loaded or loading. `failed` is called if it cannot be read. */
-  load(failed: (refusal: ShareRefusal) => void): void {
+  load(failed: (refusal: ShareError) => void): void {
     if (this.#share !== null || this.#isLoading) return;
     this.#isLoading = true;
-    const fail = (refusal: ShareRefusal): void => {
+    const fail = (refusal: ShareError): void => {
       this.#isLoading = false;
       this.#options.onFenced(this);
       failed(refusal);
@@ -249,7 +249,7 @@ export class ServedPartition {
     }
     const nowMs = this.#options.host.brokerTime.elapsedMs();
     const change = acknowledge(this.#share, memberId, batches, this.limits, nowMs);
-    if (change instanceof ShareRefusal) done(change);
+    if (change instanceof ShareError) done(change);
     else this.#store(change, done);
   }
 

@@ -4,7 +4,7 @@ import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { Host, Timer } from '../host/host';
 import type { FetchOutcome, Isolation, ParkedFetch, Partitions } from '../partition/types';
 import { acquire } from './partition/acquire';
-import { type Acquired, ShareRefusal } from './partition/types';
+import { type Acquired, ShareError } from './partition/types';
 import { abortedBatches, bytesOf, readBatches, withoutBatches } from './read-batches';
 import type { ServedPartition } from './served-partition';
 import { isolationOf, type SettingsSource } from './settings';
@@ -24,7 +24,7 @@ export interface FetchRequest {
 }
 
 export interface Fetched extends TopicPartitionId {
-  readonly refusal: ShareRefusal | null;
+  readonly refusal: ShareError | null;
   readonly acquired: readonly Acquired[];
   /** Whole record batches, some of whose records the member may not hold. */
   readonly buffers: readonly Buffer[];
@@ -38,13 +38,17 @@ export interface ShareFetchContext {
   readonly source: SettingsSource;
 }
 
-const refusalOf = (errorCode: ErrorCode): ShareRefusal =>
-  new ShareRefusal(errorCode, errorOf(errorCode)?.description ?? null);
+const refusalOf = (errorCode: ErrorCode): ShareError =>
+  new ShareError(errorCode, errorOf(errorCode)?.description ?? null);
 
-export const unfetched = (
-  { partition, topicId }: TopicPartitionId,
-  refusal: ShareRefusal | null,
-): Fetched => ({ topicId, partition, refusal, acquired: [], buffers: [], release: () => {} });
+export const unfetched = ({ partition, topicId }: TopicPartitionId, refusal: ShareError | null): Fetched => ({
+  topicId,
+  partition,
+  refusal,
+  acquired: [],
+  buffers: [],
+  release: () => {},
+});
 
 export class ShareFetch {
   readonly #context: ShareFetchContext;
@@ -99,7 +103,7 @@ export class ShareFetch {
     if (this.#done !== null && !this.#isReading) this.#read(this.#ready());
   }
 
-  #fail(place: TopicPartitionId, refusal: ShareRefusal): void {
+  #fail(place: TopicPartitionId, refusal: ShareError): void {
     this.#failed.push(unfetched(place, refusal));
   }
 
@@ -225,7 +229,7 @@ export class ShareFetch {
   ): Fetched {
     const { partition, topicId } = served.place;
     const share = served.share!;
-    const drop = (refusal: ShareRefusal | null): Fetched => {
+    const drop = (refusal: ShareError | null): Fetched => {
       outcome.release();
       return unfetched(served.place, refusal);
     };

@@ -4,7 +4,7 @@ import { ErrorCode, errorOf } from '../../protocol';
 import type { MemoryLimit } from '../config/memory-limits';
 import type { SharePartitionId } from '../coordinator/share-state/types';
 import type { ParkedFetch, Partition, Partitions } from '../partition/types';
-import { type AcknowledgedBatch, ShareRefusal } from './partition/types';
+import { type AcknowledgedBatch, ShareError } from './partition/types';
 import { ServedPartition, type ServedPartitionOptions, type Settled } from './served-partition';
 import { lockMsOf } from './settings';
 import { type Fetched, type FetchRequest, ShareFetch } from './share-fetch';
@@ -93,7 +93,7 @@ export class SharePartitions {
     const served = this.#served.get(keyOf(place));
     if (served === undefined || served.isFenced) {
       const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      done(new ShareRefusal(errorCode, errorOf(errorCode)!.description));
+      done(new ShareError(errorCode, errorOf(errorCode)!.description));
     } else served.acknowledge(memberId, batches, done);
   }
 

@@ -61,14 +61,14 @@ const outcomeMessages: Readonly<Record<Exclude<RecoveryOutcome, 'moved'>, string
 const INTERNAL_PARTITION = /^(__consumer_offsets|__transaction_state|__share_group_state)-\d+$/;
 
 /** One row for each partition, except that the many partitions of an internal topic share a row for each outcome. */
-export function recoveryRows(steps: readonly Pick<SurveyedStep, 'endOffset' | 'fate' | 'name'>[]) {
+export function recoveryRows(steps: readonly Pick<SurveyedStep, 'endOffset' | 'outcome' | 'name'>[]) {
   const rows = new Map<string, { count: number; cells: [string, SurveyedStep['endOffset'] | '', string] }>();
-  for (const { endOffset, fate, name } of steps) {
-    if (fate === 'moved') continue;
+  for (const { endOffset, outcome, name } of steps) {
+    if (outcome === 'moved') continue;
     const topic = INTERNAL_PARTITION.exec(name)?.[1];
-    const key = `${fate} ${topic ?? name}`;
+    const key = `${outcome} ${topic ?? name}`;
     const count = (rows.get(key)?.count ?? 0) + 1;
-    const message = outcomeMessages[fate];
+    const message = outcomeMessages[outcome];
     const cells =
       count === 1
         ? ([name, endOffset, message] as const)
@@ -115,7 +115,7 @@ export const runRecover = (argv: {
           'Acknowledged records, topics and settings may be lost. Nothing was changed: --yes does it\n',
         );
       await carryOut(argv.dir, steps, lost);
-      if (steps.some(({ endOffset, fate }) => fate === 'dropped' && endOffset))
+      if (steps.some(({ endOffset, outcome }) => outcome === 'dropped' && endOffset))
         await write(`The replaced copies are kept: see pyralog stray list ${argv.dir}\n`);
       const warning = lost.length === 0 ? '' : `. Nodes ${argv.lost} may only return with empty directories`;
       return write(`Recovered. Do the same on every other survivor, then start them${warning}\n`);

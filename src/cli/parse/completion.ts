@@ -8,12 +8,12 @@ export const shells = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof shells)[number];
 
 /** A command with its path, as `/topic/create`; '' is the program itself. */
-interface Place {
+interface CommandPath {
   readonly path: string;
   readonly command: Outline;
 }
 
-function placesOf(command: Outline, path = ''): readonly Place[] {
+function placesOf(command: Outline, path = ''): readonly CommandPath[] {
   const below = [...command.commands].flatMap(([name, own]) => placesOf(own, `${path}/${name}`));
   return [{ path, command }, ...below];
 }
@@ -29,14 +29,14 @@ const spellings = ({ aliases, name }: OptionOutline): readonly string[] =>
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Cases of a shell's `case` that find the path of the command in the words before the cursor. */
-const known = (places: readonly Place[]): string =>
+const known = (places: readonly CommandPath[]): string =>
   places
     .slice(1)
     .map(({ path }) => path)
     .join('|');
 
 /** For each command and option with fixed values a case `PATH OPTION` with these values. */
-function choiceCases(places: readonly Place[], line: (choices: readonly string[]) => string): string {
+function choiceCases(places: readonly CommandPath[], line: (choices: readonly string[]) => string): string {
   return places
     .flatMap(({ command, path }) =>
       command.options
@@ -49,7 +49,7 @@ function choiceCases(places: readonly Place[], line: (choices: readonly string[]
     .join('');
 }
 
-function bash(places: readonly Place[]): string {
+function bash(places: readonly CommandPath[]): string {
   const cases = places.map(({ command, path }) => {
     const options = command.options.map(({ name }) => `--${name}`).join(' ');
     return `    ${quoted(path)}) names=${quoted([...command.commands.keys()].join(' '))}; options=${quoted(`${options} --help`)};;\n`;
@@ -71,7 +71,7 @@ complete -o default -F _pyralog pyralog
 `;
 }
 
-function zsh(places: readonly Place[]): string {
+function zsh(places: readonly CommandPath[]): string {
   const described = (word: string, text: string): string => quoted(`${word}:${text.replaceAll(':', '\\:')}`);
   const cases = places.map(({ command, path }) => {
     const names = [...command.commands].map(([name, own]) => described(name, own.describe));
@@ -98,7 +98,7 @@ compdef _pyralog pyralog
 `;
 }
 
-function fish(places: readonly Place[]): string {
+function fish(places: readonly CommandPath[]): string {
   const lines = places.flatMap(({ command, path }) => {
     const here = `complete -c pyralog -n ${quoted(`__pyralog_at "${path}"`)}`;
     const names = [...command.commands].map(

@@ -8,7 +8,7 @@ import type {
   MachineRecord,
   OperationResult,
   Outcome,
-  Refusal,
+  Rejection,
   RespondWhen,
   TransactionEnd,
 } from '../../replicated/machine';
@@ -60,11 +60,11 @@ export interface GroupOperationsOptions {
   readonly deadlines: DeadlineHeap;
 }
 
-const notCoordinator: Refusal = {
+const notCoordinator: Rejection = {
   errorCode: ErrorCode.NOT_COORDINATOR,
   message: 'This broker does not coordinate the group.',
 };
-const loading: Refusal = {
+const loading: Rejection = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   message: 'The coordinator is still loading the groups of this partition.',
 };

@@ -2,17 +2,18 @@
 import type { CommittedOffset } from './offset-records';
 
 /** The key of a committed offset. */
-interface Place {
+interface PartitionKey {
   readonly groupId: string;
   readonly topic: string;
   readonly partition: number;
 }
 
-interface Pending extends Place {
+interface Pending extends PartitionKey {
   readonly committed: CommittedOffset;
 }
 
-const keyOf = ({ groupId, topic, partition }: Place): string => JSON.stringify([groupId, topic, partition]);
+const keyOf = ({ groupId, topic, partition }: PartitionKey): string =>
+  JSON.stringify([groupId, topic, partition]);
 
 /** Group id and topic are in the entry and in its key. */
 export const pendingBytes = (groupId: string, topic: string, metadata: string): number =>
@@ -62,7 +63,7 @@ export class PendingOffsets {
   }
 
   /** The committed offset was deleted, so the pending ones are deleted too. */
-  remove(place: Place): void {
+  remove(place: PartitionKey): void {
     const key = keyOf(place);
     for (const producerId of [...(this.#byGroup.get(place.groupId)?.get(key) ?? [])]) {
       const places = this.#byProducer.get(producerId)!;
@@ -77,7 +78,7 @@ export class PendingOffsets {
     return this.#byGroup.has(groupId);
   }
 
-  has(place: Place): boolean {
+  has(place: PartitionKey): boolean {
     const group = this.#byGroup.get(place.groupId);
     return group?.has(keyOf(place)) === true;
   }

@@ -6,7 +6,7 @@ import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import { uuidToBase64 } from '../../metadata/topic-id';
 import type { MetadataImage } from '../../metadata/types';
-import type { MachineRecord, Outcome, Refusal } from '../../replicated/machine';
+import type { MachineRecord, Outcome, Rejection } from '../../replicated/machine';
 import type { PrunedLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
@@ -29,11 +29,11 @@ export interface LocalShareStatesOptions {
   readonly image: () => MetadataImage;
 }
 
-const notCoordinator: Refusal = {
+const notCoordinator: Rejection = {
   errorCode: ErrorCode.NOT_COORDINATOR,
   message: 'This broker does not keep the state of this share partition.',
 };
-const loading: Refusal = {
+const loading: Rejection = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   message: 'The coordinator is still loading the share partition state.',
 };

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
-import type { Outcome, Refusal, RespondWhen } from '../../replicated/machine';
+import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
@@ -55,11 +55,11 @@ export interface LocalTransactionCoordinatorOptions {
   readonly transactionVersion: () => number;
 }
 
-const notCoordinator: Refusal = {
+const notCoordinator: Rejection = {
   errorCode: ErrorCode.NOT_COORDINATOR,
   message: 'This broker does not coordinate the transactional id.',
 };
-const loading: Refusal = {
+const loading: Rejection = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   message: 'The coordinator is still loading the transactions of this partition.',
 };
@@ -272,7 +272,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     done: (decided: Decided) => void,
     respondWhen: RespondWhen,
   ): void {
-    const { clock, untilMs } = this.#patience();
+    const { clock, untilMs } = this.#waitLimit();
     const attempt = (freshProducerId: number | null): void => {
       const led = this.#shards.shardOf(transactionalId);
       if (this.#isStopping || led === undefined) {
@@ -298,7 +298,7 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     attempt(null);
   }
 
-  #patience() {
+  #waitLimit() {
     const clock = this.#options.host.monotonic;
     return { clock, untilMs: clock.nowMs() + this.#settings.maxWaitMs };
   }

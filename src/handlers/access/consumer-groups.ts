@@ -7,17 +7,17 @@ import {
 } from '../../../protocol';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { each } from './each';
-import { all, answering, asking, judged, onGroup } from './guard';
+import { all, answering, checking, errorFor, onGroup } from './guard';
 
 type Described = InputOf<typeof ConsumerGroupDescribeResponse>;
 
 const { describe, read } = Operation;
 
 /** The subscription is rejected if the member may not describe one of its topics. */
-export const toSubscribe = asking(
+export const toSubscribe = checking(
   ({ subscribedTopicNames }: ConsumerGroupHeartbeatRequest, context) =>
     (subscribedTopicNames ?? [])
-      .map((name) => judged(context, [describe, Resource.topic, name]))
+      .map((name) => errorFor(context, [describe, Resource.topic, name]))
       .find((errorCode) => errorCode !== ErrorCode.NONE) ?? ErrorCode.NONE,
 );
 

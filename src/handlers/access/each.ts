@@ -1,7 +1,7 @@
 /** Authorization of requests with a list of items that are authorized individually. */
 import { ErrorCode } from '../../../protocol';
 import type { RequestContext } from '../handler';
-import { changed, type Guard, judged, type RequiredPermission } from './guard';
+import { changed, errorFor, type Guard, type RequiredPermission } from './guard';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -22,7 +22,7 @@ export function each<Item, Request = unknown>(
     handle(request, context) {
       const items = request[list] as readonly Item[];
       const required = requiredPermissionOf(request, context);
-      const codes = items.map((item) => judged(context, required(item)));
+      const codes = items.map((item) => errorFor(context, required(item)));
       if (codes.every((code) => code === ErrorCode.NONE)) return handler.handle(request, context);
       const only = (code: ErrorCode) => ({ ...request, [list]: items.filter((_, at) => codes[at] === code) });
       const refused = [...new Set(codes)]

@@ -20,16 +20,16 @@ const refusals: Readonly<Record<number, ErrorCode>> = {
   [Resource.transactionalId]: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 };
 
-export const judged = ({ permissions }: RequestContext, required: RequiredPermission): ErrorCode =>
+export const errorFor = ({ permissions }: RequestContext, required: RequiredPermission): ErrorCode =>
   required === null || permissions.may(...required) ? ErrorCode.NONE : refusals[required[1]]!;
 
-/** @param judge  Returns the error that rejects the whole request, or NONE. */
-export const asking =
-  <Request>(judge: (request: Request, context: RequestContext) => ErrorCode): Guard<Request> =>
+/** @param check  Returns the error that rejects the whole request, or NONE. */
+export const checking =
+  <Request>(check: (request: Request, context: RequestContext) => ErrorCode): Guard<Request> =>
   (handler) => ({
     ...handler,
     handle(request, context) {
-      const errorCode = judge(request, context);
+      const errorCode = check(request, context);
       if (errorCode === ErrorCode.NONE) return handler.handle(request, context);
       return { response: handler.errorResponse(request, errorCode, context) };
     },
@@ -38,7 +38,7 @@ export const asking =
 /** Requires one permission for the whole request. */
 export const whole = <Request>(
   requiredPermissionOf: (request: Request) => RequiredPermission,
-): Guard<Request> => asking((request, context) => judged(context, requiredPermissionOf(request)));
+): Guard<Request> => checking((request, context) => errorFor(context, requiredPermissionOf(request)));
 
 export const onCluster = (operation: number): Guard =>
   whole(() => [operation, Resource.cluster, CLUSTER_NAME]);

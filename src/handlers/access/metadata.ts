@@ -11,7 +11,7 @@ import type { RequestContext } from '../handler';
 import { changed, type Guard } from './guard';
 
 type Response = InputOf<typeof MetadataResponse>;
-type Asked = NonNullable<MetadataRequest['topics']>[number];
+type Requested = NonNullable<MetadataRequest['topics']>[number];
 
 const { create, describe } = Operation;
 
@@ -45,7 +45,7 @@ export const metadataGuard: Guard<MetadataRequest, Response> = (handler) => ({
   },
 });
 
-function isAllowed({ name, topicId }: Asked, request: MetadataRequest, context: RequestContext): boolean {
+function isAllowed({ name, topicId }: Requested, request: MetadataRequest, context: RequestContext): boolean {
   const { broker, permissions } = context;
   const { topicsById, topicsByName } = broker.metadata.image;
   const known = topicId === zeroUuid ? name : topicsById.get(topicId)?.name;

@@ -68,10 +68,10 @@ function split(topics: RequestedTopics, context: RequestContext): Split {
 const ofTopics: Guard<OffsetFetchRequest, Response> = (handler) => ({
   ...handler,
   handle(request, context) {
-    type Answered = Pick<GroupResponse, 'errorCode' | 'topics'>;
-    const joined = <Group extends Answered>(group: Group, { allowed, refused }: Split): Group => {
+    type GroupResult = Pick<GroupResponse, 'errorCode' | 'topics'>;
+    const joined = <Group extends GroupResult>(group: Group, { allowed, refused }: Split): Group => {
       if ((group.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE) return group;
-      const isSeen = ({ name }: Answered['topics'][number]): boolean =>
+      const isSeen = ({ name }: GroupResult['topics'][number]): boolean =>
         allowed !== null || context.permissions.sees(describe, Resource.topic, name ?? '');
       return { ...group, topics: [...group.topics.filter(isSeen), ...refused] };
     };

@@ -7,7 +7,7 @@ import {
 } from '../../../protocol';
 import { Operation, Resource } from '../../security/authorizer/actions';
 import { each } from './each';
-import { all, answering, asking, judged, onGroup } from './guard';
+import { all, answering, checking, errorFor, onGroup } from './guard';
 
 type Described = InputOf<typeof StreamsGroupDescribeResponse>;
 type Subtopology = NonNullable<StreamsGroupHeartbeatRequest['topology']>['subtopologies'][number];
@@ -27,11 +27,11 @@ const topicsOf = (
 ];
 
 /** The topology is rejected if the member may not describe one of its topics. */
-const toRun = asking(
+const toRun = checking(
   ({ topology }: StreamsGroupHeartbeatRequest, context) =>
     (topology?.subtopologies ?? [])
       .flatMap(topicsOf)
-      .map((name) => judged(context, [describe, Resource.topic, name]))
+      .map((name) => errorFor(context, [describe, Resource.topic, name]))
       .find((errorCode) => errorCode !== ErrorCode.NONE) ?? ErrorCode.NONE,
 );
 

@@ -19,9 +19,9 @@ import { inWords } from './error-messages';
 import {
   all,
   answering,
-  asking,
+  checking,
+  errorFor,
   type Guard,
-  judged,
   onCluster,
   onGroup,
   onTransaction,
@@ -87,10 +87,10 @@ const listTransactions = answering((response: InputOf<typeof ListTransactionsRes
 }));
 
 /** Administrators end hanging transactions, coordinators all others. */
-const writeTxnMarkers = asking((_request, context) =>
+const writeTxnMarkers = checking((_request, context) =>
   context.permissions.sees(alter, Resource.cluster, CLUSTER_NAME)
     ? ErrorCode.NONE
-    : judged(context, [clusterAction, Resource.cluster, CLUSTER_NAME]),
+    : errorFor(context, [clusterAction, Resource.cluster, CLUSTER_NAME]),
 );
 
 const offsetForLeaderEpoch = each('topics', 'topics', (_request, { permissions }) => {

@@ -11,16 +11,16 @@ import { isInternalTopicName } from '../../metadata/topic-names';
 import { CLUSTER_NAME, Operation, Resource } from '../../security/authorizer/actions';
 import type { RequestContext } from '../handler';
 import { each } from './each';
-import { all, answering, asking, type Guard, judged } from './guard';
+import { all, answering, checking, errorFor, type Guard } from './guard';
 
 const { clusterAction, describe, idempotentWrite, write } = Operation;
 
 /** Write permission on any topic also allows idempotent writes. */
-export const initProducerIdGuard = asking(({ transactionalId }: InitProducerIdRequest, context) => {
-  if (transactionalId !== null) return judged(context, [write, Resource.transactionalId, transactionalId]);
+export const initProducerIdGuard = checking(({ transactionalId }: InitProducerIdRequest, context) => {
+  if (transactionalId !== null) return errorFor(context, [write, Resource.transactionalId, transactionalId]);
   return context.permissions.mayAny(write, Resource.topic)
     ? ErrorCode.NONE
-    : judged(context, [idempotentWrite, Resource.cluster, CLUSTER_NAME]);
+    : errorFor(context, [idempotentWrite, Resource.cluster, CLUSTER_NAME]);
 });
 
 type Added = InputOf<typeof AddPartitionsToTxnResponse>;
@@ -31,7 +31,7 @@ export const addPartitionsGuard: Guard<AddPartitionsToTxnRequest, Added> = (hand
   ...handler,
   handle(request, context) {
     const isFromBroker = context.header.apiVersion >= 4;
-    const errorCode = judged(
+    const errorCode = errorFor(
       context,
       isFromBroker
         ? [clusterAction, Resource.cluster, CLUSTER_NAME]

@@ -3,7 +3,7 @@ import type { RunningBroker } from '../../broker/broker';
 import type { GroupView } from '../../coordinator/group/types';
 import { type Family, type Sample, single } from './exposition';
 
-interface Place {
+interface PartitionKey {
   readonly group: string;
   readonly topic: string;
   readonly partition: number;
@@ -24,23 +24,23 @@ export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Fam
     }),
   };
   yield* stateFamilies(byState);
-  const byPlace = (value: (place: Place) => number): Iterable<Sample> =>
+  const byPlace = (value: (place: PartitionKey) => number): Iterable<Sample> =>
     each(brokers, function* (group, broker) {
       for (const place of placesOf(broker, group)) {
         const { topic, partition } = place;
         yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(place) };
       }
     });
-  const byTopic = (value: (place: Place) => number): Iterable<Sample> =>
+  const byTopic = (value: (place: PartitionKey) => number): Iterable<Sample> =>
     each(brokers, function* (group, broker) {
       const sums = new Map<string, number>();
       for (const place of placesOf(broker, group))
         sums.set(place.topic, (sums.get(place.topic) ?? 0) + value(place));
       for (const [topic, sum] of sums) yield { labels: { consumergroup: group.groupId, topic }, value: sum };
     });
-  const offset = (place: Place): number => place.offset;
-  const lag = (place: Place): number => place.lag;
-  const knownLag = (place: Place): number => Math.max(0, place.lag);
+  const offset = (place: PartitionKey): number => place.offset;
+  const lag = (place: PartitionKey): number => place.lag;
+  const knownLag = (place: PartitionKey): number => Math.max(0, place.lag);
   yield gauge('kafka_consumergroup_current_offset', 'Committed offset', byPlace(offset));
   yield gauge('kafka_consumergroup_current_offset_sum', 'Committed offsets of a topic', byTopic(offset));
   yield gauge('kafka_consumergroup_lag', 'Records between the committed offset and the end', byPlace(lag));
@@ -81,7 +81,7 @@ function* each(
   }
 }
 
-function* placesOf(broker: RunningBroker, group: GroupView): Generator<Place> {
+function* placesOf(broker: RunningBroker, group: GroupView): Generator<PartitionKey> {
   for (const [topic, offsets] of group.offsets) {
     const id = broker.services.metadata.image.topicsByName.get(topic)?.id;
     for (const [partition, { offset }] of offsets) {

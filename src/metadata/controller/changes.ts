@@ -69,7 +69,10 @@ const never = (): boolean => false;
 const withinTime = (result: Result): Result => (result.errorCode === ErrorCode.NONE ? timedOut : result);
 
 /** A change with a single result. */
-const judged = <Request>(name: string, run: Change<Request, Result>['run']): Change<Request, Result> => ({
+const simpleChange = <Request>(
+  name: string,
+  run: Change<Request, Result>['run'],
+): Change<Request, Result> => ({
   name,
   run,
   created: nothing,
@@ -128,7 +131,7 @@ export const partitionCreation: Change<RequestOf<'createPartitions'>, CreatePart
   isRepeatable: never,
 };
 
-export const featureUpdate = judged('update-features', updateFeatures);
+export const featureUpdate = simpleChange('update-features', updateFeatures);
 
 export const credentialChange: Change<AlteredCredentials, readonly UserResult[]> = {
   name: 'alter-credentials',
@@ -179,7 +182,7 @@ export const tokenChange: Change<AlteredTokens, Result> = {
   isRepeatable: always,
 };
 
-export const brokerRemoval = judged('unregister-broker', unregisterBroker);
+export const brokerRemoval = simpleChange('unregister-broker', unregisterBroker);
 
 export const reassignment: Change<RequestOf<'reassign'>, readonly Result[]> = {
   name: 'reassign',
@@ -191,13 +194,13 @@ export const reassignment: Change<RequestOf<'reassign'>, readonly Result[]> = {
 };
 
 export const partitionRestart: Change<PartitionRestart, Result> = {
-  ...judged('restart-partition', restartPartition),
+  ...simpleChange('restart-partition', restartPartition),
   created: ({ topicId, index }, { errorCode }) => (errorCode === ErrorCode.NONE ? [{ topicId, index }] : []),
 };
 
-export const voterChange = judged('change-voter', changeVoter);
+export const voterChange = simpleChange('change-voter', changeVoter);
 
-export const controllerRemoval = judged('unregister-controller', unregisterController);
+export const controllerRemoval = simpleChange('unregister-controller', unregisterController);
 
 /** A response, or the reason why there is none. */
 export type Decided<Response> = { readonly why: Result; readonly value: Response | null };

@@ -45,7 +45,7 @@ export function deleteTopics(
             ErrorCode.INVALID_REQUEST,
             'The request names this topic more than once.',
           )
-        : judge(state, one);
+        : checkDeletion(state, one);
     if (result.errorCode !== ErrorCode.NONE) {
       results.push(result);
       continue;
@@ -61,7 +61,7 @@ export function deleteTopics(
   return { records, response: results };
 }
 
-function judge(state: ControllerState, doomed: DoomedTopic): DeletedTopic {
+function checkDeletion(state: ControllerState, doomed: DoomedTopic): DeletedTopic {
   const { name, topicId } = doomed;
   if (name !== null && topicId !== zeroUuid) {
     return failed(

@@ -2,17 +2,17 @@
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig } from '../../config/broker-config';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config';
-import type { Refusal } from '../../replicated/machine';
+import type { Rejection } from '../../replicated/machine';
 
 /** Largest batch of the metadata log. A request with 10,000 new partitions stays far below. */
 export const METADATA_BATCH_SIZE_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Clients refresh their metadata after NOT_CONTROLLER and try again. */
-export const notController: Refusal = {
+export const notController: Rejection = {
   errorCode: ErrorCode.NOT_CONTROLLER,
   message: 'This broker does not lead the metadata log.',
 };
-export const metadataLoading: Refusal = {
+export const metadataLoading: Rejection = {
   errorCode: ErrorCode.NOT_CONTROLLER,
   message: 'The metadata log is still loading.',
 };

@@ -8,7 +8,7 @@ import type { FullDiskUse } from '../../../storage';
 import type { BrokerConfig } from '../../config/broker-config';
 import type { Host } from '../../host/host';
 import type { Partitions } from '../../partition/types';
-import type { OperationResult, Refusal, Runtime } from '../../replicated/machine';
+import type { OperationResult, Rejection, Runtime } from '../../replicated/machine';
 import type { Spread } from '../../telemetry/counters';
 import type { Logger } from '../../telemetry/logger';
 import { refused } from '../api-error';
@@ -255,7 +255,7 @@ export class BrokerMetadata implements Metadata {
 
   alterConfigs(
     request: Parameters<Metadata['alterConfigs']>[0],
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void {
     const { nodeId } = this.#options;
     this.#change(configChange, { ...request, nodeId }, CHANGE_TIMEOUT_MS, done);
@@ -263,7 +263,7 @@ export class BrokerMetadata implements Metadata {
 
   createPartitions(
     request: Parameters<Metadata['createPartitions']>[0],
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void {
     this.#change(partitionCreation, request, request.timeoutMs, ({ verdicts }) => done(verdicts));
   }
@@ -272,13 +272,13 @@ export class BrokerMetadata implements Metadata {
     this.#change(featureUpdate, request, request.timeoutMs, done);
   }
 
-  alterCredentials(request: AlteredCredentials, done: (verdicts: readonly UserResult[]) => void): void {
+  alterCredentials(request: AlteredCredentials, done: (results: readonly UserResult[]) => void): void {
     this.#change(credentialChange, request, CHANGE_TIMEOUT_MS, done);
   }
 
   createAcls(
     request: Parameters<Metadata['createAcls']>[0],
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void {
     this.#change(aclCreation, request, CHANGE_TIMEOUT_MS, done);
   }
@@ -292,7 +292,7 @@ export class BrokerMetadata implements Metadata {
 
   alterQuotas(
     request: Parameters<Metadata['alterQuotas']>[0],
-    done: (verdicts: readonly Result[]) => void,
+    done: (results: readonly Result[]) => void,
   ): void {
     this.#change(quotaChange, request, CHANGE_TIMEOUT_MS, done);
   }
@@ -329,7 +329,7 @@ export class BrokerMetadata implements Metadata {
     });
   }
 
-  reassign(request: Parameters<Metadata['reassign']>[0], done: (verdicts: readonly Result[]) => void): void {
+  reassign(request: Parameters<Metadata['reassign']>[0], done: (results: readonly Result[]) => void): void {
     this.#change(reassignment, request, request.timeoutMs, done);
   }
 
@@ -595,7 +595,7 @@ const diskFull = (nodeId: number): Result => ({
   errorMessage: `The disk of the controller, broker ${nodeId}, is full. Delete something first.`,
 });
 
-const checkResultOf = ({ errorCode, message }: Refusal): Result => ({
+const checkResultOf = ({ errorCode, message }: Rejection): Result => ({
   errorCode: errorCode as ErrorCode,
   errorMessage: message,
 });

@@ -27,7 +27,7 @@ interface Copy {
   readonly rebuild: LogRebuild;
 }
 
-type Answer = (body: Buffer) => void;
+type Respond = (body: Buffer) => void;
 
 const onResponse = (code: number): Buffer => Buffer.from([code]);
 
@@ -39,7 +39,7 @@ export class RebuildTarget {
     this.#find = find;
   }
 
-  take(from: PeerIdentity, body: Buffer, respond: Answer): void {
+  take(from: PeerIdentity, body: Buffer, respond: Respond): void {
     const reply = (isDone: boolean): void =>
       respond(onResponse(isDone ? RebuildResponse.done : RebuildResponse.refused));
     try {

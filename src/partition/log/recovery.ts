@@ -4,7 +4,7 @@ import type { MembershipAt } from '../../../raft';
 import { noteMembership } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
 import { EntryKind, NOTHING } from '../../../storage';
-import { factsOf } from '../producers/producer-entry';
+import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import { ProducerState } from '../producers/producer-state';
 import { decodeSavedState } from './saved-state';
@@ -37,7 +37,7 @@ export function decodeLogStart(bytes: Buffer): number {
 /** Notes an entry in the appended view. It reads the header of a batch, and the record of a control batch. */
 export function noteAppended(producers: ProducerState, entry: LogEntry): void {
   if (entry.kind === EntryKind.batch) {
-    const info = factsOf(entry.bytes, 0);
+    const info = infoOf(entry.bytes, 0);
     if (info !== null) producers.append(entry.index, info);
   } else if (entry.kind === EntryKind.producerExpiry) {
     producers.appendExpiry(entry.index, decodeProducerExpiry(entry.bytes));

@@ -13,12 +13,12 @@ interface KnownVerification extends Verification {
   lowestSequence: number;
 }
 
-export interface VerificationRefusal {
+export interface VerificationRejection {
   readonly errorCode: AppendErrorCode;
   readonly message: string;
 }
 
-const notInTransaction: VerificationRefusal = {
+const notInTransaction: VerificationRejection = {
   errorCode: AppendErrorCode.INVALID_TXN_STATE,
   message: 'the batch belongs to no transaction that includes this partition',
 };
@@ -70,7 +70,11 @@ export class Verifications {
   }
 
   /** Returns null if the batch's transaction allows it. */
-  check(info: BatchInfo, verification: Verification | null, leaderEpoch: number): VerificationRefusal | null {
+  check(
+    info: BatchInfo,
+    verification: Verification | null,
+    leaderEpoch: number,
+  ): VerificationRejection | null {
     const { producerId, producerEpoch, baseSequence } = info;
     const producers = this.#log.producers;
     const knownEpoch = producers.epochOf(producerId);

@@ -40,7 +40,7 @@ export interface BatchInfo {
 }
 
 /** Null for a batch without a producer. Offsets are the ones assigned in the batch. */
-export function factsOf(batch: Buffer, at: number, transactionVersion = 0): BatchInfo | null {
+export function infoOf(batch: Buffer, at: number, transactionVersion = 0): BatchInfo | null {
   const producerId = producerIdOf(batch, at);
   if (producerId < 0) return null;
   const firstOffset = baseOffsetOf(batch, at);

@@ -18,8 +18,8 @@ import { decodeSnapshot, encodeSnapshot } from './producer-snapshot';
 import { TransactionIndex } from './transaction-index';
 
 type Pending =
-  | { readonly index: number; readonly facts: BatchInfo }
-  | { readonly index: number; readonly facts: null; readonly cutoffMs: number; producerIds: number[] };
+  | { readonly index: number; readonly info: BatchInfo }
+  | { readonly index: number; readonly info: null; readonly cutoffMs: number; producerIds: number[] };
 
 /** A producer in the appended view; `entry` is null if it has expired there. */
 interface Appended {
@@ -119,13 +119,13 @@ export class ProducerState {
   }
 
   /** Records a batch appended at `index`: after `check` on a leader, unchecked on a follower. */
-  append(index: number, facts: BatchInfo): void {
-    this.push({ index, facts });
+  append(index: number, info: BatchInfo): void {
+    this.push({ index, info });
   }
 
   /** Records an entry that expires the producers whose last batch is not newer than `cutoffMs` (broker time). */
   appendExpiry(index: number, cutoffMs: number): void {
-    this.push({ index, facts: null, cutoffMs, producerIds: [] });
+    this.push({ index, info: null, cutoffMs, producerIds: [] });
   }
 
   private push(pending: Pending): void {
@@ -136,10 +136,10 @@ export class ProducerState {
   }
 
   private advanceAppended(pending: Pending): void {
-    if (pending.facts !== null) {
-      const appended = this.appendedOf(pending.facts.producerId);
-      appended.entry ??= newEntry(pending.facts.producerId);
-      noteInfo(appended.entry, pending.facts);
+    if (pending.info !== null) {
+      const appended = this.appendedOf(pending.info.producerId);
+      appended.entry ??= newEntry(pending.info.producerId);
+      noteInfo(appended.entry, pending.info);
       return;
     }
     pending.producerIds = this.expiredAt(pending.cutoffMs);
@@ -190,29 +190,29 @@ export class ProducerState {
   }
 
   private apply(pending: Pending): void {
-    const { facts } = pending;
-    if (facts === null) {
+    const { info } = pending;
+    if (info === null) {
       for (const producerId of pending.producerIds) {
         this.applied.delete(producerId);
         this.forgetPending(producerId);
       }
       return;
     }
-    let entry = this.applied.get(facts.producerId);
+    let entry = this.applied.get(info.producerId);
     if (entry === undefined) {
-      entry = newEntry(facts.producerId);
+      entry = newEntry(info.producerId);
       if (this.applied === NONE_APPLIED) this.applied = new Map();
-      this.applied.set(facts.producerId, entry);
+      this.applied.set(info.producerId, entry);
     }
     const before = entry.transactionFirstOffset;
-    noteInfo(entry, facts);
-    if (facts.marker !== null) {
-      if (before >= 0) this.transactions.end(before, facts.firstOffset, facts.marker.isCommit);
+    noteInfo(entry, info);
+    if (info.marker !== null) {
+      if (before >= 0) this.transactions.end(before, info.firstOffset, info.marker.isCommit);
     } else if (before < 0 && entry.transactionFirstOffset >= 0) {
       if (this.transactions === NO_TRANSACTIONS) this.transactions = new TransactionIndex();
-      this.transactions.begin(facts.producerId, entry.transactionFirstOffset);
+      this.transactions.begin(info.producerId, entry.transactionFirstOffset);
     }
-    this.forgetPending(facts.producerId);
+    this.forgetPending(info.producerId);
   }
 
   private forgetPending(producerId: number): void {

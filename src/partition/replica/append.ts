@@ -23,7 +23,7 @@ import { Awaiting, type OutcomeListener } from '../log/pending';
 import { noteAppended } from '../log/recovery';
 import { Verifications } from '../log/verification';
 import { notAppended } from '../outcomes';
-import { type BatchInfo, factsOf, type ProducerResult } from '../producers/producer-entry';
+import { type BatchInfo, infoOf, type ProducerResult } from '../producers/producer-entry';
 import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES, type ProducerMemory } from '../producers/producer-memory';
 import type { RaftMembership } from '../raft/membership';
 import { validationOf } from '../settings';
@@ -77,7 +77,7 @@ const SHARED_PART_MIN = 5;
 const HELD_MS_MAX = 200;
 
 /** An error response that is held until the next leader is known. */
-class HeldRefusal extends Deadline {
+class DelayedRejection extends Deadline {
   #tell: (() => void) | null;
 
   constructor(tell: () => void) {
@@ -188,7 +188,7 @@ export class Appends {
     const baseOffset = log.endOffset;
     const nextOffset = baseOffset + lastOffsetDeltaOf(batch, 0) + 1;
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
-    const info = producerIdOf(batch, 0) < 0 ? null : factsOf(batch, 0, request.transactionVersion);
+    const info = producerIdOf(batch, 0) < 0 ? null : infoOf(batch, 0, request.transactionVersion);
     if (info !== null) {
       const check = this.#checkProducer(info, request);
       if (check.kind === 'refused') {
@@ -261,7 +261,7 @@ export class Appends {
     const baseOffset = this.#log.endOffset;
     const nextOffset = baseOffset + lastOffsetDeltaOf(batch, 0) + 1;
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
-    const info = factsOf(batch, 0, transaction.transactionVersion);
+    const info = infoOf(batch, 0, transaction.transactionVersion);
     if (refusal === ErrorCode.NONE && info !== null) {
       const check = this.#checkProducer(info, transaction);
       if (check.kind === 'refused') refusal = check.errorCode as ErrorCode;
@@ -400,7 +400,7 @@ export class Appends {
       return;
     }
     const { wheel } = this.#context;
-    const held = new HeldRefusal(() => listener.done(outcome));
+    const held = new DelayedRejection(() => listener.done(outcome));
     wheel.add(held, HELD_MS_MAX);
     this.#membership.whenLeaderKnown(() => {
       wheel.remove(held);

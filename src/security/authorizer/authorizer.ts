@@ -9,7 +9,7 @@ import { hostOf } from './hosts';
 import { everyRight, type Permissions } from './permissions';
 import { type AclRule, type Client, RuleBook } from './rules';
 
-export interface Asker {
+export interface Requester {
   readonly principal: Principal;
   readonly remoteAddress: string;
   /** Name of the request, for the log. */
@@ -60,7 +60,7 @@ export class Authorizer {
   }
 
   /** The result may be cached: it follows changes of the ACLs. */
-  permissionsOf(asker: Asker): Permissions {
+  permissionsOf(asker: Requester): Permissions {
     if (asker.principal === thisBroker) return everyRight;
     const client: Client = {
       principal: principalText(asker.principal),
@@ -104,7 +104,7 @@ export class Authorizer {
 
   /** Kafka's format, which log parsers expect. */
   #log(
-    { request }: Asker,
+    { request }: Requester,
     { host, principal }: Client,
     operation: number,
     type: number,

@@ -17,6 +17,6 @@ export function ownPrincipal(config: BrokerConfig, security: ListenerSecurity): 
     peerCertificate: new X509Certificate(own.certificates).raw,
   } as Stream);
   // The session derives its principal at the first request.
-  session.judge(0);
+  session.checkApi(0);
   return session.principal;
 }

@@ -76,7 +76,7 @@ export class SaslSession implements ClientSession, SaslDialogue {
     return this.#state === 'exchange' && this.#isBare;
   }
 
-  judge(apiKey: number): Result | null {
+  checkApi(apiKey: number): Result | null {
     const isExpected = {
       new: apiKey === HANDSHAKE_KEY || apiKey === API_VERSIONS_KEY,
       asked: apiKey === HANDSHAKE_KEY,

@@ -58,7 +58,7 @@ export interface ClientSession {
   /** Size limit for the next request, in addition to the broker's. */
   readonly requestSizeBytesMax: number;
   /** null: the request may start. */
-  judge(apiKey: number): Result | null;
+  checkApi(apiKey: number): Result | null;
 }
 
 /** False until the first SASL exchange has succeeded; always true on a listener without SASL. */
@@ -70,14 +70,15 @@ export const openSession: ClientSession = {
   principal: anonymous,
   sasl: null,
   requestSizeBytesMax: Number.POSITIVE_INFINITY,
-  judge: () => null,
+  checkApi: () => null,
 };
 
 /** For an in-process client, whose principal is authenticated elsewhere. It can never become a link between brokers. */
 export const inProcessSession = (principal: Principal): ClientSession => ({
   ...openSession,
   principal,
-  judge: (apiKey) => (apiKey < OWN_KEYS_MIN ? null : { reason: `API key ${apiKey} is reserved for brokers` }),
+  checkApi: (apiKey) =>
+    apiKey < OWN_KEYS_MIN ? null : { reason: `API key ${apiKey} is reserved for brokers` },
 });
 
 /** The session on a listener that requests client certificates. */
@@ -97,7 +98,7 @@ export class CertificateSession implements ClientSession {
     return this.#principal ?? anonymous;
   }
 
-  judge(): Result | null {
+  checkApi(): Result | null {
     if (this.#principal !== null) return null;
     const certificate = this.#stream.peerCertificate;
     if (certificate === null) {
@@ -135,11 +136,11 @@ export function brokersOnly(session: ClientSession, stream: Pick<Stream, 'hasTls
     get requestSizeBytesMax() {
       return session.requestSizeBytesMax;
     },
-    judge(apiKey) {
+    checkApi(apiKey) {
       const isOfBrokers = apiKey >= OWN_KEYS_MIN || loginKeys.includes(apiKey);
       if (stream.hasTls === false && !isOfBrokers)
         return { reason: 'a client without TLS, which is optional only for brokers' };
-      return session.judge(apiKey);
+      return session.checkApi(apiKey);
     },
   };
 }

@@ -13,5 +13,5 @@ export interface DelegationToken {
   readonly endsMs: number;
 }
 
-export const isOver = ({ endsMs, latestMs }: DelegationToken, nowMs: number): boolean =>
+export const isExpired = ({ endsMs, latestMs }: DelegationToken, nowMs: number): boolean =>
   Math.min(endsMs, latestMs) < nowMs;

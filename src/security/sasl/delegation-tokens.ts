@@ -4,7 +4,7 @@
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { BrokerTime, Random } from '../../host/host';
-import { type DelegationToken, isOver } from './delegation-token';
+import { type DelegationToken, isExpired } from './delegation-token';
 import {
   credentialOf,
   ITERATIONS_MIN,
@@ -64,7 +64,7 @@ export class DelegationTokens {
   loginOf(mechanism: ScramMechanism, id: string): TokenLogin | undefined {
     const { random, time, tokens } = this.#options;
     const token = this.isEnabled ? tokens().get(id) : undefined;
-    if (token === undefined || isOver(token, time.nowMs())) return undefined;
+    if (token === undefined || isExpired(token, time.nowMs())) return undefined;
     const key = `${mechanism} ${id}`;
     let credential = this.#credentials.get(key);
     if (credential === undefined) {

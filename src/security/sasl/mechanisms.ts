@@ -95,7 +95,7 @@ function settingOf(config: BrokerConfig, listenerName: string, mechanism: string
     listenerValue(config, listenerName, key);
 }
 
-interface Place {
+interface MechanismContext {
   readonly listenerName: string;
   readonly name: string;
   readonly value: Value;
@@ -104,7 +104,7 @@ interface Place {
   readonly validators: OAuthValidator[];
 }
 
-function beginnerOf(place: Place, options: MechanismOptions): () => Exchange {
+function beginnerOf(place: MechanismContext, options: MechanismOptions): () => Exchange {
   const { listenerName, name, value } = place;
   if (name === OAUTHBEARER) {
     const jaasOptions = oauthJaasOptions(place, options);
@@ -142,7 +142,7 @@ function passwordsIn(options: ReadonlyMap<string, string>): ReadonlyMap<string, 
 
 /** @throws RefusedSettingError  if there are none. */
 export function loginModules(
-  { listenerName, name }: Pick<Place, 'listenerName' | 'name'>,
+  { listenerName, name }: Pick<MechanismContext, 'listenerName' | 'name'>,
   { config, host }: Pick<MechanismOptions, 'config' | 'host'>,
 ): readonly LoginModule[] {
   const key = listenerKey(listenerName, `${name.toLowerCase()}.sasl.jaas.config`);
@@ -172,7 +172,7 @@ function sectionOfFile(
 }
 
 /** OAUTHBEARER needs no login module. If the listener has one, its options configure the validator. */
-function oauthJaasOptions(place: Place, options: MechanismOptions): ReadonlyMap<string, string> {
+function oauthJaasOptions(place: MechanismContext, options: MechanismOptions): ReadonlyMap<string, string> {
   const { config } = options;
   const isSet = (key: string): boolean => (config.value(key)?.trim() ?? '') !== '';
   if (isSet(listenerKey(place.listenerName, 'oauthbearer.sasl.jaas.config')))

@@ -2,7 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import type { InFlightBatch, Range, RecordState } from './in-flight';
 import { type SharePartition, stateOf, type Transition } from './share-partition';
-import { type AcknowledgedBatch, AcknowledgeType, type ShareLimits, ShareRefusal } from './types';
+import { type AcknowledgedBatch, AcknowledgeType, ShareError, type ShareLimits } from './types';
 
 const nextStates: Readonly<Record<number, RecordState>> = {
   [AcknowledgeType.gap]: 'archived',
@@ -11,8 +11,7 @@ const nextStates: Readonly<Record<number, RecordState>> = {
   [AcknowledgeType.reject]: 'archiving',
 };
 
-const invalidState = (message: string): ShareRefusal =>
-  new ShareRefusal(ErrorCode.INVALID_RECORD_STATE, message);
+const invalidState = (message: string): ShareError => new ShareError(ErrorCode.INVALID_RECORD_STATE, message);
 
 /** Applies all batches of a request or none: on an error, nothing has changed. */
 export function acknowledge(
@@ -21,7 +20,7 @@ export function acknowledge(
   batches: readonly AcknowledgedBatch[],
   limits: ShareLimits,
   nowMs: number,
-): Transition | ShareRefusal {
+): Transition | ShareError {
   const ranges: Range[] = [];
   for (const batch of batches) {
     if (batch.lastOffset < partition.startOffset) continue;
@@ -34,7 +33,7 @@ export function acknowledge(
   return { ranges, batches: ranges.map(stateOf) };
 }
 
-function whereWrong(partition: SharePartition, batch: AcknowledgedBatch): ShareRefusal | null {
+function whereWrong(partition: SharePartition, batch: AcknowledgedBatch): ShareError | null {
   const { firstOffset, lastOffset } = batch;
   const { batches, startOffset } = partition;
   const known = partition.between(firstOffset, lastOffset);
@@ -43,8 +42,8 @@ function whereWrong(partition: SharePartition, batch: AcknowledgedBatch): ShareR
   if (first === undefined || (firstOffset < first.firstOffset && !isAcrossStart)) {
     return invalidState('Batch record not found. The request batch offsets are not found in the cache.');
   }
-  const past = (which: string): ShareRefusal =>
-    new ShareRefusal(
+  const past = (which: string): ShareError =>
+    new ShareError(
       ErrorCode.INVALID_REQUEST,
       `Batch record not found. The ${which} offset in request is past acquired records.`,
     );
@@ -59,7 +58,7 @@ function acknowledgeOne(
   limits: ShareLimits,
   nowMs: number,
   ranges: Range[],
-): ShareRefusal | null {
+): ShareError | null {
   const { acknowledgeTypes: types, firstOffset, lastOffset } = acknowledged;
   for (const batch of partition.between(firstOffset, lastOffset)) {
     if (batch.lastOffset < partition.startOffset) continue;
@@ -84,7 +83,7 @@ function acknowledgeOne(
   return null;
 }
 
-function notHeld(inFlight: Range['flight'], memberId: string, what: 'batch' | 'offset'): ShareRefusal | null {
+function notHeld(inFlight: Range['flight'], memberId: string, what: 'batch' | 'offset'): ShareError | null {
   if (inFlight.state !== 'acquired') {
     return invalidState(
       what === 'batch'

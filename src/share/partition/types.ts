@@ -55,7 +55,7 @@ export interface AcknowledgedBatch {
   readonly acknowledgeTypes: readonly number[];
 }
 
-export class ShareRefusal {
+export class ShareError {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
 

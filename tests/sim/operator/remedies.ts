@@ -134,7 +134,7 @@ export class Remedies {
       await this.#offline(server, async () => {
         const { host } = server.machine;
         const steps = await survey(server, lostIds, preferred);
-        server.note(`recovers: ${steps.map(({ fate, name }) => `${name} ${fate}`).join(', ')}`);
+        server.note(`recovers: ${steps.map(({ outcome, name }) => `${name} ${outcome}`).join(', ')}`);
         await applyRecovery(host, steps, lostIds);
       });
     }
@@ -195,8 +195,12 @@ async function choosePreferred(
 ): Promise<readonly number[]> {
   for (const preferred of [[], ...survivors.map(({ nodeId }) => [nodeId])]) {
     const steps = (await Promise.all(survivors.map((server) => survey(server, lost, preferred)))).flat();
-    const keepersOf = (name: string) => steps.filter((step) => step.name === name && step.fate === 'kept');
-    if (steps.every(({ fate, name }) => fate === 'gone' || fate === 'moved' || keepersOf(name).length === 1))
+    const keepersOf = (name: string) => steps.filter((step) => step.name === name && step.outcome === 'kept');
+    if (
+      steps.every(
+        ({ outcome, name }) => outcome === 'gone' || outcome === 'moved' || keepersOf(name).length === 1,
+      )
+    )
       return preferred;
   }
   return [];

@@ -36,7 +36,7 @@ test.each([
   for (const nodeId of survivors) {
     const directory = join(folder, String(nodeId));
     await surveyDirectory(directory, lost, async (steps) => {
-      found.push(...steps.map(({ fate }) => fate));
+      found.push(...steps.map(({ outcome }) => outcome));
       await carryOut(directory, steps);
     });
   }

@@ -24,7 +24,7 @@ async function recover(
 ) {
   const steps = await surveyRecovery(await inspect(cluster, nodeId), lost, preferred, metadataFrom);
   await applyRecovery(cluster.node(nodeId).machine.host, steps, lost);
-  return steps.map(({ fate, name }) => `${name} ${fate}`);
+  return steps.map(({ outcome, name }) => `${name} ${outcome}`);
 }
 
 const straysOn = async (cluster: MovingCluster, nodeId: number): Promise<string[]> =>

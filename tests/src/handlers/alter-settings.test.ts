@@ -156,7 +156,7 @@ test('an altered principal rule that backtracks without end rejects the client',
   await alter(broker, { [own('principal.mapping.rules')]: 'RULE:(?:(?:.+)+)+!/x/' });
   const peerCertificate = new X509Certificate(certificateText('broker')).raw;
   const session = new CertificateSession({ peerCertificate }, tlsOf(broker).rules);
-  expect(session.judge()?.reason).toContain('backtrack too much');
+  expect(session.checkApi()?.reason).toContain('backtrack too much');
 });
 
 test('altered settings cannot evade allowed.paths of the file', async () => {

@@ -13,7 +13,7 @@ import { OTHER_TOPIC_ID, PartitionWorld } from '../../support/partition-world';
 const doomedId = (number: number) => `11111111-1111-4111-8111-${String(number).padStart(12, '0')}`;
 
 /** Sends all kinds of requests to partitions, and checks that each is answered once. */
-class Asker {
+class Requester {
   asked = 0;
   answered = 0;
   readonly codes = new Set<string>();
@@ -80,7 +80,7 @@ test.each(Array.from({ length: 8 }, (_, at) => at + 1))(
   (seed) => {
     const world = new PartitionWorld({}, seed);
     const { random } = world.world;
-    const asker = new Asker(random);
+    const asker = new Requester(random);
     const kept: string[] = [];
     const other = world.create(0, topicConfig(), OTHER_TOPIC_ID);
     let number = 1;

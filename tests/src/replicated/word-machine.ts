@@ -67,7 +67,7 @@ export class RuntimeWorld {
         notLeader: { errorCode: ErrorCode.NOT_COORDINATOR, message: 'elsewhere' },
         loading: { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, message: 'loading' },
       },
-      ...(timeoutMs === null ? {} : { patience: { timeoutMs, clock: partitions.machine.host.monotonic } }),
+      ...(timeoutMs === null ? {} : { waitLimit: { timeoutMs, clock: partitions.machine.host.monotonic } }),
       onReady: () => this.readyCount++,
       onFailed: (error) => this.failures.push(error.message),
     });

@@ -11,7 +11,7 @@ import { emptyImage, ImageEdit } from '../../../src/metadata/image';
 import type { MetadataRecord } from '../../../src/metadata/records';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import { type DeadLetterRoute, DeadLetterWriter } from '../../../src/share/dead-letter-writer';
-import type { AcknowledgedBatch, ShareRefusal } from '../../../src/share/partition/types';
+import type { AcknowledgedBatch, ShareError } from '../../../src/share/partition/types';
 import type { Fetched, FetchRequest } from '../../../src/share/share-fetch';
 import { SharePartitions } from '../../../src/share/share-partitions';
 import { lineLogger, topicConfig } from '../../support/fixtures';
@@ -120,8 +120,8 @@ export class ShareWorld {
     return heldText(answer.value!);
   }
 
-  begin(memberId: string, ...batches: AcknowledgedBatch[]): Answer<{ refusal: ShareRefusal | null }> {
-    const answer = new Answer<{ refusal: ShareRefusal | null }>();
+  begin(memberId: string, ...batches: AcknowledgedBatch[]): Answer<{ refusal: ShareError | null }> {
+    const answer = new Answer<{ refusal: ShareError | null }>();
     this.shares.acknowledge(place, memberId, batches, (refusal) => answer.take({ refusal }));
     return answer;
   }

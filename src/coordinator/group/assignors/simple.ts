@@ -14,26 +14,26 @@ export interface GroupToShare {
   partitionsOf(topicId: string): readonly number[];
 }
 
-interface Place {
+interface PartitionKey {
   readonly topicId: string;
   readonly partition: number;
 }
 
 /** Members that may have any of these partitions. */
 interface Pool {
-  readonly places: readonly Place[];
+  readonly places: readonly PartitionKey[];
   /** Positions in the list of members. */
   readonly members: readonly number[];
-  readonly hashOf: (place: Place) => number;
+  readonly hashOf: (place: PartitionKey) => number;
 }
 
-const hashOfPlace = ({ partition, topicId }: Place): number =>
+const hashOfPlace = ({ partition, topicId }: PartitionKey): number =>
   (Math.imul(uuidHash(topicId), 31) + partition) | 0;
 
 /** If subscriptions differ, each topic is assigned separately. */
 export function assignSimply(group: GroupToShare): Assigned {
   const { isAlike, members, partitionsOf } = group;
-  const placesOf = (topicId: string): Place[] =>
+  const placesOf = (topicId: string): PartitionKey[] =>
     partitionsOf(topicId).map((partition) => ({ topicId, partition }));
   const all = members.map((_, at) => at);
   const [first] = members;
@@ -60,11 +60,11 @@ export function assignSimply(group: GroupToShare): Assigned {
 }
 
 /** Distributes the partitions of a pool among its members. */
-function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, ReadonlySet<Place>> {
+function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, ReadonlySet<PartitionKey>> {
   const { hashOf, members, places } = pool;
   const known = new Map(places.map((place) => [`${place.topicId}/${place.partition}`, place]));
-  const held = new Map(members.map((at) => [at, new Set<Place>()]));
-  const holders = new Map<Place, Set<number>>();
+  const held = new Map(members.map((at) => [at, new Set<PartitionKey>()]));
+  const holders = new Map<PartitionKey, Set<number>>();
   for (const at of members) {
     for (const [topicId, partitions] of all[at]!.assigned) {
       for (const partition of partitions) {
@@ -80,7 +80,7 @@ function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, 
   const wanted = new Map(
     members.map((at, index) => [at, Math.ceil(each * (index + 1)) - Math.ceil(each * index)]),
   );
-  const release = (place: Place, at: number): void => {
+  const release = (place: PartitionKey, at: number): void => {
     held.get(at)!.delete(place);
     holders.get(place)!.delete(at);
   };
@@ -104,8 +104,8 @@ function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, 
 }
 
 interface Shares {
-  readonly held: ReadonlyMap<number, Set<Place>>;
-  readonly holders: ReadonlyMap<Place, Set<number>>;
+  readonly held: ReadonlyMap<number, Set<PartitionKey>>;
+  readonly holders: ReadonlyMap<PartitionKey, Set<number>>;
   /** Number of members per partition. */
   readonly sharing: number;
   /** Number of partitions per member. */
@@ -113,7 +113,7 @@ interface Shares {
 }
 
 /** Assigns round-robin to members that have too few partitions. */
-function fill(places: readonly Place[], { held, holders, sharing, wanted }: Shares): void {
+function fill(places: readonly PartitionKey[], { held, holders, sharing, wanted }: Shares): void {
   let takers = [...held.keys()].filter((at) => held.get(at)!.size < wanted.get(at)!);
   let next = 0;
   let isAnyGiven = false;

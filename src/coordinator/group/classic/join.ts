@@ -22,14 +22,14 @@ import {
 import { groupRecord, newGroupRecord } from './records';
 import type { JoinedGroup, JoinGroup } from './types';
 
-type Answer = (joined: JoinedGroup) => void;
+type Respond = (joined: JoinedGroup) => void;
 
 /** Responds at once or after the join phase. Creates the group even if it only assigns a member id. */
 export function joinGroup(
   context: GroupContext,
   table: GroupTable,
   request: JoinGroup,
-  respond: Answer,
+  respond: Respond,
 ): Step {
   const { groupId, memberId } = request;
   const known = table.groups.get(groupId);
@@ -83,7 +83,7 @@ function withdraw(context: GroupContext, group: ClassicGroup, errorCode: ErrorCo
   for (const member of [...group.members.values()]) removeMember(context, group, member, errorCode);
 }
 
-function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Answer): Step {
+function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Respond): Step {
   const { protocolType, protocols, groupInstanceId, clientId, requiresKnownMemberId } = request;
   if (!group.supports(protocolType, protocols)) {
     respond(joinError('', ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
@@ -104,7 +104,7 @@ function joinAsNew(context: GroupContext, group: ClassicGroup, request: JoinGrou
   return nothingToWrite;
 }
 
-function joinAgain(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Answer): Step {
+function joinAgain(context: GroupContext, group: ClassicGroup, request: JoinGroup, respond: Respond): Step {
   const { memberId, groupInstanceId, protocolType, protocols } = request;
   const refuse = (errorCode: ErrorCode): Step => {
     respond(joinError(memberId, errorCode));
@@ -155,7 +155,7 @@ function hasRoom({ settings }: GroupContext, group: ClassicGroup, memberId: stri
   }
 }
 
-function refuseForSize(context: GroupContext, group: ClassicGroup, memberId: string, respond: Answer): Step {
+function refuseForSize(context: GroupContext, group: ClassicGroup, memberId: string, respond: Respond): Step {
   const member = group.members.get(memberId);
   if (member !== undefined) removeMember(context, group, member);
   removePending(context, group, memberId);
@@ -175,7 +175,7 @@ function addMember(
   group: ClassicGroup,
   request: JoinGroup,
   memberId: string,
-  respond: Answer,
+  respond: Respond,
 ): Step {
   removePending(context, group, memberId);
   const { groupInstanceId, clientId, clientHost, protocolType, reason } = request;
@@ -197,13 +197,13 @@ function updateMember(
   group: ClassicGroup,
   member: ClassicMember,
   request: JoinGroup,
-  respond: Answer,
+  respond: Respond,
 ): Step {
   update(group, member, request, respond);
   return rebalanceOrComplete(context, group, `${member.memberId} joined again${because(request.reason)}`);
 }
 
-function update(group: ClassicGroup, member: ClassicMember, request: JoinGroup, respond: Answer): void {
+function update(group: ClassicGroup, member: ClassicMember, request: JoinGroup, respond: Respond): void {
   member.protocols = keptProtocols(request.protocols, member.protocols);
   Object.assign(member, timeoutsOf(request));
   group.parkJoin(member, respond);
@@ -219,7 +219,7 @@ function replaceStaticMember(
   old: ClassicMember,
   request: JoinGroup,
   memberId: string,
-  respond: Answer,
+  respond: Respond,
 ): Step {
   const leaderBefore = group.leaderId;
   if (old.session !== null) context.deadlines.cancel(old.session);

@@ -10,8 +10,8 @@ import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
 import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
+import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
-import { Refusal } from '../modern/refusal';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -39,7 +39,7 @@ export function advance(
   changed: ConsumerMember,
   owned: ReconcileTarget['owned'],
   nowMs: number,
-): Advanced | Refusal {
+): Advanced | GroupError {
   const { groupId } = group;
   const image = context.image();
   const records: MachineRecord[] = [];
@@ -48,7 +48,7 @@ export function advance(
   if (isNew || !isSame) records.push(profileRecord(groupId, changed));
   const haveNamesChanged = !sameNames(before.subscribedTopicNames, changed.subscribedTopicNames);
   const pattern = changePattern(group, before, changed);
-  if (pattern instanceof Refusal) return pattern;
+  if (pattern instanceof GroupError) return pattern;
   records.push(...pattern.records);
 
   // Most heartbeats change nothing, and their cost must not grow with the size of the group.
@@ -109,7 +109,7 @@ function changePattern(
   group: ConsumerGroup,
   { subscribedTopicRegex: before }: ConsumerMember,
   { subscribedTopicRegex: after }: ConsumerMember,
-): PatternChange | Refusal {
+): PatternChange | GroupError {
   if (before === after) return { hasChanged: false, isKnown: false, records: [] };
   const countOf = (pattern: string): number => {
     let count = 0;
@@ -122,7 +122,7 @@ function changePattern(
   if (countOf(after) > 0) return { hasChanged: true, isKnown: group.matches.has(after), records };
   const compiled = compilePattern(after);
   if (typeof compiled !== 'string') return { hasChanged: true, isKnown: false, records };
-  return new Refusal(
+  return new GroupError(
     ErrorCode.INVALID_REGULAR_EXPRESSION,
     `Invalid regular expression ${after.slice(0, 200)}: ${compiled.slice(0, 400)}.`,
   );

@@ -2,18 +2,18 @@
 import { ErrorCode } from '../../../../protocol';
 import type { GroupContext } from '../context';
 import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { servedAssignors } from './target';
 import type { ConsumerHeartbeat } from './types';
 
-export function checkHeartbeat({ config }: GroupContext, request: ConsumerHeartbeat): Refusal | null {
+export function checkHeartbeat({ config }: GroupContext, request: ConsumerHeartbeat): GroupError | null {
   const wrong = whatIsWrong(request);
-  if (wrong !== null) return new Refusal(ErrorCode.INVALID_REQUEST, wrong);
+  if (wrong !== null) return new GroupError(ErrorCode.INVALID_REQUEST, wrong);
   const { serverAssignor } = request;
   if (serverAssignor === null) return null;
   const served = servedAssignors(config);
   if (served.includes(serverAssignor)) return null;
-  return new Refusal(
+  return new GroupError(
     ErrorCode.UNSUPPORTED_ASSIGNOR,
     `Assignor ${serverAssignor} is not supported. Supported assignors: ${served.join(', ')}.`,
   );

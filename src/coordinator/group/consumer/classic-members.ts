@@ -25,9 +25,9 @@ import type {
 } from '../classic/types';
 import { nothingToWrite, type Step } from '../context';
 import type { GroupTable } from '../group';
+import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
 import { partitionsOf } from '../modern/owned';
-import { Refusal } from '../modern/refusal';
 import { advance } from './advance';
 import { ConsumerGroup } from './group';
 import { replaceStatic } from './heartbeat';
@@ -67,7 +67,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
     return refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
   }
   const entered = enter(group, request, memberId, isNew);
-  if (entered instanceof Refusal) return refuse(entered.errorCode, request.memberId);
+  if (entered instanceof GroupError) return refuse(entered.errorCode, request.memberId);
   const subscription = subscriptionOf(protocols[0]!.metadata);
   if (subscription === null) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   const changed = changedBy(entered.member, request, subscription);
@@ -76,7 +76,7 @@ function join(table: GroupTable, request: JoinGroup, respond: (joined: JoinedGro
   const leaving = new Set(replaced === undefined ? [] : [replaced.memberId]);
   const isDowngrade = replaced?.classic === null && canDowngrade(table, group, leaving, changed);
   const advanced = advance(table, group, entered.member, changed, owned, context.nowMs());
-  if (advanced instanceof Refusal) return refuse(advanced.errorCode);
+  if (advanced instanceof GroupError) return refuse(advanced.errorCode);
   const { member } = advanced;
   const joined: JoinedGroup = {
     errorCode: ErrorCode.NONE,
@@ -130,10 +130,10 @@ function enter(
   { groupInstanceId }: JoinGroup,
   memberId: string,
   isNew: boolean,
-): ReturnType<typeof replaceStatic> | Refusal {
+): ReturnType<typeof replaceStatic> | GroupError {
   if (groupInstanceId !== null && !isNew) {
     const member = knownMember(group, memberId, groupInstanceId);
-    return member instanceof Refusal ? member : { member, records: [] };
+    return member instanceof GroupError ? member : { member, records: [] };
   }
   const known = group.memberOf(groupInstanceId);
   if (known !== undefined) return replaceStatic(group, known, memberId);
@@ -185,7 +185,7 @@ function classicMember(
   },
 ): ConsumerMember | ErrorCode {
   const member = knownMember(group, request.memberId, request.groupInstanceId);
-  if (member instanceof Refusal) return member.errorCode;
+  if (member instanceof GroupError) return member.errorCode;
   if (member.classic === null) return ErrorCode.UNKNOWN_MEMBER_ID;
   return member.memberEpoch === request.generationId ? member : ErrorCode.ILLEGAL_GENERATION;
 }
@@ -275,7 +275,7 @@ function leave(table: GroupTable, request: LeaveGroup) {
         ? (group.memberOf(groupInstanceId)?.memberId ?? '')
         : memberId;
     const member = knownMember(group, actualId, groupInstanceId);
-    if (member instanceof Refusal) return { memberId, groupInstanceId, errorCode: member.errorCode };
+    if (member instanceof GroupError) return { memberId, groupInstanceId, errorCode: member.errorCode };
     leaving.set(member.memberId, member);
     return { memberId, groupInstanceId, errorCode: ErrorCode.NONE };
   });

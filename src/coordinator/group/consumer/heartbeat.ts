@@ -9,9 +9,9 @@ import { ClassicGroup } from '../classic/group';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
+import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
 import { partitionsOf, sameOwned } from '../modern/owned';
-import { Refusal } from '../modern/refusal';
 import { groupSetting } from '../modern/settings';
 import { advance } from './advance';
 import { checkHeartbeat } from './check';
@@ -28,19 +28,22 @@ export function heartbeat(
   table: GroupTable,
   request: ConsumerHeartbeat,
   nowMs: number,
-): Change<ConsumerHeartbeatResponse> | Refusal {
+): Change<ConsumerHeartbeatResponse> | GroupError {
   return (
     checkHeartbeat(table.context, request) ??
     (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
   );
 }
 
-function goodbye(table: GroupTable, request: ConsumerHeartbeat): Change<ConsumerHeartbeatResponse> | Refusal {
+function goodbye(
+  table: GroupTable,
+  request: ConsumerHeartbeat,
+): Change<ConsumerHeartbeatResponse> | GroupError {
   const { groupId, memberEpoch, memberId } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof ConsumerGroup)) return unknownGroup(groupId);
   const left = leave(table, group, request);
-  if (left instanceof Refusal) return left;
+  if (left instanceof GroupError) return left;
   const { logger } = table.context;
   const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
   logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
@@ -57,26 +60,26 @@ function stay(
   table: GroupTable,
   request: ConsumerHeartbeat,
   nowMs: number,
-): Change<ConsumerHeartbeatResponse> | Refusal {
+): Change<ConsumerHeartbeatResponse> | GroupError {
   const { context } = table;
   const { groupId, memberEpoch } = request;
   const found = groupFor(table, request);
-  if (found instanceof Refusal) return found;
+  if (found instanceof GroupError) return found;
   const { group } = found;
   const memberId = request.memberId || uuidToBase64(randomUuid(context.random));
   const membersMax = context.config.int('group.consumer.max.size');
   if (isFull(group, membersMax, memberId, request.instanceId)) {
-    return new Refusal(
+    return new GroupError(
       ErrorCode.GROUP_MAX_SIZE_REACHED,
       `Group ${groupId} has reached its limit of ${membersMax} members.`,
     );
   }
   const entered = memberEpoch === 0 ? join(group, request, memberId) : present(group, request);
-  if (entered instanceof Refusal) return entered;
+  if (entered instanceof GroupError) return entered;
   const before = entered.member;
   const records: MachineRecord[] = [...found.records, ...entered.records];
   const advanced = advance(table, group, before, changed(before, request), request.topicPartitions, nowMs);
-  if (advanced instanceof Refusal) return advanced;
+  if (advanced instanceof GroupError) return advanced;
   const { member } = advanced;
   records.push(...advanced.records);
   const isWhole =
@@ -107,8 +110,8 @@ function stay(
   };
 }
 
-const unknownGroup = (groupId: string): Refusal =>
-  new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `There is no consumer group ${groupId}.`);
+const unknownGroup = (groupId: string): GroupError =>
+  new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `There is no consumer group ${groupId}.`);
 
 interface Found {
   /** Not yet in the table if records will create it. */
@@ -118,7 +121,7 @@ interface Found {
 }
 
 /** A new member creates the group, or upgrades a classic group to a consumer group. */
-function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat): Found | Refusal {
+function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat): Found | GroupError {
   const group = table.groups.get(groupId);
   if (group instanceof ConsumerGroup) return { group, records: [], isUpgrade: false };
   if (memberEpoch !== 0) return unknownGroup(groupId);
@@ -128,7 +131,7 @@ function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat
     return { group: new ConsumerGroup(groupId), records: group.tombstones(), isUpgrade: false };
   }
   const upgrade = upgraded(table.context, group);
-  if (upgrade instanceof Refusal) return upgrade;
+  if (upgrade instanceof GroupError) return upgrade;
   table.context.logger.info(`Group ${groupId} becomes a consumer group.`);
   // Its members learn of the rebalance when they retry.
   group.respondToWaiting(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -140,11 +143,15 @@ interface Entered {
   readonly records: readonly MachineRecord[];
 }
 
-function join(group: ConsumerGroup, { instanceId }: ConsumerHeartbeat, memberId: string): Entered | Refusal {
+function join(
+  group: ConsumerGroup,
+  { instanceId }: ConsumerHeartbeat,
+  memberId: string,
+): Entered | GroupError {
   const known = group.memberOf(instanceId);
   if (known === undefined) return { member: group.members.get(memberId) ?? newMember(memberId), records: [] };
   if (known.classic === null && known.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
-    return new Refusal(
+    return new GroupError(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Member ${known.memberId} of group ${group.groupId} still has the instance id ${instanceId}.`,
     );
@@ -167,12 +174,12 @@ export function replaceStatic(group: ConsumerGroup, known: ConsumerMember, membe
   };
 }
 
-function present(group: ConsumerGroup, request: ConsumerHeartbeat): Entered | Refusal {
+function present(group: ConsumerGroup, request: ConsumerHeartbeat): Entered | GroupError {
   const { instanceId, memberEpoch, memberId, topicPartitions } = request;
   const member = knownMember(group, memberId, instanceId);
-  if (member instanceof Refusal) return member;
-  const fence = (reason: string): Refusal =>
-    new Refusal(
+  if (member instanceof GroupError) return member;
+  const fence = (reason: string): GroupError =>
+    new GroupError(
       ErrorCode.FENCED_MEMBER_EPOCH,
       `Member ${memberId} of group ${group.groupId} must abandon its partitions and rejoin: ${reason}.`,
     );

@@ -5,9 +5,9 @@ import type { Change } from '../context';
 import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
+import { GroupError } from '../modern/group-error';
 import { knownMember } from '../modern/members';
 import { OWNS_NOTHING, withZeroEpochs } from '../modern/owned';
-import { Refusal } from '../modern/refusal';
 import { hashOfTopics } from '../modern/topics';
 import type { ConsumerGroup } from './group';
 import type { ConsumerMember } from './member';
@@ -56,9 +56,9 @@ export function leave(
   table: GroupTable,
   group: ConsumerGroup,
   { instanceId, memberEpoch, memberId }: ConsumerHeartbeat,
-): Omit<Change<unknown>, 'response'> | Refusal {
+): Omit<Change<unknown>, 'response'> | GroupError {
   const member = knownMember(group, memberId, instanceId);
-  if (member instanceof Refusal) return member;
+  if (member instanceof GroupError) return member;
   if (memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) return removeMembers(table, group, [member]);
   const assigned = withZeroEpochs(member.assigned);
   const away = { ...member, memberEpoch: LEAVE_GROUP_STATIC_EPOCH, assigned, revoking: OWNS_NOTHING };

@@ -22,9 +22,9 @@ import { prepareRebalance, renewSession } from '../classic/rebalance';
 import { groupRecord } from '../classic/records';
 import type { GroupContext } from '../context';
 import type { GroupTable } from '../group';
+import { GroupError } from '../modern/group-error';
 import { type Owned, partitionsOf } from '../modern/owned';
 import { isReconciled } from '../modern/reconciling-group';
-import { Refusal } from '../modern/refusal';
 import { hashOfTopics } from '../modern/topics';
 import { ConsumerGroup } from './group';
 import { type ClassicSide, type ConsumerMember, newMember } from './member';
@@ -41,10 +41,10 @@ function isAllowed({ config }: GroupContext, direction: Direction): boolean {
 export function upgraded(
   context: GroupContext,
   classic: ClassicGroup,
-): { readonly group: ConsumerGroup; readonly records: readonly MachineRecord[] } | Refusal {
+): { readonly group: ConsumerGroup; readonly records: readonly MachineRecord[] } | GroupError {
   const { groupId } = classic;
-  const refuse = (reason: string): Refusal =>
-    new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} stays a classic group: ${reason}.`);
+  const refuse = (reason: string): GroupError =>
+    new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} stays a classic group: ${reason}.`);
   if (!isAllowed(context, 'upgrade')) return refuse('group.consumer.migration.policy allows no upgrade');
   if (!classic.isConsumer) return refuse(`its protocol type is ${classic.protocolType}, not consumer`);
   const membersMax = context.config.int('group.consumer.max.size');

@@ -1,7 +1,7 @@
 /** Requests of the consumer protocol, on the groups that this node coordinates. */
 import { ErrorCode } from '../../../../protocol';
 import type { GroupOperations } from '../coordinator';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { describeError, GroupRequests, heartbeatError } from '../modern/requests';
 import { describeGroup } from './describe';
 import { ConsumerGroup } from './group';
@@ -16,7 +16,7 @@ export const localConsumerGroups = (operations: GroupOperations): ConsumerGroups
       const group = groups.get(groupId);
       return group instanceof ConsumerGroup
         ? describeGroup(context, group)
-        : new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
+        : new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
     },
     describeError,
   });

@@ -1,22 +1,22 @@
 /** Membership checks that the heartbeats of all group types share. */
 import { ErrorCode } from '../../../../protocol';
 import type { ModernGroup, ModernMember } from './group';
-import { Refusal } from './refusal';
+import { GroupError } from './group-error';
 
 /** Finds the sender of a request: by instance id if it has one, else by member id. */
 export function knownMember<Member extends ModernMember>(
   group: ModernGroup<Member>,
   memberId: string,
   instanceId: string | null,
-): Member | Refusal {
+): Member | GroupError {
   const { groupId } = group;
   const member = instanceId === null ? group.members.get(memberId) : group.memberOf(instanceId);
   if (member === undefined) {
     const who = instanceId === null ? `member ${memberId}` : `static member ${instanceId}`;
-    return new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no ${who}.`);
+    return new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no ${who}.`);
   }
   if (member.memberId === memberId) return member;
-  return new Refusal(
+  return new GroupError(
     ErrorCode.FENCED_INSTANCE_ID,
     `Static member ${instanceId} of group ${groupId} is now ${member.memberId}, no longer ${memberId}.`,
   );

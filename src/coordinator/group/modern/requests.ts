@@ -5,7 +5,7 @@ import { inOrder } from '../../in-order';
 import type { Change } from '../context';
 import type { GroupOperations } from '../coordinator';
 import type { GroupTable } from '../group';
-import { Refusal } from './refusal';
+import { GroupError } from './group-error';
 
 interface Heartbeat {
   readonly groupId: string;
@@ -40,9 +40,9 @@ function payloadBytes(
 
 /** The heartbeat and describe APIs of one group type. */
 export interface GroupProtocol<Request, Response, Description> {
-  heartbeat(table: GroupTable, request: Request, nowMs: number): Change<Response> | Refusal;
+  heartbeat(table: GroupTable, request: Request, nowMs: number): Change<Response> | GroupError;
   heartbeatError(errorCode: ErrorCode, errorMessage: string | null): Response;
-  describe(table: GroupTable, groupId: string): Description | Refusal;
+  describe(table: GroupTable, groupId: string): Description | GroupError;
   describeError(groupId: string, errorCode: ErrorCode, errorMessage: string | null): NoInfer<Description>;
 }
 
@@ -68,9 +68,9 @@ export class GroupRequests<Request extends Heartbeat, Response, Description> {
         const change =
           full === null
             ? protocol.heartbeat(shard, request, nowMs)
-            : new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, full);
+            : new GroupError(ErrorCode.GROUP_MAX_SIZE_REACHED, full);
         if (bytes > 0 && full === null) shard.sizes.changed(shard.groups.get(groupId), bytes);
-        if (!(change instanceof Refusal)) return change;
+        if (!(change instanceof GroupError)) return change;
         const response = protocol.heartbeatError(change.errorCode, change.errorMessage);
         return { records: [], response, replayed: () => {} };
       },
@@ -98,7 +98,7 @@ export class GroupRequests<Request extends Heartbeat, Response, Description> {
       (shard) => {
         const result = protocol.describe(shard, groupId);
         const response =
-          result instanceof Refusal
+          result instanceof GroupError
             ? protocol.describeError(groupId, result.errorCode, result.errorMessage)
             : result;
         return { records: [], response };

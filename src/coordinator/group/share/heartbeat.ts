@@ -12,8 +12,8 @@ import type { Change, GroupContext } from '../context';
 import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_EPOCH } from '../modern/epochs';
+import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
-import { Refusal } from '../modern/refusal';
 import { heartbeatError } from '../modern/requests';
 import { groupSetting } from '../modern/settings';
 import { isTargetDue } from '../modern/target';
@@ -48,9 +48,9 @@ export function heartbeat(
   table: GroupTable,
   request: ShareHeartbeat,
   nowMs: number,
-): Change<HeartbeatResult> | Refusal {
+): Change<HeartbeatResult> | GroupError {
   const wrong = whatIsWrong(request);
-  if (wrong !== null) return new Refusal(ErrorCode.INVALID_REQUEST, wrong);
+  if (wrong !== null) return new GroupError(ErrorCode.INVALID_REQUEST, wrong);
   return request.memberEpoch === LEAVE_GROUP_EPOCH ? goodbye(table, request) : stay(table, request, nowMs);
 }
 
@@ -66,34 +66,38 @@ function whatIsWrong(request: ShareHeartbeat): string | null {
     : null;
 }
 
-export const unknownGroup = (groupId: string): Refusal =>
-  new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
+export const unknownGroup = (groupId: string): GroupError =>
+  new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`);
 
-function goodbye(table: GroupTable, request: ShareHeartbeat): Change<HeartbeatResult> | Refusal {
+function goodbye(table: GroupTable, request: ShareHeartbeat): Change<HeartbeatResult> | GroupError {
   const { groupId, memberEpoch, memberId } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unknownGroup(groupId);
   const member = knownMember(group, memberId, null);
-  if (member instanceof Refusal) return member;
+  if (member instanceof GroupError) return member;
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left.`);
   const answer = { ...heartbeatError(ErrorCode.NONE, null), memberId, memberEpoch };
   return { ...removeMember(table.context, group, member), response: { answer, toBegin: null } };
 }
 
-function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change<HeartbeatResult> | Refusal {
+function stay(
+  table: GroupTable,
+  request: ShareHeartbeat,
+  nowMs: number,
+): Change<HeartbeatResult> | GroupError {
   const { context } = table;
   const { groupId, memberEpoch, memberId } = request;
   const group = groupFor(table, request);
-  if (group instanceof Refusal) return group;
+  if (group instanceof GroupError) return group;
   const membersMax = context.config.int('group.share.max.size');
   if (isFull(group, membersMax, memberId, null))
-    return new Refusal(
+    return new GroupError(
       ErrorCode.GROUP_MAX_SIZE_REACHED,
       `Group ${groupId} has reached its limit of ${membersMax} members.`,
     );
   const before =
     memberEpoch === 0 ? (group.members.get(memberId) ?? newMember(memberId)) : present(group, request);
-  if (before instanceof Refusal) return before;
+  if (before instanceof GroupError) return before;
   const profile = changed(before, request);
   const records: MachineRecord[] = [];
   if (!group.members.has(memberId) || !sameProfile(before, profile))
@@ -148,19 +152,19 @@ function stay(table: GroupTable, request: ShareHeartbeat, nowMs: number): Change
 }
 
 /** Not yet in the table if records will create it. */
-function groupFor(table: GroupTable, { groupId, memberEpoch }: ShareHeartbeat): ShareGroup | Refusal {
+function groupFor(table: GroupTable, { groupId, memberEpoch }: ShareHeartbeat): ShareGroup | GroupError {
   const group = table.groups.get(groupId);
   if (group instanceof ShareGroup) return group;
   return group === undefined && memberEpoch === 0 ? new ShareGroup(groupId) : unknownGroup(groupId);
 }
 
 /** The response with the latest epoch may have been lost, so the previous epoch is accepted too. */
-function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): ShareMember | Refusal {
+function present(group: ShareGroup, { memberEpoch, memberId }: ShareHeartbeat): ShareMember | GroupError {
   const member = knownMember(group, memberId, null);
-  if (member instanceof Refusal) return member;
+  if (member instanceof GroupError) return member;
   if (memberEpoch === member.memberEpoch) return member;
   if (memberEpoch < member.memberEpoch && memberEpoch === member.previousEpoch) return member;
-  return new Refusal(
+  return new GroupError(
     ErrorCode.FENCED_MEMBER_EPOCH,
     `Member ${memberId} of group ${group.groupId} must abandon its partitions and rejoin: it has the epoch ${memberEpoch} instead of ${member.memberEpoch}.`,
   );

@@ -5,7 +5,7 @@ import type { SharePartitionId } from '../../share-state/types';
 import type { Assignment } from '../assignors/assignment';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { ShareGroup } from './group';
 import { unknownGroup } from './heartbeat';
 import { epochRecord, topicsRecord } from './records';
@@ -21,9 +21,9 @@ const unchanged = <Answer>(response: Answer): Change<Answer> => ({
 
 export const textOf = (errorCode: ErrorCode): string | null => errorOf(errorCode)?.description ?? null;
 
-function isEmpty(group: ShareGroup): Refusal | null {
+function isEmpty(group: ShareGroup): GroupError | null {
   const errorCode = group.checkDeletion();
-  return errorCode === ErrorCode.NONE ? null : new Refusal(errorCode, textOf(errorCode) ?? '');
+  return errorCode === ErrorCode.NONE ? null : new GroupError(errorCode, textOf(errorCode) ?? '');
 }
 
 /** Marks these partitions as initialized, so they can be assigned. The next heartbeat initializes the others. */
@@ -56,7 +56,7 @@ export interface Alteration {
 export function alterOffsets(
   table: GroupTable,
   { groupId, topics }: AlterShareOffsets,
-): Change<Alteration | Refusal> {
+): Change<Alteration | GroupError> {
   const known = table.groups.get(groupId);
   if (known !== undefined && !(known instanceof ShareGroup)) return unchanged(unknownGroup(groupId));
   const group = known ?? new ShareGroup(groupId);
@@ -127,7 +127,7 @@ export function deleteOffsets(
   table: GroupTable,
   groupId: string,
   topicNames: readonly string[],
-): Change<Deletion | Refusal> {
+): Change<Deletion | GroupError> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(unknownGroup(groupId));
   const refusal = isEmpty(group);

@@ -5,7 +5,7 @@ import { coordinatorErrorOf } from '../../errors';
 import { keyOf } from '../../share-state/shard';
 import type { ShareStates } from '../../share-state/types';
 import type { GroupOperations } from '../coordinator';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { describeError, type GroupProtocol, GroupRequests, heartbeatError } from '../modern/requests';
 import { describeGroup } from './describe';
 import { ShareGroup } from './group';
@@ -20,7 +20,7 @@ import {
   offsetsDeleted,
   textOf,
 } from './offsets';
-import { askAll, succeeded } from './states';
+import { requestAll, succeeded } from './states';
 import type {
   AlteredShareOffsets,
   AlterShareOffsets,
@@ -86,7 +86,7 @@ export class LocalShareGroups implements ShareGroups {
         partition,
         asked: { stateEpoch, startOffset, keepsBegun: true },
       }));
-    askAll(this.#states, 'initialize', requested, (responses) => {
+    requestAll(this.#states, 'initialize', requested, (responses) => {
       const found = succeeded(requested, responses);
       this.#change(groupId, (shard) => begun(shard, groupId, found));
     });
@@ -141,7 +141,7 @@ export class LocalShareGroups implements ShareGroups {
       .flatMap(({ partitions, topicId }) =>
         partitions.map((partition) => ({ groupId, topicId, partition, asked: null })),
       );
-    askAll(this.#states, 'summarize', places, (responses) => {
+    requestAll(this.#states, 'summarize', places, (responses) => {
       let next = 0;
       const described = topics.map(({ partitions, topicId, topicName }) => ({
         topicName,
@@ -171,8 +171,8 @@ export class LocalShareGroups implements ShareGroups {
     this.#all.change(
       groupId,
       (shard) => alterOffsets(shard, request),
-      (altered: Alteration | Refusal) => {
-        if (altered instanceof Refusal) done(failed(altered.errorCode, altered.errorMessage));
+      (altered: Alteration | GroupError) => {
+        if (altered instanceof GroupError) done(failed(altered.errorCode, altered.errorMessage));
         else this.#restart(groupId, altered, done);
       },
       (errorCode) => done(failed(coordinatorErrorOf(errorCode))),
@@ -186,7 +186,7 @@ export class LocalShareGroups implements ShareGroups {
   ): void {
     // Of a partition that is named several times, only the last offset is written.
     const places = [...new Map(named.map((place) => [keyOf(place), place])).values()];
-    askAll(this.#states, 'initialize', places, (responses) => {
+    requestAll(this.#states, 'initialize', places, (responses) => {
       const answerOf = new Map(places.map((place, at) => [keyOf(place), responses[at]!]));
       const found = succeeded(places, responses);
       if (found.size > 0) this.#change(groupId, (shard) => begun(shard, groupId, found));
@@ -214,8 +214,8 @@ export class LocalShareGroups implements ShareGroups {
     this.#all.change(
       groupId,
       (shard) => deleteOffsets(shard, groupId, topicNames),
-      (deletion: Deletion | Refusal) => {
-        if (deletion instanceof Refusal) done(failed(deletion.errorCode, deletion.errorMessage));
+      (deletion: Deletion | GroupError) => {
+        if (deletion instanceof GroupError) done(failed(deletion.errorCode, deletion.errorMessage));
         else this.#deleteStates(groupId, deletion, done);
       },
       (errorCode) => done(failed(coordinatorErrorOf(errorCode))),
@@ -228,7 +228,7 @@ export class LocalShareGroups implements ShareGroups {
     done: (response: DeletedShareOffsets) => void,
   ): void {
     const requested = places.map((place) => ({ ...place, asked: null }));
-    askAll(this.#states, 'delete', requested, (responses) => {
+    requestAll(this.#states, 'delete', requested, (responses) => {
       const errors = new Map<string, ErrorCode>();
       for (const [at, { errorCode }] of responses.entries())
         if (errorCode !== ErrorCode.NONE) errors.set(places[at]!.topicId, errorCode);
@@ -260,7 +260,7 @@ export class LocalShareGroups implements ShareGroups {
           return;
         }
         const requested = places.map((place) => ({ ...place, asked: null }));
-        askAll(this.#states, 'delete', requested, (responses) => {
+        requestAll(this.#states, 'delete', requested, (responses) => {
           const failure = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
           done(failure?.errorCode ?? ErrorCode.NONE);
         });

@@ -15,7 +15,7 @@ export interface RequestedState<Call extends StateCall> extends SharePartitionId
 }
 
 /** One result per partition, in order. */
-export function askAll<Call extends StateCall>(
+export function requestAll<Call extends StateCall>(
   states: ShareStates,
   call: Call,
   places: readonly RequestedState<Call>[],

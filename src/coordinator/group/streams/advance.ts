@@ -8,9 +8,9 @@ import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { GroupContext } from '../context';
 import { aboveFloor, isBelowFloor, nextGroupEpoch } from '../epoch-floor';
+import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
 import { isReconciled } from '../modern/reconciling-group';
-import { Refusal } from '../modern/refusal';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics } from '../modern/topics';
 import { type ConfiguredTopology, configureTopics } from './configure';
@@ -51,7 +51,7 @@ export function advance(
   request: StreamsHeartbeat,
   isNew: boolean,
   nowMs: number,
-): Advanced | Refusal {
+): Advanced | GroupError {
   const { groupId, stored } = group;
   const changed = changedBy(before, request);
   const records: MachineRecord[] = [];
@@ -60,7 +60,7 @@ export function advance(
   if (hasChanged) records.push(profileRecord(groupId, changed));
 
   const topology = topologyFor(group, request.topology);
-  if (topology instanceof Refusal) return topology;
+  if (topology instanceof GroupError) return topology;
   if (group.topology === null) records.push(topologyRecord(groupId, topology));
   else if (changed.topologyEpoch < group.topology.epoch) {
     status.push({
@@ -70,13 +70,13 @@ export function advance(
   }
 
   const found = configure(group, topology, context.image());
-  if (found instanceof Refusal) return found;
+  if (found instanceof GroupError) return found;
   const { configured, topicsHash } = found;
   const isReady = configured.topology.trouble === null;
   const wrong = isReady ? whatIsOutside(configured.topology, request) : null;
-  if (wrong !== null) return new Refusal(ErrorCode.INVALID_REQUEST, wrong);
+  if (wrong !== null) return new GroupError(ErrorCode.INVALID_REQUEST, wrong);
   const offsets = reportedBy(group, request);
-  if (offsets instanceof Refusal) return offsets;
+  if (offsets instanceof GroupError) return offsets;
 
   const configs = assignmentConfigs(context, groupId);
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
@@ -159,16 +159,16 @@ function changedBy(member: StreamsMember, request: StreamsHeartbeat): StreamsMem
 }
 
 /** The first member sets the topology. Others may have an older one, but not a newer or different one. */
-function topologyFor({ groupId, topology }: StreamsGroup, requested: Topology | null): Topology | Refusal {
+function topologyFor({ groupId, topology }: StreamsGroup, requested: Topology | null): Topology | GroupError {
   if (topology === null) {
     return (
       requested ??
-      new Refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no topology: join it again.`)
+      new GroupError(ErrorCode.UNKNOWN_MEMBER_ID, `Group ${groupId} has no topology: join it again.`)
     );
   }
   if (requested === null || topology.epoch > requested.epoch || sameTopology(topology, requested))
     return topology;
-  return new Refusal(
+  return new GroupError(
     ErrorCode.INVALID_REQUEST,
     `Group ${groupId} has another topology, which cannot be changed.`,
   );
@@ -179,7 +179,7 @@ function configure(
   { softState, stored, topology: known }: StreamsGroup,
   topology: Topology,
   image: MetadataImage,
-): { readonly configured: Configured; readonly topicsHash: number | bigint } | Refusal {
+): { readonly configured: Configured; readonly topicsHash: number | bigint } | GroupError {
   const { topicsByName } = image;
   const before = known === null ? null : softState.configured;
   if (before?.topicsByName === topicsByName) return { configured: before, topicsHash: stored.topicsHash };
@@ -188,7 +188,7 @@ function configure(
     return { configured: { ...before, topicsByName }, topicsHash };
   }
   const made = configureTopics(topology, image);
-  return made instanceof Refusal ? made : { configured: { topology: made, topicsByName }, topicsHash };
+  return made instanceof GroupError ? made : { configured: { topology: made, topicsByName }, topicsHash };
 }
 
 function whatIsOutside({ subtopologies }: ConfiguredTopology, request: StreamsHeartbeat): string | null {
@@ -208,13 +208,13 @@ function whatIsOutside({ subtopologies }: ConfiguredTopology, request: StreamsHe
 function reportedBy(
   { softState }: StreamsGroup,
   { memberId, taskEndOffsets, taskOffsets }: StreamsHeartbeat,
-): ReportedOffsets | Refusal | null {
+): ReportedOffsets | GroupError | null {
   if (taskOffsets === null && taskEndOffsets === null) return null;
   const before = softState.offsetsOf(memberId);
   const state = taskOffsets === null ? before.state : offsetsByTask(taskOffsets);
   const end = taskEndOffsets === null ? before.end : offsetsByTask(taskEndOffsets);
   if (state !== null && end !== null) return { state, end };
-  return new Refusal(ErrorCode.INVALID_REQUEST, 'The offsets of a task are reported twice.');
+  return new GroupError(ErrorCode.INVALID_REQUEST, 'The offsets of a task are reported twice.');
 }
 
 function ownedBy({ activeTasks, standbyTasks, warmupTasks }: StreamsHeartbeat): TargetTasks | null {

@@ -1,14 +1,14 @@
 /** Heartbeat validation that does not depend on the group's state. */
 import { ErrorCode } from '../../../../protocol';
 import { LEAVE_GROUP_EPOCH, LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import type { StreamsHeartbeat, Topology } from './types';
 
-export function checkHeartbeat(request: StreamsHeartbeat): Refusal | null {
+export function checkHeartbeat(request: StreamsHeartbeat): GroupError | null {
   const wrong = whatIsWrong(request);
-  if (wrong !== null) return new Refusal(ErrorCode.INVALID_REQUEST, wrong);
+  if (wrong !== null) return new GroupError(ErrorCode.INVALID_REQUEST, wrong);
   const unfit = request.topology === null ? null : whatIsUnfit(request.topology);
-  return unfit === null ? null : new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, unfit);
+  return unfit === null ? null : new GroupError(ErrorCode.STREAMS_INVALID_TOPOLOGY, unfit);
 }
 
 function whatIsWrong(request: StreamsHeartbeat): string | null {

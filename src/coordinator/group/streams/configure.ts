@@ -1,7 +1,7 @@
 /** How many tasks a topology has with the topics that exist, and which topics the broker must create for it. */
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { decidePartitionCounts, largest } from './partition-counts';
 import { bySubtopologyId, readTopics } from './topology';
 import {
@@ -51,7 +51,7 @@ function summary(names: readonly string[]): string {
 export function configureTopics(
   topology: Topology,
   { topicsByName }: Pick<MetadataImage, 'topicsByName'>,
-): ConfiguredTopology | Refusal {
+): ConfiguredTopology | GroupError {
   const sources = new Set(topology.subtopologies.flatMap(({ sourceTopics }) => sourceTopics));
   const missing = [...sources].filter((name) => !topicsByName.has(name)).sort();
   if (missing.length > 0) {
@@ -59,7 +59,7 @@ export function configureTopics(
   }
   const existing = (name: string): number | undefined => topicsByName.get(name)?.partitions.length;
   const decided = decidePartitionCounts(topology, existing);
-  if (decided instanceof Refusal) return decided;
+  if (decided instanceof GroupError) return decided;
   if (typeof decided === 'string') return troubled(StreamsStatus.incorrectlyPartitionedTopics, decided);
 
   const subtopologies = [...topology.subtopologies]
@@ -82,7 +82,7 @@ export function configureTopics(
   const taskCount = subtopologies.reduce((sum, subtopology) => sum + subtopology.taskCount, 0);
   if (taskCount > TASKS_MAX) {
     const message = `The topology has ${taskCount} tasks; the limit is ${TASKS_MAX}.`;
-    return new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
+    return new GroupError(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
   }
   const missingTopics = [...missingByName.values()];
   const names = missingTopics.map(({ name }) => name);

@@ -4,8 +4,8 @@ import type { MachineRecord } from '../../../replicated/machine';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
+import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
-import { Refusal } from '../modern/refusal';
 import { groupSetting } from '../modern/settings';
 import { type Advanced, advance } from './advance';
 import { checkHeartbeat } from './check';
@@ -46,19 +46,22 @@ export function heartbeat(
   table: GroupTable,
   request: StreamsHeartbeat,
   nowMs: number,
-): Change<StreamsHeartbeatResponse> | Refusal {
+): Change<StreamsHeartbeatResponse> | GroupError {
   return (
     checkHeartbeat(request) ??
     (request.memberEpoch < 0 ? goodbye(table, request) : stay(table, request, nowMs))
   );
 }
 
-function goodbye(table: GroupTable, request: StreamsHeartbeat): Change<StreamsHeartbeatResponse> | Refusal {
+function goodbye(
+  table: GroupTable,
+  request: StreamsHeartbeat,
+): Change<StreamsHeartbeatResponse> | GroupError {
   const { groupId, memberEpoch, memberId, shutdownApplication } = request;
   const group = table.groups.get(groupId);
   if (!(group instanceof StreamsGroup)) return unknownGroup(groupId);
   const left = leave(table, group, request);
-  if (left instanceof Refusal) return left;
+  if (left instanceof GroupError) return left;
   const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   return {
@@ -75,26 +78,26 @@ function stay(
   table: GroupTable,
   request: StreamsHeartbeat,
   nowMs: number,
-): Change<StreamsHeartbeatResponse> | Refusal {
+): Change<StreamsHeartbeatResponse> | GroupError {
   const { context } = table;
   const { groupId, memberId } = request;
   const isJoining = request.memberEpoch === 0;
   const found = groupFor(table, groupId, isJoining);
-  if (found instanceof Refusal) return found;
+  if (found instanceof GroupError) return found;
   const { group } = found;
   const membersMax = context.config.int('group.streams.max.size');
   if (isJoining && isFull(group, membersMax, memberId, request.instanceId)) {
-    return new Refusal(
+    return new GroupError(
       ErrorCode.GROUP_MAX_SIZE_REACHED,
       `Group ${groupId} has reached its limit of ${membersMax} members.`,
     );
   }
   const entered = isJoining ? join(group, request) : present(group, request);
-  if (entered instanceof Refusal) return entered;
+  if (entered instanceof GroupError) return entered;
   const delayMs =
     group.memberCount === 0 ? groupSetting(context, groupId, 'streams.initial.rebalance.delay.ms') : 0;
   const advanced = advance(context, group, entered.member, request, delayMs > 0, nowMs);
-  if (advanced instanceof Refusal) return advanced;
+  if (advanced instanceof GroupError) return advanced;
   const isStored = table.groups.get(groupId) === group;
   const { endpointsEpoch, response } = answerTo(context, group, request, { ...entered, isStored }, advanced);
   return {
@@ -124,8 +127,8 @@ function learn(
   if (request.shutdownApplication) softState.stopAll(memberId);
 }
 
-const unknownGroup = (groupId: string): Refusal =>
-  new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `There is no streams group ${groupId}.`);
+const unknownGroup = (groupId: string): GroupError =>
+  new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `There is no streams group ${groupId}.`);
 
 interface Found {
   /** Not yet in the table if records will create it. */
@@ -134,7 +137,7 @@ interface Found {
 }
 
 /** A new member creates the group, replacing a classic group that has only committed offsets. */
-function groupFor(table: GroupTable, groupId: string, isJoining: boolean): Found | Refusal {
+function groupFor(table: GroupTable, groupId: string, isJoining: boolean): Found | GroupError {
   const group = table.groups.get(groupId);
   if (group instanceof StreamsGroup) return { group, records: [] };
   if (!isJoining) return unknownGroup(groupId);
@@ -150,14 +153,14 @@ export interface Entered {
   readonly replacedId: string | null;
 }
 
-function join(group: StreamsGroup, { instanceId, memberId }: StreamsHeartbeat): Entered | Refusal {
+function join(group: StreamsGroup, { instanceId, memberId }: StreamsHeartbeat): Entered | GroupError {
   const { groupId } = group;
   const known = group.memberOf(instanceId);
   if (known === undefined) {
     return { member: group.members.get(memberId) ?? newMember(memberId), records: [], replacedId: null };
   }
   if (known.memberEpoch !== LEAVE_GROUP_STATIC_EPOCH) {
-    return new Refusal(
+    return new GroupError(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Member ${known.memberId} of group ${groupId} still has the instance id ${instanceId}.`,
     );
@@ -176,12 +179,12 @@ function join(group: StreamsGroup, { instanceId, memberId }: StreamsHeartbeat): 
   };
 }
 
-function present(group: StreamsGroup, request: StreamsHeartbeat): Entered | Refusal {
+function present(group: StreamsGroup, request: StreamsHeartbeat): Entered | GroupError {
   const { activeTasks, instanceId, memberEpoch, memberId, standbyTasks, warmupTasks } = request;
   const member = knownMember(group, memberId, instanceId);
-  if (member instanceof Refusal) return member;
-  const fence = (reason: string): Refusal =>
-    new Refusal(
+  if (member instanceof GroupError) return member;
+  const fence = (reason: string): GroupError =>
+    new GroupError(
       ErrorCode.FENCED_MEMBER_EPOCH,
       `Member ${memberId} of group ${group.groupId} must abandon its tasks and rejoin: ${reason}.`,
     );

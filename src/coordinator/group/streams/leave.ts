@@ -5,9 +5,9 @@ import type { Change } from '../context';
 import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
+import { GroupError } from '../modern/group-error';
 import { knownMember } from '../modern/members';
 import { withZeroEpochs } from '../modern/owned';
-import { Refusal } from '../modern/refusal';
 import type { StreamsGroup } from './group';
 import type { StreamsMember } from './member';
 import { currentRecord, epochRecord, memberTombstones, targetEpochRecord } from './records';
@@ -36,9 +36,9 @@ export function leave(
   table: GroupTable,
   group: StreamsGroup,
   { instanceId, memberEpoch, memberId }: StreamsHeartbeat,
-): Omit<Change<unknown>, 'response'> | Refusal {
+): Omit<Change<unknown>, 'response'> | GroupError {
   const member = knownMember(group, memberId, instanceId);
-  if (member instanceof Refusal) return member;
+  if (member instanceof GroupError) return member;
   if (memberEpoch !== LEAVE_GROUP_STATIC_EPOCH || instanceId === null)
     return removeMember(table, group, member);
   const assigned = { ...member.assigned, active: withZeroEpochs(member.assigned.active) };

@@ -1,6 +1,6 @@
 /** Derives the partition counts of an application's internal topics from its source topics. */
 import { ErrorCode } from '../../../../protocol';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { readTopics } from './topology';
 import type { Subtopology, Topology } from './types';
 
@@ -8,7 +8,7 @@ type Counts = ReadonlyMap<string, number>;
 /** Returns a topic's partition count; undefined if the topic does not exist. */
 type Existing = (topic: string) => number | undefined;
 
-const invalid = (message: string): Refusal => new Refusal(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
+const invalid = (message: string): GroupError => new GroupError(ErrorCode.STREAMS_INVALID_TOPOLOGY, message);
 
 /** Unlike a spread into `Math.max`, it takes any number of counts. */
 export const largest = (counts: readonly number[]): number =>
@@ -18,9 +18,9 @@ export const largest = (counts: readonly number[]): number =>
 const STEPS_MAX = 2_000_000;
 
 /** All source topics must exist. Returns an error message if the partition counts are incompatible. */
-export function decidePartitionCounts(topology: Topology, existing: Existing): Counts | string | Refusal {
+export function decidePartitionCounts(topology: Topology, existing: Existing): Counts | string | GroupError {
   const counts = repartitionCounts(topology.subtopologies, existing);
-  if (counts instanceof Refusal) return counts;
+  if (counts instanceof GroupError) return counts;
   const countOf = (topic: string): number | undefined => existing(topic) ?? counts.get(topic);
   const wrong = copartition(topology.subtopologies, countOf, counts);
   if (wrong !== null) return wrong;
@@ -37,7 +37,7 @@ export function decidePartitionCounts(topology: Topology, existing: Existing): C
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
   existing: Existing,
-): Map<string, number> | Refusal {
+): Map<string, number> | GroupError {
   const counts = new Map<string, number>();
   for (const { name, partitions } of subtopologies.flatMap((one) => one.repartitionSourceTopics)) {
     if (partitions !== 0) counts.set(name, partitions);

@@ -1,7 +1,7 @@
 /** Requests of streams applications, on the groups that this node coordinates. */
 import { ErrorCode } from '../../../../protocol';
 import type { GroupOperations } from '../coordinator';
-import { Refusal } from '../modern/refusal';
+import { GroupError } from '../modern/group-error';
 import { describeError, GroupRequests } from '../modern/requests';
 import { describeGroup } from './describe';
 import { StreamsGroup } from './group';
@@ -16,7 +16,7 @@ export const localStreamsGroups = (operations: GroupOperations): StreamsGroups =
       const group = groups.get(groupId);
       return group instanceof StreamsGroup
         ? describeGroup(group)
-        : new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a streams group.`);
+        : new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a streams group.`);
     },
     describeError: (groupId, errorCode, errorMessage): DescribedStreamsGroup => ({
       ...describeError(groupId, errorCode, errorMessage),

@@ -8,7 +8,7 @@ import {
 } from '../../../../protocol/batch/batch';
 import { buildBatch, buildEndMarker } from '../../../../protocol/batch/record-build';
 import type { BatchInfo } from '../../../../src/partition/producers/producer-entry';
-import { factsOf } from '../../../../src/partition/producers/producer-entry';
+import { infoOf } from '../../../../src/partition/producers/producer-entry';
 import {
   decodeProducerExpiry,
   encodeProducerExpiry,
@@ -52,8 +52,8 @@ class Log {
     transactionVersion = 0,
   ): { code: number; firstOffset: number; lastOffset: number; time: number } {
     stampBatch(batch, 0, this.endOffset, 0);
-    const facts = producerIdOf(batch, 0) < 0 ? null : factsOf(batch, 0, transactionVersion);
-    const verdict = facts === null ? ({ kind: 'append' } as const) : this.state.check(facts);
+    const info = producerIdOf(batch, 0) < 0 ? null : infoOf(batch, 0, transactionVersion);
+    const verdict = info === null ? ({ kind: 'append' } as const) : this.state.check(info);
     if (verdict.kind === 'refused')
       return { code: verdict.errorCode, firstOffset: -1, lastOffset: -1, time: -1 };
     if (verdict.kind === 'duplicate') {
@@ -65,7 +65,7 @@ class Log {
       };
     }
     this.index++;
-    if (facts !== null) this.state.append(this.index, facts);
+    if (info !== null) this.state.append(this.index, info);
     const firstOffset = baseOffsetOf(batch, 0);
     this.endOffset = firstOffset + lastOffsetDeltaOf(batch, 0) + 1;
     return { code: 0, firstOffset, lastOffset: this.endOffset - 1, time: -1 };
@@ -152,7 +152,7 @@ test('truncation undoes the appended view, batch by batch', () => {
   log.append(data({ id: 2, sequence: 0 }));
   expect(log.state.hasOpenTransaction(1)).toBe(true);
   const next = (sequence: number, id = 1) =>
-    log.state.check(factsOf(data({ id, sequence }), 0) as BatchInfo).kind;
+    log.state.check(infoOf(data({ id, sequence }), 0) as BatchInfo).kind;
 
   log.state.truncate(3);
   expect(log.state.hasOpenTransaction(1)).toBe(false);
@@ -228,12 +228,12 @@ test('expiry forgets idle producers without an open transaction, and truncation 
   expect([log.state.hasExpired(99), log.state.hasExpired(100)]).toEqual([false, true]);
   log.state.appendExpiry(4, decodeProducerExpiry(encodeProducerExpiry(150)));
   const producers = () => [...log.state.describe()].map((one) => one.producerId);
-  const next = (id: number) => log.state.check(factsOf(data({ id, sequence: 77 }), 0) as BatchInfo).kind;
+  const next = (id: number) => log.state.check(infoOf(data({ id, sequence: 77 }), 0) as BatchInfo).kind;
   expect([next(1), next(2)]).toEqual(['append', 'refused']);
   log.state.truncate(4);
   expect(next(1)).toBe('refused');
   log.state.appendExpiry(4, 150);
-  log.state.append(5, factsOf(data({ id: 1, sequence: 40 }), 0) as BatchInfo);
+  log.state.append(5, infoOf(data({ id: 1, sequence: 40 }), 0) as BatchInfo);
   expect(producers()).toEqual([1, 2, 3]);
   log.state.applyTo(4);
   expect(producers()).toEqual([2, 3]);
@@ -258,7 +258,7 @@ test('a marker whose record was removed by compaction has no effect', () => {
     isControl: true,
     lastOffsetDelta: 0,
   });
-  expect(factsOf(batch, 0)).toBeNull();
+  expect(infoOf(batch, 0)).toBeNull();
 });
 
 test('a snapshot that is damaged, incomplete or of a newer version is refused', () => {
@@ -315,10 +315,10 @@ test('after any appends, commits, truncations and expiries the state equals a re
               isTransactional: state.hasOpenTransaction(id) || below(2) === 0,
             });
         stampBatch(batch, 0, offset, 0);
-        const facts = factsOf(batch, 0) as BatchInfo;
+        const info = infoOf(batch, 0) as BatchInfo;
         expect(maxTimestampOf(batch, 0)).toBe(isMarker ? 1000 : step);
         if (!isMarker) sequences.set(id, sequence + 1);
-        log.push({ index, offset, act: (to) => to.append(index, facts) });
+        log.push({ index, offset, act: (to) => to.append(index, info) });
         log.at(-1)!.act(state);
         offset++;
       } else if (kind === 6) {
@@ -341,7 +341,7 @@ test('after any appends, commits, truncations and expiries the state equals a re
       }
       expect(state.encode().equals(replayed.encode())).toBe(true);
       for (let id = 0; id < 4; id++) {
-        const probe = factsOf(data({ id, sequence: sequences.get(id) ?? 0 }), 0) as BatchInfo;
+        const probe = infoOf(data({ id, sequence: sequences.get(id) ?? 0 }), 0) as BatchInfo;
         expect(state.check(probe)).toEqual(replayed.check(probe));
         expect(state.hasOpenTransaction(id)).toBe(replayed.hasOpenTransaction(id));
       }

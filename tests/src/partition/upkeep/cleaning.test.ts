@@ -23,13 +23,13 @@ function plan(
       maxTimestamp: maxTimestamp!,
     };
   });
-  const facts = { segments, startOffset: start, cleanedOffset: cleaned, lastStableOffset: stable };
+  const info = { segments, startOffset: start, cleanedOffset: cleaned, lastStableOffset: stable };
   const defaults = {
     minCleanableRatio: 0.5,
     minCompactionLagMs: 0,
     maxCompactionLagMs: Number.MAX_SAFE_INTEGER,
   };
-  const found = planCleaning(facts, { ...defaults, ...policy }, nowMs);
+  const found = planCleaning(info, { ...defaults, ...policy }, nowMs);
   return found === null ? 'clean' : `${found.firstDirtyOffset}-${found.endOffset} ${found.ratio.toFixed(2)}`;
 }
 

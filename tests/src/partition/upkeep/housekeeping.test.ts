@@ -41,13 +41,13 @@ describe('what has to go', () => {
         firstTimestamp: -1,
       };
     });
-    const facts = {
+    const info = {
       segments,
       startOffset: from,
       highWatermark: Math.min(to, offset),
       grownAtMs: () => grownAtMs,
     };
-    return retainedFrom(facts, { retentionMs: -1, retentionBytes: -1, ...policy }, nowMs);
+    return retainedFrom(info, { retentionMs: -1, retentionBytes: -1, ...policy }, nowMs);
   }
 
   test('by age: deletes segments whose largest timestamp is older than retention.ms, up to the first younger one', () => {

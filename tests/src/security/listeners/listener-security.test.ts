@@ -45,12 +45,12 @@ test('where TLS is optional among brokers, clients need it', () => {
     credentialOf: () => undefined,
   });
   const [listener] = config.listeners;
-  const judge = (hasTls: boolean, apiKey: number): string | undefined =>
+  const checkApi = (hasTls: boolean, apiKey: number): string | undefined =>
     security
       .sessionsOf(listener!)({ hasTls } as Stream)
-      .judge(apiKey)?.reason;
+      .checkApi(apiKey)?.reason;
   const refusal = 'a client without TLS, which is optional only for brokers';
-  expect([judge(true, 3), judge(false, 3), judge(false, 18), judge(false, 10_000)]).toEqual([
+  expect([checkApi(true, 3), checkApi(false, 3), checkApi(false, 18), checkApi(false, 10_000)]).toEqual([
     undefined,
     refusal,
     refusal,
@@ -59,7 +59,8 @@ test('where TLS is optional among brokers, clients need it', () => {
   expect(lines.join()).toContain('cluster.tls.optional');
 });
 
-const who = (session: ClientSession): string => session.judge(3)?.reason ?? principalText(session.principal);
+const who = (session: ClientSession): string =>
+  session.checkApi(3)?.reason ?? principalText(session.principal);
 
 test('a client is who its certificate says, as far as the listener asks for one', () => {
   const asked = { 'ssl.client.auth': 'requested' };

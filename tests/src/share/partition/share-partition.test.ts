@@ -7,8 +7,8 @@ import { SharePartition, type Transition } from '../../../../src/share/partition
 import {
   type AcquireRequest,
   type ReadBatch,
+  ShareError,
   type ShareLimits,
-  ShareRefusal,
 } from '../../../../src/share/partition/types';
 import { SeededRandom } from '../../../sim/random';
 
@@ -60,13 +60,13 @@ class World {
     firstOffset: number,
     lastOffset: number,
     ...types: number[]
-  ): Transition | ShareRefusal {
+  ): Transition | ShareError {
     const batch = { firstOffset, lastOffset, acknowledgeTypes: types };
     return acknowledge(this.partition, memberId, [batch], this.limits, this.nowMs);
   }
 
-  end(change: Transition | ShareRefusal, isStored = true): void {
-    assert(!(change instanceof ShareRefusal), 'refused');
+  end(change: Transition | ShareError, isStored = true): void {
+    assert(!(change instanceof ShareError), 'refused');
     this.partition.settle(change, isStored, this.limits, this.nowMs);
   }
 
@@ -131,7 +131,7 @@ test('what the coordinator does not store is taken back', () => {
   const world = new World(logOf(2), limits);
   world.take('a');
   const change = world.begin('a', 0, 1, ACCEPT);
-  expect(world.begin('a', 0, 1, ACCEPT)).toBeInstanceOf(ShareRefusal);
+  expect(world.begin('a', 0, 1, ACCEPT)).toBeInstanceOf(ShareError);
   expect(world.partition.startOffset).toBe(0);
   world.end(change, false);
   world.settle('a', 0, 1, ACCEPT);
@@ -265,7 +265,7 @@ test('at random: an accepted record is never delivered again, and none more ofte
         const offset = random.pick(own);
         const type = random.pick([ACCEPT, ACCEPT, RELEASE, REJECT]);
         const change = world.begin(memberId, offset, offset, type);
-        if (change instanceof ShareRefusal) continue;
+        if (change instanceof ShareError) continue;
         changes.push({ change, memberId, types: new Map([[offset, type]]) });
       } else if (chance < 9) {
         if (changes.length > 0) finish();

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../../protocol';
 
 /** The error for a member's rejected request. */
-export class Refusal {
+export class GroupError {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string;
 
