@@ -1,6 +1,5 @@
 /** Decodes requests, calls their handlers and encodes the responses. */
 
-import { AssertionError } from 'node:assert/strict';
 import {
   type Api,
   apiByKey,
@@ -39,14 +38,12 @@ export interface StartedRequest extends Handled<unknown> {
   readonly responseVersion: number;
 }
 
-type FailedRequest = Pick<StartedRequest, 'api' | 'handler' | 'body' | 'context'>;
-
 export interface Dispatcher {
   /** @throws RefusedRequestError  Unknown API key, unsupported version, or invalid header or body. */
   start(frame: Frame, connection: ConnectionInfo): StartedRequest;
   /**
    * Logs the error of a handler with its stack, and returns the API's error response, or `'close'` if that
-   * fails too. A failed assertion ends the process, as it does in a delayed callback.
+   * fails too.
    */
   failed(request: StartedRequest, error: unknown): unknown;
   /**
@@ -77,17 +74,10 @@ export function dispatcher(
     return range !== null && apiVersion >= range[0] && apiVersion <= range[1];
   };
 
-  const failed = (request: FailedRequest, error: unknown): unknown => {
-    if (!(error instanceof AssertionError)) return errorResponse(request, error);
-    // The log or Raft may be in an invalid state. Thrown later, because connections catch everything, but before
-    // the end of the turn, which writes to disk.
-    services.host.afterCall(() => {
-      throw error;
-    });
-    return 'close';
-  };
-
-  const errorResponse = (request: FailedRequest, error: unknown): unknown => {
+  const failed = (
+    request: Pick<StartedRequest, 'api' | 'handler' | 'body' | 'context'>,
+    error: unknown,
+  ): unknown => {
     const { context, handler, body } = request;
     const { apiVersion } = context.header;
     services.logger.error(
@@ -188,7 +178,7 @@ export function dispatcher(
         return encode(request, response);
       } catch (error) {
         try {
-          return encode(request, errorResponse(request, error));
+          return encode(request, failed(request, error));
         } catch {
           return null;
         }

@@ -1,4 +1,3 @@
-import assert from 'node:assert/strict';
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
@@ -9,8 +8,7 @@ import {
   ProduceRequest,
 } from '../../../protocol';
 import { apiVersions } from '../../../src/handlers/18-api-versions';
-import { delayed } from '../../../src/handlers/delayed';
-import type { Handled, Handler } from '../../../src/handlers/handler';
+import type { Handler } from '../../../src/handlers/handler';
 import { correlationIdOf, decodeAnswer, elapse, elapseUntil } from '../../support/memory-client';
 import { cluster, idempotent, producerId, scripted, startServer } from './rig';
 
@@ -181,20 +179,6 @@ test('a failed handler answers UNKNOWN_SERVER_ERROR, and the connection stays op
     -1, -1,
   ]);
   expect(lines).toEqual(['InitProducerId version 4 failed', 'InitProducerId version 4 failed']);
-});
-
-test.each([
-  ['throws', (): Handled<unknown> => assert.fail('the log has a gap')],
-  ['rejects with', () => ({ response: delayed(() => assert.fail('the log has a gap')) })],
-])('a failed assertion that a handler %s reaches the event loop', async (_, handle) => {
-  const { world, connect } = await startServer([{ apiKey: 22, handle, errorResponse: () => producerId(-1) }]);
-  const client = await connect();
-  const request = async (): Promise<void> => {
-    client.send(InitProducerIdRequest, 4, idempotent);
-    await elapse(world, 100);
-  };
-  await expect(request()).rejects.toThrow('the log has a gap');
-  expect(client.frames).toEqual([]);
 });
 
 // Unanswered requests must use a limited amount of memory.
