@@ -6,7 +6,7 @@ export const TOKEN_MUTANTS: readonly Mutant[] = [
     name: 'a client logs in with a token that is over',
     rule: 'a right ends with its token',
     file: 'src/security/sasl/delegation-tokens.ts',
-    find: 'if (token === undefined || isOver(token, time.nowMs())) return undefined;',
+    find: 'if (token === undefined || isExpired(token, time.nowMs())) return undefined;',
     replace: 'if (token === undefined) return undefined;',
     simulation: 'tests/src/handlers/40-expire-delegation-token.test.ts',
   },

@@ -35,10 +35,10 @@ describe('an exception closes only its connection, with one bounded log line', (
   const described = { controllerId: 1, clusterId: 'c', brokers: [], errorCode: 0 };
   const cases: [string, Partial<ClientSession> | typeof fail, Handler['handle']][] = [
     ['creating the session', fail, fail],
-    ['the session check', { judge: fail }, fail],
+    ['the session check', { checkApi: fail }, fail],
     ['a raw SASL token', bareTokens(fail), fail],
     ['a deferred SASL step', bareTokens(() => fail), fail],
-    ['a value that has no text', { judge: throwBare }, fail],
+    ['a value that has no text', { checkApi: throwBare }, fail],
     ['the callback of a sent response', {}, () => ({ response: described, sent: fail })],
     ['the callback of no response', {}, () => ({ response: Promise.resolve(null), sent: fail })],
   ];
