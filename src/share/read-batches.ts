@@ -2,15 +2,19 @@
 import {
   baseOffsetOf,
   batchPositions,
+  CompressionCode,
+  compressionOf,
   isControl,
   isTransactional,
   nextOffsetOf,
   producerIdOf,
+  RecordCursor,
   readEndMarker,
+  recordCountOf,
   sizeBytesOf,
 } from '../../protocol/batch';
 import type { AbortedTransaction } from '../partition/types';
-import type { Acquired, ReadBatch } from './partition/types';
+import { type Acquired, LONG_GAP_OFFSETS, type ReadBatch } from './partition/types';
 
 export interface ShareBatch extends ReadBatch {
   readonly bytes: Buffer;
@@ -29,6 +33,41 @@ export function readBatches(buffers: readonly Buffer[]): ShareBatch[] {
       });
   }
   return batches;
+}
+
+/**
+ * Replaces each batch that has many unused offsets by its runs of consecutive records from `fromOffset` on. A batch of
+ * seed data may span billions of offsets, and both broker and client keep a state for each offset that is acquired.
+ */
+export function withoutLongGaps(batches: readonly ShareBatch[], fromOffset: number): readonly ReadBatch[] {
+  if (!batches.some(isSparse)) return batches;
+  return batches.flatMap((batch): readonly ReadBatch[] =>
+    isSparse(batch) ? runsOf(batch).filter(({ lastOffset }) => lastOffset >= fromOffset) : [batch],
+  );
+}
+
+/** Seed data with gaps is never compressed. */
+const isSparse = ({ at, bytes, firstOffset, lastOffset }: ShareBatch): boolean =>
+  lastOffset - firstOffset + 1 - recordCountOf(bytes, at) >= LONG_GAP_OFFSETS &&
+  compressionOf(bytes, at) === CompressionCode.none;
+
+function runsOf(batch: ShareBatch): readonly ReadBatch[] {
+  const { at, bytes } = batch;
+  const runs: { firstOffset: number; lastOffset: number }[] = [];
+  const add = (offset: number): void => {
+    const run = runs.at(-1);
+    // A producer may have written any offset deltas.
+    if (offset < (run === undefined ? batch.firstOffset : run.lastOffset + 1) || offset > batch.lastOffset)
+      return;
+    if (run?.lastOffset === offset - 1) run.lastOffset = offset;
+    else runs.push({ firstOffset: offset, lastOffset: offset });
+  };
+  const cursor = new RecordCursor();
+  cursor.openPlain(bytes, at, null, Number.POSITIVE_INFINITY);
+  while (cursor.next()) add(cursor.offset);
+  // The group gets past the batch even if compaction has removed its last record.
+  add(batch.lastOffset);
+  return runs;
 }
 
 /** Batches of aborted transactions, which a group with read_committed does not see. */

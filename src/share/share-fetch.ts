@@ -5,7 +5,7 @@ import type { Host, Timer } from '../host/host';
 import type { FetchOutcome, Isolation, ParkedFetch, Partitions } from '../partition/types';
 import { acquire } from './partition/acquire';
 import { type Acquired, ShareError } from './partition/types';
-import { abortedBatches, bytesOf, readBatches, withoutBatches } from './read-batches';
+import { abortedBatches, bytesOf, readBatches, withoutBatches, withoutLongGaps } from './read-batches';
 import type { ServedPartition } from './served-partition';
 import { isolationOf, type SettingsSource } from './settings';
 import type { TopicPartitionId } from './share-sessions';
@@ -240,13 +240,14 @@ export class ShareFetch {
     if (outcome.errorCode !== ErrorCode.NONE) return drop(refusalOf(outcome.errorCode));
     // The member has left, or another broker leads now: no request would release the records.
     if (this.#done === null || served.isFenced) return drop(null);
-    const batches = readBatches(outcome.buffers);
-    served.noteRead(batches, outcome.sizeBytes);
+    const read = readBatches(outcome.buffers);
+    served.noteRead(read, outcome.sizeBytes);
+    const batches = withoutLongGaps(read, fetchOffset);
     const { batchSize, isStrict, memberId } = this.#request;
     const requested = { memberId, fetchOffset, recordCountMax, batchSize, isStrict };
     const nowMs = this.#context.host.brokerTime.elapsedMs();
     const held = acquire(share, requested, batches, served.limits, nowMs);
-    const aborted = abortedBatches(batches, outcome.abortedTransactions ?? []);
+    const aborted = abortedBatches(read, outcome.abortedTransactions ?? []);
     for (const { firstOffset, lastOffset } of aborted) share.archiveHeld(memberId, firstOffset, lastOffset);
     const acquired = withoutBatches(held, aborted);
     if (acquired.length === 0) return drop(null);
@@ -255,7 +256,7 @@ export class ShareFetch {
       partition,
       refusal: null,
       acquired,
-      buffers: bytesOf(batches, acquired),
+      buffers: bytesOf(read, acquired),
       release: () => outcome.release(),
     };
   }

@@ -1,7 +1,13 @@
 /** Acquires records for a member, with Kafka's batching rules. */
 import { InFlightBatch, InFlightState } from './in-flight';
 import type { SharePartition } from './share-partition';
-import type { Acquired, AcquireRequest, ReadBatch, ShareLimits } from './types';
+import {
+  type Acquired,
+  type AcquireRequest,
+  LONG_GAP_OFFSETS,
+  type ReadBatch,
+  type ShareLimits,
+} from './types';
 
 /** With a delivery limit of at least this, a record's last delivery attempt contains only that record. */
 const LAST_ALONE_FROM = 3;
@@ -34,6 +40,11 @@ export function acquire(
   const countMax = isFull ? Math.min(request.recordCountMax, partition.nextOffset - fetchOffset) : room;
   if (countMax <= 0) return [];
   if (fetchOffset < first.firstOffset) partition.archiveAvailable(fetchOffset, first.firstOffset - 1);
+  // A new leader takes all offsets between stored states for records, so none may be in flight on both sides.
+  if (partition.inFlightCount > 0 && first.firstOffset - partition.nextOffset >= LONG_GAP_OFFSETS) {
+    partition.skipTo(first.firstOffset);
+    return [];
+  }
   return new Acquisition(partition, { ...request, recordCountMax: countMax }, read, limits, nowMs).run(
     first.firstOffset,
     lastOffset,

@@ -166,6 +166,12 @@ export class SharePartition {
     this.#nextOffset = Math.max(this.#nextOffset, batch.lastOffset + 1);
   }
 
+  /** The log has no records from the next offset up to this one. */
+  skipTo(offset: number): void {
+    this.#nextOffset = offset;
+    this.moveStart();
+  }
+
   locked(untilMs: number): void {
     this.#firstLockMs = Math.min(this.#firstLockMs, untilMs);
   }

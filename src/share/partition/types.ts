@@ -29,6 +29,9 @@ export interface ReadBatch {
   readonly lastOffset: number;
 }
 
+/** A gap of this many offsets exceeds every limit on records in flight. */
+export const LONG_GAP_OFFSETS = 10_000;
+
 export interface Acquired {
   readonly firstOffset: number;
   readonly lastOffset: number;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../../protocol';
+import { buildBatch } from '../../../../protocol/batch';
 import { DeliveryState } from '../../../../src/coordinator/share-state/types';
 import { acknowledge, release } from '../../../../src/share/partition/acknowledge';
 import { acquire } from '../../../../src/share/partition/acquire';
@@ -10,6 +11,7 @@ import {
   ShareError,
   type ShareLimits,
 } from '../../../../src/share/partition/types';
+import { readBatches, withoutLongGaps } from '../../../../src/share/read-batches';
 import { SeededRandom } from '../../../sim/random';
 
 const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4] as const;
@@ -87,6 +89,38 @@ test('a strict limit parts a record batch, and the rest is for others', () => {
   expect(world.take('a', { recordCountMax: 4, isStrict: true })).toBe('0-3');
   expect(world.take('b', { recordCountMax: 4, isStrict: true })).toBe('4-7');
   expect(world.take('c')).toBe('8-9 10-19');
+});
+
+describe('a batch that spans two billion offsets', () => {
+  const FAR = 1_000_000_000;
+  const records = [7, 8, FAR, FAR + 1].map((offsetDelta) => ({
+    timestamp: 1,
+    key: null,
+    value: null,
+    offsetDelta,
+  }));
+  const log = readBatches([buildBatch({ records, lastOffsetDelta: 2 * FAR })]);
+
+  test('is read as runs of records and its last offset', () => {
+    expect(withoutLongGaps(log, 9)).toEqual([
+      { firstOffset: FAR, lastOffset: FAR + 1 },
+      { firstOffset: 2 * FAR, lastOffset: 2 * FAR },
+    ]);
+  });
+
+  test.each([false, true])('is acquired on one side of a gap at a time (strict: %s)', (isStrict) => {
+    const world = new World(withoutLongGaps(log, 0), limits);
+    expect(world.take('a', { isStrict })).toBe('7-106');
+    expect(world.take('b', { isStrict })).toBe('');
+    expect(world.partition.canAcquire(limits)).toBe(false);
+    world.settle('a', 7, 7, RELEASE);
+    world.settle('a', 8, 106, ACCEPT);
+    expect(world.take('b', { isStrict, recordCountMax: 1 })).toBe('7-7x2');
+    world.settle('b', 7, 7, ACCEPT);
+    expect(world.take('b', { isStrict })).toBe(`${FAR}-${FAR + 99}`);
+    world.settle('b', FAR, FAR + 99, ACCEPT);
+    expect(world.take('b', { isStrict })).toBe(`${2 * FAR}-${2 * FAR}`);
+  });
 });
 
 test('accepted records move the start; a released one is delivered again, a rejected one is not', () => {
