@@ -13,11 +13,11 @@ import {
   startOffsets,
   type TopicPartition,
 } from '../../../client/offsets';
-import { decodeText } from '../../../text/encoding';
 import { illegal, JavaError } from '../java/errors';
 import { durationOf, timeOf } from '../java/time';
 import { UsageError } from '../shell/options';
 import { logLine, padded, type Terminal } from '../shell/terminal';
+import { readOffsetFile } from './offset-file';
 import {
   chosenGroups,
   type GroupsArgs,
@@ -204,7 +204,6 @@ async function offsetsAt(
   return found;
 }
 
-/** Lines are `topic,partition,offset`, or begin with the group. */
 async function fromFile(
   cluster: Cluster,
   group: string,
@@ -212,36 +211,15 @@ async function fromFile(
   terminal: Terminal,
 ): Promise<readonly Move[]> {
   const file = options.text('from-file')!;
-  const text = await readFile(file)
-    .then((bytes) => decodeText(bytes, 'latin1'))
-    .catch(() => {
-      throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
-    });
-  const rows = text
-    .split(/\r\n|\r|\n/)
-    .map((line, at) => ({
-      line: at + 1,
-      row: line
-        .split(line.includes(',') ? ',' : /[;\t]/)
-        .map((cell) => cell.trim().replace(/^"(.*)"$/, '$1')),
-    }))
-    // A group id may begin with #.
-    .filter(({ row }) => row.join('') !== '' && (!row[0]!.startsWith('#') || row[0] === group))
-    .filter(({ row }, at) => at > 0 || !/^(?:group,)?topic,partition,offset$/i.test(row.join()));
-  const isSingle = options.texts('group').length === 1;
-  const own = rows
-    .map(({ line, row }) => {
-      const [name, topic, partition, offset, ...more] = row.length === 3 && isSingle ? [group, ...row] : row;
-      const numbers = [Number(partition || Number.NaN), Number(offset || Number.NaN)] as const;
-      if (more.length > 0 || !numbers.every((number) => Number.isSafeInteger(number)))
-        throw new JavaError(
-          'java.lang.RuntimeException',
-          `${file}: expected lines of topic,partition,offset or group,topic,partition,offset, but line ${line} is neither`,
-        );
-      return { name, topic: topic!, partition: numbers[0], offset: numbers[1] };
-    })
-    .filter(({ name }) => name === group)
-    .map(({ offset, partition, topic }) => ({ topic, partition, offset }));
+  const bytes = await readFile(file).catch(() => {
+    throw new JavaError('java.lang.RuntimeException', `java.io.IOException: Unable to read file ${file}`);
+  });
+  let own: ReturnType<typeof readOffsetFile>;
+  try {
+    own = readOffsetFile(bytes, group, options.texts('group').length === 1);
+  } catch (error) {
+    throw new JavaError('java.lang.RuntimeException', `${file}: ${(error as Error).message}`);
+  }
   if (own.length === 0) {
     await printError(terminal, `No reset plan for group ${group} found`);
     return [];

@@ -124,3 +124,9 @@ describe('the cost of a key from a client', () => {
     expect(check(scrypt('01'), scrypt('01'))).toThrow('262144 iterations');
   });
 });
+
+test('reads PEM that was saved as UTF-16 with CRLF', () => {
+  const own = readOwnKey(read('rsa.jks'), { store: 'secret', key: null });
+  const file = Buffer.from(`\ufeff${own.key}${own.certificates}`.replaceAll('\n', '\r\n'), 'utf16le');
+  expect(readOwnKey(file, { store: null, key: null })).toEqual(own);
+});
