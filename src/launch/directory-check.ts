@@ -38,6 +38,8 @@ interface ForeignData {
   readonly advice: string;
   /** False if the start has data of its own, which stays in use. */
   readonly isHidden: boolean;
+  /** It belongs to another node of the cluster that is started. */
+  readonly isPeer?: boolean;
 }
 
 /** Returns warnings. @throws DataDirectoryError */
@@ -48,9 +50,11 @@ export async function checkDirectory(planned: PlannedStart): Promise<readonly st
   const hidden = found.find(({ isHidden }) => isHidden);
   if (hidden !== undefined && config.value(IGNORE_KEY)?.trim().toLowerCase() !== 'true') {
     const anyway = spell({ directory, nodes, settings: { [IGNORE_KEY]: 'true' } });
-    throw new DataDirectoryError(
-      `${hidden.what}. Nothing was changed.\n${hidden.advice}\nTo start without that data: ${anyway}`,
-    );
+    // Without its peers a cluster is not empty, and may have no majority.
+    const otherwise = hidden.isPeer
+      ? 'To start a new cluster, use another directory.'
+      : `To start without that data: ${anyway}`;
+    throw new DataDirectoryError(`${hidden.what}. Nothing was changed.\n${hidden.advice}\n${otherwise}`);
   }
   return found.map(({ advice, what }) => `${what}. ${advice}`);
 }
@@ -108,7 +112,7 @@ async function checkNodes(start: PlannedStart, count: number): Promise<readonly 
     // The directory of a node that was removed from the cluster has nothing that the others lack.
     const isMember =
       node.clusterId === first.clusterId && ((await membersOf(first))?.nodeIds.includes(node.nodeId) ?? true);
-    found.push(await dataOf(start, node, isMember));
+    found.push({ ...(await dataOf(start, node, isMember)), isPeer: true });
   }
   return [...found, ...kafkaData(directory, false)];
 }

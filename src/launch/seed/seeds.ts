@@ -43,6 +43,8 @@ export interface RecordSummary extends Located {
   readonly ends: Map<number | null, number>;
   /** Their offsets do not count up from 0 in steps of one. */
   hasGaps: boolean;
+  /** The oldest of the timestamps that the records state. */
+  oldest?: Located & { readonly timestamp: number };
 }
 
 export interface Seeds {
@@ -117,14 +119,24 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
   const subject = subjectOf(fields);
   if (subject === 'offset') {
     seeds.offsets.push({ ...offsetOf(fields), topic, where });
+    if (!fields.has('partition') && (seeds.topics.get(topic)?.partitions ?? 1) > 1)
+      warn('partition', `no partition is named, so the offset is committed only for partition 0 of ${topic}`);
   } else if (subject === 'record') {
-    const { offset, partition } = recordOf(fields, seeds.nowMs, warn);
-    const summary = seeds.records.get(topic) ?? { checksum: 0, ends: new Map(), hasGaps: false, where };
+    const { offset, partition, timestamp } = recordOf(fields, seeds.nowMs, warn);
+    const summary: RecordSummary = seeds.records.get(topic) ?? {
+      checksum: 0,
+      ends: new Map(),
+      hasGaps: false,
+      where,
+    };
     seeds.records.set(topic, summary);
     summary.checksum = (Math.imul(summary.checksum, 31) + murmur2(jsonBytesOf(node))) >>> 0;
     const next = summary.ends.get(partition) ?? 0;
     summary.ends.set(partition, Math.max(next, offset ?? 0) + 1);
     summary.hasGaps ||= (offset ?? 0) > next;
+    const isStated = timestamp !== seeds.nowMs && timestamp >= 0;
+    if (isStated && timestamp < (summary.oldest?.timestamp ?? Number.POSITIVE_INFINITY))
+      summary.oldest = { timestamp, where };
   } else {
     const other = seeds.topics.get(topic);
     if (other !== undefined) throw new Error(`topic: ${topic} is already defined at ${other.where}`);
@@ -133,7 +145,11 @@ function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
 }
 
 function topicOf(fields: Fields): Omit<NewTopic, 'name'> {
-  expectFields(fields, ['topic', 'partitions', 'replicas', 'configs']);
+  try {
+    expectFields(fields, ['topic', 'partitions', 'replicas', 'configs']);
+  } catch (error) {
+    throw new Error(`${(error as Error).message}. A record needs "key" or "value", and an offset "group"`);
+  }
   const configs = fields.get('configs');
   if (configs !== undefined && configs.kind !== 'object')
     throw new Error('configs: expected an object such as {"cleanup.policy":"compact"}');

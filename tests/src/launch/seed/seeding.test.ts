@@ -91,7 +91,10 @@ test('seeds are there when the first client comes, and a second start changes no
   });
   expect(first.ends.reduce((sum, end) => sum + end, 0)).toBe(50);
   expect(Math.min(...first.ends)).toBeGreaterThan(0);
-  expect(log).toBe('info Seeded 4 topics, 52 records and 1 offset');
+  expect(log.split('\n')).toEqual([
+    expect.stringContaining('seeds.jsonl:53: the record is older than retention.ms'),
+    'info Seeded 4 topics, 52 records and 1 offset',
+  ]);
   const [second, secondLog] = await withSeeds(lines, async (cluster) => ({
     ends: await endsOf(cluster, 'orders'),
     offsets: await offsetsOf(cluster),
@@ -175,6 +178,25 @@ test('offsets that cannot be kept are an error if a group refers to them, and ot
   expect(seen).toEqual([5, '5 5', '6 3']);
   expect(log).toContain(cause);
   expect(log).toContain('seeds.jsonl:3: offset 9 is after the end of from-variable-0, 0');
+});
+
+test('seeds that a topic will delete, restamp or apply to one partition only get a warning', async () => {
+  const old = '"value":"v","timestamp":"2020-05-01T12:00:00Z"';
+  const [, log] = await withSeeds(
+    [
+      `{"topic":"expiring",${old}}`,
+      '{"topic":"kept","partitions":2,"configs":{"retention.ms":-1}}',
+      `{"topic":"kept",${old}}`,
+      '{"topic":"stamped","configs":{"message.timestamp.type":"LogAppendTime"}}',
+      `{"topic":"stamped",${old}}`,
+      '{"group":"g","topic":"kept","offset":0}',
+    ],
+    async () => {},
+  );
+  expect(log).toContain('seeds.jsonl:1: the record is older than retention.ms=604800000 of expiring');
+  expect(log).not.toContain('seeds.jsonl:3');
+  expect(log).toContain('seeds.jsonl:5: the timestamp is replaced');
+  expect(log).toContain('seeds.jsonl:6: no partition is named');
 });
 
 test('a client cannot skip offsets', async () => {

@@ -95,7 +95,7 @@ test('broken lines are named with file, line and field', () => {
     'a.jsonl:4: topic: expected a name, not ""',
     'a.jsonl:5: topic: expected a name',
     'a.jsonl:6: partitions: expected a whole number of at least 1, not 0',
-    'a.jsonl:7: partition_count: unknown field; expected topic, partitions, replicas, configs',
+    'a.jsonl:7: partition_count: unknown field; expected topic, partitions, replicas, configs. A record needs "key" or "value", and an offset "group"',
     'a.jsonl:8: configs: cleanup.policy: expected a string, a number or a boolean',
     'a.jsonl:9: partition: expected a whole number of at least 0, not -1',
     'a.jsonl:10: offset: expected a whole number of at least 0',
