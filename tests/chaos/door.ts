@@ -25,7 +25,10 @@ export class Door {
   open(port: number): Promise<void> {
     return new Promise((opened, failed) => {
       this.#server.once('error', failed);
-      this.#server.listen(port, '127.0.0.1', () => opened());
+      this.#server.listen(port, '127.0.0.1', () => {
+        this.#server.off('error', failed);
+        opened();
+      });
     });
   }
 
