@@ -170,7 +170,7 @@ export interface BrokerTest {
   resume(): void;
   /** Applies retention to one topic, or to all, without waiting for the next check. */
   applyRetention(topic?: string): Promise<void>;
-  /** Compacts a topic up to its last committed record. */
+  /** Compacts a topic up to its last committed record. Logs an error if its `cleanup.policy` lacks `compact`. */
   compact(topic: string): Promise<void>;
   /** Saves the data of all nodes under a name. Clients are not affected. */
   snapshot(name: string): Promise<void>;
@@ -253,8 +253,9 @@ export class Broker {
    * `BROKER_OPTIONS`, `DIRECTORY_LOCKED`, `DATA_DIRECTORY`, `REFUSED_SETTING`, `SEED`, or a system code such as `EADDRINUSE`.
    */
   static async start(options: BrokerOptions = {}): Promise<Broker> {
-    const controls = new TestControls();
-    const nodes = await EmbeddedNodes.start(options, controls).catch((error: Error) => {
+    // By default only errors are logged, and a control that has no effect must not go unseen.
+    const controls = new TestControls((message) => nodes.brokers[0]!.services.logger.error(message));
+    const nodes: EmbeddedNodes = await EmbeddedNodes.start(options, controls).catch((error: Error) => {
       throw error instanceof InvalidOptionsError ? new BrokerOptionsError(error.message) : error;
     });
     if (options.adminPort === undefined) return new Broker(nodes, null, controls);

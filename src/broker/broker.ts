@@ -47,8 +47,8 @@ export interface BrokerOptions {
         logger(real: Logger): Logger;
         host(real: Host, nodeId: number): Host;
         handlers(real: readonly Handler[]): readonly Handler[];
-        /** The data is about to be replaced, so a stop succeeds even if the disk has failed. */
-        readonly isDiscardingData?: boolean;
+        /** A stop succeeds even if the disk has failed, because the data is about to be replaced or recovered. */
+        readonly ignoresDiskFailure?: boolean;
       }
     | undefined;
   /** Rejects to abort startup, which could otherwise wait for other brokers forever. */
@@ -198,7 +198,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
         new Promise((resolve) => (catchUp === null ? resolve([]) : catchUp.check(resolve))),
       stop: () => {
         stopping ??= stop();
-        return controls?.isDiscardingData === true ? stopping.catch(unlessOfDisk) : stopping;
+        return controls?.ignoresDiskFailure === true ? stopping.catch(unlessOfDisk) : stopping;
       },
     };
   } catch (error) {

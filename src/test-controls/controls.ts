@@ -3,6 +3,7 @@
  * all brokers, since their clocks move together. The entry points (the API, the admin port, the command line)
  * only forward commands to it.
  */
+import type { RunningBroker } from '../broker/broker';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
@@ -40,7 +41,7 @@ export interface Controlled {
   logger(real: Logger): Logger;
   host(real: Host, nodeId: number): Host;
   handlers(real: readonly Handler[]): readonly Handler[];
-  readonly isDiscardingData: boolean;
+  readonly ignoresDiskFailure: boolean;
 }
 
 /** After this many idle event loop turns, all follow-up work is considered done. */
@@ -63,7 +64,10 @@ export class TestControls implements Controlled {
     clock: () => this.#host.monotonic,
     brokers: () => this.#brokers.brokers,
   });
-  readonly #nodes = new NodeControls(() => this.#brokers);
+  readonly #nodes = new NodeControls(
+    () => this.#brokers,
+    (broker) => this.#releaseFailed(broker),
+  );
   readonly #ports = new ControlledPorts();
   readonly #disks = new Map<number, ControlledDisk>();
   /** The clock offset of each snapshot. */
@@ -71,13 +75,16 @@ export class TestControls implements Controlled {
   readonly #ledger = new IdLedger();
   /** undefined until the data has been replaced. */
   #floors: IdFloors | undefined;
-  #isDiscardingData = false;
+  #ignoresDiskFailure = false;
   #time: MovedTime | null = null;
   #real: Host | null = null;
   #world: TestWorld | null = null;
   #turnsPlanned = 0;
   /** Serializes commands. */
   #last: Promise<unknown> = Promise.resolve();
+
+  /** @param warn  Reports a command that succeeded, but with less effect than it asked for. */
+  constructor(private readonly warn: (message: string) => void = () => {}) {}
 
   /** See `Controlled`. */
   host(real: Host, nodeId: number): Host {
@@ -103,8 +110,8 @@ export class TestControls implements Controlled {
   }
 
   /** See `BrokerOptions`. */
-  get isDiscardingData(): boolean {
-    return this.#isDiscardingData;
+  get ignoresDiskFailure(): boolean {
+    return this.#ignoresDiskFailure;
   }
 
   /** See `Controlled`. */
@@ -153,7 +160,18 @@ export class TestControls implements Controlled {
   fault(rule: unknown): number {
     const id = this.#faults.add(rule);
     this.#fillDisks(this.#faults.list().filter((fault) => fault.id === id));
+    for (const warning of this.faultWarnings(id)) this.warn(`fault ${id}: ${warning}`);
     return id;
+  }
+
+  /** Injects a fault before the brokers start, and returns its warnings. */
+  faultFromFile(rule: unknown): readonly string[] {
+    return this.faultWarnings(this.#faults.add(rule, true));
+  }
+
+  /** The parts of a fault that have no effect. */
+  faultWarnings(id: number): readonly string[] {
+    return this.#faults.warningsOf(id);
   }
 
   /** A disk that is full for every operation rejects the very next record. */
@@ -222,6 +240,20 @@ export class TestControls implements Controlled {
     this.#fillDisks(this.#faults.list());
   }
 
+  /** A broker whose stop has failed keeps its directory locked, since its store may still be writing. */
+  async #releaseFailed(broker: RunningBroker): Promise<void> {
+    const disk = this.#disks.get(broker.nodeId)!;
+    disk.detach();
+    disk.hurry();
+    await this.#quiet([disk]);
+    this.#ignoresDiskFailure = true;
+    try {
+      await broker.stop();
+    } finally {
+      this.#ignoresDiskFailure = false;
+    }
+  }
+
   /** Call before the brokers stop for good: ends pending waits and starts. */
   async close(): Promise<void> {
     this.#waits.close();
@@ -284,13 +316,20 @@ export class TestControls implements Controlled {
     return this.#next(async () => {
       this.#knownTopic(topic);
       const brokers = runningOf(this.#brokers.brokers);
-      const replicas = brokers.flatMap(({ upkeep }) => upkeep.replicas());
-      if (replicas.some(({ config, topicName }) => topicName === topic && !config.cleanupPolicies.compact))
-        throw new TestControlError(`compact: the cleanup.policy of topic ${topic} does not include compact`);
+      const warning = this.compactionWarning(topic);
+      if (warning !== null) this.warn(warning);
       await Promise.all(
         brokers.map(({ upkeep }) => new Promise<void>((done) => upkeep.compact(topic, done))),
       );
     });
+  }
+
+  /** Why `compact` removes nothing from this topic, or null. It is no error: a test may check just that. */
+  compactionWarning(topic: string): string | null {
+    const replicas = runningOf(this.#brokers.brokers).flatMap(({ upkeep }) => upkeep.replicas());
+    return replicas.some(({ config, topicName }) => topicName === topic && !config.cleanupPolicies.compact)
+      ? `Topic ${topic} was not compacted: its cleanup.policy does not include compact`
+      : null;
   }
 
   /** Saves the data of all brokers under a name. Clients are not affected. */
@@ -341,13 +380,13 @@ export class TestControls implements Controlled {
   async #exchange(name: string | null): Promise<void> {
     await this.#nodes.abandonStarts();
     this.#faults.isSuspended = true;
-    this.#isDiscardingData = true;
+    this.#ignoresDiskFailure = true;
     try {
       for (const disk of this.#disks.values()) disk.hurry();
       await this.#brokers.restart(() => this.#replaceData(name), name === null);
     } finally {
       this.#faults.isSuspended = false;
-      this.#isDiscardingData = false;
+      this.#ignoresDiskFailure = false;
     }
     for (const disk of this.#disks.values()) disk.sharesFiles = name !== null;
     this.#fillDisks(this.#faults.list());

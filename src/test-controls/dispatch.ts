@@ -44,11 +44,16 @@ const commands: Readonly<
     (controls, { topic }) => controls.applyRetention(topic as string | undefined),
     ({ topic }) => `Applied retention to ${topic === undefined ? 'all topics' : `topic ${topic}`}`,
   ),
-  compact: action(
-    (controls, { topic }) => controls.compact(topic as string),
-    ({ topic }) => `Compacted topic ${topic}`,
-  ),
-  fault: (controls, values) => ({ id: controls.fault(values) }),
+  compact: async (controls, { topic }) => {
+    await controls.compact(topic as string);
+    const message = controls.compactionWarning(topic as string) ?? `Compacted topic ${topic}`;
+    return { message, ...clockOf(controls) };
+  },
+  fault: (controls, values) => {
+    const id = controls.fault(values);
+    const warnings = controls.faultWarnings(id);
+    return { id, ...(warnings.length > 0 && { warnings }) };
+  },
   faults: (controls) => ({ faults: controls.faults() }),
   'remove-fault': (controls, { id }) => {
     const removed = id === undefined ? counted(controls.faults().length, 'fault') : `fault ${id}`;

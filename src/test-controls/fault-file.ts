@@ -12,7 +12,12 @@ interface RuleAt {
 /** These fields are names, even if they are written as `2024` or `007`. */
 const nameFields: readonly unknown[] = ['topic', 'group', 'transaction', 'clientId'];
 
-export function injectFaults(controls: TestControls, path: string, file: Uint8Array | string): void {
+/** Returns warnings about the parts of rules that have no effect in this process. */
+export function injectFaults(
+  controls: TestControls,
+  path: string,
+  file: Uint8Array | string,
+): readonly string[] {
   const errorAt = (line: number, message: string): TestControlError =>
     new TestControlError(message.replace(/^/gm, () => `${path}:${line}: `));
   let rules: readonly RuleAt[] | null;
@@ -23,15 +28,15 @@ export function injectFaults(controls: TestControls, path: string, file: Uint8Ar
   }
   if (rules === null)
     throw new TestControlError(`${path}: expected a list of faults, such as - { api: Produce, delay: 2s }`);
-  for (const { line, rule } of rules) {
+  return rules.flatMap(({ line, rule }) => {
     try {
       if (JSON.stringify(rule).includes('\ufffd'))
         throw new Error(`the text is ${NOT_UTF8}: save it as UTF-8`);
-      controls.fault(rule);
+      return controls.faultFromFile(rule).map((warning) => `${path}:${line}: ${warning}`);
     } catch (error) {
       throw errorAt(line, (error as Error).message);
     }
-  }
+  });
 }
 
 /** null: the file is not a list. @throws InputError */

@@ -14,17 +14,45 @@ const LOG_DIRS_ERROR_VERSION = 3;
 const selectors = ['topic', 'partition', 'group', 'transaction'] as const;
 type Selector = (typeof selectors)[number];
 
-/** One line per reason. @param nodes  The brokers of this process; empty if they are not known yet. */
-export function reachProblems(fault: Fault, nodes: readonly BrokerConfig[]): readonly string[] {
-  const ofApis = apis.filter(({ key }) => fault.apiKeys?.has(key));
-  return [
-    ...valueProblems(fault),
-    ...nodeProblems(fault.rule, nodes),
-    ...ofApis.flatMap((api) => [...apiProblems(fault, api, nodes[0]?.value('as.version') ?? null)]),
-  ];
+/** One line per reason. */
+export interface Reach {
+  /** The fault could never take effect. */
+  readonly errors: readonly string[];
+  /** A part of the fault has no effect, but the rest has. */
+  readonly warnings: readonly string[];
 }
 
-function* valueProblems({ apiKeys, deed, delayMs, rule, throttleMs }: Fault): Generator<string> {
+/**
+ * @param nodes  The brokers of this process; empty if they are not known yet.
+ * @param isFromFile  All processes of a cluster may read the same file, so it may name the nodes of the others.
+ */
+export function reachOf(fault: Fault, nodes: readonly BrokerConfig[], isFromFile: boolean): Reach {
+  const errors = [...valueProblems(fault), ...linkProblems(fault.rule, nodes)];
+  const warnings: string[] = [];
+  const { deed, delayMs, rule, throttleMs } = fault;
+  const hasOtherProcesses = nodes.length === 1 && nodes[0]!.cluster !== null;
+  if (rule.node !== undefined && isMissing(rule.node, nodes))
+    (isFromFile && hasOtherProcesses ? warnings : errors).push(`node: ${noNode(rule.node, nodes)}`);
+  if (throttleMs > 0 && deed !== 'none' && deed !== 'error')
+    warnings.push(`throttle: with ${deed} there is no response that could carry it`);
+
+  const release = nodes[0]?.value('as.version') ?? null;
+  const onlyThrottles = deed === 'none' && delayMs === 0;
+  const ofApis = apis
+    .filter(({ key }) => fault.apiKeys?.has(key))
+    .map((api) => {
+      const unmatched = [...apiProblems(fault, api, release)];
+      const unthrottled = unmatched.length === 0 ? [...throttleProblems(fault, api, release)] : [];
+      const isIdle = unmatched.length > 0 || (unthrottled.length > 0 && onlyThrottles);
+      return { isIdle, reasons: [...unmatched, ...unthrottled] };
+    });
+  (ofApis.every(({ isIdle }) => isIdle) ? errors : warnings).push(
+    ...ofApis.flatMap(({ reasons }) => reasons),
+  );
+  return { errors, warnings };
+}
+
+function* valueProblems({ apiKeys, rule, throttleMs }: Fault): Generator<string> {
   if (apiKeys?.size === 0) yield 'api: the list is empty; leave it out to match every API';
   for (const name of ['times', 'probability'] as const)
     if (rule[name] === 0) yield `${name}: 0: the fault would never hit`;
@@ -34,35 +62,41 @@ function* valueProblems({ apiKeys, deed, delayMs, rule, throttleMs }: Fault): Ge
   if (invalid !== null)
     yield `topic: ${JSON.stringify(rule.topic)}: expected the exact name of one topic, without wildcards. ${invalid}`;
   if ((rule.partition ?? 0) > INT32_MAX) yield `partition: ${rule.partition}: expected at most ${INT32_MAX}`;
-  if (delayMs > INT32_MAX) yield `delay: ${rule.delay}: expected at most 24d`;
   if (throttleMs > INT32_MAX) yield `throttle: ${rule.throttle}: expected at most 24d`;
-  if (throttleMs > 0 && deed !== 'none' && deed !== 'error')
-    yield `throttle: with ${deed} there is no response that could carry it`;
 }
 
-function* nodeProblems({ link, node }: FaultRule, nodes: readonly BrokerConfig[]): Generator<string> {
-  if (link !== undefined && link[0] === link[1])
-    yield `link: [${link.join(', ')}]: expected two different nodes`;
-  if (nodes.length === 0) return;
-  const ids = nodes.map(({ nodeId }) => nodeId);
-  const missing = (id: number): string => `there is no node ${id} in this process, only ${ids.join(', ')}`;
-  if (node !== undefined && !ids.includes(node)) yield `node: ${missing(node)}`;
+const isMissing = (id: number, nodes: readonly BrokerConfig[]): boolean =>
+  nodes.length > 0 && nodes.every(({ nodeId }) => nodeId !== id);
+
+const noNode = (id: number, nodes: readonly BrokerConfig[]): string =>
+  `there is no node ${id} in this process, only ${nodes.map(({ nodeId }) => nodeId).join(', ')}`;
+
+function* linkProblems({ link }: FaultRule, nodes: readonly BrokerConfig[]): Generator<string> {
   if (link === undefined) return;
-  if (ids.length === 1) yield 'link: this process has only one broker; start several, as with --nodes 3';
-  else for (const id of new Set(link)) if (!ids.includes(id)) yield `link: ${missing(id)}`;
+  if (link[0] === link[1]) yield `link: [${link.join(', ')}]: expected two different nodes`;
+  if (nodes.length === 1) yield 'link: this process has only one broker; start several, as with --nodes 3';
+  else for (const id of new Set(link)) if (isMissing(id, nodes)) yield `link: ${noNode(id, nodes)}`;
 }
 
-function* apiProblems(
-  { deed, rule, throttleMs }: Fault,
-  api: Api,
-  release: string | null,
-): Generator<string> {
+/** null: the release does not have the API. */
+function newestVersion(api: Api, release: string | null): number | null {
   const range = release === null ? api.served : releaseOf(release)!.rangeOf(api.key);
-  if (range === null || range[1] < api.served[0]) {
+  return range === null || range[1] < api.served[0] ? null : Math.min(range[1], api.served[1]);
+}
+
+function* throttleProblems({ throttleMs }: Fault, api: Api, release: string | null): Generator<string> {
+  const field = api.response.fields.throttleTimeMs;
+  if (throttleMs === 0) return;
+  if (field === undefined || ('since' in field && field.since > newestVersion(api, release)!))
+    yield `throttle: ${api.name} responses have no throttle time`;
+}
+
+function* apiProblems({ deed, rule }: Fault, api: Api, release: string | null): Generator<string> {
+  const version = newestVersion(api, release);
+  if (version === null) {
     yield `api: Kafka ${release} (as.version) has no ${api.name}`;
     return;
   }
-  const version = Math.min(range[1], api.served[1]);
   const wanted = selectors.filter((name) => rule[name] !== undefined);
   const possible = selectorsOf(api);
   if (!possible.some((named) => wanted.every((name) => named.includes(name)))) {
@@ -70,12 +104,6 @@ function* apiProblems(
     for (const name of never) yield `${name}: ${api.name} requests cannot be selected by ${name}`;
     if (never.length === 0) yield `${wanted.join(' and ')}: a ${api.name} request has only one of them`;
   }
-  const throttleField = api.response.fields.throttleTimeMs;
-  if (
-    throttleMs > 0 &&
-    (throttleField === undefined || ('since' in throttleField && throttleField.since > version))
-  )
-    yield `throttle: ${api.name} responses have no throttle time`;
   if (deed === 'error' && api.key === DESCRIBE_LOG_DIRS_KEY && version < LOG_DIRS_ERROR_VERSION)
     yield `error: in Kafka ${release} (as.version) ${api.name} responses have no error code of their own`;
 }

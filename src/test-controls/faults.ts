@@ -1,7 +1,7 @@
 /** The active fault rules: matches them against requests and counts their hits. */
 import type { BrokerConfig } from '../config/broker-config';
 import type { RequestInfo } from './common/request-facts';
-import { reachProblems } from './fault-reach';
+import { reachOf } from './fault-reach';
 import { type Fault, type FaultRule, readFault } from './fault-rule';
 
 /** A request as rules see it. `facts` are computed when the first rule needs them. */
@@ -25,6 +25,7 @@ export interface OrderedFault {
 interface Order {
   readonly id: number;
   readonly fault: Fault;
+  readonly warnings: readonly string[];
   readonly draw: () => number;
   seen: number;
   hits: number;
@@ -46,16 +47,17 @@ export class Faults {
   /** No rule hits while the brokers restart on other data. */
   isSuspended = false;
 
-  /** @returns the id for `remove`. */
-  add(rule: unknown): number {
+  /** @returns the id for `remove`. @param isFromFile  See `reachOf`. */
+  add(rule: unknown, isFromFile = false): number {
     const fault = readFault(rule);
     if (!('deed' in fault)) throw new FaultRuleError(fault.join('\n'));
-    const problems = reachProblems(fault, this.nodes);
-    if (problems.length > 0) throw new FaultRuleError(problems.join('\n'));
+    const { errors, warnings } = reachOf(fault, this.nodes, isFromFile);
+    if (errors.length > 0) throw new FaultRuleError(errors.join('\n'));
     const id = ++this.#lastId;
     this.#orders.set(id, {
       id,
       fault,
+      warnings,
       draw: drawer(fault.rule.seed ?? 1),
       seen: 0,
       hits: 0,
@@ -77,6 +79,11 @@ export class Faults {
       const { id, fault, seen, hits } = order;
       return { id, rule: fault.rule, seen, hits, isOver: isOver(order) };
     });
+  }
+
+  /** The parts of a rule that have no effect, one line each. */
+  warningsOf(id: number): readonly string[] {
+    return this.#orders.get(id)?.warnings ?? [];
   }
 
   /** The id of an earlier rule that has kept this one from hitting, or null. */

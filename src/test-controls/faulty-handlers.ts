@@ -1,5 +1,5 @@
 /** Wraps the real handlers to apply fault rules. */
-import type { FetchRequest } from '../../protocol';
+import type { FetchRequest, ShareFetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
 import type { MonotonicClock } from '../host/host';
 import { isControlRequest } from './common/control-client';
@@ -16,6 +16,8 @@ export interface FaultyOptions {
 }
 
 type Answer = unknown;
+
+const SHARE_FETCH_KEY = 78;
 
 export function faultyHandlers(handlers: readonly Handler[], options: FaultyOptions): readonly Handler[] {
   return handlers.map((handler) => {
@@ -79,13 +81,23 @@ function seen(apiKey: number, body: unknown, { broker, connection, header }: Req
   };
 }
 
-/** Within a session, a Fetch does not name all that it reads. */
+/** Within a session, a Fetch or ShareFetch does not name all that it reads. */
 function wholeOf(apiKey: number, body: unknown, broker: BrokerServices): unknown {
+  if (apiKey === SHARE_FETCH_KEY) return wholeShareFetch(body as ShareFetchRequest, broker);
   if (apiKey !== FETCH_KEY) return body;
   const read = fetchedPartitions(body as FetchRequest, broker);
   return {
     topics: read.map(({ partition, topic, topicId }) => ({ topic, topicId, partitions: [partition] })),
   };
+}
+
+function wholeShareFetch(request: ShareFetchRequest, { shares }: BrokerServices): unknown {
+  const { groupId, memberId, shareSessionEpoch, topics } = request;
+  if (groupId === null || memberId === null || shareSessionEpoch <= 0) return request;
+  const remembered = shares.sessions
+    .partitionsOf({ groupId, memberId }, shareSessionEpoch)
+    .map(({ partition, topicId }) => ({ topicId, partitions: [partition] }));
+  return { ...request, topics: [...topics, ...remembered] };
 }
 
 function obey(

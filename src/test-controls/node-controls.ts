@@ -1,4 +1,5 @@
 /** Stops and restarts single nodes of the brokers under test. */
+import type { RunningBroker } from '../broker/broker';
 import { isRunning } from './common/control-client';
 import { TestControlError } from './common/errors';
 import type { TestWorld } from './storage';
@@ -10,12 +11,15 @@ interface PendingStart {
 
 export class NodeControls {
   readonly #world: () => TestWorld;
+  readonly #releaseFailed: (broker: RunningBroker) => Promise<void>;
   /** By node id. A node finishes starting only when a majority of the voters is up. */
   readonly #starts = new Map<number, PendingStart>();
   #isClosed = false;
 
-  constructor(world: () => TestWorld) {
+  /** @param releaseFailed  Frees the storage of a broker whose stop has failed. */
+  constructor(world: () => TestWorld, releaseFailed: (broker: RunningBroker) => Promise<void>) {
     this.#world = world;
+    this.#releaseFailed = releaseFailed;
   }
 
   async stop(nodeId: number): Promise<void> {
@@ -54,9 +58,8 @@ export class NodeControls {
     abandoned.catch(() => {});
     const start = async (): Promise<void> => {
       // Waits for a stop in progress. One that failed, as on a failing disk, leaves data that the start recovers.
-      await this.#world()
-        .brokers[index]!.stop()
-        .catch(() => {});
+      const stopped = this.#world().brokers[index]!;
+      await stopped.stop().catch(() => this.#releaseFailed(stopped));
       await this.#world().startNode(index, abandoned);
     };
     const done = start().finally(() => this.#starts.delete(nodeId));

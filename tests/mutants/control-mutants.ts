@@ -96,8 +96,8 @@ export const CONTROL_MUTANTS: readonly Mutant[] = [
     name: 'a reset waits for a slow disk',
     rule: 'test controls do what they say',
     file: 'src/test-controls/controls.ts',
-    find: 'disk.hurry();',
-    replace: 'void disk;',
+    find: 'values()) disk.hurry();',
+    replace: 'values()) void disk;',
     simulation,
   },
   {

@@ -72,7 +72,9 @@ async function run(word: string, argv: TestArguments & Readonly<Record<string, u
         .filter(([, value]) => value !== undefined),
     );
     const response = await send(argv.admin, word, values);
-    await write(argv.json ? jsonText(response) : readable(response));
+    const { warnings, ...result } = response;
+    if (Array.isArray(warnings)) for (const warning of warnings) tell(printable(String(warning)));
+    await write(argv.json ? jsonText(response) : readable(result));
     if (Array.isArray(response.differences) && response.differences.length > 0) process.exitCode = 1;
   } catch (error) {
     tell(errorText(error));

@@ -81,6 +81,7 @@ export async function start(args: StartArguments): Promise<void> {
     const controls = controlsOf(
       options,
       configs.map(({ config }) => config),
+      logger,
     );
     named = configs[0]!.named;
     let brokers: readonly RunningBroker[] = [];
@@ -166,13 +167,15 @@ async function seedingOf(
 function controlsOf(
   { faults, testControls }: StartArguments,
   configs: readonly BrokerConfig[],
+  logger: Logger,
 ): TestControls | null {
   if (testControls === undefined && faults === undefined) return null;
   if (testControls !== undefined && configs[0]!.value('admin.port') === '-1')
     throw new UsageError('--test-controls: there is no admin port; add --admin-port 9644');
-  const controls = new TestControls();
+  const controls = new TestControls((message) => logger.warn(message));
   controls.expectNodes(configs);
-  if (faults !== undefined) injectFaults(controls, faults, readBytes(faults));
+  if (faults !== undefined)
+    for (const warning of injectFaults(controls, faults, readBytes(faults))) logger.warn(warning);
   return controls;
 }
 

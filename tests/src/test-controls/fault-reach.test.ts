@@ -1,6 +1,6 @@
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import { Faults } from '../../../src/test-controls/faults';
 import { factsOf } from '../../../src/test-controls/common/request-facts';
+import { Faults } from '../../../src/test-controls/faults';
 
 function faultsOf(nodeIds: readonly number[], settings: Readonly<Record<string, string>> = {}): Faults {
   const faults = new Faults();
@@ -23,12 +23,11 @@ test.each([
   [{ times: 0, close }, 'times: 0: the fault would never hit'],
   [{ probability: 0, close }, 'probability: 0: the fault would never hit'],
   [{ partition: 2 ** 31, close }, 'expected at most 2147483647'],
-  [{ delay: '30d' }, 'delay: 30d: expected at most 24d'],
+  [{ throttle: '30d' }, 'throttle: 30d: expected at most 24d'],
   [{ error: 'NONE' }, 'error: NONE is not an error'],
-  [{ throttle: 5, close }, 'throttle: with close there is no response'],
   [{ api: 'SaslHandshake', throttle: 5 }, 'SaslHandshake responses have no throttle time'],
   [{ api: 'Fetch', group: 'g', close }, 'group: Fetch requests cannot be selected by group'],
-  [{ api: ['Produce', 'JoinGroup'], topic: 't', close }, 'JoinGroup requests cannot be selected by topic'],
+  [{ api: ['Heartbeat', 'JoinGroup'], topic: 't', close }, 'JoinGroup requests cannot be selected by topic'],
   [{ api: 'Metadata', partition: 0, close }, 'Metadata requests cannot be selected by partition'],
   [{ api: 'Heartbeat', transaction: 'x', close }, 'cannot be selected by transaction'],
   [{ api: 'FindCoordinator', group: 'g', transaction: 'x', close }, 'request has only one of them'],
@@ -43,8 +42,32 @@ test.each([
   { api: ['FindCoordinator', 'DescribeGroups', 'OffsetFetch'], group: 'g', close },
   { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', throttle: '1.1s', node: 2 },
   { link: [2, 0], delay: 5 },
+  { delay: '30d' },
 ])('the fault %j is accepted', (rule) => {
-  expect(faultsOf([0, 1, 2]).add(rule)).toBe(1);
+  const faults = faultsOf([0, 1, 2]);
+  expect(faults.warningsOf(faults.add(rule))).toEqual([]);
+});
+
+test.each([
+  [{ throttle: 5, close }, 'throttle: with close there is no response'],
+  [{ api: 'SaslHandshake', throttle: 5, delay: 5 }, 'SaslHandshake responses have no throttle time'],
+  [{ api: ['Produce', 'SaslHandshake'], throttle: 5 }, 'SaslHandshake responses have no throttle time'],
+  [{ api: ['Produce', 'JoinGroup'], topic: 't', close }, 'JoinGroup requests cannot be selected by topic'],
+])('the fault %j can hit, and has a warning about its idle part', (rule, reason) => {
+  const faults = faultsOf([0, 1, 2]);
+  expect(faults.warningsOf(faults.add(rule))).toEqual([expect.stringContaining(reason)]);
+});
+
+test('a file that the processes of a cluster share may name the node of another', () => {
+  const rule = { node: 2, close };
+  const reason = 'node: there is no node 2 in this process, only 1';
+  const member = faultsOf([1], {
+    'node.id': '1',
+    'controller.quorum.voters': '1@localhost:9092,2@localhost:9093,3@localhost:9094',
+  });
+  expect(member.warningsOf(member.add(rule, true))).toEqual([reason]);
+  expect(() => member.add(rule)).toThrow(reason);
+  expect(() => faultsOf([1]).add(rule, true)).toThrow(reason);
 });
 
 test('a link fault needs several brokers', () => {

@@ -1,4 +1,7 @@
 // Waits, restarts of single nodes and replays, on embedded brokers.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import {
   ConsumerGroupHeartbeatRequest,
@@ -183,6 +186,14 @@ test.each(['consumer', 'share', 'streams'] as const)(
             topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
           },
         );
+      // The session remembers the partition, so later requests do not name it.
+      broker.test.fault({ api: 'ShareFetch', topic: 'other', error: 'UNKNOWN_SERVER_ERROR' });
+      broker.test.fault({ api: 'ShareFetch', topic: 't', partition: 0, throttle: 7 });
+      const response = await connection.send(
+        { request: ShareFetchRequest, response: ShareFetchResponse },
+        { ...member, ...limits, maxWaitMs: 0, shareSessionEpoch: 2, topics: [] },
+      );
+      expect(response).toMatchObject({ errorCode: 0, throttleTimeMs: 7 });
     } else
       await commitOffsets(cluster, 'g', [{ topic: 't', partition: 0, offset: 2 }], {
         generationId: epoch,
@@ -201,6 +212,36 @@ test('a single broker starts again on its port and data, but not after the whole
   expect([broker.port, await endsOf(1)]).toEqual([node!.port, [2]]);
   await broker.stop();
   await expect(node!.start()).rejects.toThrow('the whole broker was stopped');
+});
+
+test('a node starts again on its directory after its disk has failed', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'pyralog-'));
+  try {
+    await start({ seed, storage: { directory }, log: 'silent' });
+    const producer = kafka().producer({ retry: { retries: 0 } });
+    await producer.connect();
+    broker.test.fault({ disk: 'failing' });
+    await expect(producer.send({ topic: 't', messages: [{ value: 'c' }] })).rejects.toThrow('Disk error');
+    await producer.disconnect();
+    await expect(broker.nodes[0]!.stop()).rejects.toThrow('EIO');
+    broker.test.removeFault();
+    await broker.nodes[0]!.start();
+    expect((await endsOf(1))[0]).toBeGreaterThanOrEqual(2);
+    await broker.stop();
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+});
+
+test('controls that have less effect than they ask for succeed and log it', async () => {
+  const errors: string[] = [];
+  await start({ seed, log: ({ level, message }) => level === 'error' && errors.push(message) });
+  await broker.test.compact('t');
+  broker.test.fault({ api: ['Produce', 'Heartbeat'], topic: 't', close: true });
+  expect(errors).toEqual([
+    'Topic t was not compacted: its cleanup.policy does not include compact',
+    'fault 1: topic: Heartbeat requests cannot be selected by topic',
+  ]);
 });
 
 test('in a cluster, a replay follows the leaders, and nodes stop and start in any order', async () => {

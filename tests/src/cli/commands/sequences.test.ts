@@ -81,7 +81,7 @@ test('`test` sends each command to the admin port, with a token that is not ASCI
   expect(await say('snapshot', 'base')).toMatch(/^Saved snapshot base\n/);
   expect(await say('snapshots')).toContain('base');
   await say('compact', 'prices');
-  await expect(broker.test.compact('brief')).rejects.toThrow('does not include compact');
+  expect(await say('compact', 'brief')).toMatch(/^Topic brief was not compacted: its cleanup.policy/);
   expect(await say('explain', '--topic', 'prices')).toContain('compacted up to offset 2');
   await say('freeze');
   const frozenMs = broker.test.now();
