@@ -30,6 +30,7 @@ export interface PlannedStart extends Omit<Remedy, 'settings'> {
 }
 
 const IGNORE_KEY = 'ignore.foreign.data';
+const BROKER_FOLDERS = ['logs', 'states'];
 
 /** Data that the start would not read. */
 interface ForeignData {
@@ -127,9 +128,15 @@ async function aroundNewDirectory(start: PlannedStart): Promise<readonly Foreign
   const below = pathsBelow(directory);
   const ofKafka = [directory, ...below].find(hasKafkaData);
   if (ofKafka === directory) return kafkaData(directory, true);
-  for (const path of [...below, dirname(directory), dirname(dirname(directory))]) {
+  for (const path of below) {
     const node = await storedNode(path);
     if (node !== null && node.clusterId !== '') return [await dataOf(start, node, true)];
+  }
+  for (const child of [directory, dirname(directory)]) {
+    const node = await storedNode(dirname(child));
+    // A folder of the user's own inside a data directory is probably meant as a new one.
+    if (node !== null && node.clusterId !== '')
+      return [await dataOf(start, node, BROKER_FOLDERS.includes(basename(child)))];
   }
   return ofKafka === undefined ? [] : kafkaData(ofKafka, true);
 }

@@ -72,6 +72,7 @@ export async function start(args: StartArguments): Promise<void> {
     if (problem !== null) throw new UsageError(problem);
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
+    named = all[0]!.named;
     if (index === 0) await checkDirectoryOf(options, environment, all[0]!.config, logger);
     const configs = options.processes === undefined ? all : [all[index]!];
     const { config: first, needsAdmin } = configs[0]!;
@@ -83,7 +84,6 @@ export async function start(args: StartArguments): Promise<void> {
       configs.map(({ config }) => config),
       logger,
     );
-    named = configs[0]!.named;
     let brokers: readonly RunningBroker[] = [];
     const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
     const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);

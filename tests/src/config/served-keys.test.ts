@@ -7,7 +7,7 @@ import { listFiles } from '../../tidy/source';
 
 /** Files that name keys without acting on them. */
 const tables =
-  /(own-keys|served-keys|broker-keys|broker-key-texts|topic-keys|group-config|broker-synonyms|listener-keys|broker-description|security-settings)\.ts$/;
+  /(own-keys|served-keys|broker-keys|broker-key-texts|topic-keys|group-config|broker-synonyms|listener-keys|broker-description|security-settings|unapplied-settings)\.ts$/;
 /** Named in src/, but without effect. */
 const onlyNamed = [
   // Read by kafka-storage, and by tools for their own connection.

@@ -96,6 +96,7 @@ test.each([
   ['formatted', 'oooooo'],
   ['a/b/single', 'oRRRRR'],
   ['a/b/single/logs', 'RRRRRR'],
+  ['a/b/single/second', 'wwwwww'],
   ['a/b/seven', 'RoRRRR'],
   ['a/b/one', 'RRoooo'],
   ['a/b/three', 'RRRRoo'],

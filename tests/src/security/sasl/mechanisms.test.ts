@@ -79,7 +79,7 @@ test('refuses what it would not protect', () => {
   "Listener SASL_SSL: no mechanism is enabled; set sasl.enabled.mechanisms to some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER",
   "Listener SASL_SSL: PLAIN has no users; set listener.name.sasl_ssl.plain.sasl.jaas.config, or java.security.auth.login.config to a JAAS file",
   "java.security.auth.login.config=/missing: no such file",
-  "java.security.auth.login.config=/keys: expected the name of a section at the beginning",
+  "java.security.auth.login.config=/keys: line 1: expected the name of a section at the beginning",
   "listener.name.sasl_ssl.plain.sasl.jaas.config: expected ; at the end of m",
   "sasl.server.callback.handler.class=com.example.Ldap: Java classes cannot be loaded",
   "OAUTHBEARER does not know whose tokens to accept: set sasl.oauthbearer.expected.audience, or sasl.oauthbearer.allow.unverified.audience=true; and sasl.oauthbearer.expected.issuer, or sasl.oauthbearer.allow.unverified.issuer=true",
