@@ -154,8 +154,9 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   const merged = new Map(layers.flatMap((layer) => [...layer]));
   const allowedUrls = javaProperty(sources?.variable('KAFKA_OPTS'), ALLOWED_URLS);
   if (allowedUrls !== '' && !merged.has(ALLOWED_URLS)) merged.set(ALLOWED_URLS, allowedUrls);
-  const { settings, problems } =
+  const { settings: filled, problems } =
     sources === undefined ? { settings: merged, problems: [] } : fillVariables(merged, sources);
+  const settings = withMinorRelease(filled);
   errors.push(...problems, ...unresolvedSecrets(merged, sources !== undefined));
   const warnings: string[] = [];
   for (const [name, value] of settings) {
@@ -196,6 +197,13 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
 /** After a missing backslash, the lines of a PEM key are read as the names of settings. */
 const shownKey = (name: string): string =>
   /^[A-Za-z0-9+/]{20,}$/.test(name) ? '[hidden: it looks like a line of a PEM file]' : name;
+
+/** Patch releases do not change the protocol, and the number 3.0 in JavaScript or YAML arrives as `3`. */
+function withMinorRelease(settings: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const release = /^(\d+)(?:\.(\d+)(?:\.\d+)?)?$/.exec(settings.get('as.version')?.trim() ?? '');
+  if (release === null) return settings;
+  return new Map(settings).set('as.version', `${release[1]}.${release[2] ?? 0}`);
+}
 
 /** `node.id` and `broker.id` mean the same, and tools read either: the layer gets both. */
 function withNodeId(layer: ReadonlyMap<string, string>, errors: string[]): ReadonlyMap<string, string> {

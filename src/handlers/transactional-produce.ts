@@ -83,11 +83,23 @@ export function joinBatches(
       new Map(
         joining.map((one, at) => {
           const { errorCode, verification } = joined[at]!;
-          return [one.data, { ...producerError(errorCode, client), verification }];
+          const isFenced =
+            errorCode !== ErrorCode.NONE && isCutOff(context, request.transactionalId!, one.writer);
+          const cause = isFenced ? ErrorCode.INVALID_PRODUCER_EPOCH : errorCode;
+          return [one.data, { ...producerError(cause, client), verification }];
         }),
       ),
     );
   });
+}
+
+/**
+ * The producer's transaction was open during a test's `reset` or `restore`, so no retry can succeed. There may be no
+ * coordinator to say so, because only a lookup by the client creates its topic again.
+ */
+function isCutOff({ broker }: RequestContext, transactionalId: string, writer: ProducerIdentity): boolean {
+  const survivor = broker.host.issuedIds?.survivor(transactionalId);
+  return survivor?.hasOpenTransaction === true && isSame(survivor, writer);
 }
 
 function clientOf(apiVersion: number): JoiningClient {

@@ -131,6 +131,7 @@ export function readFault(rule: unknown): Fault | readonly string[] {
     problems.push(`the fault has no action: add one of ${[...deeds, 'delay', 'throttle'].join(', ')}`);
   if (subject === 'link' && !isDone) problems.push('the fault has no action: add silence or delay');
   if (given.disk === 'slow' && delayMs === 0) problems.push('disk: slow: add a delay');
+  if (given.disk === 'full') problems.push(...fullDiskProblems(given));
   const error = errorCodes.find(({ name, code }) => code !== 0 && name === given.error);
   if (given.error === 'NONE') problems.push('error: NONE is not an error; leave the field out');
   else if (given.error !== undefined && error === undefined) {
@@ -151,6 +152,17 @@ export function readFault(rule: unknown): Fault | readonly string[] {
     delayMs: delayMs!,
     throttleMs: throttleMs!,
   };
+}
+
+/** These fields count disk operations, most of which need no new space, so a client would rarely see a hit. */
+function fullDiskProblems(given: Readonly<Record<string, unknown>>): readonly string[] {
+  return Object.entries({ skip: 0, times: undefined, probability: 1 })
+    .filter(([name, neutral]) => given[name] !== undefined && given[name] !== neutral)
+    .map(
+      ([name]) =>
+        `${name}: cannot be combined with disk: full, because most writes go to space that is already allocated. ` +
+        `Remove the fault to free the disk, or use ${name} with api: Produce and error: KAFKA_STORAGE_ERROR`,
+    );
 }
 
 const isPair = (value: unknown): boolean =>

@@ -90,7 +90,7 @@ export async function observeLag(
   return { holds: behind.length === 0, state: [summary(found), ...details].join('; ') };
 }
 
-/** One text for each partition that has records left. */
+/** One text for each partition that has records left, or an offset beyond its end. */
 async function describeLags(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -104,6 +104,11 @@ async function describeLags(
     const key = partitionKey(partition);
     const own = stored.get(key);
     const endOffset = ends.get(key)!;
+    // The group would skip the next records, or reset its position.
+    if (own !== undefined && own.offset > endOffset) {
+      texts.push(`${partitionName(partition)} has offset ${own.offset}, beyond its end ${endOffset}`);
+      continue;
+    }
     const offset = Math.max(own?.offset ?? 0, starts.get(key)!);
     // A share group acknowledges records out of order, so only the broker knows its lag.
     const lag = (own !== undefined && 'lag' in own ? own.lag : null) ?? endOffset - offset;

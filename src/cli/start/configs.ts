@@ -174,9 +174,7 @@ function readConfig(
     overrides.set('admin.port', String(checkedPort('--admin-port', options.adminPort, -1)));
   }
   if (options.dataDir !== undefined) overrides.set('log.dirs', options.dataDir);
-  if (options.asVersion !== undefined)
-    // Patch releases do not change the protocol.
-    overrides.set('as.version', options.asVersion.replace(/^(\d+\.\d+)\.\d+$/, '$1'));
+  if (options.asVersion !== undefined) overrides.set('as.version', options.asVersion);
   for (const [key, value] of formatted(setting('log.dirs') ?? setting('log.dir')))
     if (setting(key) === undefined) overrides.set(key, value);
   const needsAdmin = setting('admin.port') !== undefined;

@@ -52,7 +52,7 @@ const transientErrors: readonly string[] = [
 ];
 const isTransient = (error: string): boolean => transientErrors.includes(error);
 
-/** @throws TestControlError  if `recording` is malformed, or differs in strict mode */
+/** @throws TestControlError  if `recording` is empty or malformed, or differs in strict mode */
 export async function replay(recording: readonly unknown[], options: ReplayOptions): Promise<Replayed> {
   const lines = checked(recording);
   const run = new Replay(lines, options);
@@ -79,6 +79,8 @@ function checked(recording: readonly unknown[]): readonly Line[] {
   const wrong = recording.findIndex((line) => !isObject(line) || !isLine(line));
   if (wrong >= 0)
     throw new TestControlError(`replay: entry ${wrong + 1} is not a recorded request or response`);
+  if (!recording.some((line) => 'request' in line || 'truncated' in line))
+    throw new TestControlError('replay: the recording has no requests');
   return recording as readonly Line[];
 }
 

@@ -151,6 +151,14 @@ test('as.version takes exactly the releases of the table, and the last one limit
   expect(last).toEqual(plain);
 });
 
+test.each([
+  ['2.8.2', '2.8'],
+  ['3', '3.0'],
+  ['4.1', '4.1'],
+])('as.version %s means release %s', (given, release) => {
+  expect(defaultBrokerConfig({ 'as.version': given }).value('as.version')).toBe(release);
+});
+
 test('as an older release: its APIs, versions and features, and nothing newer', async () => {
   const broker = await startSimulatedBroker({ 'as.version': '2.8' });
   const old = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 3, software);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { ConfigResourceTypes, Kafka, logLevel, type Producer } from 'kafkajs';
 import { createAndWait, untilJoined, withAdmin } from '../../../compat-tests/topics';
 import { Cluster } from '../../../src/client/cluster';
+import { commitOffsets } from '../../../src/client/groups';
 import { Reader } from '../../../src/client/reader';
 import { Broker } from '../../../src/embedded';
 import { waitUntil } from '../../support/wait';
@@ -227,6 +228,16 @@ test('a state has what was acknowledged before it was on the disk', async () => 
   await broker.test.snapshot('two records');
   await broker.test.restore('two records');
   expect(await readAll('t')).toEqual(['=first', '=second']);
+});
+
+test('a wait for zero lag does not accept an offset beyond the end of the log', async () => {
+  await producing((producer) => producer.send({ topic: 't', messages: [{ value: 'a' }] }));
+  const cluster = new Cluster({ bootstrap: broker.nodes, clientId: 'test', timeoutMs: 60_000 });
+  await commitOffsets(cluster, 'ahead', [{ topic: 't', partition: 0, offset: 50 }]);
+  await cluster.close();
+  await expect(broker.test.waitForZeroLag('ahead', { topic: 't', timeout: 0 })).rejects.toThrow(
+    't-0 has offset 50, beyond its end 1',
+  );
 });
 
 test('a full disk: appends are refused, reads go on, and room heals it', async () => {

@@ -58,9 +58,22 @@ test.each([
   ['compact', '{"topic":["t"]}', 'compact: topic: ["t"]: expected a text'],
   ['freeze', '[]', 'freeze: expected an object with its arguments'],
   ['remove-fault', '{"id":7}', 'there is no fault 7'],
+  ['replay', '{"recording":[]}', 'replay: the recording has no requests'],
 ])('%s %s: %s', async (word, body, error) => {
   expect(await say(word, body)).toEqual([400, { error }]);
 });
+
+test.each([{ times: 1 }, { skip: 2 }, { probability: 0.5 }])(
+  '%j is rejected for a full disk, and accepted for a slow or failing one',
+  (frequency) => {
+    const controls = new TestControls();
+    expect(() => controls.fault({ disk: 'full', ...frequency })).toThrow(
+      'cannot be combined with disk: full',
+    );
+    for (const disk of ['slow', 'failing']) controls.fault({ disk, delay: 1, ...frequency });
+    expect(controls.faults()).toHaveLength(2);
+  },
+);
 
 test('a body that is no JSON, a web page, a broker that is not for tests', async () => {
   expect(await say('advance', '{')).toMatchObject([

@@ -63,6 +63,7 @@ describe.each(['memory', 'a directory'])('in %s', (where) => {
     const interrupted = await survivor.transaction();
     await send(interrupted);
     await broker.test.reset();
+    await expect(send(interrupted)).rejects.toMatchObject({ type: 'INVALID_PRODUCER_EPOCH' });
     await expect(interrupted.commit()).rejects.toMatchObject({ type: 'INVALID_PRODUCER_EPOCH' });
   });
 
