@@ -327,7 +327,7 @@ export class Broker {
   async stop(): Promise<void> {
     await this.#controls.close();
     await this.#admin?.close();
-    await this.#nodes.stop();
+    await this.#controls.stopBrokers();
   }
 
   /** `await using broker = await Broker.start()` stops the broker at the end of the block. */

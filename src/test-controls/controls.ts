@@ -11,7 +11,7 @@ import type { IdFloors } from '../host/id-floors';
 import type { Logger } from '../telemetry/logger';
 import { isRunning, runningOf } from './common/control-client';
 import { TestControlError } from './common/errors';
-import { ControlledDisk } from './disk-controls';
+import { ControlledDisk, isInjected } from './disk-controls';
 import { explainDisk, explainGroup, explainTopic, explainTransaction } from './explain';
 import { durationMs } from './fault-rule';
 import { Faults, type OrderedFault } from './faults';
@@ -52,6 +52,8 @@ const TIMERS_PER_TURN = 200;
 const BUSY_MS_MAX = 100;
 /** Timeout for pending disk operations to complete. */
 const QUIET_MS_MAX = 10_000;
+/** Later dates have no RFC 3339 form, and many clients cannot represent them. */
+const LATEST_TIME_MS = Date.UTC(10_000, 0) - 1;
 
 const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
 
@@ -132,6 +134,8 @@ export class TestControls implements Controlled {
   /** Must be called once the brokers are ready. */
   serve(world: TestWorld): void {
     this.#world = world;
+    this.#faults.partitionCountOf = (topic) =>
+      world.brokers.find(isRunning)?.services.metadata.image.topicsByName.get(topic)?.partitions.length;
     this.#fillDisks(this.#faults.list());
     this.expectNodes(world.brokers.map(({ services }) => services.config));
   }
@@ -174,15 +178,14 @@ export class TestControls implements Controlled {
     return this.#faults.warningsOf(id);
   }
 
-  /** A disk that is full for every operation rejects the very next record. */
+  /** A full disk rejects the very next record. */
   #fillDisks(faults: readonly OrderedFault[]): void {
     for (const { rule } of faults) {
-      const isConstant = (rule.skip ?? rule.times ?? rule.probability) === undefined;
       if (rule.disk !== 'full') continue;
       for (const { nodeId, upkeep } of this.#world?.brokers.filter(isRunning) ?? []) {
         if ((rule.node ?? nodeId) !== nodeId) continue;
         this.#disks.get(nodeId)?.fill();
-        if (isConstant) upkeep.assumeDiskFull();
+        upkeep.assumeDiskFull();
       }
     }
   }
@@ -254,6 +257,18 @@ export class TestControls implements Controlled {
     }
   }
 
+  /** Stops the brokers for good. A disk failure that the test has injected is not an error. */
+  async stopBrokers(): Promise<void> {
+    await Promise.all(
+      this.#brokers.brokers.map((broker) =>
+        broker.stop().catch((error: unknown) => {
+          if (!isInjected(error)) throw error;
+          return this.#releaseFailed(broker);
+        }),
+      ),
+    );
+  }
+
   /** Call before the brokers stop for good: ends pending waits and starts. */
   async close(): Promise<void> {
     this.#waits.close();
@@ -299,7 +314,13 @@ export class TestControls implements Controlled {
     const ms = durationMs(duration);
     const expected = 'expected milliseconds, or a duration such as 30s, 2h, 7d';
     if (ms === null) throw new TestControlError(`advance: ${JSON.stringify(duration)}: ${expected}`);
-    return this.#next(() => this.#advance(ms));
+    return this.#next(() => {
+      if (this.now() + ms > LATEST_TIME_MS)
+        throw new TestControlError(
+          `advance: ${JSON.stringify(duration)}: the clock cannot go beyond the year 9999`,
+        );
+      return this.#advance(ms);
+    });
   }
 
   /** Applies time and size retention without waiting for the next check. */

@@ -178,5 +178,11 @@ export class ControlledDisk {
   }
 }
 
+const INJECTED = 'injected by a test';
+
+/** The storage copies only the message of a disk error into its own errors. */
+export const isInjected = (error: unknown): boolean =>
+  error instanceof Error && error.message.includes(`(${INJECTED})`);
+
 const failure = ({ file, name, words }: Operation, code: 'EIO' | 'ENOENT' | 'ENOSPC'): DiskError =>
-  new DiskError(code, name, file?.path ?? String(words[0] ?? ''), 'injected by a test');
+  new DiskError(code, name, file?.path ?? String(words[0] ?? ''), INJECTED);

@@ -9,6 +9,8 @@ interface RuleAt {
   readonly rule: unknown;
 }
 
+const EXPECTED_LIST = 'expected a list of faults, such as - { api: Produce, delay: 2s }';
+
 /** These fields are names, even if they are written as `2024` or `007`. */
 const nameFields: readonly unknown[] = ['topic', 'group', 'transaction', 'clientId'];
 
@@ -26,8 +28,7 @@ export function injectFaults(
   } catch (error) {
     throw error instanceof InputError ? errorAt(error.line, error.reason) : error;
   }
-  if (rules === null)
-    throw new TestControlError(`${path}: expected a list of faults, such as - { api: Produce, delay: 2s }`);
+  if (rules === null) throw new TestControlError(`${path}: ${EXPECTED_LIST}`);
   return rules.flatMap(({ line, rule }) => {
     try {
       if (JSON.stringify(rule).includes('\ufffd'))
@@ -64,19 +65,29 @@ function jsonRule({ line, node }: JsonItem): RuleAt {
 
 function yamlRules(text: string): readonly RuleAt[] | null {
   // Loaded only if there is such a file.
-  const { LineCounter, isScalar, isSeq, parseDocument, visit } = require('yaml') as typeof import('yaml');
+  const { LineCounter, isScalar, isSeq, parseAllDocuments, visit } = require('yaml') as typeof import('yaml');
   const lineCounter = new LineCounter();
-  const document = parseDocument(text.replace(/\r\n?/g, '\n'), { lineCounter, prettyErrors: false });
-  const [problem] = document.errors;
-  if (problem !== undefined) throw new InputError(lineCounter.linePos(problem.pos[0]).line, problem.message);
-  visit(document, {
-    Pair(_, { key, value }) {
-      if (isScalar(key) && nameFields.includes(key.value) && isScalar(value) && value.value !== null)
-        value.value = value.source;
-    },
-  });
-  const { contents } = document;
-  if (!isSeq(contents)) return document.toJS() === null ? [] : null;
-  const rules = document.toJS() as readonly unknown[];
-  return rules.map((rule, at) => ({ rule, line: lineCounter.linePos(contents.items[at]!.range[0]).line }));
+  const lineAt = (position: number): number => lineCounter.linePos(position).line;
+  const documents = parseAllDocuments(text.replace(/\r\n?/g, '\n'), { lineCounter, prettyErrors: false });
+  const [problem] = 'empty' in documents ? documents.errors : documents.flatMap(({ errors }) => errors);
+  if (problem !== undefined) throw new InputError(lineAt(problem.pos[0]), problem.message);
+  const found: RuleAt[] = [];
+  for (const document of documents) {
+    visit(document, {
+      Pair(_, { key, value }) {
+        if (isScalar(key) && nameFields.includes(key.value) && isScalar(value) && value.value !== null)
+          value.value = value.source;
+      },
+    });
+    const { contents } = document;
+    const rules = document.toJS() as readonly unknown[] | null;
+    if (rules === null) continue;
+    if (!isSeq(contents)) {
+      if (documents.length === 1) return null;
+      throw new InputError(lineAt(contents!.range[0]), EXPECTED_LIST);
+    }
+    for (const [at, rule] of rules.entries())
+      found.push({ rule, line: lineAt(contents.items[at]!.range[0]) });
+  }
+  return found;
 }

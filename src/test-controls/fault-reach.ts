@@ -4,6 +4,7 @@ import type { BrokerConfig } from '../config/broker-config';
 import { releaseOf } from '../handlers/releases';
 import { checkTopicName } from '../metadata/topic-names';
 import { factsOf } from './common/request-facts';
+import { counted } from './counted';
 import type { Fault, FaultRule } from './fault-rule';
 
 const INT32_MAX = 2 ** 31 - 1;
@@ -50,6 +51,21 @@ export function reachOf(fault: Fault, nodes: readonly BrokerConfig[], isFromFile
     ...ofApis.flatMap(({ reasons }) => reasons),
   );
   return { errors, warnings };
+}
+
+/** Selectors that are valid, but probably mistakes: an id may contain `*`, and a topic may get more partitions. */
+export function* selectorWarnings(
+  rule: FaultRule,
+  partitionCountOf: (topic: string) => number | undefined,
+): Generator<string> {
+  for (const name of ['clientId', 'group', 'transaction'] as const)
+    if (/[*?]/.test(rule[name] ?? ''))
+      yield `${name}: ${JSON.stringify(rule[name])} is matched literally; there are no wildcards`;
+  const { partition, topic } = rule;
+  if (topic === undefined || partition === undefined) return;
+  const count = partitionCountOf(topic);
+  if (count !== undefined && partition >= count)
+    yield `partition: ${partition}: topic ${topic} has only ${counted(count, 'partition')} now, numbered from 0`;
 }
 
 function* valueProblems({ apiKeys, rule, throttleMs }: Fault): Generator<string> {

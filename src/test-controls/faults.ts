@@ -1,7 +1,7 @@
 /** The active fault rules: matches them against requests and counts their hits. */
 import type { BrokerConfig } from '../config/broker-config';
 import type { RequestInfo } from './common/request-facts';
-import { reachOf } from './fault-reach';
+import { reachOf, selectorWarnings } from './fault-reach';
 import { type Fault, type FaultRule, readFault } from './fault-rule';
 
 /** A request as rules see it. `facts` are computed when the first rule needs them. */
@@ -42,6 +42,8 @@ export class FaultRuleError extends Error {
 export class Faults {
   /** The brokers that rules may name; empty while they are unknown. */
   nodes: readonly BrokerConfig[] = [];
+  /** undefined if the topic does not exist, or the brokers have not started. */
+  partitionCountOf: (topic: string) => number | undefined = () => undefined;
   readonly #orders = new Map<number, Order>();
   #lastId = 0;
   /** No rule hits while the brokers restart on other data. */
@@ -57,7 +59,7 @@ export class Faults {
     this.#orders.set(id, {
       id,
       fault,
-      warnings,
+      warnings: [...warnings, ...selectorWarnings(fault.rule, this.partitionCountOf)],
       draw: drawer(fault.rule.seed ?? 1),
       seen: 0,
       hits: 0,

@@ -58,6 +58,7 @@ test.each([
   ['compact', '{"topic":["t"]}', 'compact: topic: ["t"]: expected a text'],
   ['freeze', '[]', 'freeze: expected an object with its arguments'],
   ['remove-fault', '{"id":7}', 'there is no fault 7'],
+  ['advance', '{"duration":"99999999w"}', 'advance: "99999999w": the clock cannot go beyond the year 9999'],
   ['replay', '{"recording":[]}', 'replay: the recording has no requests'],
 ])('%s %s: %s', async (word, body, error) => {
   expect(await say(word, body)).toEqual([400, { error }]);

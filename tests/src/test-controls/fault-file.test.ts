@@ -26,3 +26,12 @@ test('a file of comments has no faults, and Latin-1 is rejected only outside com
   );
   expect(() => rulesOf('{"close":true}\n{"close" true}')).toThrow('faults:2: invalid JSON: expected :');
 });
+
+test('every document of a YAML file is read, and errors name the line in the file', () => {
+  expect(rulesOf('---\n- { delay: 1s }\n---\n- { delay: 2s }\n---\n')).toEqual([
+    { delay: '1s' },
+    { delay: '2s' },
+  ]);
+  expect(() => rulesOf('- { delay: 1s }\n---\n- { dely: 2s }\n')).toThrow('faults:3: dely: unknown field');
+  expect(() => rulesOf('- { delay: 1s }\n---\ndelay: 2s\n')).toThrow('faults:3: expected a list of faults');
+});

@@ -70,6 +70,18 @@ test('a file that the processes of a cluster share may name the node of another'
   expect(() => faultsOf([1]).add(rule, true)).toThrow(reason);
 });
 
+test.each([
+  [{ clientId: 'app-*' }, ['clientId: "app-*" is matched literally; there are no wildcards']],
+  [{ group: 'g*' }, ['group: "g*" is matched literally; there are no wildcards']],
+  [{ topic: 't', partition: 2 }, ['partition: 2: topic t has only 2 partitions now, numbered from 0']],
+  [{ topic: 't', partition: 1 }, []],
+  [{ topic: 'later', partition: 9 }, []],
+])('the selector %j is accepted with the warnings %j', (selector, warnings) => {
+  const faults = faultsOf([1]);
+  faults.partitionCountOf = (topic) => (topic === 't' ? 2 : undefined);
+  expect(faults.warningsOf(faults.add({ ...selector, close }))).toEqual(warnings);
+});
+
 test('a link fault needs several brokers', () => {
   expect(() => faultsOf([1]).add({ link: [0, 1], silence: true })).toThrow(
     'this process has only one broker',

@@ -79,6 +79,17 @@ describe.each(['memory', 'a directory'])('in %s', (where) => {
     broker.test.removeFault();
     expect(await send(await connect({}))).toBe(0);
   });
+
+  test.each(['active', 'removed'])(
+    'the broker stops after a disk failure whose fault is %s',
+    async (state) => {
+      const producer = await connect({ retry: { retries: 0 } });
+      broker.test.fault({ disk: 'failing' });
+      await expect(send(producer)).rejects.toThrow('Disk error');
+      if (state === 'removed') broker.test.removeFault();
+      await expect(broker.stop()).resolves.toBeUndefined();
+    },
+  );
 });
 
 test('producer ids do not repeat after a reset and a restart, and a damaged record of them is reported', async () => {
