@@ -30,7 +30,7 @@ export interface PlannedStart extends Omit<Remedy, 'settings'> {
 }
 
 const IGNORE_KEY = 'ignore.foreign.data';
-const BROKER_FOLDERS = ['logs', 'states'];
+const BROKER_FOLDERS: readonly string[] = ['logs', 'states'];
 
 /** Data that the start would not read. */
 interface ForeignData {
