@@ -21,6 +21,9 @@ export class KeySetError extends Error {
 
 /** RFC 7518, section 3.3. */
 const RSA_BITS_MIN = 2048;
+/** OpenSSL's largest modulus. Node takes quadratic time to report an exponent: 22 s for 140 KB. */
+const RSA_BITS_MAX = 16_384;
+const RSA_NUMBER_LENGTH_MAX = Math.ceil((RSA_BITS_MAX + 8) / 6) + 2;
 
 /** By curve, or by key type where there is none. */
 const ALGORITHMS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
@@ -65,6 +68,8 @@ function isForSignatures(member: unknown): member is JsonWebKey {
 function signingKeyOf(jwk: JsonWebKey): SigningKey | string {
   const { alg = null, kid = null } = jwk;
   if (kid !== null && typeof kid !== 'string') return 'has a "kid" that is not a string';
+  if ([jwk.n, jwk.e].some((number) => typeof number === 'string' && number.length > RSA_NUMBER_LENGTH_MAX))
+    return `has a modulus or exponent of more than ${RSA_BITS_MAX} bits`;
   let key: KeyObject;
   try {
     key = createPublicKey({ key: jwk, format: 'jwk' });
