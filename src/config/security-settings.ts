@@ -51,9 +51,12 @@ export function isFixedSecurityKey(name: string): boolean {
   return isRestrictingKey(key) && (name !== key || key.startsWith('sasl.') || unsupported.has(key));
 }
 
-/** How the broker logs in to others, and Kerberos. Nothing reads them after the start. */
+/**
+ * How the broker logs in to others. Nothing reads these after the start. The Kerberos settings stay alterable: GSSAPI
+ * cannot be enabled, so they protect nothing, and librdkafka's tests alter one.
+ */
 export const isLoginKey = (name: string): boolean =>
-  /^sasl\.(?:login|kerberos)\./.test(baseKeyOfListenerKey(name) ?? name);
+  /^sasl\.login\./.test(baseKeyOfListenerKey(name) ?? name);
 
 /** Returns a message for each kind of security setting that is set but not supported. */
 export function unsupportedSecuritySettings(

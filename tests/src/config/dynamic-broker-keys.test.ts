@@ -46,7 +46,6 @@ test('some settings belong to a single broker, and TLS settings to a single list
 
 test.each([
   ['sasl.login.refresh.buffer.seconds', '10', /read only from the configuration file/],
-  ['sasl.kerberos.service.name', 'kafka', /read only from the configuration file/],
   ['listener.name.plaintext.oauthbearer.sasl.login.class', 'a.B', /read only from the configuration file/],
   ['listener.name.typo.max.connections', '5', /no node has such a listener/],
   ['listener.name.typo.max.connection.creation.rate', '5', /no node has such a listener/],
@@ -55,6 +54,10 @@ test.each([
   expect(ofOne({ [name]: value })).toMatch(message);
   const stored = dynamic({ [name]: value });
   expect(checkDynamicSettings(stored, 'broker', defaultBrokerConfig(), stored)).toBeNull();
+});
+
+test('a Kerberos setting may be altered, as the tests of librdkafka do', () => {
+  expect(ofOne({ 'sasl.kerberos.min.time.before.relogin': '58000' })).toBeNull();
 });
 
 test('a login setting may be set to the value in effect, and a limit for the listener of another node', () => {
