@@ -29,6 +29,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   version: [],
   // Users' text: encodings, JSON, durations, spelling suggestions, regular expressions, and escaping for terminals.
   text: [],
+  // Avro, Protobuf and JSON Schema: parsing, printing, compatibility and payloads. Does no I/O.
+  schema: ['text'],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
   // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.

@@ -1,0 +1,41 @@
+/** Bounds the work that one schema or payload may cause. One step is about 50 ns of CPU time. */
+import { LimitError } from './errors';
+
+/** About 10 ms: what may run on the event loop. */
+export const INLINE_STEPS = 200_000;
+/** About 5 s: for a worker thread or the command line. */
+export const BACKGROUND_STEPS = 100_000_000;
+/** The nesting of types, references and payload values. */
+export const DEPTH_MAX = 100;
+
+export class Budget {
+  #remaining: number;
+
+  /** @param work  Names the work in the error, for instance `the compatibility check`. */
+  constructor(
+    readonly steps: number,
+    private readonly work = 'the operation',
+  ) {
+    this.#remaining = steps;
+  }
+
+  get remaining(): number {
+    return this.#remaining;
+  }
+
+  /** @throws LimitError */
+  spend(steps: number): void {
+    this.#remaining -= steps;
+    if (this.#remaining < 0)
+      throw new LimitError('budget', `${this.work} exceeds the limit of ${this.steps} steps of work`);
+  }
+}
+
+/** A budget in proportion to a payload's size. */
+export const payloadBudget = (sizeBytes: number): Budget => new Budget(20_000 + 64 * sizeBytes, 'the payload');
+
+/** @param what  For instance `the schema`. @throws LimitError */
+export function checkDepth(depth: number, what: string, depthMax = DEPTH_MAX): void {
+  if (depth > depthMax)
+    throw new LimitError('depth', `${what} is nested deeper than the limit of ${depthMax} levels`);
+}

@@ -1,0 +1,62 @@
+/** What the registry, validation, the HTTP API and the command line need of Avro, Protobuf and JSON Schema. */
+import type { Budget } from './budget';
+import type { JsonValue } from './json';
+
+export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
+
+/** A schema's text with everything that it refers to. */
+export interface SchemaSource {
+  readonly text: string;
+  /** `name` is an Avro full name, an import path or a `$ref`. A source may occur under several parents. */
+  readonly references: readonly { readonly name: string; readonly source: SchemaSource }[];
+}
+
+export interface SchemaFormat {
+  /**
+   * `isNew` applies the checks that a schema must pass to be registered; a stored one must load without them.
+   * @throws SchemaError, LimitError
+   */
+  parse(source: SchemaSource, options: { readonly isNew: boolean; readonly budget: Budget }): ParsedSchema;
+}
+
+/** `resolved` inlines Avro references; `serialized` is a base64 descriptor. Other formats print `plain` for them. */
+export type PrintStyle = 'plain' | 'normalized' | 'resolved' | 'serialized';
+
+export interface Incompatibility {
+  /** For instance READER_FIELD_MISSING_DEFAULT_VALUE. */
+  readonly rule: string;
+  readonly path: string;
+  readonly message: string;
+}
+
+export interface CompatibilityOptions {
+  readonly budget: Budget;
+  /** Also reports changes that Confluent accepts although they corrupt data, such as another decimal scale. */
+  readonly isStrict: boolean;
+  /** `compatibilityPolicy: LENIENT`. */
+  readonly isLenient: boolean;
+}
+
+/** `wire`: the format's own JSON encoding, as REST Proxy has it. `readable`: plain unions, and logical types as text. */
+export type JsonStyle = 'wire' | 'readable';
+
+/** Reads and writes the payloads of one type. Payloads exclude the frame: magic byte, id and message indexes. */
+export interface PayloadCodec {
+  /** The full name, or JSON Schema's `title`, as the subject name strategies use it. */
+  readonly recordName: string | null;
+  /** Returns null for a valid payload, or else the field and what is wrong with it. @throws LimitError */
+  validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null;
+  /** Returns JSON text with exact numbers. @throws PayloadError, LimitError */
+  decode(payload: Buffer, style: JsonStyle, budget: Budget): string;
+  /** `readable` accepts both styles. @throws PayloadError, LimitError */
+  encode(value: JsonValue, style: JsonStyle, budget: Budget): Buffer;
+}
+
+export interface ParsedSchema {
+  readonly type: SchemaType;
+  print(style: PrintStyle, budget: Budget): string;
+  /** Why this schema cannot read what `writer`, of the same type, wrote; empty if it can. @throws LimitError */
+  checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[];
+  /** `messageIndexes` selects a Protobuf message; the other formats ignore it. Cached. @throws PayloadError, LimitError */
+  codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec;
+}

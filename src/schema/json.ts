@@ -1,0 +1,173 @@
+/** JSON values that keep the order of keys and the digits of numbers, which `JSON.parse` does not. */
+import { InputError } from '../text/encoding';
+import { type JsonNode, JsonParser } from '../text/json-syntax';
+import { type Budget, checkDepth, DEPTH_MAX } from './budget';
+
+export class JsonNumber {
+  /** @param text  As written, in JSON's syntax. */
+  constructor(readonly text: string) {}
+
+  /** Written without a fraction and an exponent. */
+  get isInteger(): boolean {
+    return !/[.eE]/.test(this.text);
+  }
+
+  /** The nearest double. */
+  get value(): number {
+    return Number(this.text);
+  }
+}
+
+/** A repeated key has its first position and its last value. */
+export type JsonObject = ReadonlyMap<string, JsonValue>;
+export type JsonArray = readonly JsonValue[];
+export type JsonValue = null | boolean | string | JsonNumber | JsonArray | JsonObject;
+
+export const isJsonObject = (value: JsonValue | undefined): value is JsonObject => value instanceof Map;
+export const isJsonArray = (value: JsonValue | undefined): value is JsonArray => Array.isArray(value);
+
+export class JsonSyntaxError extends Error {
+  override readonly name = 'JsonSyntaxError';
+  readonly code = 'INVALID_JSON';
+}
+
+export interface JsonOptions {
+  /** Java's line and block comments, which Avro schemas may have. */
+  readonly allowsComments?: boolean;
+  /** Ignores whatever follows the first value, as Jackson does by default. */
+  readonly allowsTrailingText?: boolean;
+  /** By default 400, as one level of a schema is up to four levels of JSON. At most 999. */
+  readonly depthMax?: number;
+}
+
+/** Jackson's limit. Converting longer numbers takes quadratic time. */
+const NUMBER_LENGTH_MAX = 1000;
+const STEPS_PER_VALUE = 12;
+const BYTES_PER_STEP = 8;
+
+/** Narrows the parser for hand-written files to standard JSON, and charges each value to a budget. */
+class StandardParser extends JsonParser {
+  constructor(
+    private readonly source: Buffer,
+    private readonly budget: Budget,
+    private readonly options: JsonOptions,
+  ) {
+    super(source, true);
+  }
+
+  override peek(): number | undefined {
+    const { source } = this;
+    const isAfterComma = source[this.at - 1] === 0x2c;
+    let byte = source[this.at];
+    while (byte !== undefined && byte < 0x30) {
+      if (byte === 0x0a) this.line++;
+      if (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09) this.at++;
+      else if (byte !== 0x2f || !this.options.allowsComments || !this.#skipComment()) break;
+      byte = source[this.at];
+    }
+    if (isAfterComma && (byte === 0x5d || byte === 0x7d)) throw this.unexpected('a value after the comma');
+    return byte;
+  }
+
+  #skipComment(): boolean {
+    const { at, source } = this;
+    const isBlock = source[at + 1] === 0x2a;
+    if (!isBlock && source[at + 1] !== 0x2f) return false;
+    this.budget.spend(2);
+    for (let end = at + 2; end < source.length; end++) {
+      const byte = source[end];
+      if (isBlock ? byte === 0x2a && source[end + 1] === 0x2f : byte === 0x0a || byte === 0x0d) {
+        this.at = isBlock ? end + 2 : end;
+        return true;
+      }
+      if (byte === 0x0a) this.line++;
+    }
+    if (isBlock) throw new InputError(this.line, 'invalid JSON: a comment is not closed');
+    this.at = source.length;
+    return true;
+  }
+
+  override value(depth = 0): JsonNode {
+    this.budget.spend(STEPS_PER_VALUE);
+    checkDepth(depth, 'the JSON', this.options.depthMax ?? 4 * DEPTH_MAX);
+    const node = super.value(depth);
+    if (node.kind === 'number' && node.end - node.start > NUMBER_LENGTH_MAX)
+      throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
+    return node;
+  }
+}
+
+/** @throws JsonSyntaxError, LimitError */
+export function parseJson(text: string | Buffer, budget: Budget, options: JsonOptions = {}): JsonValue {
+  budget.spend(Math.ceil(text.length / BYTES_PER_STEP));
+  const bytes = typeof text === 'string' ? Buffer.from(text) : text;
+  // The parser validates each escape with a regular expression.
+  for (let at = bytes.indexOf(0x5c); at >= 0; at = bytes.indexOf(0x5c, at + 2)) budget.spend(3);
+  const parser = new StandardParser(bytes, budget, options);
+  try {
+    const node = parser.value();
+    if (!options.allowsTrailingText && parser.peek() !== undefined)
+      throw parser.unexpected('the end of the input');
+    return valueOfNode(node);
+  } catch (error) {
+    throw error instanceof InputError ? new JsonSyntaxError(error.message) : error;
+  }
+}
+
+function stringOfNode({ end, isVerbatim, source, start }: JsonNode): string {
+  if (isVerbatim) return source.toString('latin1', start + 1, end - 1);
+  return JSON.parse(source.toString('utf8', start, end)) as string;
+}
+
+function valueOfNode(node: JsonNode): JsonValue {
+  const { children, end, kind, source, start } = node;
+  if (kind === 'string') return stringOfNode(node);
+  if (kind === 'number') return new JsonNumber(source.toString('latin1', start, end));
+  if (kind === 'null') return null;
+  if (kind === 'boolean') return source[start] === 0x74;
+  if (kind === 'array') return children.map(valueOfNode);
+  const members = new Map<string, JsonValue>();
+  for (let at = 0; at < children.length; at += 2)
+    members.set(stringOfNode(children[at]!), valueOfNode(children[at + 1]!));
+  return members;
+}
+
+/** A string literal as Jackson writes it: unlike `JSON.stringify`, with capital hex digits in escapes. */
+export function quoteJson(text: string): string {
+  const quoted = JSON.stringify(text);
+  if (!quoted.includes('\\u00')) return quoted;
+  return quoted.replace(/\\(?:u(00[01][a-f])|.)/g, (all, hex?: string) =>
+    hex === undefined ? all : `\\u${hex.toUpperCase()}`,
+  );
+}
+
+export interface PrintOptions {
+  /** Sorts the keys of every object by UTF-16 code units, as Java does. */
+  readonly sortsKeys?: boolean;
+  /** By default a number is printed as it was written. */
+  readonly printNumber?: (number: JsonNumber) => string;
+}
+
+/** Prints without white space. @throws LimitError */
+export function printJson(value: JsonValue, budget: Budget, options: PrintOptions = {}): string {
+  if (typeof value === 'string') {
+    budget.spend(3 + Math.floor(value.length / BYTES_PER_STEP));
+    return quoteJson(value);
+  }
+  budget.spend(3);
+  if (value === null || typeof value === 'boolean') return String(value);
+  if (value instanceof JsonNumber) return options.printNumber?.(value) ?? value.text;
+  if (isJsonArray(value)) return `[${value.map((item) => printJson(item, budget, options)).join(',')}]`;
+  const keys = [...value.keys()];
+  if (options.sortsKeys) keys.sort();
+  const members = keys.map((key) => `${printJson(key, budget)}:${printJson(value.get(key)!, budget, options)}`);
+  return `{${members.join(',')}}`;
+}
+
+/** What `JSON.parse` would have returned: numbers are rounded to doubles. */
+export function toPlain(value: JsonValue): unknown {
+  if (value instanceof JsonNumber) return value.value;
+  if (isJsonArray(value)) return value.map(toPlain);
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries([...value].map(([key, member]) => [key, toPlain(member)]));
+}
