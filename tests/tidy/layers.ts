@@ -31,6 +31,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   text: [],
   // Avro, Protobuf and JSON Schema: parsing, printing, compatibility and payloads. Does no I/O.
   schema: ['text'],
+  // The schema registry's state and routes, over a store and a listener that it is given.
+  registry: ['text', 'schema', 'version'],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
   // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.
@@ -213,6 +215,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/broker': ['moves', '.'],
   'src/http': ['metrics', '.'],
+  'src/registry': ['state', '.', 'api', 'apicurio'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [
@@ -301,6 +304,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/kafka-tools/',
     'src/cli/start/code-cache.ts',
     'src/http/auth.ts',
+    'src/registry/state/guid.ts',
     ...worldFiles.lock,
   ],
   // The code cache; a library is loaded a second time.

@@ -1,0 +1,36 @@
+/** Subjects and contexts. `:.c:name` is a subject in the context `.c`; those of the default context have no prefix. */
+
+export const DEFAULT_CONTEXT = '.';
+/** Holds only config and mode, which apply to every context without its own. */
+export const GLOBAL_CONTEXT = '.__GLOBAL';
+export const GLOBAL_SCOPE = `:${GLOBAL_CONTEXT}:`;
+
+export interface SubjectName {
+  readonly context: string;
+  /** Empty for the context itself. */
+  readonly name: string;
+}
+
+export function splitSubject(subject: string): SubjectName {
+  if (!subject.startsWith(':.')) return { context: DEFAULT_CONTEXT, name: subject };
+  const end = subject.indexOf(':', 2);
+  if (end === -1) return { context: subject.slice(1), name: '' };
+  return { context: subject.slice(1, end), name: subject.slice(end + 1) };
+}
+
+export const contextOf = (subject: string | null): string =>
+  subject === null ? DEFAULT_CONTEXT : splitSubject(subject).context;
+
+export const qualify = (context: string, name: string): string =>
+  context === DEFAULT_CONTEXT ? name : `:${context}:${name}`;
+
+/** The one spelling that the state uses: `:.:name` becomes `name`, and `:.c` becomes `:.c:`. */
+export function normalizeSubject(subject: string): string {
+  if (!subject.startsWith(':.')) return subject;
+  const { context, name } = splitSubject(subject);
+  return qualify(context, name);
+}
+
+/** An unqualified reference stays in the context of the schema that has it. */
+export const referencedSubject = (context: string, subject: string): string =>
+  subject.startsWith(':.') ? normalizeSubject(subject) : qualify(context, subject);
