@@ -1,4 +1,4 @@
-/** Opens the admin port. */
+/** Opens an HTTP port. */
 import { promises } from 'node:dns';
 import type { Server } from 'node:http';
 import { addressText } from '../../protocol';
@@ -17,12 +17,13 @@ export class AdminListenError extends Error {
     readonly code: string,
     { host, port }: Address,
     reason: string,
+    portName = 'admin',
   ) {
     const address = host === '' ? `*:${port}` : addressText({ host, port });
     super(
       code === 'EADDRINUSE'
-        ? `Port in use: cannot listen on ${address} (admin)`
-        : `Cannot listen on ${address} (admin): ${reason}`,
+        ? `Port in use: cannot listen on ${address} (${portName})`
+        : `Cannot listen on ${address} (${portName}): ${reason}`,
     );
   }
 }
@@ -35,9 +36,13 @@ export const portOf = (server: Server): number => (server.address() as { readonl
  *
  * @throws AdminListenError
  */
-export async function listenAtAll(at: Address, create: () => Server): Promise<readonly Server[]> {
+export async function listenAtAll(
+  at: Address,
+  create: () => Server,
+  portName = 'admin',
+): Promise<readonly Server[]> {
   const failed = (error: NodeJS.ErrnoException): AdminListenError =>
-    new AdminListenError(error.code ?? 'UNKNOWN', at, error.message);
+    new AdminListenError(error.code ?? 'UNKNOWN', at, error.message, portName);
   const addresses =
     at.host === '' ? [undefined] : await addressesOf(at.host).catch((error) => Promise.reject(failed(error)));
   const servers: Server[] = [];

@@ -1,10 +1,11 @@
-/** The route table of the HTTP server, and the matching of requests against it. */
+/** The routes of the admin port, and the matching of requests against them. */
 import type { Cluster } from '../client/cluster';
 import type { Caller } from '../security/principal';
 import * as admin from './admin';
 import type { Permission } from './auth';
 import type { ClientOptions } from './client';
 import { type HttpResponse, jsonError, type RequestError, textError } from './response';
+import { type Match, type RoutePattern, RouteTable } from './route-table';
 import { runTestCommand, type TestEndpoint } from './test-controls';
 
 /** The services that handlers use. */
@@ -21,14 +22,7 @@ export interface RouteRequest {
   readonly body: Buffer;
 }
 
-export interface Route {
-  /** A GET route also serves HEAD. */
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /**
-   * `:name` matches one non-empty segment, which is percent-decoded. A final `*name` matches the rest of the
-   * path, which is not decoded. Other segments must be equal as sent.
-   */
-  readonly path: string;
+export interface Route extends RoutePattern {
   /** All are required; they are checked in this order. */
   readonly permissions: readonly Permission[];
   /** null: the route takes no body, and discards one that is sent. */
@@ -77,9 +71,7 @@ export const routes: readonly Route[] = [
 ];
 
 /** With an `error`, the route's permissions still come first: an unauthorized client learns nothing else. */
-export type RouteMatch =
-  | { readonly route: Route; readonly error: null; readonly params: RouteRequest['params'] }
-  | { readonly route: Route; readonly error: RequestError };
+export type RouteMatch = Match<Route>;
 
 /**
  * Finds the first path of the table that matches, and among its routes the one for the method.
@@ -88,45 +80,5 @@ export type RouteMatch =
  * @returns null if no path matches.
  */
 export function matchRoute(table: readonly Route[], method: string, target: string): RouteMatch | null {
-  const path = target.split('?', 1)[0]!;
-  const segments = path.split('/');
-  const first = table.find((route) => matchesPath(route.path.split('/'), segments));
-  if (first === undefined) return null;
-  const candidates = table.filter((route) => route.path === first.path);
-  const route = candidates.find((candidate) => methodsOf(candidate).includes(method));
-  if (route === undefined) {
-    const allow = candidates.flatMap(methodsOf);
-    return { route: first, error: { status: 405, message: `${path} takes ${allow.join(', ')}`, allow } };
-  }
-  const params = paramsOf(route.path.split('/'), segments);
-  if (params === null)
-    return { route, error: { status: 400, message: `${path} is not valid percent-encoded UTF-8` } };
-  return { route, error: null, params };
-}
-
-const methodsOf = ({ method }: Route): readonly string[] => (method === 'GET' ? ['GET', 'HEAD'] : [method]);
-
-function matchesPath(pattern: readonly string[], segments: readonly string[]): boolean {
-  for (const [index, part] of pattern.entries()) {
-    const segment = segments[index];
-    if (segment === undefined) return false;
-    if (part.startsWith('*')) return true;
-    if (part.startsWith(':') ? segment === '' : segment !== part) return false;
-  }
-  return segments.length === pattern.length;
-}
-
-/** Decodes after splitting, so that `%2F` stays within its segment. null: a segment cannot be decoded. */
-function paramsOf(pattern: readonly string[], segments: readonly string[]): RouteRequest['params'] | null {
-  const params: Record<string, string> = {};
-  for (const [index, part] of pattern.entries()) {
-    if (part.startsWith('*')) params[part.slice(1)] = segments.slice(index).join('/');
-    if (!part.startsWith(':')) continue;
-    try {
-      params[part.slice(1)] = decodeURIComponent(segments[index]!);
-    } catch {
-      return null;
-    }
-  }
-  return params;
+  return new RouteTable(table).match(method, target.split('?', 1)[0]!);
 }

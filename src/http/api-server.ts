@@ -1,0 +1,108 @@
+/** The port of a public API: the schema registry or the HTTP API. */
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Logger } from '../telemetry/logger';
+import { type Api, RejectedRequestError } from './api';
+import { type ApiLimits, ApiMemory, Exchange } from './api-exchange';
+import { listenAtAll, portOf } from './listen';
+
+export type ApiListener<Client> = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  client: Client,
+) => void;
+
+export interface ApiServerOptions<Client> {
+  /** Names the port in errors and logs. */
+  readonly name: string;
+  /** An empty host stands for all addresses. */
+  readonly at: { readonly host: string; readonly port: number };
+  readonly api: Api<Client>;
+  readonly logger: Pick<Logger, 'error'>;
+  /** Returns a server that calls the listener for each request that it has authenticated. */
+  createServer(listener: ApiListener<Client>): Server;
+  readonly limits?: Partial<ApiLimits>;
+}
+
+export interface ApiServer {
+  readonly port: number;
+  /** Also closes open connections. */
+  close(): Promise<void>;
+}
+
+export const defaultApiLimits: ApiLimits = {
+  connectionsMax: 2048,
+  bufferedBytesMax: 64 * 1024 * 1024,
+  bodyTimeoutMs: 60_000,
+  idleTimeoutMs: 360_000,
+};
+
+/** Above the 60 s of common load balancers, so that they close an idle connection first. */
+const KEEP_ALIVE_MS = 75_000;
+/** Node parses pipelined requests as fast as they arrive. */
+const PIPELINED_REQUESTS_MAX = 128;
+
+/** @throws AdminListenError */
+export async function startApiServer<Client>(options: ApiServerOptions<Client>): Promise<ApiServer> {
+  const limits = { ...defaultApiLimits, ...options.limits };
+  const memory = new ApiMemory(limits);
+  const waiting = new WeakMap<object, number>();
+  const listener: ApiListener<Client> = (request, response, client) => {
+    const start = (): void => void serve(options, new Exchange(request, response, memory), response, client);
+    if (response.socket !== null) return start();
+    // A pipelined request waits for the responses before it, so that a connection has one response in memory.
+    const { socket } = request;
+    const count = (waiting.get(socket) ?? 0) + 1;
+    if (count > PIPELINED_REQUESTS_MAX) return void socket.destroy();
+    waiting.set(socket, count);
+    response.once('socket', () => {
+      waiting.set(socket, waiting.get(socket)! - 1);
+      // Node has not finished attaching the socket when it emits the event.
+      queueMicrotask(start);
+    });
+  };
+  const create = (): Server => {
+    const server = options.createServer(listener);
+    server.maxConnections = limits.connectionsMax;
+    server.keepAliveTimeout = KEEP_ALIVE_MS;
+    server.timeout = limits.idleTimeoutMs;
+    // A streamed body may last for ever. Other bodies have `bodyTimeoutMs`, and headers Node's `headersTimeout`.
+    server.requestTimeout = 0;
+    return server;
+  };
+  const servers = await listenAtAll(options.at, create, options.name);
+  return {
+    port: portOf(servers[0]!),
+    close: async () => void (await Promise.all(servers.map(close))),
+  };
+}
+
+function close(server: Server): Promise<void> {
+  return new Promise((resolve) => {
+    server.close(() => resolve());
+    server.closeAllConnections();
+  });
+}
+
+/** Never rejects: an exception ends only this request. */
+async function serve<Client>(
+  { api, logger, name }: ApiServerOptions<Client>,
+  exchange: Exchange,
+  response: ServerResponse,
+  client: Client,
+): Promise<void> {
+  try {
+    await exchange.send(await api.handle(exchange, client));
+  } catch (error) {
+    const isRejection = error instanceof RejectedRequestError;
+    if (!isRejection) {
+      const stack = (error as Error | undefined)?.stack ?? String(error);
+      const request = `${exchange.method} ${exchange.target.slice(0, 200)}`;
+      logger.error({ error: stack, request }, `A request to the ${name} port failed`);
+    }
+    const reported = isRejection ? error : { status: 500, message: 'Internal error; see the server log' };
+    if (response.headersSent) exchange.disconnect();
+    else await exchange.send(api.errorResponse(reported)).catch(() => exchange.disconnect());
+  } finally {
+    exchange.release();
+  }
+}

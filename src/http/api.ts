@@ -1,0 +1,48 @@
+/** What the schema registry and the HTTP API implement, and api-server.ts serves. */
+import type { IncomingHttpHeaders } from 'node:http';
+import type { RequestError } from './response';
+
+export interface ApiRequest {
+  readonly method: string;
+  /** Path and query, as sent. */
+  readonly target: string;
+  readonly headers: IncomingHttpHeaders;
+  /** Aborts when the client disconnects or the response has been sent. */
+  readonly signal: AbortSignal;
+  /** Reads the whole body. A body that is never read is discarded. @throws RejectedRequestError */
+  body(sizeBytesMax: number): Promise<Buffer>;
+  /** Reads the body as it arrives, also while the response is being sent. The client waits for a slow reader. */
+  chunks(): AsyncIterable<Buffer>;
+  /** Declares how many bytes of `chunks` the handler now holds. @throws RejectedRequestError */
+  reserve(sizeBytes: number): void;
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  /**
+   * The next piece is produced when the client has accepted the previous one, and in another turn of the event loop.
+   * With an asynchronous body the headers are sent at once.
+   */
+  readonly body: Iterable<string> | AsyncIterable<string | Buffer>;
+}
+
+/** `Client` is the result of authentication. */
+export interface Api<Client> {
+  /** An exception other than RejectedRequestError is logged, and becomes status 500. */
+  handle(request: ApiRequest, client: Client): ApiResponse | Promise<ApiResponse>;
+  /** Renders the server's own errors in the format of the API. */
+  errorResponse(error: RequestError): ApiResponse;
+}
+
+/** The body is too large (413), too slow (408) or incomplete (400), or the server has no memory for it (503). */
+export class RejectedRequestError extends Error {
+  override readonly name = 'RejectedRequestError';
+
+  constructor(
+    readonly status: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}

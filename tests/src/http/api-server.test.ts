@@ -1,0 +1,154 @@
+// The server of the public APIs over real HTTP, and the pure parts that APIs use with it.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { connect, type Socket } from 'node:net';
+import type { Api, ApiRequest, ApiResponse } from '../../../src/http/api';
+import type { ApiLimits } from '../../../src/http/api-exchange';
+import { type ApiServer, startApiServer } from '../../../src/http/api-server';
+import { mediaTypeOf, negotiate } from '../../../src/http/media-types';
+import { splitTarget } from '../../../src/http/route-table';
+import { waitUntil } from '../../support/wait';
+
+test.each([
+  [undefined, 'a/x'],
+  ['*/*', 'a/x'],
+  ['A/Y; charset=utf-8', 'a/y'],
+  ['*/*, b/z', 'b/z'],
+  ['a/x;q=0.5, a/y;q=0.9, b/z;q=0.1', 'a/y'],
+  ['a/*, a/x;q=0', 'a/y'],
+  ['text/html, *; q=.2', 'a/x'],
+  ['text/html', null],
+  ['*/*;q=0', null],
+])('Accept %s selects %s', (accept, expected) => {
+  expect(negotiate(accept, ['a/x', 'a/y', 'b/z'])).toBe(expected);
+});
+
+test('a media type loses its parameters and its case', () => {
+  expect([' A/B ; charset=UTF-8', '', undefined].map(mediaTypeOf)).toEqual(['a/b', null, null]);
+});
+
+test.each([
+  ['/', '/', ''],
+  ['//', '/', ''],
+  ['//a/?b=/?', '/a', 'b=/?'],
+  ['/a//b', '/a//b', ''],
+])('the target %s has the path %s', (target, path, query) => {
+  expect(splitTarget(target)).toEqual({ path, query });
+});
+
+describe('the server', () => {
+  let server: ApiServer;
+  let sockets: Socket[];
+  let errors: string[];
+  const text = (status: number, body: string): ApiResponse => ({ status, headers: {}, body: [body] });
+
+  async function start(handle: Api<null>['handle'], limits: Partial<ApiLimits> = {}): Promise<void> {
+    sockets = [];
+    errors = [];
+    server = await startApiServer<null>({
+      name: 'test',
+      at: { host: '127.0.0.1', port: 0 },
+      api: { handle, errorResponse: ({ message, status }) => text(status, message) },
+      logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
+      createServer: (listener) => createServer((request, response) => listener(request, response, null)),
+      limits,
+    });
+  }
+  afterEach(async () => {
+    for (const socket of sockets) socket.destroy();
+    await server.close();
+  });
+
+  function send(request: string): Socket {
+    const socket = connect(server.port, '127.0.0.1').on('error', () => {});
+    sockets.push(socket);
+    socket.write(request);
+    return socket;
+  }
+  const receive = (socket: Socket, end: string): Promise<string> =>
+    new Promise((resolve) => {
+      let received = '';
+      socket.on('data', (chunk) => {
+        received += chunk;
+        if (received.includes(end)) resolve(received);
+      });
+    });
+  const get = (path: string): string => `GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`;
+  const post = (header: string, body = ''): string =>
+    `POST / HTTP/1.1\r\nhost: x\r\n${header}\r\n\r\n${body}`;
+  const echo = (limit: number) => async (request: ApiRequest) => text(200, `<${await request.body(limit)}>`);
+
+  test.each([
+    ['content-length: 3', 'abc', '200 OK', '<abc>'],
+    ['transfer-encoding: chunked', '1\r\na\r\n2\r\nbc\r\n0\r\n\r\n', '200 OK', '<abc>'],
+    ['content-length: 5', '', '413', 'limit of 4 bytes'],
+    ['transfer-encoding: chunked', '5\r\nabcde\r\n', '413', 'limit of 4 bytes'],
+  ])('a body with %s and %j gets %s', async (header, body, status, end) => {
+    await start(echo(4));
+    expect(await receive(send(post(header, body)), end)).toContain(`HTTP/1.1 ${status}`);
+  });
+
+  test('a body that stalls gets 408', async () => {
+    await start(echo(4), { bodyTimeoutMs: 10 });
+    expect(await receive(send(post('content-length: 3', 'a')), '10 ms')).toContain('HTTP/1.1 408');
+  });
+
+  test('large bodies share a limit, which a disconnect frees and small bodies do not need', async () => {
+    const held: ApiRequest[] = [];
+    await start(
+      async (request) => {
+        if ((await request.body(1e6)).length < 10) return text(200, 'small');
+        held.push(request);
+        await once(request.signal, 'abort');
+        return text(200, '');
+      },
+      { bufferedBytesMax: 100_000 },
+    );
+    const large = post('content-length: 150000', 'x'.repeat(150_000));
+    const first = send(large);
+    await waitUntil('the first body is read', () => held.length === 1);
+    expect(await receive(send(large), 'retry later')).toContain('HTTP/1.1 503');
+    expect(await receive(send(post('content-length: 1', 'x')), 'small')).toContain('200 OK');
+    first.destroy();
+    await waitUntil('the disconnect is noticed', () => held[0]!.signal.aborted);
+    send(large);
+    await waitUntil('another body is read', () => held.length === 2);
+  });
+
+  test('an exception is logged, and the client learns no details', async () => {
+    await start(() => Promise.reject(new Error('secret')));
+    expect(await receive(send(get('/')), 'server log')).toMatch(/^HTTP\/1.1 500(?!.*secret)/s);
+    expect(errors).toEqual(['A request to the test port failed']);
+  });
+
+  test('pipelined requests are handled one at a time', async () => {
+    const events: string[] = [];
+    await start(async ({ target }) => {
+      events.push(`start ${target}`);
+      await new Promise((resolve) => setImmediate(resolve));
+      events.push(`end ${target}`);
+      return text(200, `<${target}>`);
+    });
+    expect(await receive(send(get('/a') + get('/b') + get('/c')), '</c>')).toMatch(/<\/a>.*<\/b>/s);
+    expect(events).toEqual(['start /a', 'end /a', 'start /b', 'end /b', 'start /c', 'end /c']);
+  });
+
+  test('the client that has not read for longest is disconnected, and its stream ends', async () => {
+    const ended: string[] = [];
+    const piece = Buffer.alloc(1024 * 1024);
+    async function* endless(name: string) {
+      try {
+        for (;;) yield piece;
+      } finally {
+        ended.push(name);
+      }
+    }
+    await start(({ target }) => ({ status: 200, headers: {}, body: endless(target) }), {
+      bufferedBytesMax: 1.5 * piece.length,
+    });
+    send(get('/a'));
+    send(get('/b'));
+    await waitUntil('a stream has ended', () => ended.length > 0);
+    expect(ended).toHaveLength(1);
+  });
+});
