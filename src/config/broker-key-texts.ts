@@ -150,6 +150,10 @@ group.streams.rack.aware.assignment.tags Tags of members by which standby replic
 group.streams.session.timeout.ms Session timeout for members of a streams group.
 group.streams.task.offset.interval.ms Interval between reports of task offsets by members of a streams group.
 group.streams.topology.description.plugin.class Class that describes topologies of streams groups.
+http.allowed.hosts Public DNS names that requests to the registry and the HTTP API may have in their Host header; * allows all.
+http.cors.allowed.headers Request headers that web pages of the allowed origins may send.
+http.cors.allowed.methods HTTP methods that web pages of the allowed origins may use.
+http.cors.allowed.origins Origins of the web pages that may use the registry and the HTTP API; * allows all.
 ignore.foreign.data Whether to start although the data directory has data that the start does not read, such as Apache Kafka's.
 initial.broker.registration.timeout.ms How long a start waits for the first registration.
 initial.scram.users SCRAM users of a new cluster, as SCRAM-SHA-512=[name=alice,password=SECRET], separated by semicolons.
@@ -251,6 +255,8 @@ remote.fetch.max.wait.ms How long a fetch waits for tiered storage.
 remote.list.offsets.request.timeout.ms How long a search for offsets waits for tiered storage.
 remote.log.index.file.cache.total.size.bytes Space for indexes of tiered segments.
 remote.log.index.file.cache.ttl.ms Age of unused indexes of tiered segments.
+registry.security.listener Listener whose TLS settings and users the schema registry uses; by default the best protected one.
+registry.security.protocol Security protocol of the schema registry, if it differs from that of registry.security.listener. SASL stands for passwords and bearer tokens.
 remote.log.manager.copier.thread.pool.size Threads that copy to tiered storage.
 remote.log.manager.copy.max.bytes.per.second Maximum bytes copied to tiered storage per second.
 remote.log.manager.copy.quota.window.num Number of samples kept for the rate of copies to tiered storage.
@@ -290,6 +296,8 @@ replication.factor.clamp Whether a replication factor above the number of broker
 replication.quota.window.num Number of samples kept for the rate of replication.
 replication.quota.window.size.seconds Length of a sample of the rate of replication.
 request.timeout.ms Timeout of requests between nodes.
+rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default the best protected one.
+rest.security.protocol Security protocol of the HTTP API, if it differs from that of rest.security.listener. SASL stands for passwords and bearer tokens.
 sasl.client.callback.handler.class Class that supplies credentials to the broker as a client.
 sasl.enabled.mechanisms SASL mechanisms that clients may use.
 sasl.jaas.config Login settings of a listener, in JAAS form.

@@ -18,10 +18,14 @@ export interface HostPolicy {
 const NOT_PUBLIC =
   /^(?:[^.]*|\[.*\]|\d+(?:\.\d+){3}|.*\.(?:localhost|localdomain|local|internal|svc|home\.arpa))$/;
 
-export function hostPolicyOf(config: BrokerConfig): HostPolicy {
-  const listed = listElements(config.value('admin.allowed.hosts') ?? '');
+export function hostPolicyOf(
+  config: BrokerConfig,
+  allowedKey = 'admin.allowed.hosts',
+  hostKey = 'admin.host',
+): HostPolicy {
+  const listed = listElements(config.value(allowedKey) ?? '');
   const ofListeners = [...config.listeners, ...(config.advertisedListeners ?? [])].map(({ host }) => host);
-  const names = [...listed, ...ofListeners, config.value('admin.host') ?? '', hostname()];
+  const names = [...listed, ...ofListeners, config.value(hostKey) ?? '', hostname()];
   return { names: names.map((name) => name.trim().toLowerCase()), isStrict: listed.length > 0 };
 }
 

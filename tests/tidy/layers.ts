@@ -95,6 +95,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // The HTTP server: health, metrics and the routes of the test controls.
   http: [
     ...ground,
+    'host/node',
     'quotas',
     'security',
     'client',
@@ -214,7 +215,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     'transaction',
   ],
   'src/broker': ['moves', '.'],
-  'src/http': ['metrics', '.'],
+  'src/http': ['metrics', '.', 'security'],
   'src/registry': ['state', '.', 'api', 'apicurio'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
@@ -293,7 +294,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   // Flags are of the process: only a broker that has one of its own sets them. The host only reads the heap limit.
   'node:v8': ['src/cli/start/start.ts', 'src/host/node/heap.ts'],
   'node:dns': ['src/host/node/host.ts', ...worldFiles.http],
-  'node:net': [...worldFiles.network, ...worldFiles.lock],
+  'node:net': ['src/http/security/tls.ts', ...worldFiles.network, ...worldFiles.lock],
   'node:tls': [...worldFiles.network],
   // Protections use what it computes; random numbers come from the host, except those of tools.
   'node:crypto': [
@@ -304,6 +305,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/kafka-tools/',
     'src/cli/start/code-cache.ts',
     'src/http/auth.ts',
+    'src/http/security/',
     'src/registry/state/guid.ts',
     ...worldFiles.lock,
   ],

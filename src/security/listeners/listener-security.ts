@@ -6,7 +6,7 @@ import type { Host, Stream } from '../../host/host';
 import { RefusedSettingError } from '../refused-setting';
 import { type LinkLogins, linkLogins, withOwnUsers } from '../sasl/link-login';
 import { type MechanismOptions, type Mechanisms, mechanismsOf } from '../sasl/mechanisms';
-import { ScramDecoys } from '../sasl/scram-decoys';
+import { ScramDecoys, type ScramUsers } from '../sasl/scram-decoys';
 import { hasTls, TlsListeners } from '../tls/tls-listeners';
 import { SaslSession, type SaslSessionOptions } from './sasl-session';
 import { brokersOnly, CertificateSession, type ClientSession, openSession } from './session';
@@ -20,13 +20,16 @@ export class ListenerSecurity {
   readonly tls: TlsListeners;
   readonly logins: LinkLogins;
   readonly #decoys: ScramDecoys;
-  readonly #mechanisms: Mechanisms[] = [];
+  readonly #options: ListenerSecurityOptions;
+  /** By `keyOf`. */
+  readonly #mechanisms = new Map<string, Mechanisms>();
   /** By listener name and port, because the configuration is rebuilt when settings change. */
   readonly #openers = new Map<string, OpenSession>();
 
   /** @throws RefusedSettingError */
   constructor(options: ListenerSecurityOptions) {
     const { config, host, logger } = options;
+    this.#options = options;
     this.#decoys = new ScramDecoys(host.random, options.scramUsers);
     this.logins = linkLogins(options);
     this.tls = new TlsListeners({ config, files: host.files, checkTls: host.network?.checkTls, logger });
@@ -46,9 +49,25 @@ export class ListenerSecurity {
     return open;
   }
 
+  /** The SASL mechanisms that `listener` has, or would have if it used SASL. @throws RefusedSettingError */
+  mechanismsOf(listener: ListenerConfig): Mechanisms['byName'] {
+    let mechanisms = this.#mechanisms.get(keyOf(listener));
+    if (mechanisms === undefined) {
+      const options = withOwnUsers(listener, this.logins, this.#options);
+      mechanisms = mechanismsOf(listener.name, options, this.#decoys);
+      this.#mechanisms.set(keyOf(listener), mechanisms);
+    }
+    return mechanisms.byName;
+  }
+
+  /** Another object whenever a SCRAM credential has changed. */
+  get scramUsers(): ScramUsers | undefined {
+    return this.#options.scramUsers?.();
+  }
+
   close(): void {
     this.tls.close();
-    for (const mechanisms of this.#mechanisms) mechanisms.close();
+    for (const mechanisms of this.#mechanisms.values()) mechanisms.close();
   }
 
   #openerOf(listener: ListenerConfig, options: ListenerSecurityOptions): OpenSession {
@@ -62,14 +81,8 @@ export class ListenerSecurity {
     const { config, host } = options;
     const value = (key: string): string | null => listenerValue(config, listener.name, key);
     if (listener.securityProtocol.startsWith('SASL_')) {
-      const mechanisms = mechanismsOf(
-        listener.name,
-        withOwnUsers(listener, this.logins, options),
-        this.#decoys,
-      );
-      this.#mechanisms.push(mechanisms);
       const ofSession: SaslSessionOptions = {
-        mechanisms: mechanisms.byName,
+        mechanisms: this.mechanismsOf(listener),
         host,
         failureDelayMs: integerValue(value('connection.failed.authentication.delay.ms')!),
         requestSizeBytesMax: integerValue(value('sasl.server.max.receive.size')!),

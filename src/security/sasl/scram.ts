@@ -2,7 +2,7 @@
  * SCRAM (RFC 5802): keys, proofs and messages, for brokers and clients. As in Kafka, passwords are taken as UTF-8
  * without further preparation.
  */
-import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto';
+import { createHash, createHmac, pbkdf2, pbkdf2Sync, timingSafeEqual } from 'node:crypto';
 
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
@@ -37,6 +37,16 @@ export function saltedPassword(
   iterations: number,
 ): Buffer {
   return pbkdf2Sync(password, salt, iterations, digestSizeBytes(mechanism), digestOf(mechanism));
+}
+
+/** `saltedPassword` on Node's thread pool. */
+export function saltPasswordInPool(
+  mechanism: ScramMechanism,
+  password: string,
+  { iterations, salt }: Pick<ScramCredential, 'iterations' | 'salt'>,
+  done: (error: Error | null, salted: Buffer) => void,
+): void {
+  pbkdf2(password, salt, iterations, digestSizeBytes(mechanism), digestOf(mechanism), done);
 }
 
 export function credentialOf(

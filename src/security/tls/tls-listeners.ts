@@ -32,6 +32,12 @@ export interface TlsListenersOptions {
   readonly logger: Logger;
 }
 
+/** Its fields always have the current values. */
+export interface CurrentTls {
+  readonly settings: TlsSettings;
+  readonly rules: PrincipalRules;
+}
+
 export class TlsListeners {
   /** By `keyOf`: the configuration is rebuilt when settings change. */
   readonly #listeners: ReadonlyMap<string, WatchedTls>;
@@ -39,10 +45,14 @@ export class TlsListeners {
   readonly #optional: ReadonlySet<string>;
   /** null: this broker connects to the others without TLS, or there are none. */
   readonly #links: WatchedTls | null;
+  /** For HTTP ports that use a listener's settings with another protocol. */
+  readonly #derived: WatchedTls[] = [];
+  readonly #options: TlsListenersOptions;
   readonly #config: BrokerConfig;
 
   /** @throws RefusedSettingError  A listener with TLS has no certificate, or one that cannot be read. */
   constructor(options: TlsListenersOptions) {
+    this.#options = options;
     this.#config = options.config;
     const { cluster, listeners } = options.config;
     const all = [...listeners, ...(cluster?.peerListener ? [cluster.peerListener] : [])];
@@ -68,6 +78,15 @@ export class TlsListeners {
 
   principalRulesOf(listener: ListenerConfig): PrincipalRules {
     return this.#find(listener).rules;
+  }
+
+  /** The TLS that `listener` has, or would have with `securityProtocol`. @throws RefusedSettingError */
+  sharedWith(listener: ListenerConfig, securityProtocol: Named['securityProtocol']): CurrentTls {
+    if (securityProtocol === listener.securityProtocol) return this.#find(listener);
+    const tls = new WatchedTls({ name: listener.name, securityProtocol }, this.#options);
+    tls.watch(() => {});
+    this.#derived.push(tls);
+    return tls;
   }
 
   /** The settings with which this broker connects to the others. */
@@ -131,7 +150,7 @@ export class TlsListeners {
   }
 
   #all(): readonly WatchedTls[] {
-    return [...this.#listeners.values(), ...(this.#links === null ? [] : [this.#links])];
+    return [...this.#listeners.values(), ...this.#derived, ...(this.#links === null ? [] : [this.#links])];
   }
 
   close(): void {
