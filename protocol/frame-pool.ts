@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {

@@ -1,5 +1,5 @@
 /** Lets one of two voters continue without the other (docs/decisions/0020-two-replicas.md). */
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { NOTHING } from './lists';
 import { allReplicas, includesReplica, isJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';

@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { added, NOTHING } from './lists';
 import type { Entry, StableLog } from './types';
 

@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { goOnAlone, isIndispensable } from './alone';
 import { fence } from './conflict';
 import { contactLost, contactMade, isQuorumConnected, needsTime } from './contact';

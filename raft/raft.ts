@@ -1,5 +1,5 @@
 /** The state of one replica, the logic that all roles share, and term changes. */
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { added, NOTHING } from './lists';
 import type { RaftLog } from './log';
 import { allReplicas, includesReplica, isVoter, sameReplica } from './membership';

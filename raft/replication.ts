@@ -1,5 +1,5 @@
 /** The leader's replication messages and commit rule. */
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { added, NOTHING } from './lists';
 import { isJoint, isVoter, leaveJoint, sameReplica } from './membership';
 import { encodeMembership } from './membership-codec';

@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { conflictOf, fence } from './conflict';
 import { NOTHING } from './lists';
 import { sameReplica } from './membership';

@@ -1,4 +1,4 @@
-import assert from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { fence } from './conflict';
 import { NOTHING } from './lists';
 import { allReplicas, isVoter, sameReplica } from './membership';

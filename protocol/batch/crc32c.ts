@@ -4,7 +4,7 @@
  * Uses native code, and JavaScript for few bytes, where the call would cost more than the sum, and on
  * platforms without a native build. Each implementation is loaded on its first use.
  */
-import assert from 'node:assert/strict';
+import { assert } from '../../src/assert';
 
 type Checksum = (bytes: Uint8Array, seed: number) => number;
 

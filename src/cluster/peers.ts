@@ -1,6 +1,7 @@
 /** The links of one node to all others: opens and accepts them, and has one heartbeat timer for all. */
-import assert from 'node:assert/strict';
+
 import type { LogKey } from '../../storage';
+import { assert } from '../assert';
 import type { Host, Stream, StreamHandler, Timer } from '../host/host';
 import { LinkTraffic } from '../telemetry/counters';
 import type { Logger } from '../telemetry/logger';

@@ -7,8 +7,9 @@
  * before it applies them, so a refused operation changes nothing. After a later failure (leadership lost,
  * disk) the only way to undo them is to reset the machine and replay the log.
  */
-import assert from 'node:assert/strict';
+
 import { ErrorCode } from '../../protocol';
+import { assert } from '../assert';
 import type { MonotonicClock, Timer } from '../host/host';
 import type { MachinePartition, PartitionListener } from '../partition/types';
 import type { Machine, OperationResult, Outcome, Rejection, RespondWhen, Runtime } from './machine';
@@ -189,7 +190,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
       { verification: transaction?.verification, transactionVersion: end?.transactionVersion },
     );
     if (baseOffset < 0) return;
-    assert.equal(baseOffset, expectedOffset, 'another writer appended to the log of this machine');
+    assert(baseOffset === expectedOffset, 'another writer appended to the log of this machine');
     const offset = baseOffset + (end === undefined ? records.length : 1);
     if (apply !== undefined) {
       apply(baseOffset);

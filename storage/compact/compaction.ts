@@ -4,9 +4,10 @@
  * by the new one. After a crash the log has either the old or the new segments, and the next start removes
  * the other files.
  */
-import assert from 'node:assert/strict';
+
 import type { Step } from '../../protocol/batch';
 import { isControl, maxTimestampOf, RecordCursor, recordCountOf } from '../../protocol/batch';
+import { assert } from '../../src/assert';
 import { CompactionEndedError } from '../errors';
 import type { CompactionOfLog, Log } from '../log/log';
 import type { Segment } from '../log/segment';

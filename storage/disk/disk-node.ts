@@ -2,10 +2,11 @@
  * A directory of a real disk. It uses the callbacks of node:fs, so that reads, writes and syncs run on
  * libuv's threads and do not block the event loop.
  */
-import assert from 'node:assert/strict';
+
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { assert } from '../../src/assert';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
 import { DurableWays } from './durable-ways';

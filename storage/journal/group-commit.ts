@@ -12,7 +12,7 @@
  * wait for two syncs, because the first of its requests begins a write that the others come too late for.
  * What is appended meanwhile goes into the next write.
  */
-import assert from 'node:assert/strict';
+import { assert } from '../../src/assert';
 import type { Arena } from '../disk/arena';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse, SpaceWatch } from '../disk/space-watch';

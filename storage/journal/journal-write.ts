@@ -2,8 +2,9 @@
  * Lays out a journal write: the rows and bytes of entries, and all other changes to the logs. The write's
  * memory serves reads until the bytes are in the segments.
  */
-import assert from 'node:assert/strict';
+
 import { crc32c, crcOf } from '../../protocol/batch';
+import { assert } from '../../src/assert';
 import type { Arena, Slab } from '../disk/arena';
 import { FieldWriter } from '../format/fields';
 import { writeUint32LittleEndian } from '../format/int32';

@@ -3,7 +3,7 @@
  * is zero-filled first, so that later writes change no file system metadata. Files are then reused, each time
  * with a new generation.
  */
-import assert from 'node:assert/strict';
+import { assert } from '../../src/assert';
 import type { Disk, DiskError, DiskFile } from '../disk/disk';
 import { writeJournalCount } from '../format/journal-count';
 import { JournalFlag, writeJournalHeader } from '../format/journal-format';

@@ -13,7 +13,7 @@
  * The first half of the methods only changes this memory, and serves the replay of a journal too. The second
  * half is the `StoredLog` of a store in use: it also tells the store what the journal has to record.
  */
-import assert from 'node:assert/strict';
+import { assert } from '../../src/assert';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse } from '../disk/space-watch';
 import { ROW_SIZE_BYTES, rowBaseOffset, rowPosition } from '../format/rows';

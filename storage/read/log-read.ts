@@ -1,6 +1,7 @@
 /** Reads logs: from memory if it still holds the batches, else from the data file. */
-import assert from 'node:assert/strict';
+
 import { baseOffsetOf } from '../../protocol/batch';
+import { assert } from '../../src/assert';
 import type { Arena, Slab } from '../disk/arena';
 import type { FilePool } from '../disk/file-pool';
 import { CorruptEntryError, OffsetOutOfRangeError, readFailure } from '../errors';

@@ -1,6 +1,7 @@
 /** Makes entries from their rows. */
-import assert from 'node:assert/strict';
+
 import { crc32c } from '../../protocol/batch';
+import { assert } from '../../src/assert';
 import {
   isOverflowSlot,
   ROW_SIZE_BYTES,

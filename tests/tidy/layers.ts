@@ -18,6 +18,8 @@ const ground: readonly string[] = [
 
 /** Each room, lowest first, with the rooms that it may import from. Inside a room, `floors` applies. */
 export const rooms: Readonly<Record<string, readonly string[]>> = {
+  // The check of invariants. Every room may import it.
+  assert: [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
   'protocol/batch': [],
   // Bytes and values; knows no broker.
@@ -382,7 +384,8 @@ export function checkLayers(source: Source): readonly Problem[] {
     else if (other === room) {
       if (doors.includes(room) && target === room)
         report(line, `inside ${room}, import the file and not the door`);
-    } else if (!allowed.includes(other)) report(line, `${room} may not import from ${other}`);
+    } else if (other !== 'assert' && !allowed.includes(other))
+      report(line, `${room} may not import from ${other}`);
     else if (doors.includes(other) && target !== other && target !== `${other}/index`) {
       report(
         line,

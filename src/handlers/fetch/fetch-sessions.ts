@@ -6,8 +6,8 @@
  * id 0, and names all its partitions in every request.
  */
 
-import assert from 'node:assert/strict';
 import { asOffset, ErrorCode, type FetchRequest } from '../../../protocol';
+import { assert } from '../../assert';
 import type { BrokerConfig } from '../../config/broker-config';
 import { type HeapHost, heapLimitOf } from '../../config/memory-limits';
 import {

@@ -1,6 +1,6 @@
-import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../protocol';
 import { NOTHING } from '../../../storage';
+import { assert } from '../../assert';
 import type { DeadlineWheel } from '../deadlines';
 import { appended, notAppended } from '../outcomes';
 import type { AppendOutcome, Lease } from '../types';

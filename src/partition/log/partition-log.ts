@@ -6,12 +6,13 @@
  * `appliedIndex <= lastIndex` and `highWatermark <= endOffset`. Applied entries are committed and never
  * truncated.
  */
-import assert from 'node:assert/strict';
+
 import { ErrorCode } from '../../../protocol';
 import { isControl } from '../../../protocol/batch';
 import type { MembershipAt, RaftEntryKind } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
 import { added, DiskFullError, EntryKind, NOTHING } from '../../../storage';
+import { assert } from '../../assert';
 import type { DeadlineWheel } from '../deadlines';
 import { isStorageRefusal } from '../errors';
 import { ProducerState } from '../producers/producer-state';

@@ -1,5 +1,5 @@
-import assert from 'node:assert/strict';
 import type { EntryKind, LogEntry } from '../../../storage';
+import { assert } from '../../assert';
 import { Deadline } from '../deadlines';
 import type { AppendListener, Lease } from '../types';
 

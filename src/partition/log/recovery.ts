@@ -1,9 +1,10 @@
 /** Recovers the state of a replica from its log: the saved state, then every later entry. */
-import assert from 'node:assert/strict';
+
 import type { MembershipAt } from '../../../raft';
 import { noteMembership } from '../../../raft';
 import type { LogEntry, StoredLog } from '../../../storage';
 import { EntryKind, NOTHING } from '../../../storage';
+import { assert } from '../../assert';
 import { infoOf } from '../producers/producer-entry';
 import { decodeProducerExpiry } from '../producers/producer-snapshot';
 import { ProducerState } from '../producers/producer-state';

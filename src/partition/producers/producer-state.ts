@@ -7,8 +7,8 @@
  * Everything is keyed by log entry index, because some entries span no offsets.
  */
 
-import assert from 'node:assert/strict';
 import { type AbortedTransaction, added, type LastOfProducer, NOTHING } from '../../../storage';
+import { assert } from '../../assert';
 import type { ProducerDescription } from '../types';
 import type { BatchInfo, ProducerEntry, ProducerResult } from './producer-entry';
 import { checkInfo, copyEntry, newEntry, noteInfo } from './producer-entry';

@@ -2,8 +2,9 @@
  * Tracks a partition's open transactions, which read_committed consumers must wait for, and the ranges of
  * aborted ones, which they must skip.
  */
-import assert from 'node:assert/strict';
+
 import { type AbortedTransaction, added, NOTHING } from '../../../storage';
+import { assert } from '../../assert';
 
 /** Most partitions never have a transaction, so they share this empty map, which is never modified. */
 const NONE_OPEN: ReadonlyMap<number, number> = new Map();

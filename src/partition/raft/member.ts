@@ -2,7 +2,7 @@
  * The member of a Raft group that belongs to one replica: passes messages to the Raft node, and carries out
  * its `Ready`.
  */
-import assert from 'node:assert/strict';
+
 import {
   bootstrapMembership,
   type LogPosition,
@@ -17,6 +17,7 @@ import {
   sameReplica,
 } from '../../../raft';
 import { EntryKind, type LogEdge, type LogEntry } from '../../../storage';
+import { assert } from '../../assert';
 import type { RaftMessage } from '../../cluster/types';
 import type { RaftNode, ReplicaContext } from '../context';
 import type { PartitionLog } from '../log/partition-log';

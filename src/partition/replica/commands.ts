@@ -1,7 +1,8 @@
 /** Commands from a leader to all replicas of its partition: log entries that no client wrote. */
-import assert from 'node:assert/strict';
+
 import { ErrorCode } from '../../../protocol';
 import { EntryKind } from '../../../storage';
+import { assert } from '../../assert';
 import type { TopicConfig } from '../../config/topic-config';
 import { encodeLogStart } from '../log/recovery';
 import { encodeProducerExpiry } from '../producers/producer-snapshot';

@@ -1,6 +1,6 @@
-import assert from 'node:assert/strict';
 import type { HardState } from '../../../raft';
 import type { DiskError, LogStore, LogStoreOptions, StoredLog } from '../../../storage';
+import { assert } from '../../assert';
 import type { Host } from '../../host/host';
 import type { LogDriver } from '../log/partition-log';
 import type { FetchPark } from '../log/purgatory';

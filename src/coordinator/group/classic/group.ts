@@ -1,10 +1,10 @@
-import assert from 'node:assert/strict';
 import {
   DecodeError,
   decodeConsumerProtocolSubscription,
   ErrorCode,
   encodeGroupRecord,
 } from '../../../../protocol';
+import { assert } from '../../../assert';
 import type { MachineRecord } from '../../../replicated/machine';
 import type { Deadline } from '../../deadlines';
 import type { GroupContext } from '../context';

@@ -1,7 +1,7 @@
 /** JoinGroup: members enter a group and its next generation. */
 
-import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../../protocol';
+import { assert } from '../../../assert';
 import { randomUuid } from '../../../metadata/topic-id';
 import { Deadline } from '../../deadlines';
 import { coordinatorErrorOf } from '../../errors';

@@ -1,7 +1,7 @@
 /** Rebalances: which members the group waits for, how long, and which it drops. */
 
-import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../../protocol';
+import { assert } from '../../../assert';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
 import { aboveFloor } from '../epoch-floor';
