@@ -34,7 +34,12 @@ export interface Conflict {
 }
 
 export type JobResult =
-  | { readonly kind: 'done'; readonly printed: readonly string[]; readonly conflict: Conflict | null }
+  | {
+      readonly kind: 'done';
+      readonly printed: readonly string[];
+      readonly conflict: Conflict | null;
+      readonly steps: number;
+    }
   | { readonly kind: 'invalid' | 'over-budget'; readonly message: string };
 
 /**
@@ -51,7 +56,8 @@ export async function runJob(job: SchemaJob, stepsMax: number): Promise<JobResul
     const schema = format.parse(job.source, { isNew: job.isNew, budget });
     const printed = job.styles.map((style) => schema.print(style, budget));
     const parse = (source: SchemaSource) => format.parse(source, { isNew: false, budget });
-    return { kind: 'done', printed, conflict: job.check && findConflict(schema, job.check, parse, budget) };
+    const conflict = job.check && findConflict(schema, job.check, parse, budget);
+    return { kind: 'done', printed, conflict, steps: stepsMax - budget.remaining };
   } catch (error) {
     if (error instanceof LimitError)
       return { kind: error.limit === 'budget' ? 'over-budget' : 'invalid', message: error.message };

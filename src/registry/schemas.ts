@@ -1,12 +1,6 @@
 /** The registry as validation, the HTTP API and seeds use it. `Registry` (registry.ts) implements it. */
 import type { ParsedSchema, SchemaSource, SchemaType } from '../schema/format';
-import type {
-  RuleSet,
-  SchemaMetadata,
-  SchemaReference,
-  StoredSchema,
-  SubjectVersion,
-} from './state/types';
+import type { RuleSet, SchemaMetadata, SchemaReference, StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
 
 /** A schema as a client sends it. */

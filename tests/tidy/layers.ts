@@ -34,7 +34,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   // Avro, Protobuf and JSON Schema: parsing, printing, compatibility and payloads. Does no I/O.
   schema: ['text'],
   // The schema registry's state and routes, over a store and a listener that it is given.
-  registry: ['text', 'schema', 'version'],
+  registry: ['text', 'schema', 'version', 'http'],
   // Clocks, random numbers, network and disk as interfaces.
   host: ['protocol/batch', 'storage'],
   // Node's implementation of them. The broker and all that it builds must run without it, in the simulator.

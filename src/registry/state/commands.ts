@@ -34,13 +34,19 @@ export type WriteCommand =
       readonly unset: readonly (keyof SubjectConfig)[];
     }
   | { readonly kind: 'delete-config'; readonly subject: string | null }
-  | { readonly kind: 'set-mode'; readonly subject: string | null; readonly mode: Mode; readonly isForced: boolean }
+  | {
+      readonly kind: 'set-mode';
+      readonly subject: string | null;
+      readonly mode: Mode;
+      readonly isForced: boolean;
+    }
   | { readonly kind: 'delete-mode'; readonly subject: string | null; readonly isRecursive: boolean }
   | { readonly kind: 'delete-context'; readonly context: string };
 
 export type WriteResult =
   | { readonly kind: 'registered'; readonly id: number; readonly version: number }
   | { readonly kind: 'deleted'; readonly versions: readonly number[] }
+  | { readonly kind: 'configured'; readonly config: SubjectConfig }
   | { readonly kind: 'done' }
   /** Nothing was written: catch up, check again and retry. */
   | { readonly kind: 'stale' }

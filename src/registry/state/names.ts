@@ -1,6 +1,9 @@
 /** Subjects and contexts. `:.c:name` is a subject in the context `.c`; those of the default context have no prefix. */
+import { RegistryError, RegistryErrorCode } from './errors';
 
 export const DEFAULT_CONTEXT = '.';
+/** Starts a subject prefix that matches in every context. */
+export const ALL_CONTEXTS = ':*:';
 /** Holds only config and mode, which apply to every context without its own. */
 export const GLOBAL_CONTEXT = '.__GLOBAL';
 export const GLOBAL_SCOPE = `:${GLOBAL_CONTEXT}:`;
@@ -31,6 +34,22 @@ export function normalizeSubject(subject: string): string {
   return qualify(context, name);
 }
 
-/** An unqualified reference stays in the context of the schema that has it. */
+/** An unqualified reference or alias stays in the context of the schema or subject that has it. */
 export const referencedSubject = (context: string, subject: string): string =>
   subject.startsWith(':.') ? normalizeSubject(subject) : qualify(context, subject);
+
+/** Whether a change of mode for `scope` concerns the subject. The null and global scopes cover all contexts. */
+export function isInScope(subject: string, scope: string | null): boolean {
+  if (scope === null || scope === GLOBAL_SCOPE || scope === subject) return true;
+  return scope === qualify(contextOf(subject), '');
+}
+
+/** Only config and mode may be set in the global context. */
+export function checkSubject(subject: string, use: 'schema' | 'setting'): void {
+  const { context, name } = splitSubject(subject);
+  const isReserved =
+    name === '__GLOBAL' || name === '__EMPTY' || (use === 'schema' && context === GLOBAL_CONTEXT);
+  if (!isReserved && !subject.startsWith(ALL_CONTEXTS) && !/\p{Cc}|\p{Cs}/u.test(subject)) return;
+  const message = `Invalid subject ${JSON.stringify(subject)}: it is reserved or has control characters`;
+  throw new RegistryError(RegistryErrorCode.INVALID_SUBJECT, message);
+}

@@ -80,6 +80,8 @@ export type Mode = (typeof MODES)[number];
 
 export interface SubjectConfig {
   readonly alias?: string | undefined;
+  /** Stored for clients; there is no registry of encryption keys. */
+  readonly aliasForDeks?: string | undefined;
   readonly normalize?: boolean | undefined;
   readonly validateFields?: boolean | undefined;
   readonly validateNewSchemas?: boolean | undefined;

@@ -25,5 +25,6 @@ export interface RegistryView {
   maxId(context: string): number;
   /** The record of exactly this scope: a subject, a context (`:.name:`), or null for the default context. */
   config(scope: string | null): SubjectConfig | null;
+  configs(): Iterable<readonly [scope: string | null, config: SubjectConfig]>;
   mode(scope: string | null): string | null;
 }

@@ -1,0 +1,341 @@
+/** The registry's state: a function of the records of `_schemas`. Applying a record never parses a schema. */
+import { isInt32, type JsonFields } from './fields';
+import { guidOf } from './guid';
+import { contextOf, DEFAULT_CONTEXT, isInScope, referencedSubject } from './names';
+import * as records from './records';
+import { KeySpellings } from './spellings';
+import type { SchemasRecord, StoredSchema, SubjectConfig, SubjectVersion } from './types';
+import type { RegistryView } from './view';
+
+interface SchemaEntry {
+  readonly schema: StoredSchema;
+  /** Never empty. */
+  readonly versions: SubjectVersion[];
+}
+
+interface Ids {
+  readonly schemas: Map<number, SchemaEntry>;
+  max: number;
+  /** The maximum according to the latest NOOP record. */
+  recordedMax: number;
+}
+
+const NONE: readonly never[] = [];
+
+const versionKey = (subject: string, version: number): string => `${version}:${subject}`;
+
+export class RegistryState implements RegistryView {
+  #revision = 0;
+  #skippedRecords = 0;
+  /** Redpanda's sequence number in the last record that had one and counted. */
+  #sequence = -1;
+  #spellings = new KeySpellings();
+  readonly #subjects = new Map<string, SubjectVersion[]>();
+  readonly #ids = new Map<string, Ids>();
+  readonly #byGuid = new Map<string, StoredSchema[]>();
+  readonly #referrers = new Map<string, Set<StoredSchema>>();
+  readonly #contexts = new Set<string>();
+  readonly #configs = new Map<string | null, SubjectConfig>();
+  readonly #modes = new Map<string | null, string>();
+
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** Records that were malformed, lost a race between Redpanda's writers, or gave an id a second text. */
+  get skippedRecords(): number {
+    return this.#skippedRecords;
+  }
+
+  get counts(): { readonly subjects: number; readonly schemas: number } {
+    let schemas = 0;
+    for (const ids of this.#ids.values()) schemas += ids.schemas.size;
+    return { subjects: this.#subjects.size, schemas };
+  }
+
+  get spellings(): Pick<KeySpellings, 'of' | 'leftovers'> {
+    return this.#spellings;
+  }
+
+  /** Returns to the state of an empty log. */
+  reset(): void {
+    this.#revision++;
+    this.#skippedRecords = 0;
+    this.#sequence = -1;
+    this.#spellings = new KeySpellings();
+    const indexes = [this.#ids, this.#byGuid, this.#referrers];
+    for (const map of [this.#subjects, this.#contexts, this.#configs, this.#modes, ...indexes]) map.clear();
+  }
+
+  /**
+   * Applies one record, in log order. Never throws, and keeps no reference to the buffers.
+   *
+   * @param timestampMs  The record's timestamp, for schemas whose value has none.
+   */
+  apply(record: SchemasRecord, offset: number, timestampMs: number | null = null): void {
+    this.#revision++;
+    try {
+      if (this.#apply(record, offset, timestampMs)) return;
+    } catch {
+      // A record is read completely before it changes anything.
+    }
+    this.#skippedRecords++;
+  }
+
+  #apply(record: SchemasRecord, offset: number, timestampMs: number | null): boolean {
+    const spelling = record.key?.toString() ?? '';
+    const keyFields = records.parseFields(spelling);
+    const key = records.readKey(keyFields);
+    if (key === null) return true;
+    if (record.value === null || record.value.length === 0) {
+      this.#spellings.noteTombstone(records.printKey(key), spelling, this.#remove(key));
+      return true;
+    }
+    const value = records.parseFields(record.value.toString());
+    // Clients may have seen the id even if the record does not count.
+    if (key.keytype === 'SCHEMA') this.#noteId(contextOf(key.subject), value.id);
+    const isApplied = this.#isInSequence(keyFields.seq, offset) && this.#put(key, value, timestampMs);
+    this.#spellings.noteValue(records.printKey(key), spelling, isApplied);
+    return isApplied;
+  }
+
+  /**
+   * Redpanda's writers predict their record's offset in `seq`; one that lost a race lands behind its prediction.
+   * In a mirrored copy of a compacted log records lie before their prediction, and a loser repeats a number.
+   */
+  #isInSequence(sequence: unknown, offset: number): boolean {
+    if (typeof sequence !== 'number') return true;
+    if (sequence < offset || sequence <= this.#sequence) return false;
+    this.#sequence = sequence;
+    return true;
+  }
+
+  #put(key: records.RecordKey, value: JsonFields, timestampMs: number | null): boolean {
+    switch (key.keytype) {
+      case 'SCHEMA':
+        return this.#putVersion(key.subject, key.version, records.readSchemaValue(value), timestampMs);
+      case 'CONFIG':
+        this.#configs.set(key.subject, records.readConfigValue(value));
+        break;
+      case 'MODE':
+        this.#modes.set(key.subject, records.readModeValue(value));
+        break;
+      case 'DELETE_SUBJECT':
+        this.#softDelete(key.subject, records.readDeleteSubjectValue(value));
+        break;
+      case 'CLEAR_SUBJECT':
+        this.#clear(key.subject);
+        break;
+      case 'CONTEXT':
+        this.#contexts.add(key.context);
+        break;
+      case 'NOOP':
+        for (const ids of this.#ids.values()) ids.recordedMax = 0;
+        for (const [context, id] of records.readMaxIds(value)) {
+          this.#noteId(context, id);
+          this.#idsOf(context).recordedMax = id;
+        }
+    }
+    return true;
+  }
+
+  /** Returns whether the key had a value. */
+  #remove(key: records.RecordKey): boolean {
+    switch (key.keytype) {
+      case 'SCHEMA':
+        return this.#removeVersion(key.subject, key.version);
+      case 'CONFIG':
+        return this.#configs.delete(key.subject);
+      case 'MODE':
+        return this.#modes.delete(key.subject);
+      case 'CONTEXT':
+        return this.#contexts.delete(key.context);
+      case 'NOOP':
+        for (const ids of this.#ids.values()) ids.recordedMax = 0;
+        return false;
+      default:
+        return false;
+    }
+  }
+
+  #idsOf(context: string): Ids {
+    let ids = this.#ids.get(context);
+    if (ids === undefined) {
+      ids = { schemas: new Map(), max: 0, recordedMax: 0 };
+      this.#ids.set(context, ids);
+    }
+    return ids;
+  }
+
+  #noteId(context: string, id: unknown): void {
+    if (!isInt32(id)) return;
+    const ids = this.#idsOf(context);
+    ids.max = Math.max(ids.max, id);
+  }
+
+  #putVersion(
+    subject: string,
+    version: number,
+    value: records.SchemaValue,
+    recordMs: number | null,
+  ): boolean {
+    const context = contextOf(subject);
+    const { schemas } = this.#idsOf(context);
+    const known = schemas.get(value.id)?.schema;
+    if (known !== undefined && known.schema !== value.content.schema) return false;
+    const schema = known ?? storedSchema(context, value);
+    this.#removeVersion(subject, version);
+    const timestampMs = value.timestampMs ?? recordMs;
+    const added: SubjectVersion = { subject, version, schema, isDeleted: value.isDeleted, timestampMs };
+    const entry = schemas.get(value.id);
+    if (entry === undefined) this.#addSchema(schema, added);
+    else entry.versions.push(added);
+    const versions = this.#subjects.get(subject);
+    if (versions === undefined) this.#subjects.set(subject, [added]);
+    else versions.splice(positionOf(versions, version), 0, added);
+    return true;
+  }
+
+  #addSchema(schema: StoredSchema, version: SubjectVersion): void {
+    this.#idsOf(schema.context).schemas.set(schema.id, { schema, versions: [version] });
+    const sameGuid = this.#byGuid.get(schema.guid);
+    if (sameGuid === undefined) this.#byGuid.set(schema.guid, [schema]);
+    else sameGuid.push(schema);
+    for (const key of referenceKeys(schema))
+      this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(schema));
+  }
+
+  #removeVersion(subject: string, version: number): boolean {
+    const removed = this.version(subject, version);
+    if (removed === null) return false;
+    const versions = this.#subjects.get(subject)!;
+    versions.splice(positionOf(versions, version), 1);
+    if (versions.length === 0) this.#subjects.delete(subject);
+    const { schema } = removed;
+    const { schemas } = this.#idsOf(schema.context);
+    const holders = schemas.get(schema.id)!.versions;
+    holders.splice(holders.indexOf(removed), 1);
+    if (holders.length > 0) return true;
+    schemas.delete(schema.id);
+    const sameGuid = this.#byGuid.get(schema.guid)!;
+    sameGuid.splice(sameGuid.indexOf(schema), 1);
+    if (sameGuid.length === 0) this.#byGuid.delete(schema.guid);
+    for (const key of referenceKeys(schema)) {
+      const referrers = this.#referrers.get(key);
+      if (referrers?.delete(schema) && referrers.size === 0) this.#referrers.delete(key);
+    }
+    return true;
+  }
+
+  #softDelete(subject: string, lastVersion: number): void {
+    const versions = this.#subjects.get(subject) ?? [];
+    for (const [index, old] of versions.entries()) {
+      if (old.isDeleted || old.version > lastVersion) continue;
+      const holders = this.#idsOf(old.schema.context).schemas.get(old.schema.id)!.versions;
+      versions[index] = { ...old, isDeleted: true };
+      holders[holders.indexOf(old)] = versions[index];
+    }
+  }
+
+  #clear(scope: string | null): void {
+    for (const subject of [...this.#subjects.keys()]) {
+      if (!isInScope(subject, scope)) continue;
+      for (const { version } of this.versions(subject).filter(({ isDeleted }) => isDeleted)) {
+        this.#removeVersion(subject, version);
+        this.#spellings.noteRemoval(records.printKey({ keytype: 'SCHEMA', subject, version }));
+      }
+    }
+  }
+
+  schemaById(context: string, id: number): StoredSchema | null {
+    return this.#ids.get(context)?.schemas.get(id)?.schema ?? null;
+  }
+
+  schemasByGuid(guid: string): readonly StoredSchema[] {
+    return this.#byGuid.get(guid) ?? NONE;
+  }
+
+  versionsById(context: string, id: number): readonly SubjectVersion[] {
+    return this.#ids.get(context)?.schemas.get(id)?.versions ?? NONE;
+  }
+
+  versions(subject: string): readonly SubjectVersion[] {
+    return this.#subjects.get(subject) ?? NONE;
+  }
+
+  version(subject: string, version: number): SubjectVersion | null {
+    const versions = this.versions(subject);
+    const found = versions[positionOf(versions, version)];
+    return found?.version === version ? found : null;
+  }
+
+  latest(subject: string): SubjectVersion | null {
+    return this.versions(subject).findLast(({ isDeleted }) => !isDeleted) ?? null;
+  }
+
+  subjects(): Iterable<string> {
+    return this.#subjects.keys();
+  }
+
+  referrers(subject: string, version: number): readonly SubjectVersion[] {
+    const schemas = this.#referrers.get(versionKey(subject, version)) ?? NONE;
+    return [...schemas].flatMap(({ context, id }) => this.versionsById(context, id));
+  }
+
+  contexts(): readonly string[] {
+    const inUse = [...this.#ids].filter(([, { schemas }]) => schemas.size > 0).map(([context]) => context);
+    return [...new Set([DEFAULT_CONTEXT, ...this.#contexts, ...inUse])].sort();
+  }
+
+  hasContextRecord(context: string): boolean {
+    return this.#contexts.has(context);
+  }
+
+  maxId(context: string): number {
+    return this.#ids.get(context)?.max ?? 0;
+  }
+
+  /** The highest ids that no schema has any more, and whether the latest NOOP record has all of them. */
+  vacantMaxIds(): { readonly maxIds: Map<string, number>; readonly areRecorded: boolean } {
+    const vacant = [...this.#ids].filter(([, { schemas, max }]) => max > 0 && !schemas.has(max));
+    return {
+      maxIds: new Map(vacant.map(([context, { max }]) => [context, max])),
+      areRecorded: vacant.every(([, { max, recordedMax }]) => max === recordedMax),
+    };
+  }
+
+  config(scope: string | null): SubjectConfig | null {
+    return this.#configs.get(scope) ?? null;
+  }
+
+  configs(): Iterable<readonly [string | null, SubjectConfig]> {
+    return this.#configs;
+  }
+
+  mode(scope: string | null): string | null {
+    return this.#modes.get(scope) ?? null;
+  }
+
+  modeScopes(): Iterable<string | null> {
+    return this.#modes.keys();
+  }
+}
+
+function storedSchema(context: string, { id, guid, content }: records.SchemaValue): StoredSchema {
+  const { schemaType, schema, references, metadata, ruleSet } = content;
+  return { context, id, guid: guid ?? guidOf(content), schemaType, schema, references, metadata, ruleSet };
+}
+
+const referenceKeys = ({ context, references }: StoredSchema): readonly string[] =>
+  references.map(({ subject, version }) => versionKey(referencedSubject(context, subject), version));
+
+/** The index of the first version that is not below `version`. */
+function positionOf(versions: readonly SubjectVersion[], version: number): number {
+  let [low, high] = [0, versions.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (versions[middle]!.version < version) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

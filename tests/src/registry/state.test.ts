@@ -1,0 +1,119 @@
+import { guidOf } from '../../../src/registry/state/guid';
+import type { SchemasRecord } from '../../../src/registry/state/types';
+import { compact, MemoryStore, recordOf, TestRegistry } from './support/memory-store';
+
+const schemaKey = (subject: string, version: number) => ({ keytype: 'SCHEMA', subject, version, magic: 1 });
+
+const schemaRecord = (subject: string, version: number, id: number, schema: string, key = {}, value = {}) =>
+  recordOf(
+    { ...schemaKey(subject, version), ...key },
+    { subject, version, id, schema, deleted: false, ...value },
+  );
+
+const versionsIn = (log: SchemasRecord[]): string[] => {
+  const { state } = new MemoryStore(log);
+  return [...state.subjects()]
+    .flatMap((subject) => state.versions(subject))
+    .map(
+      ({ subject, version, schema, isDeleted }) =>
+        `${subject}/${version}=${schema.id}${isDeleted ? ' deleted' : ''}`,
+    );
+};
+
+async function erase(registry: TestRegistry, subject: string): Promise<void> {
+  await registry.call(`DELETE /subjects/${subject}`);
+  expect(await registry.call(`DELETE /subjects/${subject}?permanent=true`)).toEqual(expect.any(Array));
+}
+
+describe('the records of _schemas', () => {
+  test('a GUID equals the one that Confluent computes', () => {
+    const content = {
+      schemaType: 'AVRO',
+      schema: '"string"',
+      references: [],
+      metadata: null,
+      ruleSet: null,
+    } as const;
+    expect(guidOf(content)).toBe('095d71cf-1255-6b9d-5e33-0ad575b3df5d');
+  });
+
+  test('unreadable records are counted, and unknown key types are ignored', () => {
+    const { state } = new MemoryStore([
+      { key: null, value: Buffer.from('{}') },
+      recordOf('not json', '{}'),
+      recordOf(schemaKey('a', 1), '[]'),
+      recordOf(schemaKey('a', 1), { id: 'one', schema: '"int"' }),
+      schemaRecord('a', 1, 7, 'x', {}, { schemaType: 'XML' }),
+      recordOf({ keytype: 'ASSOC', magic: 0 }, { any: 1 }),
+      recordOf({ keytype: 'NOOP', magic: 0 }, null),
+      schemaRecord('b', 1, 2, 'not even Avro'),
+    ]);
+    expect([state.skippedRecords, state.counts, state.maxId('.')]).toEqual([
+      5,
+      { subjects: 1, schemas: 1 },
+      7,
+    ]);
+  });
+
+  test('the first text of an id counts, and one text may have several ids', () => {
+    const log = [
+      schemaRecord('a', 1, 1, '"int"'),
+      schemaRecord('b', 1, 1, '"long"'),
+      schemaRecord('c', 1, 2, '"int"'),
+    ];
+    expect(versionsIn(log)).toEqual(['a/1=1', 'c/1=2']);
+  });
+
+  test('DELETE_SUBJECT deletes only the versions before it, and CLEAR_SUBJECT drops them', () => {
+    const log = [
+      schemaRecord('a', 1, 1, '"int"'),
+      recordOf({ keytype: 'DELETE_SUBJECT', subject: 'a', magic: 0 }, { subject: 'a', version: 2 }),
+      schemaRecord('a', 2, 2, '"long"'),
+    ];
+    expect(versionsIn(log)).toEqual(['a/1=1 deleted', 'a/2=2']);
+    log.push(recordOf({ keytype: 'CLEAR_SUBJECT', subject: 'a', magic: 0 }, { subject: 'a' }));
+    expect(versionsIn(log)).toEqual(['a/2=2']);
+  });
+
+  test('a Redpanda record that lost a race is skipped, also in a mirrored copy', () => {
+    const log = [
+      schemaRecord('a', 1, 1, '"int"', { seq: 0, node: 0 }),
+      schemaRecord('lost', 1, 1, '"int"', { seq: 0, node: 1 }),
+      schemaRecord('b', 1, 2, '"long"', { seq: 9, node: 1 }),
+      schemaRecord('lost', 1, 2, '"long"', { seq: 9, node: 2 }),
+    ];
+    expect(versionsIn(log)).toEqual(['a/1=1', 'b/1=2']);
+  });
+
+  test('a deletion outlives compaction whichever way the key was spelled', async () => {
+    const registry = new TestRegistry([
+      schemaRecord('a', 1, 1, '"int"', { seq: 0, node: 0 }),
+      recordOf('{"subject":"a","version":2,"magic":1,"keytype":"SCHEMA"}', { id: 2, schema: '"long"' }),
+      recordOf({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'NONE' }),
+    ]);
+    expect(await registry.call('DELETE /config')).toEqual({ compatibilityLevel: 'NONE' });
+    await erase(registry, 'a');
+    const { state } = new MemoryStore(compact(registry.store.log));
+    expect([[...state.subjects()], state.config(null), state.maxId('.')]).toEqual([[], null, 2]);
+  });
+
+  test("the next write completes another registry's partial deletions", async () => {
+    const registry = new TestRegistry([
+      recordOf('{"subject":"a","version":1,"magic":1,"keytype":"SCHEMA"}', { id: 5, schema: '"int"' }),
+      recordOf(schemaKey('a', 1), null),
+      schemaRecord('b', 1, 9, '"long"'),
+      recordOf(schemaKey('b', 1), null),
+    ]);
+    await registry.call('PUT /config', { compatibility: 'FULL' });
+    const log = compact(registry.store.log);
+    expect([versionsIn(log), new MemoryStore(log).state.maxId('.')]).toEqual([[], 9]);
+  });
+
+  test('the GUID of a schema with encrypted properties survives a soft deletion', async () => {
+    const md5 = Buffer.from('00112233445566778899aabbccddeeff', 'hex').toString('base64');
+    const registry = new TestRegistry([schemaRecord('a', 1, 1, '"int"', {}, { md5 })]);
+    await registry.call('DELETE /subjects/a/versions/1');
+    const { state } = new MemoryStore(compact(registry.store.log));
+    expect(state.schemaById('.', 1)?.guid).toBe('00112233-4455-6677-8899-aabbccddeeff');
+  });
+});

@@ -1,0 +1,110 @@
+/** A store whose log is an array, and a client of the API over it. */
+import { FULL_ACCESS, type RegistryAccess } from '../../../../src/registry/access';
+import { createApiHandler } from '../../../../src/registry/api/handler';
+import type { ApiHandler } from '../../../../src/registry/api/http';
+import { runJob } from '../../../../src/registry/job';
+import { Registry } from '../../../../src/registry/registry';
+import { DEFAULT_SETTINGS, type RegistrySettings } from '../../../../src/registry/settings';
+import type { WriteCommand, WriteResult } from '../../../../src/registry/state/commands';
+import { decide } from '../../../../src/registry/state/decide';
+import { RegistryError, RegistryErrorCode } from '../../../../src/registry/state/errors';
+import { RegistryState } from '../../../../src/registry/state/state';
+import type { SchemasRecord } from '../../../../src/registry/state/types';
+import type { SchemaStore } from '../../../../src/registry/store';
+import { BACKGROUND_STEPS } from '../../../../src/schema/budget';
+
+export const NOW_MS = 1_700_000_000_000;
+
+/** Stores that share a log are like brokers: each sees the others' writes only when it catches up. */
+export class MemoryStore implements SchemaStore {
+  readonly state = new RegistryState();
+  hasWriter = true;
+  #offset = 0;
+
+  constructor(readonly log: SchemasRecord[] = []) {
+    this.#replay();
+  }
+
+  #replay(): void {
+    if (!this.hasWriter) throw new RegistryError(RegistryErrorCode.NO_LEADER, 'no leader');
+    for (; this.#offset < this.log.length; this.#offset++)
+      this.state.apply(this.log[this.#offset]!, this.#offset);
+  }
+
+  async catchUp(): Promise<void> {
+    this.#replay();
+  }
+
+  async write(command: WriteCommand): Promise<WriteResult> {
+    this.#replay();
+    const { records, result } = decide(this.state, JSON.parse(JSON.stringify(command)), NOW_MS);
+    for (const record of records) this.log.push(record);
+    this.#replay();
+    return result;
+  }
+}
+
+/** What remains of a log after compaction, once its tombstones have expired. */
+export function compact(log: readonly SchemasRecord[]): SchemasRecord[] {
+  const last = new Map(log.map((record) => [record.key?.toString('hex'), record]));
+  return log.filter((record) => record.value !== null && last.get(record.key?.toString('hex')) === record);
+}
+
+export const recordOf = (key: object | string, value: object | string | null): SchemasRecord => {
+  const bytes = (json: object | string) =>
+    Buffer.from(typeof json === 'string' ? json : JSON.stringify(json));
+  return { key: bytes(key), value: value === null ? null : bytes(value) };
+};
+
+export interface Reply {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly text: string;
+}
+
+export class TestRegistry {
+  readonly store: MemoryStore;
+  readonly registry: Registry;
+  access: RegistryAccess = FULL_ACCESS;
+  workerJobs = 0;
+  readonly #handler: ApiHandler;
+
+  constructor(log: SchemasRecord[] = [], settings: Partial<RegistrySettings> = {}) {
+    this.store = new MemoryStore(log);
+    this.registry = new Registry({
+      store: this.store,
+      settings: { ...DEFAULT_SETTINGS, ...settings },
+      runOnWorker: (job) => {
+        this.workerJobs++;
+        return runJob(structuredClone(job), BACKGROUND_STEPS);
+      },
+    });
+    this.#handler = createApiHandler(this.registry, { clusterId: () => 'cluster' });
+  }
+
+  /** @param line  Method and target. @param body  A string or Buffer is sent as it is. */
+  async send(line: string, body?: unknown, headers: Record<string, string> = {}): Promise<Reply> {
+    const [method, target] = line.split(' ');
+    const bytes = Buffer.isBuffer(body)
+      ? body
+      : Buffer.from(typeof body === 'string' ? body : (JSON.stringify(body) ?? ''));
+    const response = await this.#handler({
+      method: method!,
+      target: target!,
+      headers,
+      body: bytes,
+      access: this.access,
+    });
+    return { status: response.status, headers: response.headers, text: [...response.body].join('') };
+  }
+
+  /** The response's JSON, or `error N` for an error whose status matches its code. */
+  async call(line: string, body?: unknown): Promise<unknown> {
+    const { status, text } = await this.send(line, body);
+    if (status === 204) return 'no content';
+    const json = JSON.parse(text);
+    if (status === 200) return json;
+    const code = String(json.error_code);
+    return code.startsWith(String(status)) ? `error ${code}` : `status ${status} with ${text}`;
+  }
+}
