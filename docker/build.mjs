@@ -32,7 +32,20 @@ const BUNDLES = {
   'commands/commands': 'src/cli/commands/commands.ts',
   'kafka-tools/tools': 'src/cli/kafka-tools/tools.ts',
   codecs: 'protocol/batch/codecs-thread.ts',
+  'schema-thread': 'src/apis/schema-thread.ts',
 };
+
+/**
+ * Optional features, which the other bundles load with `import()`. A feature borrows the modules that its loader has,
+ * so that their classes and state exist once. It contains all others, and the devDependencies that they import.
+ */
+const FORMATS = {
+  avro: 'src/schema/avro/index.ts',
+  protobuf: 'src/schema/protobuf/index.ts',
+  'json-schema': 'src/schema/json-schema/index.ts',
+};
+const APIS = 'src/apis/apis.ts';
+const GLOBALS = 'src/host/node/globals.ts';
 
 const CACHE_TIMEOUT_MS = 30_000;
 
@@ -81,6 +94,81 @@ const inlinePino = {
   },
 };
 
+/** Where an import of a project file leads, relative to the root; null for other imports. */
+function sourceOf({ path, resolveDir }) {
+  if (!path.startsWith('.') || PACKAGE_FOLDER.test(relative(root, resolveDir))) return null;
+  const base = relative(root, resolve(resolveDir, path)).replaceAll('\\', '/');
+  return [`${base}.ts`, `${base}/index.ts`].find((file) => existsSync(join(root, file))) ?? null;
+}
+
+/**
+ * Replaces the import of a feature by a module that loads its bundle and lends it what it borrows.
+ *
+ * @param features  By entry file.
+ */
+const linkFeatures = (features) => ({
+  name: 'link-features',
+  setup({ onLoad, onResolve }) {
+    onResolve({ filter: /^\./ }, (request) => {
+      const source = sourceOf(request);
+      if (!features.has(source) || request.kind === 'entry-point') return null;
+      if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
+      return { errors: [{ text: `${source} is a bundle of its own: load it with import()` }] };
+    });
+    onResolve({ filter: /^bundle:/ }, ({ path }) => ({ path, external: true }));
+    onLoad({ filter: /^/, namespace: 'feature' }, ({ path }) => {
+      const { name, borrowed } = features.get(path);
+      const files = [...borrowed];
+      const lent = files.map(([file, names], at) => {
+        const members = names === null ? `m${at}` : `{ ${[...names].map((one) => `${one}: m${at}.${one}`)} }`;
+        return `'${file}': ${members}`;
+      });
+      const imports = files.map(([file], at) => `import * as m${at} from './${file}';`);
+      const contents = `${imports.join('\n')}\nmodule.exports = require('bundle:${name}.js')({ ${lent} });`;
+      return { contents, resolveDir: root };
+    });
+  },
+});
+
+/** Builds a feature as a function from the borrowed modules to its exports. */
+async function buildFeature(name, entry, isBorrowed, options) {
+  const { dependencies } = require('../package.json');
+  const borrow = {
+    name: 'borrow',
+    setup({ onResolve }) {
+      onResolve({ filter: /^\./ }, (request) => {
+        const source = sourceOf(request);
+        return source !== null && source !== GLOBALS && isBorrowed(source)
+          ? { path: `borrowed:${source}`, external: true }
+          : null;
+      });
+    },
+  };
+  const result = await build({
+    ...options,
+    entryPoints: { [name]: entry },
+    packages: 'bundle',
+    external: Object.keys(dependencies),
+    banner: { js: "'use strict'; module.exports = (borrowed) => { const module = {};" },
+    footer: { js: 'return module.exports; };' },
+    plugins: [...options.plugins, borrow],
+  });
+  const output = result.outputFiles.find(({ path }) => path.endsWith('.js'));
+  // By file, the names that the feature uses; null for all. Naming them lets the loader drop unused exports.
+  const borrowed = new Map();
+  const imports = /(?:\b(import_\w+) = )?require\("borrowed:([^"]+)"\)/g;
+  for (const [, variable, file] of output.text.matchAll(imports)) {
+    const uses = output.text.matchAll(new RegExp(`\\b${variable}\\.([\\w$]+)`, 'g'));
+    const isWhole = variable === undefined || borrowed.get(file) === null;
+    borrowed.set(
+      file,
+      isWhole ? null : new Set([...(borrowed.get(file) ?? []), ...[...uses].map((use) => use[1])]),
+    );
+  }
+  output.contents = Buffer.from(output.text.replace(/require\("borrowed:([^"]+)"\)/g, 'borrowed["$1"]'));
+  return { name, borrowed, result };
+}
+
 /** The licenses of the packages that the given source files belong to. */
 function licensesOf(inputs) {
   const folders = new Set(inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []));
@@ -114,7 +202,7 @@ const { TextDecoder, TextEncoder } = require('node:util');`;
       resolveDir: root,
     },
     outfile: join(outdir, 'jose.js'),
-    inject: ['src/host/node/globals.ts'],
+    inject: [GLOBALS],
     banner: { js: banner },
   });
 }
@@ -142,21 +230,50 @@ async function withTemporaryDirectory(use) {
 }
 
 async function buildCode(outdir) {
-  const { metafile, outputFiles } = await build({
+  const features = new Map();
+  const options = {
     ...common,
     write: false,
     metafile: true,
-    entryPoints: BUNDLES,
     outdir,
-    inject: ['src/host/node/globals.ts'],
+    inject: [GLOBALS],
     supported: { 'dynamic-import': false },
     sourcemap: true,
     sourcesContent: false,
-    plugins: [linkJose, linkBundles, inlinePino],
+    plugins: [linkJose, linkFeatures(features)],
+  };
+  const buildFormat = async ([name, entry]) => {
+    const isBorrowed = (file) => !file.startsWith(`${dirname(entry)}/`);
+    if (existsSync(join(root, entry)))
+      features.set(entry, await buildFeature(name, entry, isBorrowed, options));
+  };
+  const [ofBroker] = await Promise.all([modulesOfBroker(), ...Object.entries(FORMATS).map(buildFormat)]);
+  features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
+  const plugins = [...options.plugins, linkBundles, inlinePino];
+  const results = [await build({ ...options, entryPoints: BUNDLES, plugins })];
+  for (const { result } of features.values()) results.push(result);
+
+  for (const { path, contents } of [...results, await bundleJose(outdir)].flatMap((one) => one.outputFiles)) {
+    const toRoot = dirname(path) === outdir ? '.' : '..';
+    const text = Buffer.from(contents).toString().replaceAll('require("bundle:', `require("${toRoot}/`);
+    writeIfChanged(path, Buffer.from(text));
+  }
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(inputs)));
+}
+
+/** The source files of `start.js`, without those of features. */
+async function modulesOfBroker() {
+  const entries = [APIS, ...Object.values(FORMATS)];
+  const plugins = [linkFeatures(new Map(entries.map((entry) => [entry, { name: '', borrowed: [] }])))];
+  const { metafile } = await build({
+    ...common,
+    entryPoints: [BUNDLES.start],
+    write: false,
+    metafile: true,
+    plugins,
   });
-  outputFiles.push(...(await bundleJose(outdir)).outputFiles);
-  for (const { path, contents } of outputFiles) writeIfChanged(path, Buffer.from(contents));
-  writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(Object.keys(metafile.inputs))));
+  return new Set(Object.keys(metafile.inputs));
 }
 
 async function buildTypes(outdir) {

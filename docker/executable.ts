@@ -16,6 +16,11 @@ const output = resolve('dist', isWindows ? 'pyralog.exe' : 'pyralog');
 /** The mark in the program of Node that says whether it holds another program. */
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
+const THREADS = {
+  'codecs.js': 'protocol/batch/codecs-thread.ts',
+  'schema-thread.js': 'src/apis/schema-thread.ts',
+};
+
 const zstdFolder = resolve('node_modules/@bokuweb/zstd-wasm/dist/common');
 
 /** Names of native add-ons, and of the packages that hold one for one system. */
@@ -90,10 +95,11 @@ async function main(): Promise<void> {
   };
   try {
     const program = join(folder, 'pyralog.js');
-    const thread = join(folder, 'codecs.js');
     await build({ ...common, entryPoints: ['src/main.ts'], outfile: program });
-    await build({ ...common, entryPoints: ['protocol/batch/codecs-thread.ts'], outfile: thread });
-    files.set(basename(thread), thread);
+    for (const [name, entry] of Object.entries(THREADS)) {
+      await build({ ...common, entryPoints: [entry], outfile: join(folder, name) });
+      files.set(name, join(folder, name));
+    }
     const hasOwnBuilder = canBuild();
     const prepared = join(folder, 'prepared');
     const config = join(folder, 'config.json');

@@ -4,7 +4,6 @@
  * generated from this file, so public ones must not refer to types of other files.
  */
 import { addressText } from '../protocol';
-import type { RunningBroker } from './broker/broker';
 import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
 import { type AdminServer, startAdmin } from './http/server';
 import { TestControls } from './test-controls/controls';
@@ -87,6 +86,10 @@ export interface BrokerOptions {
   readonly seed?: string | readonly Seed[] | undefined;
   /** Port for `/livez`, `/readyz`, `/syncz`, `/metrics` and `/version`; 0 picks a free one. Off by default. */
   readonly adminPort?: number | undefined;
+  /** Serves the schema registry at `registryUrl`. `true` picks a free port. Off by default. */
+  readonly registry?: boolean | { readonly port: number } | undefined;
+  /** Serves the HTTP API for producing and consuming at `restUrl`. `true` picks a free port. Off by default. */
+  readonly rest?: boolean | { readonly port: number } | undefined;
   /** Exposes the methods of `test` as `POST /test/…` on the admin port, to localhost only. */
   readonly testControls?: boolean | undefined;
 }
@@ -223,6 +226,10 @@ export interface BrokerNode {
   readonly nodeId: number;
   readonly host: string;
   readonly port: number;
+  /** null if the schema registry is off. Every node serves all schemas. */
+  readonly registryUrl: string | null;
+  /** null if the HTTP API is off. */
+  readonly restUrl: string | null;
   /** Shuts this broker down gracefully; the others keep running. */
   stop(): Promise<void>;
   /**
@@ -275,7 +282,7 @@ export class Broker {
     }
   }
 
-  get #running(): readonly RunningBroker[] {
+  get #running(): EmbeddedNodes['brokers'] {
     return this.#nodes.brokers;
   }
 
@@ -287,10 +294,19 @@ export class Broker {
 
   get nodes(): readonly BrokerNode[] {
     return this.#running.map((running) => {
-      const { listeners, nodeId } = running;
+      const { apis, listeners, nodeId } = running;
       const { host, port } = listeners[0]!;
       const stop = (): Promise<void> => this.#controls.stopNode(nodeId);
-      return { nodeId, host, port, stop, start: () => this.#controls.startNode(nodeId) };
+      const [registryUrl, restUrl] = [apis.registry?.url ?? null, apis.rest?.url ?? null];
+      return {
+        nodeId,
+        host,
+        port,
+        registryUrl,
+        restUrl,
+        stop,
+        start: () => this.#controls.startNode(nodeId),
+      };
     });
   }
 
@@ -313,6 +329,16 @@ export class Broker {
 
   get nodeId(): number {
     return this.#running[0]!.nodeId;
+  }
+
+  /** The schema registry of the first node, such as `http://127.0.0.1:8081`; null if it is off. */
+  get registryUrl(): string | null {
+    return this.nodes[0]!.registryUrl;
+  }
+
+  /** The HTTP API of the first node; null if it is off. */
+  get restUrl(): string | null {
+    return this.nodes[0]!.restUrl;
   }
 
   /** null if the admin port is off. */

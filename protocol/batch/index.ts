@@ -10,6 +10,7 @@ export { codecsInTurns } from './codecs-in-turns';
 export { nodeCodecs } from './codecs-node';
 export { CompressionCode, compressionCodeOf } from './compression/compression';
 export { crc32c } from './crc32c';
+export { embeddedFile } from './embedded-files';
 export {
   type BatchShape,
   buildBatch,

@@ -48,6 +48,7 @@ export const RegisterBrokerRecord = message({
     cordonedLogDirs: tagged(1, since(4, nullable(array(uuid)), null)),
     unregistered: tagged(1000, withDefault(bool, false)), // the broker was removed after it had gone
     controllerOnly: tagged(1001, withDefault(bool, false)), // the node has no partitions and no clients
+    schemaRegistry: tagged(1002, withDefault(bool, false)), // the broker serves the schema registry
   },
 });
 export type RegisterBrokerRecord = ValueOf<typeof RegisterBrokerRecord>;

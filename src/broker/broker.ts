@@ -7,6 +7,7 @@ import {
   openLogStore,
   StorageFailedError,
 } from '../../storage';
+import type { Peers } from '../cluster/types';
 import { type BrokerConfig, LiveBrokerConfig } from '../config/broker-config';
 import { isAlone } from '../config/quorum';
 import { handlers } from '../handlers';
@@ -26,7 +27,7 @@ import type { RemoteHighWatermarks } from './remote-high-watermarks';
 import type { Upkeep } from './upkeep';
 
 /** `connect` serves a client in this process. */
-export type BeforeClients = (connect: Server['connect']) => Promise<void>;
+export type BeforeClients = (connect: Server['connect'], services?: BrokerServices) => Promise<void>;
 
 export interface BrokerOptions {
   readonly host: Host;
@@ -70,6 +71,8 @@ export interface RunningBroker {
   /** null for a single broker, which has all partitions. */
   readonly remoteHighWatermarks: RemoteHighWatermarks | null;
   readonly upkeep: Upkeep;
+  /** The links to the other brokers; null for a single broker. */
+  readonly peers: Peers | null;
   /**
    * Connects an in-process client to broker `nodeId`, this one or another, which serves it with the ACLs and quotas of
    * `caller`. Rejects with a `TunnelError`.
@@ -171,7 +174,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       ...(abandoned === undefined ? [] : [abandoned]),
     ]);
     if (server !== null && isAlone(config.cluster))
-      await options.beforeClients?.((stream, caller) => server.connect(stream, caller));
+      await options.beforeClients?.((stream, caller) => server.connect(stream, caller), services);
     if (config.cluster === null) listeners = (await server?.listen()) ?? [];
     server?.open();
     parts.inProcessClients.open(server);
@@ -192,6 +195,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
       services,
       remoteHighWatermarks: parts.remoteHighWatermarks,
       upkeep: parts.upkeep,
+      peers: parts.peers,
       connect: (nodeId, stream, caller) => parts.inProcessClients.connect(nodeId, stream, caller),
       notReadyReason: () => (stopping !== null ? 'stopping' : trouble.words),
       replicasBehind: () =>

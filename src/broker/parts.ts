@@ -1,7 +1,8 @@
 /** Constructs and connects everything between the store and the server. */
 
-import { hostForClient } from '../../protocol';
+import { ErrorCode, hostForClient } from '../../protocol';
 import { CorruptEntryError, type LogStore, readClusterId } from '../../storage';
+import type { Peers } from '../cluster/types';
 import {
   type BrokerConfig,
   type DynamicSettings,
@@ -41,6 +42,7 @@ import { cleanerSettingsOf } from '../partition/upkeep/cleaning';
 import { Housekeeping } from '../partition/upkeep/housekeeping';
 import { Scrubber } from '../partition/upkeep/scrubber';
 import { LogRuntime } from '../replicated/runtime';
+import { SchemaLog } from '../schema-log/schema-log';
 import type { AclSet, Authorizer } from '../security/authorizer/authorizer';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { DelegationToken } from '../security/sasl/delegation-token';
@@ -261,6 +263,10 @@ export class BrokerParts {
     return this.#machine!.committedImage.clusterId;
   }
 
+  get peers(): Peers | null {
+    return this.#cluster?.links ?? null;
+  }
+
   get scramUsers(): ScramUsers | undefined {
     return this.#machine?.committedImage.users;
   }
@@ -444,6 +450,7 @@ export class BrokerParts {
       endpoints: endpointsOf(config, listeners),
       rack: config.rack,
       isControllerOnly: config.listeners.length === 0 || undefined,
+      hasRegistry: (config.listeners.length > 0 && config.int('registry.port') >= 0) || undefined,
     };
     const logger = levels.named('broker');
     return new Promise((resolve, reject) => {
@@ -525,6 +532,7 @@ export class BrokerParts {
     this.#tokenSweep.close();
     this.#cleaner.close();
     this.#scrubber?.close();
+    this.services.schemaLog.close();
     this.#metadata?.close();
     this.#coordinators.close();
     this.#clusterServices?.close();
@@ -630,6 +638,20 @@ export class BrokerParts {
       transactions,
       shareStates,
       shares,
+      schemaLog: new SchemaLog({
+        clock: host.monotonic,
+        partitions: this.#registry,
+        peers: this.peers,
+        otherRegistries: (done) =>
+          groups.list({ states: [], types: [] }, ({ errorCode, groups: all }) => {
+            const live = all.filter((group) => group.protocolType === 'sr' && group.groupState !== 'Empty');
+            done(
+              errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                ? null
+                : live.map(({ groupId }) => groupId),
+            );
+          }),
+      }),
       joinTransaction: (request, done) => joinTransaction(brokers, request, done),
       fetchSessions: new FetchSessions({
         slotsMax: config.int('max.incremental.fetch.session.cache.slots'),

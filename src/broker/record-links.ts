@@ -9,8 +9,8 @@ import { decodeRebuildStep } from '../partition/copies/rebuild-codec';
 import { rebuildTopic } from '../partition/copies/rebuild-target';
 import type { Logger } from '../telemetry/logger';
 
-/** Forwarded clients, and what Kafka's coordinators send over the inter-broker listener. */
-const recordTopics = /^(?:tunnel-|transaction\.|share-(?:state|dead-letters)$)/;
+/** Forwarded clients, schemas, and what Kafka's coordinators send over the inter-broker listener. */
+const recordTopics = /^(?:tunnel-|transaction\.|schemas\.|share-(?:state|dead-letters)$)/;
 
 export const recordTraffic: RecordTraffic = {
   includesLog: ({ topicId }) => topicId !== METADATA_TOPIC_ID,

@@ -251,6 +251,9 @@ queued.max.requests Requests of one connection that are read ahead.
 queued.request.bytes Maximum total size of requests in progress; above it, sockets are not read.
 quota.window.num Number of samples kept for the rates of clients.
 quota.window.size.seconds Length of a sample of the rates of clients.
+registry.host Address of the schema registry's port; empty for all interfaces. By default, that of the client listeners.
+registry.port HTTP port of the schema registry; -1 turns it off.
+registry.topic.replication.factor Replicas of _schemas. With fewer brokers it gets fewer, and grows as brokers join.
 remote.fetch.max.wait.ms How long a fetch waits for tiered storage.
 remote.list.offsets.request.timeout.ms How long a search for offsets waits for tiered storage.
 remote.log.index.file.cache.total.size.bytes Space for indexes of tiered segments.
@@ -296,6 +299,8 @@ replication.factor.clamp Whether a replication factor above the number of broker
 replication.quota.window.num Number of samples kept for the rate of replication.
 replication.quota.window.size.seconds Length of a sample of the rate of replication.
 request.timeout.ms Timeout of requests between nodes.
+rest.host Address of the HTTP API's port; empty for all interfaces. By default, that of the client listeners.
+rest.port Port of the HTTP API for producing and consuming; -1 turns it off.
 rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default the best protected one.
 rest.security.protocol Security protocol of the HTTP API, if it differs from that of rest.security.listener. SASL stands for passwords and bearer tokens.
 sasl.client.callback.handler.class Class that supplies credentials to the broker as a client.

@@ -35,6 +35,12 @@ export const ownKeys = [
   ['admin.host', 'STRING', '', '', 'read-only'],
   ['admin.allowed.hosts', 'LIST', '', '', 'read-only'],
   ['admin.token', 'PASSWORD', null, '', 'read-only'],
+  // -1 disables the schema registry or the HTTP API. null: the host of the client listeners.
+  ['registry.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
+  ['registry.host', 'STRING', null, '', 'read-only'],
+  ['registry.topic.replication.factor', 'SHORT', '3', '[1,...]', 'read-only'],
+  ['rest.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
+  ['rest.host', 'STRING', null, '', 'read-only'],
   ['ignore.foreign.data', 'BOOLEAN', 'false', '', 'read-only'],
   ['replication.factor.clamp', 'BOOLEAN', 'false', '', 'read-only'],
   // See http/security.

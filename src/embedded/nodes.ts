@@ -5,6 +5,7 @@ import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/b
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
 import type { Listener } from '../host/host';
 import { nodeHost } from '../host/node/host';
+import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
 import { startInDirectory } from '../launch/directory-broker';
 import { checkDirectory, type Remedy } from '../launch/directory-check';
 import { localNodeOverrides } from '../launch/local-nodes';
@@ -25,8 +26,11 @@ export interface NodesOptions {
   readonly config?: Readonly<Record<string, string | number | bigint | boolean>> | undefined;
   readonly log?: LogChoice | undefined;
   readonly seed?: string | readonly object[] | undefined;
+  readonly registry?: boolean | { readonly port: number } | undefined;
+  readonly rest?: boolean | { readonly port: number } | undefined;
 }
 
+type Node = RunningBroker & WithApis;
 type StartOptions = Omit<BrokerOptions, 'host'>;
 
 const DEFAULT_MEMORY_BYTES_MAX = 1024 ** 3;
@@ -51,7 +55,8 @@ export class EmbeddedNodes implements TestWorld {
   #ports: readonly number[] | null = null;
   /** null until a restart, which may be on an empty directory while clients still remember the cluster id. */
   #clusterId: string | null = null;
-  #brokers: readonly RunningBroker[] = [];
+  #apiPorts: ApiPorts | null = null;
+  #brokers: readonly Node[] = [];
 
   private constructor(options: NodesOptions, shared: Omit<StartOptions, 'config'>, seeding: Seeding | null) {
     const { nodes = 1, storage = 'memory' } = options;
@@ -80,7 +85,7 @@ export class EmbeddedNodes implements TestWorld {
     return all;
   }
 
-  get brokers(): readonly RunningBroker[] {
+  get brokers(): readonly Node[] {
     return this.#brokers;
   }
 
@@ -99,8 +104,20 @@ export class EmbeddedNodes implements TestWorld {
     const place = this.places[index]!;
     if (place instanceof MemoryStorage) place.reopen();
     const config = this.#ports === null ? this.#configOf({}) : this.#configAt(index, this.#ports);
-    const started = await startAt(place, { config, abandoned, ...this.#shared });
+    const started = await this.#startAt(index, { config, abandoned });
     this.#brokers = this.#brokers.with(index, started);
+  }
+
+  #startAt(index: number, own: Pick<StartOptions, 'abandoned' | 'beforeClients' | 'config'>): Promise<Node> {
+    // The nodes of a cluster differ only in their ids, which are their indexes.
+    const { config } = own;
+    this.#apiPorts ??= new ApiPorts(
+      this.places.length === 1 ? [config] : this.places.map((_place, nodeId) => ({ ...config, nodeId })),
+    );
+    return this.#apiPorts.startWithApis((all) => startAt(this.places[index]!, all), {
+      ...own,
+      ...this.#shared,
+    });
   }
 
   async #checkDirectory(): Promise<void> {
@@ -122,7 +139,7 @@ export class EmbeddedNodes implements TestWorld {
     if (nodes === 1) {
       const config = this.#configOf({});
       const beforeClients = seeding?.beforeClients;
-      this.#brokers = [await startAt(this.places[0]!, { config, beforeClients, ...this.#shared })];
+      this.#brokers = [await this.#startAt(0, { config, beforeClients })];
       return;
     }
     if (port > 0) this.#ports = Array.from({ length: nodes }, (_, index) => port + index);
@@ -162,7 +179,7 @@ export class EmbeddedNodes implements TestWorld {
     const starts = ports.map(async (_port, index) => {
       try {
         const config = this.#configAt(index, ports);
-        return await startAt(this.places[index]!, { config, abandoned, ...this.#shared });
+        return await this.#startAt(index, { config, abandoned });
       } catch (error) {
         abandon(error);
         throw error;
@@ -245,6 +262,13 @@ function configOf(options: NodesOptions): BrokerConfig {
   const overrides = new Map(Object.entries(options.config ?? {}).map(([key, value]) => [key, String(value)]));
   for (const key of ['log.dirs', 'log.dir', 'admin.port', 'admin.host']) {
     if (overrides.has(key)) problems.push(`config ${key}: use the option ${ownOptions[key]} instead`);
+  }
+  for (const name of API_NAMES) {
+    const option = options[name];
+    if (option === undefined) continue;
+    if (overrides.has(`${name}.port`))
+      problems.push(`config ${name}.port: cannot be combined with the option ${name}`);
+    if (option !== false) overrides.set(`${name}.port`, String(option === true ? 0 : option.port));
   }
   if (overrides.has('listeners')) {
     if (options.port !== undefined || options.host !== undefined)

@@ -15,6 +15,15 @@ const wholeNumber = (least: number, most: number): Rule => ({
   allows: (value) => Number.isInteger(value) && (value as number) >= least && (value as number) <= most,
 });
 
+const api: Rule = {
+  expected: 'true, false, or { port } with a whole number from 0 to 65535',
+  allows: (value) =>
+    typeof value === 'boolean' ||
+    (isPlainObject(value) &&
+      Object.keys(value).join() === 'port' &&
+      wholeNumber(0, 65_535).allows(value.port)),
+};
+
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 
 const rules: Readonly<Record<string, Rule>> = {
@@ -35,6 +44,8 @@ const rules: Readonly<Record<string, Rule>> = {
     allows: (value) => (typeof value === 'string' && value !== '') || Array.isArray(value),
   },
   adminPort: wholeNumber(0, 65_535),
+  registry: api,
+  rest: api,
   testControls: { expected: 'true or false', allows: (value) => typeof value === 'boolean' },
 };
 

@@ -1,4 +1,5 @@
 import { ErrorCode, type InputOf, type ProduceRequest, type ProduceResponse } from '../../protocol';
+import { isProtectedSchemasTopic, SCHEMAS_TOPIC_NAME, schemasTopicMessage } from '../metadata/schemas-topic';
 import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
@@ -184,6 +185,7 @@ class Produce {
       this.#errorResponse(into, at, data.index, ErrorCode.INVALID_TOPIC_EXCEPTION);
       return;
     }
+    if (topic.name === SCHEMAS_TOPIC_NAME && this.#refuseSchemas(into, at, data.index)) return;
     const joined = this.#joined.get(data);
     if (joined !== undefined && joined.errorCode !== ErrorCode.NONE) {
       const { errorCode, errorMessage = null } = joined;
@@ -205,6 +207,16 @@ class Produce {
       },
       new BatchAppend(this, partition, into, at),
     );
+  }
+
+  /** Returns whether it has refused the batch. Seed data may hold a copy of another cluster's `_schemas`. */
+  #refuseSchemas(into: PartitionResponse[], at: number, index: number): boolean {
+    const { broker, connection } = this.#context;
+    if (connection.session.principal === thisBroker) return false;
+    if (!isProtectedSchemasTopic(SCHEMAS_TOPIC_NAME, broker.metadata.image)) return false;
+    this.#errorResponse(into, at, index, ErrorCode.INVALID_TOPIC_EXCEPTION);
+    into[at] = { ...into[at]!, errorMessage: schemasTopicMessage('clients cannot write to it') };
+    return true;
   }
 
   #isByTopicId(): boolean {

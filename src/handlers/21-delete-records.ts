@@ -5,6 +5,7 @@ import {
   ErrorCode,
   type InputOf,
 } from '../../protocol';
+import { isProtectedSchemasTopic } from '../metadata/schemas-topic';
 import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { findTopic } from './topics';
@@ -68,7 +69,7 @@ class DeleteRecords {
       into[at] = { partitionIndex, lowWatermark: -1, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
       return;
     }
-    if (topic.isInternal) {
+    if (topic.isInternal || isProtectedSchemasTopic(name, this.#context.broker.metadata.image)) {
       into[at] = { partitionIndex, lowWatermark: -1, errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION };
       return;
     }

@@ -10,6 +10,7 @@ import type { PartitionProblem } from '../metadata/availability';
 import type { Metadata } from '../metadata/types';
 import type { Lease, Partitions } from '../partition/types';
 import type { ClientQuotas } from '../quotas/client-quotas';
+import type { SchemaLog } from '../schema-log/schema-log';
 import type { Authorizer } from '../security/authorizer/authorizer';
 import type { Permissions } from '../security/authorizer/permissions';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
@@ -56,6 +57,7 @@ export interface BrokerServices {
   /** The share partition states that this broker coordinates. */
   readonly shareStates: ShareStates;
   readonly shares: SharePartitions;
+  readonly schemaLog: SchemaLog;
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

@@ -10,9 +10,11 @@ export interface IdFloors {
   readonly leaderEpoch: number;
   /** The highest generation or epoch of any group. */
   readonly groupEpoch: number;
+  /** The highest schema id of any context. */
+  readonly schemaId: number;
 }
 
-export const NO_FLOORS: IdFloors = { producerId: 0, leaderEpoch: 0, groupEpoch: 0 };
+export const NO_FLOORS: IdFloors = { producerId: 0, leaderEpoch: 0, groupEpoch: 0, schemaId: 0 };
 
 /** The current producer of a transactional id. */
 export interface TransactionalProducer {
@@ -37,8 +39,12 @@ export const ID_FLOORS_PATH = 'states/.id-floors.json';
 
 /** @throws if the text is not the JSON of `IdFloors`. */
 export function parseIdFloors(text: string): IdFloors {
-  const { producerId, leaderEpoch, groupEpoch } = JSON.parse(text) as IdFloors;
-  if (![producerId, leaderEpoch, groupEpoch].every((value) => Number.isSafeInteger(value) && value >= 0))
+  const { producerId, leaderEpoch, groupEpoch, schemaId = 0 } = JSON.parse(text) as IdFloors;
+  if (
+    ![producerId, leaderEpoch, groupEpoch, schemaId].every(
+      (value) => Number.isSafeInteger(value) && value >= 0,
+    )
+  )
     throw new Error('expected the integers producerId, leaderEpoch and groupEpoch');
-  return { producerId, leaderEpoch, groupEpoch };
+  return { producerId, leaderEpoch, groupEpoch, schemaId };
 }

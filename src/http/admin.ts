@@ -12,6 +12,7 @@ import { linuxFamilies } from './metrics/linux-metrics';
 import { metadataLogFamilies } from './metrics/metadata-log-metrics';
 import type { ProcessWatch } from './metrics/process-metrics';
 import { quotaFamilies } from './metrics/quota-metrics';
+import { registryFamilies } from './metrics/registry-metrics';
 import { replicaFamilies } from './metrics/replica-metrics';
 import { requestFamilies } from './metrics/request-metrics';
 import { strayFamilies } from './metrics/stray-metrics';
@@ -97,6 +98,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* quotaFamilies(broker.services);
     yield* clientMetricFamilies(brokers.map(({ services }) => services));
     yield* metadataLogFamilies(broker.services);
+    yield* registryFamilies(broker.services);
     yield* strayFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }

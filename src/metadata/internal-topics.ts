@@ -1,5 +1,6 @@
 /** Topics that the broker creates for itself, as Kafka does, with their own partition counts and settings. */
 import type { BrokerConfig } from '../config/broker-config';
+import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from './schemas-topic';
 import type { CreatableTopic } from './types';
 
 /** Committed offsets and groups. */
@@ -23,13 +24,22 @@ export const REPLICATION_FACTOR_KEYS = {
  * properties file, the factor of 1 is meant for a single broker, so Kafka's default applies instead.
  */
 export function internalFactors(config: BrokerConfig): ReadonlyMap<string, number> {
-  return new Map(
+  const factors = new Map(
     Object.entries(REPLICATION_FACTOR_KEYS).map(([name, key]) => [
       name,
       config.shippedKeys.has(key) ? Number(config.defaultValue(key)) : config.int(key),
     ]),
   );
+  return factors.set(SCHEMAS_TOPIC_NAME, config.int('registry.topic.replication.factor'));
 }
+
+export const schemasTopicRequest = (config: BrokerConfig): CreatableTopic => ({
+  name: SCHEMAS_TOPIC_NAME,
+  numPartitions: 1,
+  replicationFactor: config.int('registry.topic.replication.factor'),
+  assignments: null,
+  configs: SCHEMAS_TOPIC_CONFIGS,
+});
 
 /** Overrides the broker's default for other topics. */
 const neverCached = { name: 'write.caching', value: 'false' };
@@ -40,6 +50,7 @@ const neverCached = { name: 'write.caching', value: 'false' };
  */
 export function automaticTopic(name: string, config: BrokerConfig): CreatableTopic {
   const text = (key: string): string | null => config.value(key);
+  if (name === SCHEMAS_TOPIC_NAME && config.int('registry.port') >= 0) return schemasTopicRequest(config);
   switch (name) {
     case CONSUMER_OFFSETS_TOPIC_NAME:
       return {

@@ -222,6 +222,7 @@ function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
       fenced: broker.isFenced,
       unregistered,
       controllerOnly: broker.isControllerOnly === true,
+      schemaRegistry: broker.hasRegistry === true,
     },
     1,
   );
@@ -379,5 +380,6 @@ function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord'
     olderLevel: level !== undefined && level < METADATA_VERSION_LEVEL ? level : undefined,
     olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : undefined,
     isControllerOnly: value.controllerOnly || undefined,
+    hasRegistry: value.schemaRegistry || undefined,
   };
 }

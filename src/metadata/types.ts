@@ -26,6 +26,8 @@ export interface BrokerImage {
   readonly olderShareLevel?: number | undefined;
   /** It only keeps the metadata log (`process.roles=controller`). */
   readonly isControllerOnly?: boolean | undefined;
+  /** It serves the schema registry (`registry.port`). */
+  readonly hasRegistry?: boolean | undefined;
 }
 
 /** How far the Raft group of a partition is from its assignment (docs/decisions/0019-replicas-move.md). */

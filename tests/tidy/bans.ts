@@ -27,6 +27,7 @@ const mayWait = [
   'src/test-controls/',
   'src/data-dir/',
   'src/broker/',
+  'src/apis/',
   'src/registry/',
 ];
 

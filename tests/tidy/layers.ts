@@ -53,6 +53,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   coordinator: [...ground, 'text', 'replicated', 'metadata'],
   // Share partitions, on the partition's leader; the coordinator stores their state.
   share: [...ground, 'partition', 'metadata', 'coordinator'],
+  // The leader's side of the schema registry's topic: committed reads and conditional appends.
+  'schema-log': [...ground, 'cluster', 'partition'],
   handlers: [
     ...ground,
     'text',
@@ -64,6 +66,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'coordinator',
     'share',
+    'schema-log',
   ],
   server: [...ground, 'quotas', 'security', 'cluster', 'handlers'],
   // Constructs everything over the host that it is given: the simulator builds it too.
@@ -77,6 +80,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'coordinator',
     'share',
+    'schema-log',
     'handlers',
     'server',
   ],
@@ -107,6 +111,20 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'handlers',
     'broker',
   ],
+  // The schema registry's store: follows `_schemas-0` and writes to it, through the partition's leader.
+  'registry/replicated': [...ground, 'metadata', 'schema-log', 'handlers', 'registry'],
+  // Connects the schema registry and the HTTP API to a broker and opens their ports; a bundle of its own.
+  apis: [
+    ...ground,
+    'security',
+    'schema',
+    'registry',
+    'registry/replicated',
+    'schema-log',
+    'handlers',
+    'broker',
+    'http',
+  ],
   // Inspection, backup and recovery of the data directory of a stopped broker.
   'data-dir': [
     'protocol',
@@ -133,6 +151,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'security',
     'client',
     'broker',
+    'apis',
     'data-dir',
   ],
   embedded: [
@@ -218,7 +237,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/broker': ['moves', '.'],
   'src/http': ['metrics', '.', 'security'],
-  'src/registry': ['state', '.', 'api', 'apicurio'],
+  'src/registry': ['state', '.', 'api', 'apicurio', 'replicated'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [
@@ -261,7 +280,7 @@ export const worldFiles = {
     'src/data-dir/recover.ts',
     'src/client/',
   ],
-  http: ['src/http/'],
+  http: ['src/http/', 'src/apis/'],
 } as const;
 
 const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
@@ -290,7 +309,13 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/start/processes.ts',
   ],
   'node:readline': ['src/cli/start/processes.ts'],
-  'node:path': [...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main, 'src/test-controls/storage.ts'],
+  'node:path': [
+    ...worldFiles.disk,
+    ...worldFiles.lock,
+    ...worldFiles.main,
+    'src/test-controls/storage.ts',
+    'src/apis/',
+  ],
   'node:os': ['src/http/host-check.ts', ...worldFiles.disk, ...worldFiles.lock, ...worldFiles.main],
   'node:module': ['src/main.ts', 'src/cli/start/code-cache.ts'],
   // Flags are of the process: only a broker that has one of its own sets them. The host only reads the heap limit.
@@ -313,7 +338,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   ],
   // The code cache; a library is loaded a second time.
   'node:vm': ['src/cli/start/code-cache.ts', 'protocol/batch/compression/zstd-library.ts'],
-  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts'],
+  'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts', 'src/apis/'],
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:http': [...worldFiles.http, 'src/host/node/', 'src/cli/commands/test.ts'],

@@ -1,7 +1,8 @@
 /** Finds the internal topics that were created with fewer replicas than configured, and could have more by now. */
 import type { Peers } from '../../cluster/types';
 import type { BrokerConfig } from '../../config/broker-config';
-import { internalFactors, REPLICATION_FACTOR_KEYS } from '../../metadata/internal-topics';
+import { internalFactors } from '../../metadata/internal-topics';
+import { isProtectedSchemasTopic, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { targetOf } from '../../metadata/transitions';
 import type { Metadata } from '../../metadata/types';
 
@@ -38,7 +39,7 @@ export class InternalReplicas {
         [...factors].filter(([name, factor]) => this.#hasFewer(name, Math.min(factor, brokerIds.length))),
       );
     if (config.listeners.length > 0) return done(short(internalFactors(config)));
-    if (!Object.keys(REPLICATION_FACTOR_KEYS).some((name) => this.#hasFewer(name, brokerIds.length)))
+    if (![...internalFactors(config).keys()].some((name) => this.#hasFewer(name, brokerIds.length)))
       return done(new Map());
     // These are settings of brokers, which the file of a dedicated controller rarely repeats.
     peers.ask(Math.min(...brokerIds), FACTORS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
@@ -47,7 +48,9 @@ export class InternalReplicas {
   }
 
   #hasFewer(name: string, count: number): boolean {
-    const topic = this.#options.metadata().image.topicsByName.get(name);
+    const { image } = this.#options.metadata();
+    if (name === SCHEMAS_TOPIC_NAME && !isProtectedSchemasTopic(name, image)) return false;
+    const topic = image.topicsByName.get(name);
     return topic?.partitions.some((partition) => targetOf(partition).length < count) === true;
   }
 }

@@ -11,6 +11,8 @@ export interface StartArguments {
   readonly port?: number | undefined;
   readonly dataDir?: string | undefined;
   readonly adminPort?: number | undefined;
+  readonly registryPort?: number | undefined;
+  readonly restPort?: number | undefined;
   /** Number of brokers in this process, all of one cluster. */
   readonly nodes?: number | undefined;
   /** Like `nodes`, but with one process per broker. */
@@ -55,6 +57,16 @@ export const startOptions = {
     type: 'number',
     describe: 'Port for /livez, /readyz, /syncz, /metrics and /version; 0 picks a free one, -1 turns it off',
     defaultDescription: '9644; off with a properties file',
+  },
+  'registry-port': {
+    type: 'number',
+    describe: 'Port of the schema registry, usually 8081; 0 picks a free one',
+    defaultDescription: 'off',
+  },
+  'rest-port': {
+    type: 'number',
+    describe: 'Port of the HTTP API for producing and consuming, usually 8082; 0 picks a free one',
+    defaultDescription: 'off',
   },
   'log-level': {
     type: 'string',
@@ -132,6 +144,8 @@ export function readPlainStart(args: readonly string[]): StartArguments | null {
     port: numberOf('port'),
     dataDir: given.get('data-dir'),
     adminPort: numberOf('admin-port'),
+    registryPort: numberOf('registry-port'),
+    restPort: numberOf('rest-port'),
     nodes: numberOf('nodes'),
     env: given.get('env'),
     processes: numberOf('processes'),

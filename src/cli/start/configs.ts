@@ -173,6 +173,10 @@ function readConfig(
   if (options.adminPort !== undefined) {
     overrides.set('admin.port', String(checkedPort('--admin-port', options.adminPort, -1)));
   }
+  if (options.registryPort !== undefined)
+    overrides.set('registry.port', String(checkedPort('--registry-port', options.registryPort, -1)));
+  if (options.restPort !== undefined)
+    overrides.set('rest.port', String(checkedPort('--rest-port', options.restPort, -1)));
   if (options.dataDir !== undefined) overrides.set('log.dirs', options.dataDir);
   if (options.asVersion !== undefined) overrides.set('as.version', options.asVersion);
   for (const [key, value] of formatted(setting('log.dirs') ?? setting('log.dir')))

@@ -9,6 +9,7 @@ import type { BrokerConfig } from '../../config/broker-config';
 import { adminHostOf } from '../../http/auth';
 import { type AdminServer, startAdmin } from '../../http/server';
 import type { TestEndpoint } from '../../http/test-controls';
+import { ApiPorts, type WithApis } from '../../launch/apis';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
 import type { Seeding } from '../../launch/seed/seeding';
 import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
@@ -88,15 +89,21 @@ export async function start(args: StartArguments): Promise<void> {
     const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
     const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
+    const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const startOne = (
       config: BrokerConfig,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,
-    ): Promise<DirectoryBroker> => {
+    ): Promise<DirectoryBroker & WithApis> => {
       const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
       const shared = { logger: own, logLevel, controls: controls ?? undefined };
-      return startInDirectory({ directory: config.logDir, config, ...shared, ...more });
+      const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<DirectoryBroker> =>
+        startInDirectory({ directory: config.logDir, ...all });
+      return apiPorts.startWithApis(startBroker, { config, ...shared, ...more });
     };
-    const startAll = (seeds: Seeding | null, known: Partial<BrokerConfig> = {}): Promise<DirectoryBroker[]> =>
+    const startAll = (
+      seeds: Seeding | null,
+      known: Partial<BrokerConfig> = {},
+    ): Promise<(DirectoryBroker & WithApis)[]> =>
       Promise.all(
         configs.map(({ config }) =>
           startOne({ ...config, ...known }, { beforeClients: seeds?.beforeClients }),
@@ -135,7 +142,8 @@ export async function start(args: StartArguments): Promise<void> {
     serving(started);
     // A script that waits for the first broker's log line must find all brokers ready.
     await othersServe;
-    for (const { clusterId, directory, listeners, nodeId } of started) {
+    for (const { apis, clusterId, directory, listeners, nodeId } of started) {
+      for (const { announcement } of Object.values(apis)) logger.info({ nodeId }, announcement);
       const at = listeners.map(addressText).join(', ');
       logger.info(
         { clusterId, nodeId, dataDirectory: directory, startMs: Math.round(performance.now()) },

@@ -17,6 +17,7 @@ export interface BrokerRegistration {
   readonly olderLevel?: number | undefined;
   readonly olderShareLevel?: number | undefined;
   readonly isControllerOnly?: boolean | undefined;
+  readonly hasRegistry?: boolean | undefined;
 }
 
 /**
@@ -106,6 +107,7 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
     known.olderLevel === registration.olderLevel &&
     known.olderShareLevel === registration.olderShareLevel &&
     known.isControllerOnly === registration.isControllerOnly &&
+    known.hasRegistry === registration.hasRegistry &&
     known.endpoints.length === registration.endpoints.length &&
     known.endpoints.every((endpoint, at) => {
       const other = registration.endpoints[at]!;

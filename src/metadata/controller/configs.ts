@@ -12,6 +12,7 @@ import { topicKeyByName } from '../../config/topic-keys';
 import { type ApiError, refused } from '../api-error';
 import { configsOf, resourceKey } from '../image';
 import type { MetadataRecord } from '../records';
+import { checkSchemasConfigs } from '../schemas-topic';
 import { checkTopicName } from '../topic-names';
 import type { AlteredResource, MetadataImage, Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -118,7 +119,8 @@ function planChanges(
   if (type === ResourceType.topic && !image.topicsByName.has(name)) {
     return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
   }
-  return { records: recordsOf(resource, before, after), after };
+  const unsafe = type === ResourceType.topic ? checkSchemasConfigs(name, after, image) : null;
+  return unsafe ?? { records: recordsOf(resource, before, after), after };
 }
 
 function checkShape({ changes }: AlteredResource): ApiError | null {

@@ -2,6 +2,7 @@
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import type { MetadataRecord } from '../records';
+import { isProtectedSchemasTopic, schemasTopicMessage } from '../schemas-topic';
 import type { DeletedTopic } from '../types';
 import { charged } from './mutations';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -79,6 +80,8 @@ function checkDeletion(state: ControllerState, doomed: DoomedTopic): DeletedTopi
       ? failed(doomed, ErrorCode.UNKNOWN_TOPIC_ID, `No topic has the id ${topicId}.`)
       : failed(doomed, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No topic is named '${name}'.`);
   }
+  if (isProtectedSchemasTopic(topic.name, state.image))
+    return failed(doomed, ErrorCode.POLICY_VIOLATION, schemasTopicMessage('it cannot be deleted'));
   return { name: topic.name, topicId: topic.id, errorCode: ErrorCode.NONE, errorMessage: null };
 }
 

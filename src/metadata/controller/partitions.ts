@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
 import type { MetadataRecord } from '../records';
+import { checkSchemasPartitions } from '../schemas-topic';
 import { targetOf } from '../transitions';
 import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
@@ -45,7 +46,10 @@ export function createPartitions(
     }
     const topic = state.image.topicsByName.get(grown.name);
     if (topic === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null };
-    const wrong = checkCount(topic, grown) ?? (isTooMuch ? tooMuch : null);
+    const wrong =
+      checkCount(topic, grown) ??
+      checkSchemasPartitions(topic.name, grown.count, state.image) ??
+      (isTooMuch ? tooMuch : null);
     if (wrong !== null) return wrong;
     const replicas = replicasOf(state, topic, grown, context);
     if ('errorCode' in replicas) return replicas;

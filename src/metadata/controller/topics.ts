@@ -5,6 +5,7 @@ import type { MutationOrigin } from '../../quotas/client-quotas';
 import { type ApiError, refused } from '../api-error';
 import { servesMoves } from '../features';
 import type { MetadataRecord } from '../records';
+import { checkSchemasPartitions, isProtectedSchemasTopic } from '../schemas-topic';
 import { newTopicId } from '../topic-id';
 import { checkTopicName, collisionKey, isInternalTopicName, METADATA_TOPIC_NAME } from '../topic-names';
 import type { CreatableTopic, CreatedTopic, Result } from '../types';
@@ -101,6 +102,8 @@ function planTopic(
       ? checkAssignments(topic, state.image.brokers)
       : chooseReplicas(state, topic, context, notices);
   if ('errorCode' in replicas) return replicas;
+  const tooMany = checkSchemasPartitions(topic.name, replicas.length, state.image);
+  if (tooMany !== null) return tooMany;
   const partitions = replicas.map((nodeIds, index) => ({ index, replicas: nodeIds }));
   if (partitions[0]!.replicas.length === 2 && !servesMoves(state.image.features)) {
     notices.push(
@@ -162,7 +165,10 @@ function chooseReplicas(
   const possible = replicasMax(brokers);
   let replicationFactor = wanted;
   if (wanted > possible) {
-    const mayClamp = config.clampReplicationFactor || isInternalTopicName(topic.name);
+    const mayClamp =
+      config.clampReplicationFactor ||
+      isInternalTopicName(topic.name) ||
+      isProtectedSchemasTopic(topic.name, state.image);
     if (possible === 0 || !mayClamp) return tooFewBrokers(wanted, brokers);
     replicationFactor = possible;
     notices.push(

@@ -1,0 +1,4 @@
+/** The entry point of the bundle with the schema registry and the HTTP API. Load it with `import()`. */
+import { openPort } from './ports';
+
+export { openPort };
