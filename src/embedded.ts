@@ -28,8 +28,23 @@ export interface LogEntry {
  */
 export type BrokerStorage = 'memory' | { readonly memoryBytesMax: number } | { readonly directory: string };
 
-/** A topic, a record, or a group's committed offset. Existing data is never overwritten. */
-export type Seed = TopicSeed | RecordSeed | OffsetSeed;
+/** A topic, a record, a group's committed offset, or a schema. Existing data is never overwritten. */
+export type Seed = TopicSeed | RecordSeed | OffsetSeed | SchemaSeed;
+
+/** Needs the option `registry`. */
+export interface SchemaSeed {
+  readonly subject: string;
+  /** The text of the schema, or its JSON. */
+  readonly schema: string | object;
+  /** Defaults to `'AVRO'`. */
+  readonly schemaType?: 'AVRO' | 'JSON' | 'PROTOBUF' | undefined;
+  /** Defaults to the next id. With an id, compatibility is not checked. */
+  readonly id?: number | undefined;
+  readonly version?: number | undefined;
+  readonly references?:
+    | readonly { readonly name: string; readonly subject: string; readonly version: number }[]
+    | undefined;
+}
 
 export interface TopicSeed {
   readonly topic: string;

@@ -71,6 +71,11 @@ const COMMANDS = {
       options: SEEDS,
       about: 'random sequences of test controls, with clients that outlive them',
     },
+    registry: {
+      file: 'tests/sim/registry-sim.ts',
+      options: SEEDS,
+      about: "the schema registry's store, with faults and compaction",
+    },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
       options: `${SEEDS} --damage`,

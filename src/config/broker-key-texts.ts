@@ -251,15 +251,18 @@ queued.max.requests Requests of one connection that are read ahead.
 queued.request.bytes Maximum total size of requests in progress; above it, sockets are not read.
 quota.window.num Number of samples kept for the rates of clients.
 quota.window.size.seconds Length of a sample of the rates of clients.
+registry.compatibility.level Compatibility level of subjects for which the registry's /config sets none.
+registry.compatibility.strict Whether the registry also rejects changes that Confluent's accepts although they corrupt data, such as another decimal scale.
 registry.host Address of the schema registry's port; empty for all interfaces. By default, that of the client listeners.
+registry.mode.mutability Whether clients may change the registry's mode, for instance to IMPORT.
 registry.port HTTP port of the schema registry; -1 turns it off.
+registry.security.listener Listener whose TLS settings and users the schema registry uses; by default the best protected one.
+registry.security.protocol Security protocol of the schema registry, if it differs from that of registry.security.listener. SASL stands for passwords and bearer tokens.
 registry.topic.replication.factor Replicas of _schemas. With fewer brokers it gets fewer, and grows as brokers join.
 remote.fetch.max.wait.ms How long a fetch waits for tiered storage.
 remote.list.offsets.request.timeout.ms How long a search for offsets waits for tiered storage.
 remote.log.index.file.cache.total.size.bytes Space for indexes of tiered segments.
 remote.log.index.file.cache.ttl.ms Age of unused indexes of tiered segments.
-registry.security.listener Listener whose TLS settings and users the schema registry uses; by default the best protected one.
-registry.security.protocol Security protocol of the schema registry, if it differs from that of registry.security.listener. SASL stands for passwords and bearer tokens.
 remote.log.manager.copier.thread.pool.size Threads that copy to tiered storage.
 remote.log.manager.copy.max.bytes.per.second Maximum bytes copied to tiered storage per second.
 remote.log.manager.copy.quota.window.num Number of samples kept for the rate of copies to tiered storage.

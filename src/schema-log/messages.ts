@@ -34,6 +34,8 @@ export interface LogResponse {
   readonly errorCode: ErrorCode;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
+  /** Changes when the leader compacts its log. */
+  readonly cleanedOffset: number;
   /** Empty if there is nothing below the high watermark, or if compaction has removed it all. */
   readonly batches: Buffer;
 }

@@ -32,6 +32,7 @@ export interface RegistryMetrics {
   /** The schemas are loaded, and the last request to the leader succeeded. */
   readonly isUp: boolean;
   readonly subjects: number;
+  readonly schemas: number;
   readonly offset: number;
   readonly skippedRecords: number;
   readonly writes: number;
@@ -53,6 +54,7 @@ const failed = (errorCode: ErrorCode): LogResponse => ({
   errorCode,
   leaderEpoch: -1,
   highWatermark: -1,
+  cleanedOffset: -1,
   batches: NO_BATCHES,
 });
 
@@ -141,6 +143,7 @@ export class SchemaLog {
     // The readable part of a damaged log may lack schemas.
     if (partition.isQuarantined) return respond(failed(ErrorCode.KAFKA_STORAGE_ERROR));
     const { leaderEpoch, startOffset } = partition;
+    const { cleanedOffset } = partition.log;
     const request = {
       offset: Math.max(from.offset, startOffset),
       sizeBytesMax: READ_SIZE_BYTES,
@@ -153,7 +156,7 @@ export class SchemaLog {
       const batches = Buffer.concat(buffers);
       release();
       if (divergingEpoch !== null) respond(failed(ErrorCode.OFFSET_OUT_OF_RANGE));
-      else respond({ errorCode, leaderEpoch, highWatermark, batches });
+      else respond({ errorCode, leaderEpoch, highWatermark, cleanedOffset, batches });
     });
   }
 }

@@ -94,7 +94,7 @@ export const startOptions = {
     type: 'string',
     array: true,
     nargs: 1,
-    describe: 'Load topics, records and group offsets from a JSON Lines file; may be repeated',
+    describe: 'Load topics, records, group offsets and schemas from a JSON Lines file; may be repeated',
   },
   'test-controls': {
     type: 'string',

@@ -7,7 +7,8 @@ export function* registryFamilies({ schemaLog }: Pick<BrokerServices, 'schemaLog
   if (metrics === undefined) return;
   const families = [
     ['up', 'gauge', Number(metrics.isUp), '1 if the schemas are loaded and the leader of _schemas responds'],
-    ['subjects', 'gauge', metrics.subjects, 'Subjects with a version that is not deleted'],
+    ['subjects', 'gauge', metrics.subjects, 'Subjects, including soft-deleted ones'],
+    ['schemas', 'gauge', metrics.schemas, 'Schema ids in all contexts'],
     ['offset', 'gauge', metrics.offset, 'Offset of _schemas up to which this broker has read'],
     ['skipped_records', 'gauge', metrics.skippedRecords, 'Records of _schemas that could not be read'],
     ['writes_total', 'counter', metrics.writes, 'Changes of the registry through this broker'],

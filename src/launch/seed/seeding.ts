@@ -7,6 +7,7 @@ import { inProcessEndpoint, nodeIdOfInProcessHost } from '../../config/in-proces
 import { brokerCaller } from '../../security/principal';
 import type { Logger } from '../../telemetry/logger';
 import { applySeeds, type SeedCounts } from './apply';
+import { applySchemaSeeds } from './schemas';
 import { noSeeds, readSeeds, readTopicSpecs } from './seeds';
 import { fileSource, objectSource, SeedError } from './sources';
 
@@ -30,6 +31,7 @@ interface ListenerChoice {
   readonly listeners: readonly { readonly name: string; readonly securityProtocol: string }[];
 }
 
+type Services = RunningBroker['services'];
 type Route = Pick<ClusterOptions, 'bootstrap' | 'dial'>;
 
 /**
@@ -91,11 +93,11 @@ export class Seeding {
   }
 
   /** For a single broker: `connect` serves this process before any client. @throws SeedError */
-  readonly beforeClients: BeforeClients = async (connect) => {
+  readonly beforeClients: BeforeClients = async (connect, services) => {
     this.#isDone = false;
     const dial = (): Promise<InProcessSocket> =>
       InProcessSocket.open((stream) => connect(stream, brokerCaller));
-    await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false);
+    await this.#into({ bootstrap: [{ host: 'localhost', port: 0 }], dial }, false, services);
   };
 
   /**
@@ -107,26 +109,28 @@ export class Seeding {
   async afterStart(
     config: ListenerChoice,
     bound: readonly BoundListener[],
-    broker?: Pick<RunningBroker, 'nodeId' | 'connect'>,
+    broker?: Pick<RunningBroker, 'nodeId' | 'connect' | 'services'>,
   ): Promise<void> {
     if (this.#isDone) return;
     const listener = openListener(config, bound);
     const hasGaps = [...this.#seeds.records.values()].some((summary) => summary.hasGaps);
     if (broker !== undefined && (hasGaps || listener === undefined))
-      return this.#into(linkRoute(broker), true);
+      return this.#into(linkRoute(broker), true, broker.services);
     if (listener === undefined)
       throw new SeedError('Seed data was not loaded: in a cluster it needs a PLAINTEXT listener');
-    return this.#into({ bootstrap: [listener] }, true);
+    return this.#into({ bootstrap: [listener] }, true, broker?.services);
   }
 
-  async #into(route: Route, hasClients: boolean): Promise<void> {
+  async #into(route: Route, hasClients: boolean, services: Services | undefined): Promise<void> {
     const cluster = new Cluster({ clientId: 'pyralog-seed', timeoutMs: TIMEOUT_MS, ...route });
     try {
       // Other brokers may have joined a broker that was configured as standalone.
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
+      // First, because topics may validate their records.
+      const schemas = await applySchemaSeeds(this.#seeds.schemas, services);
       const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn, route.dial !== undefined);
       this.#isDone = !hasClients;
-      this.logger.info(summaryOf(counts));
+      this.logger.info(summaryOf(counts, schemas));
     } finally {
       await cluster.close();
     }
@@ -134,8 +138,8 @@ export class Seeding {
 }
 
 /** For example `Seeded 3 topics and 1 offset`. */
-function summaryOf({ offsets, records, topics }: SeedCounts): string {
-  const counts = Object.entries({ topic: topics, record: records, offset: offsets }).filter(
+function summaryOf({ offsets, records, topics }: SeedCounts, schemas: number): string {
+  const counts = Object.entries({ schema: schemas, topic: topics, record: records, offset: offsets }).filter(
     ([, count]) => count > 0,
   );
   const parts = counts.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`);

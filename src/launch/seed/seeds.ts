@@ -1,4 +1,5 @@
-/** Seed data for a new cluster: topics, records and group offsets, each a JSON object. */
+/** Seed data for a new cluster: schemas, topics, records and group offsets, each a JSON object. */
+import type { SchemaSeed } from '../../apis/schema-seeds';
 import { murmur2 } from '../../client/partitioner';
 import {
   expectFields,
@@ -15,6 +16,7 @@ import {
 import type { NewTopic } from '../../client/topics';
 import { InputError } from '../../text/encoding';
 import { type JsonNode, jsonBytesOf } from '../../text/json-syntax';
+import { isSchemaSeed, schemaSeedOf } from './schemas';
 import { SeedError, type SeedSource } from './sources';
 
 /** `orders.jsonl:7`, for messages. */
@@ -51,6 +53,7 @@ export interface Seeds {
   readonly topics: Map<string, SeedTopic>;
   readonly records: Map<string, RecordSummary>;
   readonly offsets: SeedOffset[];
+  readonly schemas: SchemaSeed[];
   readonly sources: SeedSource[];
   /** The timestamp of records without one. */
   readonly nowMs: number;
@@ -60,6 +63,7 @@ export const noSeeds = (nowMs: number): Seeds => ({
   topics: new Map(),
   records: new Map(),
   offsets: [],
+  schemas: [],
   sources: [],
   nowMs,
 });
@@ -103,7 +107,7 @@ export function* recordsOf({ nowMs, sources }: Seeds): Generator<readonly [SeedR
       const where = source.where(item.line);
       if (item instanceof InputError) throw new SeedError(`${where}: ${item.reason}`);
       const fields = fieldsOf(item.node);
-      if (subjectOf(fields) !== 'record') continue;
+      if (isSchemaSeed(fields) || subjectOf(fields) !== 'record') continue;
       const record = Object.assign(
         recordOf(fields, nowMs, () => {}),
         { topic: nameIn(fields, 'topic'), where },
@@ -115,6 +119,7 @@ export function* recordsOf({ nowMs, sources }: Seeds): Generator<readonly [SeedR
 
 function add(seeds: Seeds, node: JsonNode, where: string, warn: Warn): void {
   const fields = fieldsOf(node);
+  if (isSchemaSeed(fields)) return void seeds.schemas.push(schemaSeedOf(fields, where));
   const topic = nameIn(fields, 'topic');
   const subject = subjectOf(fields);
   if (subject === 'offset') {

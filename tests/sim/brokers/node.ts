@@ -63,6 +63,7 @@ export class SimulatedNode {
         'node.id': String(this.plan.nodeId),
         listeners: `PLAINTEXT://:${this.plan.port}`,
         ...this.#scene.plan.brokerSettings,
+        ...this.plan.settings,
       }),
       logger: this.#logger(life),
       replicasPerTurn: this.#scene.plan.replicasPerTurn,

@@ -5,6 +5,8 @@ export interface NodePlan {
   readonly nodeId: number;
   readonly address: string;
   readonly port: number;
+  /** In addition to the plan's `brokerSettings`. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 export interface TopicPlan {
