@@ -183,6 +183,11 @@ const COMMANDS = {
       build: true,
       about: 'the Helm chart in a real API server',
     },
+    avro: {
+      file: 'tests/oracle/avro/check.ts',
+      options: '--seed N --count N',
+      about: "generated Avro schemas and payloads against Apache Avro's Java classes",
+    },
     releases: {
       file: 'tests/oracle/releases/check.ts',
       about: "--as-version against each Kafka release's jars",

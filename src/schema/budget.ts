@@ -32,7 +32,8 @@ export class Budget {
 }
 
 /** A budget in proportion to a payload's size. */
-export const payloadBudget = (sizeBytes: number): Budget => new Budget(20_000 + 64 * sizeBytes, 'the payload');
+export const payloadBudget = (sizeBytes: number): Budget =>
+  new Budget(20_000 + 64 * sizeBytes, 'the payload');
 
 /** @param what  For instance `the schema`. @throws LimitError */
 export function checkDepth(depth: number, what: string, depthMax = DEPTH_MAX): void {

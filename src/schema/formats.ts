@@ -4,6 +4,7 @@ import type { SchemaFormat, SchemaType } from './format';
 
 const loaders: Readonly<Partial<Record<SchemaType, () => Promise<SchemaFormat>>>> = {
   // Apache Avro 1.12.
+  AVRO: async () => (await import('./avro')).avroFormat,
 
   // Protobuf, as text or as a base64 descriptor.
 

@@ -32,7 +32,7 @@ export class JsonSyntaxError extends Error {
 }
 
 export interface JsonOptions {
-  /** Java's line and block comments, which Avro schemas may have. */
+  /** Java's line and block comments before the end of the value, which Avro schemas may have. */
   readonly allowsComments?: boolean;
   /** Ignores whatever follows the first value, as Jackson does by default. */
   readonly allowsTrailingText?: boolean;
@@ -47,6 +47,8 @@ const BYTES_PER_STEP = 8;
 
 /** Narrows the parser for hand-written files to standard JSON, and charges each value to a budget. */
 class StandardParser extends JsonParser {
+  allowsComments = false;
+
   constructor(
     private readonly source: Buffer,
     private readonly budget: Budget,
@@ -62,7 +64,7 @@ class StandardParser extends JsonParser {
     while (byte !== undefined && byte < 0x30) {
       if (byte === 0x0a) this.line++;
       if (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09) this.at++;
-      else if (byte !== 0x2f || !this.options.allowsComments || !this.#skipComment()) break;
+      else if (byte !== 0x2f || !this.allowsComments || !this.#skipComment()) break;
       byte = source[this.at];
     }
     if (isAfterComma && (byte === 0x5d || byte === 0x7d)) throw this.unexpected('a value after the comma');
@@ -105,7 +107,9 @@ export function parseJson(text: string | Buffer, budget: Budget, options: JsonOp
   for (let at = bytes.indexOf(0x5c); at >= 0; at = bytes.indexOf(0x5c, at + 2)) budget.spend(3);
   const parser = new StandardParser(bytes, budget, options);
   try {
+    parser.allowsComments = options.allowsComments ?? false;
     const node = parser.value();
+    parser.allowsComments = false;
     if (!options.allowsTrailingText && parser.peek() !== undefined)
       throw parser.unexpected('the end of the input');
     return valueOfNode(node);
@@ -160,7 +164,9 @@ export function printJson(value: JsonValue, budget: Budget, options: PrintOption
   if (isJsonArray(value)) return `[${value.map((item) => printJson(item, budget, options)).join(',')}]`;
   const keys = [...value.keys()];
   if (options.sortsKeys) keys.sort();
-  const members = keys.map((key) => `${printJson(key, budget)}:${printJson(value.get(key)!, budget, options)}`);
+  const members = keys.map(
+    (key) => `${printJson(key, budget)}:${printJson(value.get(key)!, budget, options)}`,
+  );
   return `{${members.join(',')}}`;
 }
 

@@ -1,0 +1,84 @@
+/** Apache Avro. */
+import { type Budget, checkDepth } from '../budget';
+import { SchemaError } from '../errors';
+import type {
+  CompatibilityOptions,
+  Incompatibility,
+  ParsedSchema,
+  PayloadCodec,
+  PrintStyle,
+  SchemaFormat,
+  SchemaSource,
+} from '../format';
+import { checkCanRead } from './compatibility';
+import { decode } from './decode';
+import { encode } from './encode';
+import { Parser } from './parse';
+import { print } from './print';
+import { type AvroType, excerpt, isNamed } from './types';
+import { Validator } from './validate';
+
+export const avroFormat: SchemaFormat = {
+  parse(source, { budget, isNew }) {
+    const parser = new Parser(isNew, budget);
+    const referenced: string[] = [];
+    const visited = new Set<string>();
+    // Innermost first. A name that occurs again is skipped, whichever version it refers to.
+    const parseReferences = ({ references }: SchemaSource, depth: number): void => {
+      checkDepth(depth, 'the chain of references');
+      for (const { name, source: target } of references) {
+        budget.spend(2);
+        if (visited.has(name)) continue;
+        visited.add(name);
+        parseReferences(target, depth + 1);
+        const type = parseReference(parser, name, target.text);
+        if (isNamed(type)) referenced.push(type.name.full);
+      }
+    };
+    parseReferences(source, 0);
+    return new AvroSchema(parser.parse(source.text), referenced);
+  },
+};
+
+function parseReference(parser: Parser, name: string, text: string): AvroType {
+  try {
+    return parser.parse(text);
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    throw new SchemaError(`in the reference ${excerpt(name)}: ${error.message}`);
+  }
+}
+
+class AvroSchema implements ParsedSchema {
+  readonly type = 'AVRO';
+  #codec: PayloadCodec | null = null;
+
+  /** @param referenced  The full names of the references' top-level types. */
+  constructor(
+    private readonly root: AvroType,
+    private readonly referenced: readonly string[],
+  ) {}
+
+  print(style: PrintStyle, budget: Budget): string {
+    return print(this.root, style === 'resolved' ? [] : this.referenced, style === 'normalized', budget);
+  }
+
+  checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
+    return checkCanRead(this.root, (writer as AvroSchema).root, options);
+  }
+
+  codec(): PayloadCodec {
+    this.#codec ??= codecOf(this.root);
+    return this.#codec;
+  }
+}
+
+function codecOf(root: AvroType): PayloadCodec {
+  const validator = new Validator(root);
+  return {
+    recordName: root.kind === 'record' ? root.name.full : null,
+    validate: (bytes, start, end, budget) => validator.validate(bytes, start, end, budget),
+    decode: (payload, style, budget) => decode(root, payload, style, budget),
+    encode: (value, style, budget) => encode(root, value, style, budget),
+  };
+}

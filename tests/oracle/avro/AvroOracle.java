@@ -1,0 +1,153 @@
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.*;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.*;
+import java.util.*;
+import org.apache.avro.*;
+import org.apache.avro.generic.*;
+import org.apache.avro.io.*;
+
+/** Reads one case per line from a file, and writes what Apache Avro makes of it to another. See check.ts. */
+@SuppressWarnings("deprecation")
+public class AvroOracle {
+  static final ObjectMapper JSON = new ObjectMapper();
+  static final HexFormat HEX = HexFormat.of();
+
+  public static void main(String[] args) throws IOException {
+    try (BufferedReader in = Files.newBufferedReader(Path.of(args[0]));
+        Writer out = Files.newBufferedWriter(Path.of(args[1]))) {
+      for (String line; (line = in.readLine()) != null; ) out.write(judge(JSON.readTree(line)) + "\n");
+    }
+  }
+
+  /** Null if Avro rejects the text or one of its references. */
+  static Schema parse(JsonNode test, String text, boolean isNew, List<Schema> references) {
+    Schema.Parser parser = new Schema.Parser(isNew ? NameValidator.STRICT_VALIDATOR : NameValidator.NO_VALIDATION);
+    parser.setValidateDefaults(isNew);
+    try {
+      for (JsonNode reference : test.get("references")) references.add(parser.parse(reference.asText()));
+      Schema schema = parser.parse(text);
+      // Without validation Avro turns a symbol that is not a string into null. Confluent rejects that.
+      for (Schema type : parser.getTypes().values())
+        if (type.getType() == Schema.Type.ENUM && type.hasEnumSymbol(null)) return null;
+      return schema;
+    } catch (RuntimeException | StackOverflowError error) {
+      return null;
+    }
+  }
+
+  static ObjectNode judge(JsonNode test) throws IOException {
+    ObjectNode result = JSON.createObjectNode();
+    boolean isNew = test.get("isNew").asBoolean();
+    List<Schema> references = new ArrayList<>();
+    Schema schema = parse(test, test.get("schema").asText(), isNew, references);
+    if (schema == null) return result;
+    result.put("plain", schema.toString(references, false)).put("resolved", schema.toString());
+    try {
+      Set<String> known = new HashSet<>();
+      for (Schema reference : references) known.add(reference.getFullName());
+      String sorted = JSON.writeValueAsString(sorted(schema, known));
+      result.put("normalized", parse(test, sorted, isNew, new ArrayList<>()).toString(references, false));
+    } catch (RuntimeException error) {
+      // Avro has no typed value for a default that does not fit the first branch of its union.
+    }
+    Schema other = parse(test, test.get("other").asText(), isNew, new ArrayList<>());
+    if (other != null) result.putArray("findings").add(findings(schema, other)).add(findings(other, schema));
+    ArrayNode payloads = result.putArray("payloads");
+    for (JsonNode payload : test.get("payloads")) payloads.add(payload(schema, payload));
+    return result;
+  }
+
+  /** Null if the check throws, which a registry takes as incompatible. */
+  static ArrayNode findings(Schema reader, Schema writer) {
+    try {
+      ArrayNode list = JSON.createArrayNode();
+      for (var one : SchemaCompatibility.checkReaderWriterCompatibility(reader, writer).getResult().getIncompatibilities())
+        list.add(one.getType() + " " + one.getLocation());
+      return list;
+    } catch (AvroRuntimeException error) {
+      return null;
+    }
+  }
+
+  static ObjectNode payload(Schema schema, JsonNode payload) {
+    ObjectNode result = JSON.createObjectNode();
+    GenericData data = new GenericData().setFastReaderEnabled(false);
+    GenericDatumReader<Object> reader = new GenericDatumReader<>(schema, schema, data);
+    GenericDatumWriter<Object> writer = new GenericDatumWriter<>(schema, data);
+    try {
+      BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(HEX.parseHex(payload.asText()), null);
+      Object value = reader.read(null, decoder);
+      if (!decoder.isEnd()) throw new IOException("bytes follow the value");
+      ByteArrayOutputStream json = new ByteArrayOutputStream(), binary = new ByteArrayOutputStream();
+      for (Encoder encoder : List.of(EncoderFactory.get().jsonEncoder(schema, json), EncoderFactory.get().binaryEncoder(binary, null))) {
+        writer.write(value, encoder);
+        encoder.flush();
+      }
+      return result.put("json", json.toString(StandardCharsets.UTF_8)).put("hex", HEX.formatHex(binary.toByteArray()));
+    } catch (IOException | RuntimeException | StackOverflowError error) {
+      return result.put("error", error.toString());
+    }
+  }
+
+  /** The schema with sorted properties and aliases, the logical type first, and defaults as Avro's typed values. */
+  static Object sorted(Schema schema, Set<String> known) {
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("type", schema.getType().getName());
+    switch (schema.getType()) {
+      case UNION -> {
+        return schema.getTypes().stream().map(branch -> sorted(branch, known)).toList();
+      }
+      case ARRAY -> out.put("items", sorted(schema.getElementType(), known));
+      case MAP -> out.put("values", sorted(schema.getValueType(), known));
+      case RECORD, ENUM, FIXED -> {
+        if (!known.add(schema.getFullName())) return schema.getFullName();
+        out.put("name", schema.getName());
+        out.put("namespace", Objects.toString(schema.getNamespace(), ""));
+        if (schema.getDoc() != null && !schema.getDoc().isEmpty()) out.put("doc", schema.getDoc());
+        out.put("aliases", new TreeSet<>(schema.getAliases()));
+        if (schema.getType() == Schema.Type.FIXED) out.put("size", schema.getFixedSize());
+        else if (schema.getType() == Schema.Type.RECORD)
+          out.put("fields", schema.getFields().stream().map(field -> sorted(field, known)).toList());
+        else {
+          out.put("symbols", schema.getEnumSymbols());
+          out.put("default", schema.getEnumDefault());
+        }
+      }
+      default -> {}
+    }
+    if (schema.getLogicalType() != null) out.put("logicalType", schema.getLogicalType().getName());
+    if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+      out.put("precision", decimal.getPrecision());
+      if (decimal.getScale() != 0) out.put("scale", decimal.getScale());
+    }
+    out.putAll(sortedMap(schema.getObjectProps()));
+    return out;
+  }
+
+  static Object sorted(Schema.Field field, Set<String> known) {
+    Map<String, Object> out = new LinkedHashMap<>(Map.of("name", field.name(), "order", field.order().name()));
+    out.put("type", sorted(field.schema(), known));
+    out.put("doc", field.doc());
+    out.put("aliases", new TreeSet<>(field.aliases()));
+    if (field.hasDefaultValue()) out.put("default", sortedValue(field.defaultVal()));
+    out.putAll(sortedMap(field.getObjectProps()));
+    return out;
+  }
+
+  static Map<String, Object> sortedMap(Map<?, ?> map) {
+    Map<String, Object> out = new TreeMap<>();
+    map.forEach((key, value) -> out.put(key.toString(), sortedValue(value)));
+    return out;
+  }
+
+  static Object sortedValue(Object value) {
+    if (Objects.requireNonNull(value) == JsonProperties.NULL_VALUE) return null;
+    if (value instanceof Map<?, ?> map) return sortedMap(map);
+    if (value instanceof List<?> list) return list.stream().map(AvroOracle::sortedValue).toList();
+    return value instanceof byte[] bytes ? new String(bytes, StandardCharsets.ISO_8859_1) : value;
+  }
+}
