@@ -42,6 +42,14 @@ const operations = [
   'TWO_PHASE_COMMIT',
 ] as const;
 
+/** The values of each field of an ACL that has a fixed set; the first is UNKNOWN. */
+export const aclNames = {
+  resourceType: resourceTypes,
+  patternType: patternTypes,
+  operation: operations,
+  permission: permissions,
+} as const;
+
 export type AclResourceType = (typeof resourceTypes)[number];
 export type AclPatternType = (typeof patternTypes)[number];
 export type AclOperation = (typeof operations)[number];

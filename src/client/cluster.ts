@@ -68,6 +68,7 @@ export class Cluster {
    * metadata.
    */
   #refusals = 0;
+  #isDestroyed = false;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -288,7 +289,7 @@ export class Cluster {
   /** Whether a broker was lost that may come back, or whose work others may take over. */
   isReplaceable(error: unknown): boolean {
     const isLost = error instanceof BrokerConnectionError && error.code !== 'UNSUPPORTED';
-    return isLost && this.#isFound;
+    return isLost && this.#isFound && !this.#isDestroyed;
   }
 
   async close(): Promise<void> {
@@ -301,6 +302,12 @@ export class Cluster {
     this.#connections.clear();
   }
 
+  /** Unlike `close`, also ends the operations in progress: they can no longer reconnect. */
+  destroy(): void {
+    this.#isDestroyed = true;
+    void this.close();
+  }
+
   async #connect({ host, port }: Address): Promise<ClientConnection> {
     const key = `${host}:${port}`;
     for (let known = this.#connections.get(key); known !== undefined; known = this.#connections.get(key)) {
@@ -309,6 +316,7 @@ export class Cluster {
       // The first caller that sees it broken removes it and opens the next one; the others share that.
       if (this.#connections.get(key) === known) this.#connections.delete(key);
     }
+    if (this.#isDestroyed) throw new BrokerConnectionError('CLOSED', 'The client is closed');
     const opening = ClientConnection.open({ host, port }, this.#options);
     this.#connections.set(key, opening);
     try {

@@ -103,6 +103,7 @@ export async function alterConfigs(
   cluster: Cluster,
   resource: Resource,
   changes: readonly ConfigChange[],
+  validateOnly = false,
 ): Promise<void> {
   const [[connection]] = (await byBroker(cluster, [resource])) as [[Connection, readonly Resource[]]];
   const response = await connection.send(
@@ -119,7 +120,7 @@ export async function alterConfigs(
           })),
         },
       ],
-      validateOnly: false,
+      validateOnly,
     },
     cluster.timeoutMs,
   );

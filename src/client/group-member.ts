@@ -17,7 +17,7 @@ import {
 } from '../../protocol';
 import type { Cluster } from './cluster';
 import { check, ResponseError } from './errors';
-import { commitOffsets, type GroupMembership } from './groups';
+import { commitOffsets, type GroupMembership, type OffsetToCommit } from './groups';
 
 export interface Assigned {
   readonly topic: string;
@@ -43,7 +43,8 @@ type Joined = ValueOf<typeof JoinGroupResponse>;
 export class GroupMember {
   readonly #cluster: Cluster;
   readonly #group: string;
-  readonly #topics: readonly string[];
+  #topics: readonly string[];
+  #userData: Buffer | null = null;
   #memberId = '';
   #generationId = -1;
 
@@ -55,6 +56,12 @@ export class GroupMember {
 
   get membership(): GroupMembership {
     return { generationId: this.#generationId, memberId: this.#memberId };
+  }
+
+  /** Takes effect with the next `join`. */
+  subscribe(topics: readonly string[], userData: Buffer | null): void {
+    this.#topics = topics;
+    this.#userData = userData;
   }
 
   /** Enters the next generation; resolves when it is assigned. @throws ResponseError, BrokerConnectionError */
@@ -84,9 +91,7 @@ export class GroupMember {
   }
 
   /** false: too late, another member may own the partitions. */
-  async commit(
-    offsets: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[],
-  ): Promise<boolean> {
+  async commit(offsets: readonly OffsetToCommit[]): Promise<boolean> {
     if (offsets.length === 0 || this.#memberId === '') return true;
     try {
       await commitOffsets(this.#cluster, this.#group, offsets, this.membership);
@@ -98,16 +103,16 @@ export class GroupMember {
   }
 
   /** Lets the other members take over at once. If the request fails, they do so after the session timeout. */
-  async leave(): Promise<void> {
+  async leave(cluster = this.#cluster): Promise<void> {
     if (this.#memberId === '') return;
     try {
-      const connection = await this.#cluster.coordinator(this.#group);
+      const connection = await cluster.coordinator(this.#group);
       await connection.send(
         { request: LeaveGroupRequest, response: LeaveGroupResponse },
         { groupId: this.#group, memberId: this.#memberId, members: [{ memberId: this.#memberId }] },
       );
     } catch (error) {
-      if (!this.#cluster.isReplaceable(error)) throw error;
+      if (!cluster.isReplaceable(error)) throw error;
     }
     this.#memberId = '';
   }
@@ -116,7 +121,7 @@ export class GroupMember {
   async #join(): Promise<Joined | null> {
     const connection = await this.#cluster.coordinator(this.#group);
     const metadata = encodeConsumerProtocolSubscription(
-      { topics: this.#topics, ownedPartitions: [] },
+      { topics: this.#topics, userData: this.#userData, ownedPartitions: [] },
       SUBSCRIPTION_VERSION,
     );
     const joined = await connection.send(

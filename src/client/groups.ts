@@ -115,21 +115,28 @@ export interface GroupMembership {
 /** Commits without membership are allowed while the group is empty. */
 export const noMembership: GroupMembership = { generationId: -1, memberId: '' };
 
+export interface OffsetToCommit {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly metadata?: string | null;
+}
+
 /** @throws ResponseError  for the first rejected partition. */
 export async function commitOffsets(
   cluster: Cluster,
   group: string,
-  offsets: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[],
+  offsets: readonly OffsetToCommit[],
   { generationId, memberId }: GroupMembership = noMembership,
 ): Promise<void> {
   const byTopic = new Map<
     string,
     { partitionIndex: number; committedOffset: number; committedMetadata: string }[]
   >();
-  for (const { topic, partition, offset } of offsets) {
+  for (const { topic, partition, offset, metadata } of offsets) {
     const list = byTopic.get(topic) ?? [];
     byTopic.set(topic, list);
-    list.push({ partitionIndex: partition, committedOffset: offset, committedMetadata: '' });
+    list.push({ partitionIndex: partition, committedOffset: offset, committedMetadata: metadata ?? '' });
   }
   await cluster.retrying(async () => {
     const connection = await cluster.coordinator(group);

@@ -44,6 +44,8 @@ export interface ReaderOptions {
   readonly waitMs: number;
   /** Limit for one partition in one fetch; 1 MiB by default. */
   readonly partitionSizeBytesMax?: number;
+  /** Limit for one fetch from one broker; 8 MiB by default. */
+  readonly sizeBytesMax?: number;
 }
 
 const FETCH_SIZE_BYTES_MAX = 8 * 1024 * 1024;
@@ -89,10 +91,10 @@ export class Reader {
    * Returns some of the available records, after waiting up to `waitMs`; `[]` if there are none. Positions
    * advance past the returned records. @throws ResponseError, BrokerConnectionError
    */
-  async poll(): Promise<readonly ReadRecord[]> {
+  async poll(waitMs = this.#options.waitMs): Promise<readonly ReadRecord[]> {
     if (this.#fetched.length === 0) {
       try {
-        await this.#fetchAll();
+        await this.#fetchAll(waitMs);
       } catch (error) {
         // Stale topic metadata may be the cause.
         this.#cluster.forget();
@@ -110,7 +112,7 @@ export class Reader {
     return records;
   }
 
-  async #fetchAll(): Promise<void> {
+  async #fetchAll(waitMs: number): Promise<void> {
     const open = this.#positions.filter(({ offset, endOffset }) => endOffset === null || offset < endOffset);
     if (open.length === 0) return;
     const topics = [...new Set(open.map(({ topic }) => topic))];
@@ -127,11 +129,11 @@ export class Reader {
       if (byLeader.size === 0) await pause(RETRY_PAUSE_MS);
     }
     // With several leaders, one without new records must not delay those of the others.
-    const isShared = byLeader.size > 1;
+    const fetchWaitMs = byLeader.size > 1 ? Math.min(waitMs, RETRY_PAUSE_MS) : waitMs;
     await Promise.all(
       [...byLeader].map(async ([leaderId, positions]) => {
         try {
-          await this.#fetch(leaderId, positions, isShared);
+          await this.#fetch(leaderId, positions, fetchWaitMs);
         } catch (error) {
           // Another broker will soon lead these partitions.
           if (!this.#cluster.isReplaceable(error)) throw error;
@@ -142,9 +144,8 @@ export class Reader {
     );
   }
 
-  async #fetch(leaderId: number, positions: readonly Position[], isShared: boolean): Promise<void> {
+  async #fetch(leaderId: number, positions: readonly Position[], waitMs: number): Promise<void> {
     const connection = await this.#cluster.broker(leaderId);
-    const waitMs = isShared ? Math.min(this.#options.waitMs, RETRY_PAUSE_MS) : this.#options.waitMs;
     const byTopic = new Map<string, Position[]>();
     for (const position of positions)
       byTopic.set(position.topic, [...(byTopic.get(position.topic) ?? []), position]);
@@ -153,7 +154,9 @@ export class Reader {
       {
         maxWaitMs: waitMs,
         minBytes: 1,
-        maxBytes: Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
+        maxBytes:
+          this.#options.sizeBytesMax ??
+          Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
         isolationLevel: this.#options.isolation === 'read_committed' ? 1 : 0,
         topics: [...byTopic].map(([topic, list]) => ({
           topic,

@@ -38,6 +38,26 @@ export async function createTopics(
   cluster: Cluster,
   topics: readonly NewTopic[],
 ): Promise<readonly Result[]> {
+  return (await sendCreateTopics(cluster, topics, false)).map(({ name, errorCode, errorMessage }) =>
+    resultOf(name, `Topic ${name}`, errorCode, errorMessage),
+  );
+}
+
+/** Returns the numbers that the broker chose. @throws ResponseError */
+export async function createTopic(
+  cluster: Cluster,
+  topic: NewTopic,
+  validateOnly: boolean,
+): Promise<Pick<NewTopic, 'partitions' | 'replicationFactor'>> {
+  const { errorCode, errorMessage, numPartitions, replicationFactor } = (
+    await sendCreateTopics(cluster, [topic], validateOnly)
+  )[0]!;
+  check(errorCode, `Topic ${topic.name}`, errorMessage);
+  // A principal that may not describe the topic's settings is not told.
+  return numPartitions < 0 ? topic : { partitions: numPartitions, replicationFactor };
+}
+
+async function sendCreateTopics(cluster: Cluster, topics: readonly NewTopic[], validateOnly: boolean) {
   const connection = await cluster.any();
   const response = await connection.send(
     { request: CreateTopicsRequest, response: CreateTopicsResponse },
@@ -50,12 +70,11 @@ export async function createTopics(
         configs: configs.map(([key, value]) => ({ name: key, value })),
       })),
       timeoutMs: cluster.timeoutMs,
+      validateOnly,
     },
     cluster.timeoutMs,
   );
-  return response.topics.map(({ name, errorCode, errorMessage }) =>
-    resultOf(name, `Topic ${name}`, errorCode, errorMessage),
-  );
+  return response.topics;
 }
 
 export async function deleteTopics(cluster: Cluster, names: readonly string[]): Promise<readonly Result[]> {

@@ -169,7 +169,8 @@ export class Exchange implements ApiRequest {
       request.once('end', () => response.end());
       response.once('close', () => clearTimeout(timer));
     }
-    if (text.length > SMALL_BODY_BYTES && !this.#isClosed) this.#memory.addUnsent(this, text.length);
+    const unsentBytes = this.#isClosed ? 0 : response.writableLength;
+    if (unsentBytes > SMALL_BODY_BYTES) this.#memory.addUnsent(this, unsentBytes);
   }
 
   #drained(): Promise<void> {
