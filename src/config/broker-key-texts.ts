@@ -302,6 +302,9 @@ replication.factor.clamp Whether a replication factor above the number of broker
 replication.quota.window.num Number of samples kept for the rate of replication.
 replication.quota.window.size.seconds Length of a sample of the rate of replication.
 request.timeout.ms Timeout of requests between nodes.
+rest.advertised.url Start of the URLs in responses of the HTTP API. By default, the scheme and the Host header of the request.
+rest.consumer.instance.timeout.ms Idle time after which a consumer instance of the HTTP API is deleted.
+rest.consumers.max Maximum consumer instances of the HTTP API on this broker, and again reads without a group.
 rest.host Address of the HTTP API's port; empty for all interfaces. By default, that of the client listeners.
 rest.port Port of the HTTP API for producing and consuming; -1 turns it off.
 rest.security.listener Listener whose TLS settings and users the HTTP API uses; by default the best protected one.

@@ -50,6 +50,9 @@ export const ownKeys = [
   ['registry.mode.mutability', 'BOOLEAN', 'true', '', 'read-only'],
   ['rest.port', 'INT', '-1', '[-1,...,65535]', 'read-only'],
   ['rest.host', 'STRING', null, '', 'read-only'],
+  ['rest.advertised.url', 'STRING', null, '', 'read-only'],
+  ['rest.consumers.max', 'INT', '256', '[0,...]', 'read-only'],
+  ['rest.consumer.instance.timeout.ms', 'INT', '300000', '[1,...]', 'read-only'],
   ['ignore.foreign.data', 'BOOLEAN', 'false', '', 'read-only'],
   ['replication.factor.clamp', 'BOOLEAN', 'false', '', 'read-only'],
   // See http/security.

@@ -29,6 +29,7 @@ const mayWait = [
   'src/broker/',
   'src/apis/',
   'src/registry/',
+  'src/rest/',
 ];
 
 export const bans: readonly Ban[] = [
@@ -37,7 +38,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,
     where: product,
-    except: ['src/host/node/host.ts', ...worldFiles.main],
+    except: ['src/host/node/host.ts', 'src/rest/', ...worldFiles.main],
     bad: [
       'const nowMs = Date.now();',
       'const at = new Date();',
@@ -62,6 +63,7 @@ export const bans: readonly Ban[] = [
     where: product,
     except: [
       'src/host/node/',
+      'src/rest/',
       ...worldFiles.http,
       ...worldFiles.disk,
       ...worldFiles.lock,

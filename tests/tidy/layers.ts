@@ -113,6 +113,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   ],
   // The schema registry's store: follows `_schemas-0` and writes to it, through the partition's leader.
   'registry/replicated': [...ground, 'metadata', 'schema-log', 'handlers', 'registry'],
+  // The HTTP API for producing and consuming, over the client: it also runs against a remote cluster.
+  rest: ['protocol', 'protocol/batch', 'text', 'schema', 'security', 'client', 'http'],
   // Connects the schema registry and the HTTP API to a broker and opens their ports; a bundle of its own.
   apis: [
     ...ground,
@@ -120,6 +122,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'schema',
     'registry',
     'registry/replicated',
+    'rest',
+    'cluster',
     'schema-log',
     'handlers',
     'broker',

@@ -1,0 +1,123 @@
+/**
+ * Finds the records in a large or endless body without parsing it, so that each can be parsed on its own. Only
+ * strings and nesting are tracked here; the parser finds all other errors.
+ */
+import { badRequest, RestError, RestErrorCode } from './errors';
+import type { Pacer } from './pacer';
+
+const [QUOTE, BACKSLASH, COMMA, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\,{}[]');
+const SLICE_BYTES = 64 * 1024;
+const EMPTY = Buffer.alloc(0);
+
+const isBlank = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;
+
+class Nesting {
+  depth = 0;
+  #isInString = false;
+  #isEscaped = false;
+
+  /** Returns false within a string, including its closing quote. */
+  step(byte: number): boolean {
+    if (this.#isInString) {
+      if (this.#isEscaped) this.#isEscaped = false;
+      else if (byte === BACKSLASH) this.#isEscaped = true;
+      else if (byte === QUOTE) this.#isInString = false;
+      return false;
+    }
+    if (byte === QUOTE) this.#isInString = true;
+    else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) this.depth++;
+    else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) this.depth--;
+    return true;
+  }
+}
+
+/** Returns the elements of the array in the body's member `name`, and the body with that array emptied. */
+export async function splitArray(
+  body: Buffer,
+  name: string,
+  countMax: number,
+  pacer: Pacer,
+): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Buffer }> {
+  const quotedName = Buffer.from(`"${name}"`);
+  const nesting = new Nesting();
+  const elements: Buffer[] = [];
+  let rest = body;
+  let nameStart = 0;
+  let arrayStart = -1;
+  let elementStart = -1;
+  for (let at = 0; at < body.length; at++) {
+    if (at % SLICE_BYTES === SLICE_BYTES - 1 && pacer.isDue) await pacer.pause();
+    const byte = body[at]!;
+    if (!nesting.step(byte)) continue;
+    if (elementStart < 0) {
+      if (byte === QUOTE && nesting.depth === 1) nameStart = at;
+      if (byte !== OPEN_ARRAY || nesting.depth !== 2) continue;
+      if (!quotedName.equals(body.subarray(nameStart, nameStart + quotedName.length))) continue;
+      if (arrayStart >= 0) throw badRequest(`The field ${name} occurs twice`);
+      arrayStart = at + 1;
+      elementStart = at + 1;
+    } else if (nesting.depth === 1 || (nesting.depth === 2 && byte === COMMA)) {
+      const element = body.subarray(elementStart, at);
+      if (byte === COMMA || elements.length > 0 || !element.every(isBlank)) elements.push(element);
+      if (elements.length > countMax)
+        throw new RestError(RestErrorCode.TOO_LARGE, `A request may have at most ${countMax} ${name}`);
+      elementStart = byte === COMMA ? at + 1 : -1;
+      if (byte !== COMMA) rest = Buffer.concat([body.subarray(0, arrayStart), body.subarray(at)]);
+    }
+  }
+  return { elements, rest };
+}
+
+/** Splits a stream of JSON objects, with or without white space between them. */
+export class ObjectStream {
+  readonly #nesting = new Nesting();
+  /** Holds the start of an incomplete object. */
+  #buffer = EMPTY;
+  #sizeBytes = 0;
+
+  constructor(private readonly objectSizeBytesMax: number) {}
+
+  get heldBytes(): number {
+    return this.#buffer.length;
+  }
+
+  /** Yields the objects that the chunk completes. After an exception the stream cannot continue. */
+  *add(chunk: Buffer): Generator<Buffer> {
+    const nesting = this.#nesting;
+    let start = 0;
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at]!;
+      if (nesting.depth === 0) {
+        if (isBlank(byte)) continue;
+        if (byte !== OPEN_OBJECT) throw badRequest('The request body must be a sequence of JSON objects');
+        start = at;
+      }
+      if (nesting.step(byte) && nesting.depth === 0) yield this.#complete(chunk.subarray(start, at + 1));
+    }
+    if (nesting.depth > 0) this.#hold(chunk.subarray(start));
+  }
+
+  end(): void {
+    if (this.#nesting.depth > 0) throw badRequest('The request body ends within a JSON object');
+  }
+
+  #complete(last: Buffer): Buffer {
+    this.#hold(last);
+    const object = this.#buffer.subarray(0, this.#sizeBytes);
+    this.#buffer = EMPTY;
+    this.#sizeBytes = 0;
+    return object;
+  }
+
+  #hold(part: Buffer): void {
+    const { objectSizeBytesMax: limit } = this;
+    const end = this.#sizeBytes + part.length;
+    if (end > limit)
+      throw new RestError(RestErrorCode.TOO_LARGE, `A record exceeds the limit of ${limit} bytes`);
+    if (end > this.#buffer.length) {
+      const capacity = Math.min(Math.max(end, 2 * this.#buffer.length), limit);
+      this.#buffer = Buffer.concat([this.#buffer.subarray(0, this.#sizeBytes)], capacity);
+    }
+    this.#sizeBytes += part.copy(this.#buffer, this.#sizeBytes);
+  }
+}

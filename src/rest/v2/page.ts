@@ -1,0 +1,130 @@
+/** Reads the records of one response. What was fetched beyond them is dropped, so nothing is held between reads. */
+import type { Cluster } from '../../client/cluster';
+import { pause } from '../../client/cluster';
+import type { PartitionOffset } from '../../client/managed-consumer';
+import { partitionKey } from '../../client/offsets';
+import { Reader, type ReaderOptions, type ReadRecord } from '../../client/reader';
+import { RestError, RestErrorCode } from '../errors';
+import type { RecordPrinter } from '../formats';
+import { Pacer } from '../pacer';
+
+export interface PageOptions {
+  readonly printer: RecordPrinter;
+  readonly isolation: ReaderOptions['isolation'];
+  /** On the clock of `performance.now`. */
+  readonly deadlineMs: number;
+  /** The read waits until keys and values have this size. */
+  readonly sizeBytesMin: number;
+  /** For keys and values. Like the next limit, it does not apply to the first record. */
+  readonly sizeBytesMax: number;
+  /** For the printed records. */
+  readonly lengthMax: number;
+  /** A printed record above this length is an error. */
+  readonly recordLengthMax: number;
+  readonly countMax: number;
+  isCancelled(): boolean;
+}
+
+export interface PageRecord {
+  readonly json: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface Page {
+  readonly records: readonly PageRecord[];
+  /** After the records. */
+  readonly positions: readonly PartitionOffset[];
+}
+
+export const READ_TIMEOUT_MS_MAX = 60_000;
+export const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed'] as const;
+/** The longest time for which a cancelled read goes on. */
+const FETCH_WAIT_MS_MAX = 500;
+const FETCH_SIZE_BYTES_MAX = 1024 * 1024;
+
+/** A failure after the first record ends the page instead; the next read meets it again. */
+export async function readPage(
+  cluster: Cluster,
+  from: readonly PartitionOffset[],
+  options: PageOptions,
+): Promise<Page> {
+  const page = new PageBuilder(from, options);
+  const reader = new Reader(
+    cluster,
+    from.map((position) => ({ ...position, endOffset: null })),
+    {
+      isolation: options.isolation,
+      waitMs: 0,
+      sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX),
+    },
+  );
+  try {
+    for (;;) {
+      const hasEnough = page.records.length > 0 && page.sizeBytes >= options.sizeBytesMin;
+      const remainingMs = Math.max(0, Math.ceil(options.deadlineMs - performance.now()));
+      const waitMs = hasEnough ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
+      if (from.length === 0) await pause(waitMs);
+      const records = await reader.poll(waitMs);
+      if (options.isCancelled() || !(await page.maybeAddAll(records))) break;
+      // The reader also passes transaction markers and aborted records.
+      for (const position of reader.positions) page.moveTo(position);
+      if (remainingMs === 0 || (hasEnough && records.length === 0)) break;
+    }
+  } catch (error) {
+    if (page.records.length === 0) throw error;
+  }
+  return { records: page.records, positions: [...page.positions.values()] };
+}
+
+class PageBuilder {
+  readonly records: PageRecord[] = [];
+  readonly positions = new Map<string, PartitionOffset>();
+  sizeBytes = 0;
+  #length = 0;
+
+  constructor(
+    from: readonly PartitionOffset[],
+    private readonly options: PageOptions,
+  ) {
+    for (const position of from) this.moveTo(position);
+  }
+
+  moveTo({ offset, partition, topic }: PartitionOffset): void {
+    this.positions.set(partitionKey({ topic, partition }), { topic, partition, offset });
+  }
+
+  /** false: the page is full. */
+  async maybeAddAll(records: readonly ReadRecord[]): Promise<boolean> {
+    const { countMax, lengthMax, printer, recordLengthMax, sizeBytesMax } = this.options;
+    const pacer = new Pacer();
+    for (const record of records) {
+      if (pacer.isDue) await pacer.pause();
+      const { key, offset, partition, topic, value } = record;
+      const isFirst = this.records.length === 0;
+      this.sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
+      if (!isFirst && this.sizeBytes > sizeBytesMax) return false;
+      const json = await printer.print(record);
+      this.#length += json.length;
+      if (!isFirst && this.#length > lengthMax) return false;
+      if (json.length > recordLengthMax) {
+        const where = `topic ${topic}, partition ${partition}, offset ${offset}`;
+        const message = `The record at ${where} exceeds the limit of ${recordLengthMax} bytes between brokers; send the request to the broker that created the instance`;
+        throw new RestError(RestErrorCode.TOO_LARGE, message);
+      }
+      this.records.push({ json, partition, offset });
+      this.moveTo({ topic, partition, offset: offset + 1 });
+      if (this.records.length === countMax) return false;
+    }
+    return true;
+  }
+}
+
+/** Starts each read at another partition, so that a busy one cannot starve the rest. */
+export function rotated<T>(items: readonly T[], turn: number): readonly T[] {
+  const first = turn % items.length;
+  return [...items.slice(first), ...items.slice(0, first)];
+}
+
+export const jsonList = (records: readonly PageRecord[]): string =>
+  `[${records.map(({ json }) => json).join(',')}]`;
