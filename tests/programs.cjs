@@ -39,6 +39,12 @@ const COMMANDS = {
       options: '--only CASE,CASE --functions N --update',
       about: 'function calls, allocations and system calls for each request, against budgets',
     },
+    registry: {
+      file: 'tests/bench/registry.ts',
+      build: true,
+      options: '--rounds N',
+      about: 'start time, look-ups, load time and stalls of the schema registry',
+    },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {

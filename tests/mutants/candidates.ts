@@ -10,6 +10,7 @@ import { OPERATOR_MUTANTS } from './operator-mutants';
 import { PARTITION_MUTANTS } from './partition-mutants';
 import { QUOTA_MUTANTS } from './quota-mutants';
 import { RAFT_MUTANTS } from './raft-mutants';
+import { REGISTRY_MUTANTS } from './registry-mutants';
 import { REPLICA_MUTANTS } from './replica-mutants';
 import { ROLLBACK_MUTANTS } from './rollback-mutants';
 import { SECURITY_MUTANTS } from './security-mutants';
@@ -35,6 +36,7 @@ export const CANDIDATES: readonly Candidate[] = [
   ...PARTITION_MUTANTS.map((mutant) => ({ mutant, seedsMax: 2_000 })),
   ...CONTROL_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   ...OPERATOR_MUTANTS.map((mutant) => ({ mutant, seedsMax: 400 })),
+  ...REGISTRY_MUTANTS.map((mutant) => ({ mutant, seedsMax: 100 })),
   // Found by tests, which have seeds of their own.
   ...[
     ...REPLICA_MUTANTS,

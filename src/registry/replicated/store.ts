@@ -136,6 +136,7 @@ export class ReplicatedStore implements SchemaStore {
 
   /** Returns the leader's epoch; null if there is no topic and the command needs none. */
   async #takeTurn(decideNow: () => Decision): Promise<number | null> {
+    this.#topic.checkIsOn();
     if (this.#topic.image === undefined && decideNow().records.length > 0) await this.#topic.create();
     if (this.#topic.image !== undefined) {
       await this.#topic.checkIsOnlyRegistry();

@@ -3,7 +3,11 @@ import { ErrorCode } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
 import { resolveTopicConfig } from '../../config/topic-config';
 import { schemasTopicRequest } from '../../metadata/internal-topics';
-import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
+import {
+  isProtectedSchemasTopic,
+  SCHEMAS_TOPIC_CONFIGS,
+  SCHEMAS_TOPIC_NAME,
+} from '../../metadata/schemas-topic';
 import type { Result, TopicImage } from '../../metadata/types';
 import { OTHER_REGISTRIES_REQUEST } from '../../schema-log/messages';
 import { RegistryErrorCode } from '../state/errors';
@@ -53,6 +57,14 @@ export class SchemasTopic {
       );
     }
     return topic?.id ?? null;
+  }
+
+  /** Otherwise the topic is not protected, and may belong to another registry. @throws RegistryError */
+  checkIsOn(): void {
+    const { config, metadata } = this.#services;
+    if (config.int('registry.port') >= 0 || isProtectedSchemasTopic(SCHEMAS_TOPIC_NAME, metadata.image))
+      return;
+    throw storeError('Schemas are read-only, because no broker has the schema registry on (registry.port)');
   }
 
   /** @throws RegistryError */

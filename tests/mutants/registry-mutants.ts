@@ -1,0 +1,46 @@
+import type { Mutant } from './mutant';
+
+const simulation = 'tests/sim/registry-sim.ts';
+
+export const REGISTRY_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'the leader appends schemas without checking the end of its log',
+    rule: 'nothing is issued twice',
+    file: 'src/schema-log/schema-log.ts',
+    find: 'partition.endOffset !== request.offset',
+    replace: 'false',
+    simulation,
+  },
+  {
+    name: 'a deposed leader tells a registry that it has all schemas',
+    rule: 'reads see what was committed before',
+    file: 'src/schema-log/schema-log.ts',
+    find: 'return this.#readConfirmed(partition, request, respond);',
+    replace: 'return this.#read(partition, request, respond);',
+    simulation,
+  },
+  {
+    name: 'a registry decides a write again whose response was lost',
+    rule: 'producers write each batch once',
+    file: 'src/registry/replicated/store.ts',
+    find: 'if (attempt?.isCommitted) return',
+    replace: 'if (false) return',
+    simulation,
+  },
+  {
+    name: 'a registry that compaction has overtaken reads on',
+    rule: 'removed entries stay removed',
+    file: 'src/registry/replicated/log-state.ts',
+    find: 'if (hasGap && this.isLoaded) return false;',
+    replace: '',
+    simulation,
+  },
+  {
+    name: 'the highest schema id is lost with its schema',
+    rule: 'nothing is issued twice',
+    file: 'src/registry/state/state.ts',
+    find: 'max > 0 && !schemas.has(max)',
+    replace: 'false',
+    simulation,
+  },
+];
