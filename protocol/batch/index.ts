@@ -23,6 +23,7 @@ export {
 } from './record-build';
 export {
   firstRecordAtOrAfter,
+  headersOf,
   type PlainRecord,
   RecordCursor,
   recordOfMaxTimestamp,

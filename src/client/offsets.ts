@@ -51,7 +51,8 @@ export async function listOffsets(
   const byLeader = new Map<number, number[]>();
   for (const index of partitions) {
     const leaderId = topic.partitions[index]!.leaderId;
-    byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), index]);
+    if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
+    byLeader.get(leaderId)!.push(index);
   }
   await Promise.all(
     [...byLeader].map(async ([leaderId, indexes]) => {
@@ -89,7 +90,7 @@ export async function offsetsForTimestamp(
   for (const name of new Set(partitions.map(({ topic }) => topic))) {
     const topic = await cluster.topic(name);
     const indexes = partitions.filter((one) => one.topic === name).map(({ partition }) => partition);
-    const missing = indexes.filter((index) => !topic.partitions.some((one) => one.index === index));
+    const missing = indexes.filter((index) => topic.partitions[index] === undefined);
     if (missing.length > 0)
       throw new ResponseError(
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -4,6 +4,7 @@
 import { ErrorCode, FetchRequest, FetchResponse, type ValueOf } from '../../protocol';
 import {
   batchEnd,
+  headersOf,
   isControl,
   isLogAppendTime,
   isTransactional,
@@ -11,13 +12,13 @@ import {
   nextOffsetOf,
   type PlainRecord,
   producerIdOf,
+  RecordCursor,
   readEndMarker,
-  recordsOf,
 } from '../../protocol/batch';
 import type { Cluster } from './cluster';
 import { pause } from './cluster';
 import { check } from './errors';
-import { earliestTimestamp, listOffsets } from './offsets';
+import { byTopic, earliestTimestamp, listOffsets, partitionKey } from './offsets';
 
 // From version 13 on topics are named by id; names work with brokers of every version.
 const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
@@ -46,12 +47,33 @@ export interface ReaderOptions {
   readonly partitionSizeBytesMax?: number;
   /** Limit for one fetch from one broker; 8 MiB by default. */
   readonly sizeBytesMax?: number;
+  readonly limits?: ReadLimits;
+}
+
+/** For a process that must survive whatever a producer has written. */
+export interface ReadLimits {
+  /** For a compressed batch, once it is decompressed. */
+  readonly batchSizeBytesMax: number;
+  readonly headersMax: number;
+}
+
+const NO_LIMITS: ReadLimits = { batchSizeBytesMax: 2 ** 31 - 1, headersMax: Number.POSITIVE_INFINITY };
+
+export class ReadLimitError extends Error {
+  override readonly name = 'ReadLimitError';
+  readonly code = 'LIMIT_EXCEEDED';
+
+  constructor({ offset, partition, topic }: Position, reason: string, nextOffset: number) {
+    super(
+      `Topic ${topic}, partition ${partition}, offset ${offset}: ${reason}; the next offset is ${nextOffset}`,
+    );
+  }
 }
 
 const FETCH_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 const PARTITION_SIZE_BYTES_MAX = 1024 * 1024;
 const RETRY_PAUSE_MS = 100;
-/** Limits for one poll; the batch that reaches one of them is returned whole. */
+/** Limits for one poll; the record that reaches one of them is returned. */
 const POLL_RECORDS_MAX = 10_000;
 const POLL_SIZE_BYTES_MAX = 1024 * 1024;
 
@@ -61,8 +83,10 @@ type PartitionResult = ValueOf<typeof FetchResponse>['responses'][number]['parti
 interface Fetched {
   readonly position: Position;
   readonly records: Buffer;
-  /** Position of the next batch. */
+  /** Position of the current batch. */
   at: number;
+  /** null until that batch is opened. */
+  cursor: RecordCursor | null;
   readonly aborted: AbortedFilter;
 }
 
@@ -105,9 +129,15 @@ export class Reader {
     for (let sizeBytes = 0; records.length < POLL_RECORDS_MAX && sizeBytes < POLL_SIZE_BYTES_MAX; ) {
       const [fetched] = this.#fetched;
       if (fetched === undefined) break;
-      const batchSizeBytes = takeBatch(fetched, records);
-      if (batchSizeBytes === null) this.#fetched.shift();
-      else sizeBytes += batchSizeBytes;
+      try {
+        const recordSizeBytes = takeRecord(fetched, records, this.#options.limits ?? NO_LIMITS);
+        if (recordSizeBytes === null) this.#fetched.shift();
+        else sizeBytes += recordSizeBytes;
+      } catch (error) {
+        // The next poll fails in the same place.
+        if (error instanceof ReadLimitError && records.length > 0) break;
+        throw error;
+      }
     }
     return records;
   }
@@ -122,7 +152,8 @@ export class Reader {
       const topic = view.topics.find(({ name }) => name === position.topic);
       check(topic?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${position.topic}`);
       const leaderId = topic!.partitions[position.partition]?.leaderId ?? -1;
-      byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), position]);
+      if (!byLeader.has(leaderId)) byLeader.set(leaderId, []);
+      byLeader.get(leaderId)!.push(position);
     }
     if (byLeader.delete(-1)) {
       this.#cluster.forget();
@@ -146,9 +177,7 @@ export class Reader {
 
   async #fetch(leaderId: number, positions: readonly Position[], waitMs: number): Promise<void> {
     const connection = await this.#cluster.broker(leaderId);
-    const byTopic = new Map<string, Position[]>();
-    for (const position of positions)
-      byTopic.set(position.topic, [...(byTopic.get(position.topic) ?? []), position]);
+    const byKey = new Map(positions.map((position) => [partitionKey(position), position]));
     const response = await connection.send(
       exchange,
       {
@@ -158,7 +187,7 @@ export class Reader {
           this.#options.sizeBytesMax ??
           Math.max(FETCH_SIZE_BYTES_MAX, this.#options.partitionSizeBytesMax ?? 0),
         isolationLevel: this.#options.isolation === 'read_committed' ? 1 : 0,
-        topics: [...byTopic].map(([topic, list]) => ({
+        topics: [...byTopic(positions)].map(([topic, list]) => ({
           topic,
           partitions: list.map(({ partition, offset }) => ({
             partition,
@@ -172,7 +201,7 @@ export class Reader {
     check(response.errorCode, 'Fetch');
     for (const { topic, partitions } of response.responses) {
       for (const data of partitions) {
-        const position = byTopic.get(topic)?.find(({ partition }) => partition === data.partitionIndex);
+        const position = byKey.get(partitionKey({ topic, partition: data.partitionIndex }));
         if (position !== undefined) await this.#take(position, data);
       }
     }
@@ -202,7 +231,7 @@ export class Reader {
     const { records } = data;
     if (records === null || records.length === 0) return;
     const aborted = new AbortedFilter(data.abortedTransactions ?? []);
-    this.#fetched.push({ position, records, at: 0, aborted });
+    this.#fetched.push({ position, records, at: 0, cursor: null, aborted });
   }
 
   /** If the log start offset has passed the position, continues from there. A position beyond the end is an error. */
@@ -216,32 +245,56 @@ export class Reader {
   }
 }
 
-/**
- * Moves the position past the next batch. Returns the size of the keys and values
- * taken; null: the end is reached.
- */
-function takeBatch(fetched: Fetched, into: ReadRecord[]): number | null {
-  const { position, records, at, aborted } = fetched;
-  const end = batchEnd(records, at);
-  if (end < 0 || (position.endOffset !== null && position.offset >= position.endOffset)) return null;
-  const sizeBytes = aborted.shows(records, at) ? takeRecords(records, at, position, into) : 0;
-  position.offset = Math.max(position.offset, nextOffsetOf(records, at));
-  fetched.at = end;
-  return sizeBytes;
+/** Adds the next record to `into` and moves the position past it. Returns its size; null: there are no more. */
+function takeRecord(fetched: Fetched, into: ReadRecord[], limits: ReadLimits): number | null {
+  const { position, records, aborted } = fetched;
+  const { topic, partition, endOffset } = position;
+  for (;;) {
+    const { at } = fetched;
+    const end = batchEnd(records, at);
+    if (end < 0 || (endOffset !== null && position.offset >= endOffset)) return null;
+    if (fetched.cursor === null && aborted.shows(records, at)) fetched.cursor = openBatch(fetched, limits);
+    const { cursor } = fetched;
+    while (cursor?.next()) {
+      const { bytes, headerCount, keyAt, keyLength, offset, timestamp, valueAt, valueLength } = cursor;
+      if (offset < position.offset) continue;
+      if (endOffset !== null && offset >= endOffset) break;
+      if (headerCount > limits.headersMax) {
+        fetched.cursor = null;
+        throw new ReadLimitError(position, `a record has more than ${limits.headersMax} headers`, offset + 1);
+      }
+      into.push({
+        offset,
+        timestamp,
+        key: keyLength < 0 ? null : bytes.subarray(keyAt, keyAt + keyLength),
+        value: valueLength < 0 ? null : bytes.subarray(valueAt, valueAt + valueLength),
+        headers: headersOf(cursor),
+        topic,
+        partition,
+        leaderEpoch: leaderEpochOf(records, at),
+        isAppendTime: isLogAppendTime(records, at),
+      });
+      position.offset = offset + 1;
+      // Records that compaction has removed from the batch's end are passed with the last one.
+      if (cursor.remainingSizeBytes === 0) position.offset = Math.max(offset + 1, nextOffsetOf(records, at));
+      return cursor.endAt - cursor.startAt;
+    }
+    position.offset = Math.max(position.offset, nextOffsetOf(records, at));
+    fetched.at = end;
+    fetched.cursor = null;
+  }
 }
 
-function takeRecords(records: Buffer, at: number, position: Position, into: ReadRecord[]): number {
-  const { topic, partition, offset, endOffset } = position;
-  const leaderEpoch = leaderEpochOf(records, at);
-  const isAppendTime = isLogAppendTime(records, at);
-  let sizeBytes = 0;
-  for (const record of recordsOf(records, at)) {
-    if (record.offset < offset) continue;
-    if (endOffset !== null && record.offset >= endOffset) break;
-    sizeBytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
-    into.push({ ...record, topic, partition, leaderEpoch, isAppendTime });
+function openBatch({ at, position, records }: Fetched, { batchSizeBytesMax }: ReadLimits): RecordCursor {
+  const cursor = new RecordCursor();
+  try {
+    cursor.open(records, at, Number.POSITIVE_INFINITY, batchSizeBytesMax);
+  } catch (error) {
+    if ((error as { readonly code?: string }).code !== 'TOO_LARGE') throw error;
+    const reason = `a batch decompresses to more than ${batchSizeBytesMax} bytes`;
+    throw new ReadLimitError(position, reason, nextOffsetOf(records, at));
   }
-  return sizeBytes;
+  return cursor;
 }
 
 /** Tracks, batch by batch, which producers have an open transaction that was aborted (KIP-98). */

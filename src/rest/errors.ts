@@ -1,6 +1,7 @@
 /** REST Proxy's error codes, and how the failures of the client and of schemas map to them. */
 import { AuthenticationError, BrokerConnectionError, ResponseError } from '../client/errors';
 import { ConsumerStateError } from '../client/managed-consumer';
+import { ReadLimitError } from '../client/reader';
 import { RejectedRequestError } from '../http/api';
 import { LimitError, PayloadError, SchemaError } from '../schema/errors';
 import { JsonSyntaxError } from '../schema/json';
@@ -81,6 +82,7 @@ function errorCodeOf(error: unknown): number | null {
   if (error instanceof AuthenticationError) return RestErrorCode.UNAUTHENTICATED;
   if (error instanceof ConsumerStateError)
     return error.code === 'CLOSED' ? RestErrorCode.INSTANCE_NOT_FOUND : RestErrorCode.ILLEGAL_STATE;
+  if (error instanceof ReadLimitError) return RestErrorCode.UNDECODABLE_RECORD;
   if (error instanceof RejectedRequestError) return error.status;
   if (error instanceof SchemaError) return RestErrorCode.INVALID_SCHEMA;
   const isInvalid =

@@ -3,7 +3,7 @@ import type { Cluster } from '../../client/cluster';
 import { pause } from '../../client/cluster';
 import type { PartitionOffset } from '../../client/managed-consumer';
 import { partitionKey } from '../../client/offsets';
-import { Reader, type ReaderOptions, type ReadRecord } from '../../client/reader';
+import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../client/reader';
 import { RestError, RestErrorCode } from '../errors';
 import type { RecordPrinter } from '../formats';
 import { Pacer } from '../pacer';
@@ -42,6 +42,9 @@ export const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed'] as const;
 /** The longest time for which a cancelled read goes on. */
 const FETCH_WAIT_MS_MAX = 500;
 const FETCH_SIZE_BYTES_MAX = 1024 * 1024;
+const READ_LIMITS: ReadLimits = { batchSizeBytesMax: 16 * 1024 * 1024, headersMax: 10_000 };
+/** Once it has enough, a read collects more for this long, so that a steady producer cannot delay it. */
+const COLLECT_MS = 50;
 
 /** A failure after the first record ends the page instead; the next read meets it again. */
 export async function readPage(
@@ -55,14 +58,17 @@ export async function readPage(
     from.map((position) => ({ ...position, endOffset: null })),
     {
       isolation: options.isolation,
+      limits: READ_LIMITS,
       waitMs: 0,
       sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX),
     },
   );
+  let { deadlineMs } = options;
   try {
     for (;;) {
       const hasEnough = page.records.length > 0 && page.sizeBytes >= options.sizeBytesMin;
-      const remainingMs = Math.max(0, Math.ceil(options.deadlineMs - performance.now()));
+      if (hasEnough) deadlineMs = Math.min(deadlineMs, performance.now() + COLLECT_MS);
+      const remainingMs = Math.max(0, Math.ceil(deadlineMs - performance.now()));
       const waitMs = hasEnough ? 0 : Math.min(remainingMs, FETCH_WAIT_MS_MAX);
       if (from.length === 0) await pause(waitMs);
       const records = await reader.poll(waitMs);
