@@ -9,6 +9,7 @@ const loaders: Readonly<Partial<Record<SchemaType, () => Promise<SchemaFormat>>>
   // Protobuf, as text or as a base64 descriptor.
 
   // JSON Schema, drafts 4 to 2020-12.
+  JSON: async () => (await import('./json-schema')).jsonSchemaFormat,
 };
 
 export const isSchemaType = (name: string): name is SchemaType =>

@@ -12,6 +12,8 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'jwt-unsecured': () => import('./jwt-unsecured'),
   jwks: () => import('./jwks'),
   telemetry: () => import('./telemetry'),
+  'json-schema': () => import('./json-schema'),
+  'json-schema-compatibility': () => import('./json-schema-compatibility'),
   'link-frames': () => import('./link-frames'),
   'link-messages': () => import('./link-messages'),
 };

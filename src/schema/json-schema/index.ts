@@ -1,0 +1,79 @@
+/** JSON Schema, drafts 4 to 2020-12. A payload is JSON text in UTF-8. */
+import { isUtf8 } from 'node:buffer';
+import type { Budget } from '../budget';
+import { PayloadError } from '../errors';
+import type {
+  CompatibilityOptions,
+  Incompatibility,
+  JsonStyle,
+  ParsedSchema,
+  PayloadCodec,
+  PrintStyle,
+  SchemaFormat,
+} from '../format';
+import { isJsonObject, JsonSyntaxError, type JsonValue, parseJson, printJson } from '../json';
+import { checkCanRead } from './compatibility';
+import { loadSchema } from './load';
+import type { SchemaNode } from './node';
+import { printBigDecimal } from './numbers';
+import { validateValue } from './validate';
+
+/** @throws PayloadError, LimitError */
+function parsePayload(payload: Buffer, budget: Budget): JsonValue {
+  try {
+    const value = parseJson(payload, budget);
+    if (!isUtf8(payload)) throw new PayloadError('the payload is not UTF-8');
+    return value;
+  } catch (error) {
+    throw error instanceof JsonSyntaxError ? new PayloadError(error.message) : error;
+  }
+}
+
+class JsonSchema implements ParsedSchema, PayloadCodec {
+  readonly type = 'JSON';
+  readonly recordName: string | null;
+
+  constructor(private readonly root: SchemaNode) {
+    const title = isJsonObject(root.json) ? root.json.get('title') : null;
+    this.recordName = typeof title === 'string' ? title : null;
+  }
+
+  print(style: PrintStyle, budget: Budget): string {
+    return printJson(this.root.json, budget, {
+      sortsKeys: style === 'normalized',
+      printNumber: (number) => printBigDecimal(number, budget),
+    });
+  }
+
+  checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
+    return checkCanRead(this.root, (writer as JsonSchema).root, options);
+  }
+
+  codec(): PayloadCodec {
+    return this;
+  }
+
+  validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null {
+    try {
+      return validateValue(this.root, parsePayload(bytes.subarray(start, end), budget), budget);
+    } catch (error) {
+      if (error instanceof PayloadError) return error.message;
+      throw error;
+    }
+  }
+
+  /** Like Confluent's deserializer, this does not validate: stored records stay readable. */
+  decode(payload: Buffer, _style: JsonStyle, budget: Budget): string {
+    return printJson(parsePayload(payload, budget), budget);
+  }
+
+  encode(value: JsonValue, _style: JsonStyle, budget: Budget): Buffer {
+    const problem = validateValue(this.root, value, budget);
+    if (problem !== null) throw new PayloadError(problem);
+    return Buffer.from(printJson(value, budget));
+  }
+}
+
+export const jsonSchemaFormat: SchemaFormat = {
+  parse: (source, { budget, isNew }) => new JsonSchema(loadSchema(source, isNew, budget)),
+};
