@@ -52,6 +52,7 @@ const COMMANDS = {
       about: "start time of the Kafka tools, against Kafka's",
     },
     codec: { file: 'tests/protocol/codec.bench.ts', about: 'encoding and decoding of messages' },
+    avro: { file: 'tests/bench/avro.ts', about: 'validating and transcoding Avro; CPU time per budget step' },
     validate: { file: 'tests/bench/validate.ts', about: 'validation of record batches' },
   },
   sim: {

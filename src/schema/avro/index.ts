@@ -36,7 +36,9 @@ export const avroFormat: SchemaFormat = {
       }
     };
     parseReferences(source, 0);
-    return new AvroSchema(parser.parse(source.text), referenced);
+    const inherited = parser.names();
+    const root = parser.parse(source.text);
+    return new AvroSchema(root, referenced, isNamed(root) && inherited.has(root.name.full));
   },
 };
 
@@ -53,14 +55,19 @@ class AvroSchema implements ParsedSchema {
   readonly type = 'AVRO';
   #codec: PayloadCodec | null = null;
 
-  /** @param referenced  The full names of the references' top-level types. */
+  /**
+   * @param referenced  The full names of the references' top-level types.
+   * @param isInherited  A reference defines `root`. Confluent does not normalise such a schema.
+   */
   constructor(
     private readonly root: AvroType,
     private readonly referenced: readonly string[],
+    private readonly isInherited: boolean,
   ) {}
 
   print(style: PrintStyle, budget: Budget): string {
-    return print(this.root, style === 'resolved' ? [] : this.referenced, style === 'normalized', budget);
+    const isNormalized = style === 'normalized' && !this.isInherited;
+    return print(this.root, style === 'resolved' ? [] : this.referenced, isNormalized, budget);
   }
 
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {

@@ -70,6 +70,11 @@ export class Parser {
     private readonly budget: Budget,
   ) {}
 
+  /** The full names that are defined so far. */
+  names(): ReadonlySet<string> {
+    return new Set(this.#types.keys());
+  }
+
   /** @throws SchemaError, LimitError */
   parse(text: string): AvroType {
     let json: JsonValue;

@@ -14,6 +14,9 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   telemetry: () => import('./telemetry'),
   'json-schema': () => import('./json-schema'),
   'json-schema-compatibility': () => import('./json-schema-compatibility'),
+  'json-value': () => import('./json-value'),
+  'avro-schema': () => import('./avro-schema'),
+  'avro-payload': () => import('./avro-payload'),
   'link-frames': () => import('./link-frames'),
   'link-messages': () => import('./link-messages'),
 };

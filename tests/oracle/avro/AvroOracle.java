@@ -76,19 +76,32 @@ public class AvroOracle {
   static ObjectNode payload(Schema schema, JsonNode payload) {
     ObjectNode result = JSON.createObjectNode();
     GenericData data = new GenericData().setFastReaderEnabled(false);
-    GenericDatumReader<Object> reader = new GenericDatumReader<>(schema, schema, data);
+    GenericDatumReader<Object> reader = new GenericDatumReader<>(schema, schema, data) {
+      @Override
+      protected Object newMap(Object old, int size) {
+        return new LinkedHashMap<>();
+      }
+    };
     GenericDatumWriter<Object> writer = new GenericDatumWriter<>(schema, data);
     try {
       BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(HEX.parseHex(payload.asText()), null);
       Object value = reader.read(null, decoder);
       if (!decoder.isEnd()) throw new IOException("bytes follow the value");
       ByteArrayOutputStream json = new ByteArrayOutputStream(), binary = new ByteArrayOutputStream();
-      for (Encoder encoder : List.of(EncoderFactory.get().jsonEncoder(schema, json), EncoderFactory.get().binaryEncoder(binary, null))) {
-        writer.write(value, encoder);
-        encoder.flush();
-      }
-      return result.put("json", json.toString(StandardCharsets.UTF_8)).put("hex", HEX.formatHex(binary.toByteArray()));
-    } catch (IOException | RuntimeException | StackOverflowError error) {
+      Encoder encoder = EncoderFactory.get().jsonEncoder(schema, json);
+      writer.write(value, encoder);
+      encoder.flush();
+      // Avro writes no JSON at all for a record without fields.
+      if (json.size() == 0) return result;
+      String text = json.toString(StandardCharsets.UTF_8);
+      encoder = EncoderFactory.get().binaryEncoder(binary, null);
+      writer.write(reader.read(null, DecoderFactory.get().jsonDecoder(schema, text)), encoder);
+      encoder.flush();
+      return result.put("json", text).put("hex", HEX.formatHex(binary.toByteArray()));
+    } catch (StackOverflowError error) {
+      // Avro cannot build its grammar if a record always contains itself, even in a branch that is not used.
+      return result;
+    } catch (IOException | RuntimeException error) {
       return result.put("error", error.toString());
     }
   }

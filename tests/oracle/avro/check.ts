@@ -102,10 +102,9 @@ function generateCase(seed: number): Case {
   return { ...test, payloads: [payload, ...changed].map((bytes) => bytes.toString('hex')) };
 }
 
-/** Java's maps have an order of their own, and before Java 19 some floats have a needless digit. */
+/** Avro widens floats to doubles in JSON, and drops the sign of zero. */
 const comparable = (json: string): string =>
   printJson(parseJson(json, budget()), budget(), {
-    sortsKeys: true,
     printNumber: (number) => (number.isInteger ? number.text : String(Math.fround(number.value))),
   });
 
