@@ -27,6 +27,7 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['acl', 'List, add and remove ACLs'],
   ['quota', 'List, set and remove client quotas'],
   ['transaction', 'List, describe and abort transactions'],
+  ['schema', 'List, get, add, check, compare and delete schemas'],
   ['produce <topic>', 'Write lines from standard input to a topic'],
   ['consume <topic...>', 'Print records from topics'],
   ['perf', 'Measure produce and consume throughput and latency'],

@@ -85,7 +85,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'server',
   ],
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
-  client: ['protocol', 'protocol/batch', 'version', 'text', 'host', 'host/node', 'security'],
+  client: ['protocol', 'protocol/batch', 'version', 'text', 'schema', 'host', 'host/node', 'security'],
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [
     ...ground,
@@ -189,6 +189,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'protocol/batch',
     'text',
+    'schema',
     'config',
     'security',
     'metadata',
@@ -345,8 +346,13 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts', 'src/apis/'],
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
-  'node:http': [...worldFiles.http, 'src/host/node/', 'src/cli/commands/test.ts'],
-  'node:https': ['src/host/node/'],
+  'node:http': [
+    'src/client/registry-client.ts',
+    ...worldFiles.http,
+    'src/host/node/',
+    'src/cli/commands/test.ts',
+  ],
+  'node:https': ['src/client/registry-client.ts', 'src/host/node/'],
   'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
   'node:perf_hooks': [
     'src/client/perf/',

@@ -10,6 +10,7 @@ import { logCommand } from './log';
 import { perfCommand } from './perf';
 import { produceCommand, runProduce } from './produce';
 import { quotaCommand } from './quota';
+import { schemaCommand } from './schema';
 import { strayCommand } from './stray';
 import { testCommand } from './test';
 import { topicCommand } from './topic';
@@ -30,6 +31,7 @@ const commands: Readonly<Record<string, Command>> = {
   acl: { declare: aclCommand, run: null },
   quota: { declare: quotaCommand, run: null },
   transaction: { declare: transactionCommand, run: null },
+  schema: { declare: schemaCommand, run: null },
   perf: { declare: perfCommand, run: null },
   produce: { declare: produceCommand, run: runProduce },
   consume: { declare: consumeCommand, run: runConsume },

@@ -1,13 +1,21 @@
 /** `pyralog consume TOPIC...`: prints records, with a group or without one. */
 import type { Argv } from 'yargs';
 import type { ReadRecord } from '../../client/reader';
+import type { RegistrySchemas } from '../../client/registry-schemas';
+import { isRegistrySetting } from '../../client/registry-settings';
+import type { JsonStyle } from '../../schema/format';
+import { printable } from '../../text/printable';
 import { consumeRecords, Ending } from './consume-records';
-import { ArgumentError, write } from './output';
+import { type OnUndecodable, RecordDecoder } from './decode-records';
+import { ArgumentError, tell, write } from './output';
 import { POINT_HELP, parsePoint } from './points';
 import { FORMAT_HELP, recordFormat, recordJson } from './record-format';
+import { namesRegistry, type RegistryArguments, withRegistry, withRegistryOptions } from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 
-interface ConsumeArguments extends SessionArguments {
+interface ConsumeArguments extends SessionArguments, RegistryArguments {
+  readonly decode: boolean | undefined;
+  readonly jsonStyle: JsonStyle | undefined;
   readonly topic: readonly string[];
   readonly offset: string;
   readonly fromBeginning: boolean;
@@ -19,8 +27,10 @@ interface ConsumeArguments extends SessionArguments {
   readonly isolation: 'read_committed' | 'read_uncommitted';
 }
 
+const UNDECODABLE_WARNINGS_MAX = 10;
+
 export function consumeCommand(command: Argv): Argv {
-  return withSessionOptions(command)
+  return withRegistryOptions(withSessionOptions(command))
     .usage('$0 consume <topic...>')
     .positional('topic', { type: 'string', array: true, demandOption: true, describe: 'Topics' })
     .option('offset', {
@@ -45,6 +55,16 @@ export function consumeCommand(command: Argv): Argv {
     .option('group', { alias: 'g', type: 'string', describe: 'Join this consumer group and commit offsets' })
     .conflicts('group', 'partitions')
     .option('format', { alias: 'f', type: 'string', default: '%v\\n', describe: FORMAT_HELP })
+    .option('decode', {
+      type: 'boolean',
+      describe: 'Print keys and values that name a schema as JSON; --no-decode turns that off',
+      defaultDescription: 'if a registry is named',
+    })
+    .option('json-style', {
+      choices: ['readable', 'wire'] as const,
+      describe: "Decode with plain unions and logical types as text, or to the format's own JSON encoding",
+      defaultDescription: 'readable',
+    })
     .option('isolation', {
       alias: 'isolation-level',
       choices: ['read_committed', 'read_uncommitted'] as const,
@@ -56,10 +76,29 @@ export function consumeCommand(command: Argv): Argv {
 export function runConsume(argv: ConsumeArguments): Promise<void> {
   // A topic that is named twice is printed once.
   const topic = [...new Set(argv.topic)];
-  return inSession(argv, (session) => consume(session, { ...argv, topic }));
+  const decodes = argv.decode ?? (namesRegistry(argv) || argv.jsonStyle !== undefined);
+  if (!decodes) return inSession(argv, (session) => consume(session, { ...argv, topic }, null));
+  const work = (session: Session) =>
+    withRegistry(argv, (schemas) => consume(session, { ...argv, topic }, schemas));
+  return inSession(argv, work, isRegistrySetting);
 }
 
-async function consume(session: Session, argv: ConsumeArguments): Promise<void> {
+/** Only a value makes the command fail: a key that is a binary number can look like a schema id. */
+function reportUndecodable(): OnUndecodable {
+  const counts = { key: 0, value: 0 };
+  return (side, message) => {
+    if (side === 'value') process.exitCode = 1;
+    if (++counts[side] <= UNDECODABLE_WARNINGS_MAX) tell(`pyralog: ${printable(message)}\n`);
+    if (counts[side] === UNDECODABLE_WARNINGS_MAX)
+      tell(`pyralog: further ${side}s are printed undecoded without a message\n`);
+  };
+}
+
+async function consume(
+  session: Session,
+  argv: ConsumeArguments,
+  schemas: RegistrySchemas | null,
+): Promise<void> {
   const point = parsePoint('--offset', argv.fromBeginning ? 'start' : argv.offset, Date.now());
   const format = recordFormat(argv.format, process.stdout.isTTY === true);
   const print = (record: ReadRecord): Buffer | string => (argv.json ? recordJson(record) : format(record));
@@ -68,8 +107,15 @@ async function consume(session: Session, argv: ConsumeArguments): Promise<void> 
   const ending = new Ending(argv.num);
   const { exitAtEnd: endsAtEnd, group = null, isolation, partitions, topic: topics } = argv;
   const what = { topics, partitions, point, endsAtEnd, isolation, group };
+  const decoder = schemas && new RecordDecoder(schemas, argv.jsonStyle ?? 'readable', reportUndecodable());
+  const show = async (records: readonly ReadRecord[]): Promise<boolean> => {
+    if (decoder === null) return printAll(records, print);
+    const decoded: ReadRecord[] = [];
+    for (const record of records) decoded.push(await decoder.decode(record));
+    return printAll(decoded, print);
+  };
   try {
-    await consumeRecords(session.cluster, what, (records) => printAll(records, print), ending);
+    await consumeRecords(session.cluster, what, show, ending);
   } finally {
     ending.close();
   }

@@ -12,6 +12,7 @@ import {
 } from '../../client/record-json';
 import { InputError, Utf8Stream } from '../../text/encoding';
 import { type JsonItem, JsonStream } from '../../text/json-stream';
+import { jsonBytesOf } from '../../text/json-syntax';
 import { LineSplitter } from './lines';
 import { ArgumentError } from './output';
 import { unescaped } from './record-format';
@@ -24,6 +25,8 @@ export interface InputOptions {
   readonly header: readonly string[];
   readonly timestamp: number | undefined;
   readonly nullOnEmpty: boolean;
+  /** The keys or values that will be encoded with a schema. In a JSON record, a string then keeps its quotes. */
+  readonly encoded?: readonly ('key' | 'value')[];
 }
 
 /** A record with the number of its line, for error messages. */
@@ -147,7 +150,14 @@ export class InputRecords {
         return null;
       }
       const record = recordOf(fields, nowMs, (kind, message) => this.#warnOnce(kind, line, message));
-      const { key, partition, value } = record;
+      const { partition } = record;
+      const bytesOf = (side: 'key' | 'value'): Buffer | null => {
+        const own = fields.get(side);
+        return own?.kind === 'string' && this.#options.encoded?.includes(side)
+          ? jsonBytesOf(own)
+          : record[side];
+      };
+      const [key, value] = [bytesOf('key'), bytesOf('value')];
       const headers = [...(record.headers ?? []), ...this.#headers];
       return { timestamp: this.#options.timestamp ?? record.timestamp, partition, key, value, headers, line };
     } catch (error) {

@@ -4,13 +4,30 @@ import type { Argv } from 'yargs';
 import { CompressionCode } from '../../../protocol/batch';
 import { Producer, RecordTooLargeError, type Written } from '../../client/producer';
 import { dataSizeOf } from '../../client/record-json';
+import { isRegistrySetting } from '../../client/registry-settings';
+import {
+  type Encoders,
+  encodeRecords,
+  hasSchemaOption,
+  loadEncoders,
+  type SchemaArguments,
+  withSchemaOptions,
+} from './encode-records';
 import { type InputRecord, InputRecords } from './input-records';
 import { ArgumentError, tell, write } from './output';
+import {
+  hasRegistryOption,
+  namesRegistry,
+  type RegistryArguments,
+  withRegistry,
+  withRegistryOptions,
+} from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-interface ProduceArguments extends SessionArguments {
+interface ProduceArguments extends SessionArguments, RegistryArguments, SchemaArguments {
+  readonly encode: boolean | undefined;
   readonly topic: string;
   readonly key: string | undefined;
   readonly keyDelimiter: string | undefined;
@@ -29,7 +46,7 @@ const BATCH_SIZE_BYTES_MAX = 512 * 1024;
 const BATCH_RECORDS_MAX = 10_000;
 
 export function produceCommand(command: Argv): Argv {
-  return withSessionOptions(command)
+  return withSchemaOptions(withRegistryOptions(withSessionOptions(command)) as Argv)
     .usage('$0 produce <topic>  < lines')
     .describe('json', 'Print JSON, and read records in the format of consume --json, kcat -J or a seed file')
     .positional('topic', { type: 'string', demandOption: true, describe: 'Topic' })
@@ -80,6 +97,11 @@ export function produceCommand(command: Argv): Argv {
       describe: 'Send an empty key or value as null (a tombstone)',
     })
     .option('timestamp', { type: 'number', describe: 'Timestamp of every record, in Unix milliseconds' })
+    .option('encode', {
+      type: 'boolean',
+      describe: 'Encode JSON keys and values with the schemas of their subjects; --no-encode turns that off',
+      defaultDescription: 'if a registry or a subject is named',
+    })
     .option('auto-create', {
       type: 'boolean',
       default: true,
@@ -88,11 +110,29 @@ export function produceCommand(command: Argv): Argv {
 }
 
 export function runProduce(argv: ProduceArguments): Promise<void> {
-  return inSession(argv, (session) => produce(session, argv));
+  const encodes = argv.encode ?? (namesRegistry(argv) || hasSchemaOption(argv));
+  if (!encodes) return inSession(argv, (session) => produce(session, argv, null));
+  return inSession(
+    argv,
+    async (session) => produce(session, argv, await encodersOf(argv)),
+    isRegistrySetting,
+  );
 }
 
-async function produce(session: Session, argv: ProduceArguments): Promise<void> {
-  const input = new InputRecords(argv, (message) => tell(`Warning: ${message}\n`));
+async function encodersOf(argv: ProduceArguments): Promise<Encoders> {
+  const { topic } = argv;
+  const encoders = await withRegistry(argv, (schemas) => loadEncoders(schemas, topic, argv));
+  // A registry in the environment applies to every topic, including those without schemas.
+  if (encoders.key === null && encoders.value === null && (argv.encode || hasRegistryOption(argv)))
+    throw new ArgumentError(
+      `The registry has no subject ${topic}-value: add it with pyralog schema add, or name another with --value-subject`,
+    );
+  return encoders;
+}
+
+async function produce(session: Session, argv: ProduceArguments, encoders: Encoders | null): Promise<void> {
+  const encoded = (['key', 'value'] as const).filter((side) => encoders?.[side]);
+  const input = new InputRecords({ ...argv, encoded }, (message) => tell(`Warning: ${message}\n`));
   if (argv.partition !== undefined && !(Number.isInteger(argv.partition) && argv.partition >= 0))
     throw new ArgumentError(`--partition ${argv.partition}: expected a number of at least 0`);
   const producer = new Producer(session.cluster, {
@@ -110,8 +150,10 @@ async function produce(session: Session, argv: ProduceArguments): Promise<void> 
       if (argv.json) await write(`${JSON.stringify({ topic: argv.topic, partition, baseOffset, count })}\n`);
     }
   };
-  const send = (chunk: Buffer, isLast: boolean): Promise<void> =>
-    writeAll(producer, input.add(chunk, isLast, Date.now()), report);
+  const send = (chunk: Buffer, isLast: boolean): Promise<void> => {
+    const records = input.add(chunk, isLast, Date.now());
+    return writeAll(producer, encoders === null ? records : encodeRecords(records, encoders), report);
+  };
   // While one chunk is being written, further input accumulates in the pipe: batches grow under load, and a
   // single typed line is sent at once.
   for await (const chunk of process.stdin) await send(chunk as Buffer, false);

@@ -7,6 +7,12 @@ export const FORMAT_HELP =
   '%v value, %k key, %t topic, %p partition, %o offset, %T timestamp in ms, %h headers, %V and %K their lengths ' +
   '(-1 for null), %e leader epoch, %% a percent sign; \\n \\t \\r \\0 \\xHH';
 
+/** A record whose key or value may have been decoded to JSON text on one line. */
+export interface ShownRecord extends ReadRecord {
+  readonly isKeyJson?: boolean;
+  readonly isValueJson?: boolean;
+}
+
 type Part = Buffer | ((record: ReadRecord) => Buffer | string);
 
 const words: Readonly<Record<string, (record: ReadRecord) => Buffer | string>> = {
@@ -66,18 +72,17 @@ export function recordFormat(format: string, isForTerminal = false): (record: Re
 }
 
 /** One line of JSON. Bytes that are not UTF-8 are in base64 under `keyBase64`, `valueBase64`. */
-export function recordJson(record: ReadRecord): string {
+export function recordJson(record: ShownRecord): string {
   const { topic, partition, offset, timestamp, headers } = record;
-  const json = JSON.stringify({
-    topic,
-    partition,
-    offset,
-    timestamp,
-    ...bytesJson('key', record.key),
-    ...bytesJson('value', record.value),
-    headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })),
-  });
-  return `${printableJson(json)}\n`;
+  const members = (object: object): string => JSON.stringify(object).slice(1, -1);
+  // Decoded JSON is inserted as text, which keeps every digit of its numbers.
+  const json = [
+    members({ topic, partition, offset, timestamp }),
+    record.isKeyJson ? `"key":${record.key}` : members(bytesJson('key', record.key)),
+    record.isValueJson ? `"value":${record.value}` : members(bytesJson('value', record.value)),
+    members({ headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })) }),
+  ];
+  return `{${printableJson(json.join(','))}}\n`;
 }
 
 function bytesJson(name: string, bytes: Buffer | null): Record<string, string | null> {

@@ -23,13 +23,15 @@ const PASSWORD_VARIABLE = 'PYRALOG_PASSWORD';
 
 const STRONGEST = 'SCRAM-SHA-512';
 
+export const commandConfigOption = {
+  type: 'string',
+  describe: "Client properties file, as for Kafka's tools",
+  defaultDescription: `$${CONFIG_VARIABLE}`,
+} as const;
+
 export function withSecurityOptions<T>(command: Argv<T>): Argv<T & SecurityArguments> {
   return command
-    .option('command-config', {
-      type: 'string',
-      describe: "Client properties file, as for Kafka's tools",
-      defaultDescription: `$${CONFIG_VARIABLE}`,
-    })
+    .option('command-config', commandConfigOption)
     .option('tls', { type: 'boolean', describe: 'Connect with TLS' })
     .option('ca', {
       type: 'string',
@@ -52,11 +54,15 @@ export function withSecurityOptions<T>(command: Argv<T>): Argv<T & SecurityArgum
     }) as Argv<unknown> as Argv<T & SecurityArguments>;
 }
 
-/** @throws ArgumentError, ClientSecurityError */
+/**
+ * @param isAppliedElsewhere  The command reads that setting itself, so no warning names it.
+ * @throws ArgumentError, ClientSecurityError
+ */
 export async function protectionOf(
   argv: SecurityArguments & { readonly bootstrap?: string | undefined },
+  isAppliedElsewhere: (key: string) => boolean = () => false,
 ): Promise<ClientSecurity> {
-  const settings = new Map(await settingsIn(argv.commandConfig ?? process.env[CONFIG_VARIABLE]));
+  const settings = new Map(await commandSettings(argv));
   const protocol = settings.get('security.protocol') ?? 'PLAINTEXT';
   const { ca, cert, sasl: user, saslMechanism: mechanism, saslPasswordFile: file } = argv;
   if (user === undefined && (mechanism ?? file) !== undefined)
@@ -74,7 +80,9 @@ export async function protectionOf(
   // The address comes from the options, so another one in the file has no effect.
   const unapplied = unappliedSettings(
     settings,
-    settings.get('bootstrap.servers') === argv.bootstrap ? ['bootstrap.servers'] : [],
+    [...settings.keys()].filter((key) =>
+      key === 'bootstrap.servers' ? settings.get(key) === argv.bootstrap : isAppliedElsewhere(key),
+    ),
   );
   if (unapplied.length > 0) tell(`pyralog: warning: ${unappliedWarning(unapplied)}\n`);
   const { clientSecurity } = await import('../../client/security');
@@ -85,7 +93,11 @@ export async function protectionOf(
   );
 }
 
-async function settingsIn(path: string | undefined): Promise<ReadonlyMap<string, string>> {
+/** The settings in the properties file, if there is one. @throws ArgumentError */
+export async function commandSettings(
+  argv: Pick<SecurityArguments, 'commandConfig'>,
+): Promise<ReadonlyMap<string, string>> {
+  const path = argv.commandConfig ?? process.env[CONFIG_VARIABLE];
   if (!path) return new Map();
   const { readClientProperties } = await import('../../config/client-properties');
   try {

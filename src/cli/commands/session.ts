@@ -17,6 +17,12 @@ export interface SessionArguments extends SecurityArguments {
 export const BOOTSTRAP_VARIABLE = 'PYRALOG_BOOTSTRAP';
 const DEFAULT_BOOTSTRAP = 'localhost:9092';
 
+export const timeoutOption = {
+  type: 'number',
+  default: 10_000,
+  describe: 'Request timeout in milliseconds',
+} as const;
+
 export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArguments> {
   return withSecurityOptions(command)
     .option('bootstrap', {
@@ -26,12 +32,18 @@ export function withSessionOptions<T>(command: Argv<T>): Argv<T & SessionArgumen
       defaultDescription: `$${BOOTSTRAP_VARIABLE}, or ${DEFAULT_BOOTSTRAP}`,
       describe: 'Bootstrap servers: host:port, separated by commas',
     })
-    .option('timeout', { type: 'number', default: 10_000, describe: 'Request timeout in milliseconds' })
+    .option('timeout', timeoutOption)
     .option('json', { type: 'boolean', default: false, describe: 'Print JSON' });
 }
 
 /** Node's timers overflow at 24 days, and other waits are added to this timeout. */
 const TIMEOUT_MAX_MS = 24 * 3_600_000;
+
+/** @throws ArgumentError */
+export function checkTimeout(timeoutMs: number): void {
+  if (!(timeoutMs > 0 && timeoutMs <= TIMEOUT_MAX_MS))
+    throw new ArgumentError(`--timeout ${timeoutMs}: expected milliseconds, up to a day`);
+}
 
 export interface Session {
   readonly cluster: Cluster;
@@ -48,6 +60,7 @@ export interface Session {
 export async function inSession(
   argv: SessionArguments,
   work: (session: Session) => Promise<void>,
+  isSettingApplied?: (key: string) => boolean,
 ): Promise<void> {
   const failed = (error: unknown): void => {
     tell(errorText(error));
@@ -63,9 +76,8 @@ export async function inSession(
     const bootstrap = parseBootstrap(argv.bootstrap);
     if (bootstrap === null)
       throw new ArgumentError(`--bootstrap ${argv.bootstrap}: expected host:port, separated by commas`);
-    if (!(argv.timeout > 0 && argv.timeout <= TIMEOUT_MAX_MS))
-      throw new ArgumentError(`--timeout ${argv.timeout}: expected milliseconds, up to a day`);
-    const protection = await protectionOf(argv);
+    checkTimeout(argv.timeout);
+    const protection = await protectionOf(argv, isSettingApplied);
     cluster = new Cluster({ ...protection, bootstrap, clientId: 'pyralog-cli', timeoutMs: argv.timeout });
     await work({
       cluster,

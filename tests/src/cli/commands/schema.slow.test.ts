@@ -1,0 +1,141 @@
+// `schema`, and `produce` and `consume` with a registry, run in this process against one broker.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import type { Argv } from 'yargs';
+import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
+import { produceCommand, runProduce } from '../../../../src/cli/commands/produce';
+import { schemaCommand } from '../../../../src/cli/commands/schema';
+import { Broker } from '../../../../src/embedded';
+import { runCommand } from '../../../support/admin-broker';
+
+let broker: Broker;
+let directory: string;
+
+beforeAll(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'pyralog-schema-'));
+  broker = await Broker.start({ registry: true });
+});
+afterAll(async () => {
+  await broker.stop();
+  rmSync(directory, { recursive: true });
+});
+
+const declare = (all: Argv): Argv =>
+  all
+    .command('schema', '', schemaCommand)
+    .command('produce <topic>', '', produceCommand, (argv) => runProduce(argv as never))
+    .command('consume <topic...>', '', consumeCommand, (argv) => runConsume(argv as never));
+
+/** `URL` stands for the registry, and `@name` for a file. */
+async function run(line: string, input = ''): Promise<string> {
+  const args = line
+    .split(' ')
+    .map((arg) => (arg === 'URL' ? broker.registryUrl! : arg.replace(/^@/, `${directory}/`)));
+  const address = args[0] === 'schema' ? ['-r', broker.registryUrl!] : ['-b', broker.bootstrapServers];
+  const stdin = jest
+    .spyOn(process, 'stdin', 'get')
+    .mockReturnValue(Readable.from([Buffer.from(input)]) as never);
+  try {
+    return (await runCommand(declare, [...args, ...address])).replaceAll(`${directory}/`, '');
+  } finally {
+    stdin.mockRestore();
+  }
+}
+
+const save = (name: string, content: unknown): void =>
+  writeFileSync(join(directory, name), typeof content === 'string' ? content : JSON.stringify(content));
+
+const order = (scale: number, ...more: readonly object[]) => ({
+  type: 'record',
+  name: 'Order',
+  fields: [
+    { name: 'id', type: 'long' },
+    { name: 'total', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale } },
+    ...more,
+  ],
+});
+const note = { name: 'note', type: ['null', 'string'], default: null };
+
+test('a subject is added to, checked, compared, listed and deleted', async () => {
+  save('1.avsc', order(2));
+  save('2.json', order(2, note));
+  save('bad.avsc', order(4, { name: 'count', type: 'int' }));
+  expect(await run('schema add a/b @2.json')).toContain('Cannot tell the schema type of 2.json');
+  expect(await run('schema add a/b @1.avsc')).toBe('a/b: version 1, id 1\n');
+  expect(await run('schema check a/b @2.json')).toBe('a/b: compatible\n');
+  expect(await run('schema check a/b @bad.avsc')).toMatch(
+    /not compatible\n.*READER_FIELD_MISSING_DEFAULT_VALUE.*exit 1\n$/s,
+  );
+  expect(await run('schema add a/b @2.json --type avro')).toBe('a/b: version 2, id 2\n');
+  const changes = (await run('schema diff a/b')).split('\n').filter((line) => /^[-+BF]/.test(line));
+  expect(changes).toEqual([
+    '--- a/b version 1',
+    '+++ a/b version 2',
+    `+    ${JSON.stringify(note)}`,
+    'Backward: compatible',
+    'Forward: compatible',
+  ]);
+  expect(await run('schema diff a/b @bad.avsc')).toMatch(
+    /Backward: not compatible.*strict rules\n {2}DECIMAL_SCALE_CHANGED/s,
+  );
+  expect(await run('schema get a/b 1')).toBe(`${JSON.stringify(order(2))}\n`);
+  const { guid } = JSON.parse(await run('schema get a/b --json'));
+  expect(await run(`schema get --id ${guid}`)).toBe(await run('schema get --id 2'));
+  expect(await run('schema list')).toBe('SUBJECT  VERSION  ID  TYPE\na/b            2   2  AVRO\n');
+  expect(await run('schema delete a/b latest --permanent')).toBe('a/b: permanently deleted version 2\n');
+  expect(await run('schema delete a/b')).toBe('a/b: soft-deleted version 1\n');
+  expect(JSON.parse(await run('schema list --deleted --json'))).toMatchObject([
+    { subject: 'a/b', version: 1 },
+  ]);
+  expect(await run('schema delete a/b --permanent')).toBe('a/b: permanently deleted version 1\n');
+  expect(await run('schema get a/b')).toMatch(/registry error 40401\)\nexit 1\n$/);
+});
+
+test('Avro keys and values keep every digit, also through a copy', async () => {
+  save('key.avsc', '"string"');
+  save('order.avsc', order(2, note));
+  save('orders.avsc', { type: 'array', items: 'Order' });
+  await run('schema add orders-key @key.avsc');
+  await run('schema add order @order.avsc');
+  await run('schema add orders-value @orders.avsc --reference Order=order');
+  expect(
+    await run('produce orders -r URL -K |', 'c-7|[{"id":9007199254740993,"total":12.5}]\nc-8|[{"id":"x"}]\n'),
+  ).toBe('! pyralog: Line 2: cannot encode the value: field [0].id: expected a long, not "x"\nexit 1\n');
+  const value = '[{"id":9007199254740993,"total":"12.50","note":null}]';
+  const json = await run('consume orders -r URL -e --json');
+  expect(json).toContain(`"key":"c-7","value":${value},`);
+  await run('produce copy -r URL --json --key-subject orders-key --value-subject orders-value', json);
+  expect(await run('consume copy -r URL -e -f %k=%v')).toBe(`"c-7"=${value}`);
+  expect(await run('consume copy -r URL -e --json-style wire')).toContain('"total":"\\u0004â"');
+  expect(await run('consume copy -e --json')).toContain('"valueBase64":"AAAA');
+});
+
+test('consume finds a schema by a header, and prints what it cannot decode', async () => {
+  save('int.avsc', '"int"');
+  await run('schema add int @int.avsc');
+  const { guid } = JSON.parse(await run('schema get int --json'));
+  const valueBase64 = Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex').toString('base64');
+  const records = [
+    { value: 'T', headers: [{ name: '__value_schema_id', valueBase64 }] },
+    { value: 'text' },
+    { value: '\0\0\0\0c' },
+  ];
+  await run('produce mixed --json', JSON.stringify(records));
+  expect(await run('consume mixed -r URL -e')).toMatch(
+    /^! pyralog: mixed-0 offset 2: cannot decode the value with schema 99: .*\n42\ntext\n.{4}c\nexit 1\n$/,
+  );
+  expect(await run('produce mixed -r URL', '1\n')).toContain('The registry has no subject mixed-value');
+});
+
+test('a registry in the properties file is used only on request', async () => {
+  save('client.properties', `schema.registry.url=${broker.registryUrl}`);
+  save('long.avsc', '"long"');
+  await run('schema add longs-value @long.avsc');
+  await run('produce longs --command-config @client.properties --encode', '21\n');
+  expect(await run('consume longs -e --command-config @client.properties --decode')).toBe('21\n');
+  expect(await run('consume longs -e --command-config @client.properties')).toMatch(
+    /does not apply.*\n.{5}\*\n$/s,
+  );
+});
