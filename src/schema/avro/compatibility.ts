@@ -23,7 +23,7 @@ interface Finding extends Incompatibility {
 }
 type Findings = readonly Finding[];
 
-const NONE: Findings = [];
+const NONE: readonly Finding[] = [];
 /** For each pair of types, of either sort. Reused types would otherwise multiply them. */
 const FINDINGS_MAX = 20;
 const PAIRS_MAX = 100_000;
