@@ -242,7 +242,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/broker': ['moves', '.'],
   'src/http': ['metrics', '.', 'security'],
-  'src/registry': ['state', '.', 'api', 'apicurio', 'replicated'],
+  'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'replicated'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [

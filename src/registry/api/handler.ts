@@ -1,10 +1,11 @@
 /** Routes a request, runs it on a state that is recent enough, and renders the result. */
 import { mediaTypeOf, negotiate } from '../../http/media-types';
 import { RouteTable, splitTarget } from '../../http/route-table';
+import { createApicurioHandler } from '../apicurio/handler';
 import type { Registry } from '../registry';
+import { Call, type Route, type ServerInfo } from '../routing/call';
+import { dispatch, headerOf, respond } from '../routing/dispatch';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
-import { Call, type Route, type ServerInfo } from './call';
-import { dispatch, headerOf, respond } from './dispatch';
 import { type ApiHandler, type ApiRequest, type ApiResponse, CONTENT_TYPE, errorResponse } from './http';
 import { routes } from './routes';
 import { parseContext } from './settings';
@@ -15,6 +16,9 @@ const MEDIA_TYPES: readonly string[] = [
   'application/json',
 ];
 const BODY_TYPES: readonly (string | null)[] = [...MEDIA_TYPES, 'application/octet-stream', null];
+
+/** Apicurio serves its own API, and Confluent's below `ccompat`. */
+const APICURIO_PREFIX = /^\/apis\/(?:registry\/(v[23])|ccompat\/v[678])(?=\/|$)/;
 
 /** Separates a `/contexts/{context}` prefix from the route's path. */
 function splitContext(path: string): { readonly context: string | null; readonly path: string } {
@@ -33,6 +37,7 @@ function splitContext(path: string): { readonly context: string | null; readonly
 
 export function createApiHandler(registry: Registry, server: ServerInfo): ApiHandler {
   const table = new RouteTable<Route>(routes);
+  const apicurio = createApicurioHandler(registry, server);
 
   async function handle(request: ApiRequest, fullPath: string, query: string): Promise<ApiResponse> {
     const { context, path } = splitContext(fullPath);
@@ -61,8 +66,12 @@ export function createApiHandler(registry: Registry, server: ServerInfo): ApiHan
 
   return async (request) => {
     const { path, query } = splitTarget(request.target);
+    const [prefix = '', apicurioVersion] = APICURIO_PREFIX.exec(path) ?? [];
+    const rest = path.slice(prefix.length) || '/';
+    if (apicurioVersion === 'v2' || apicurioVersion === 'v3')
+      return apicurio(request, apicurioVersion, rest, query);
     try {
-      return await handle(request, path, query);
+      return await handle(request, rest, query);
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error;
       const response = errorResponse(error.errorCode, error.message);

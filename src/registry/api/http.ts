@@ -1,25 +1,10 @@
 /** The registry's API as values: a listener authenticates, reads the body and sends the response. */
-import type { RegistryAccess } from '../access';
+import type { ApiRequest, ApiResponse } from '../routing/messages';
+
+export type { ApiRequest, ApiResponse };
 
 /** A listener rejects larger bodies with status 413. */
 export const BODY_SIZE_BYTES_MAX = 8 * 1024 * 1024;
-
-export interface ApiRequest {
-  readonly method: string;
-  /** Path and query, as sent. */
-  readonly target: string;
-  /** With lower-case names, as in Node's `IncomingMessage`. */
-  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  readonly body: Buffer;
-  readonly access: RegistryAccess;
-}
-
-export interface ApiResponse {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  /** The listener omits it for HEAD. One piece, except for long lists: yield to the event loop between pieces. */
-  readonly body: Iterable<string>;
-}
 
 /** Rejects only because of a bug: log the error and send status 500. */
 export type ApiHandler = (request: ApiRequest) => Promise<ApiResponse>;

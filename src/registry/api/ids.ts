@@ -1,4 +1,7 @@
 /** The routes below `/schemas`. */
+
+import { type Call, RawBody } from '../routing/call';
+import { readableAmong } from '../routing/permissions';
 import { rulesOf } from '../state/content';
 import { RegistryError, RegistryErrorCode, schemaNotFound } from '../state/errors';
 import { parseInt32, unlessEmpty } from '../state/fields';
@@ -6,19 +9,9 @@ import { splitSubject } from '../state/names';
 import { resolveAlias } from '../state/scopes';
 import type { StoredSchema, SubjectVersion } from '../state/types';
 import { contentJson, formatted, renderingOf, statusJson, versionJson } from './bodies';
-import { type Call, forbidden, RawBody } from './call';
 import { prefixFilter, SCHEMAS_PAGE_MAX } from './subjects';
 
 const holdersOf = (call: Call, { context, id }: StoredSchema) => call.state.versionsById(context, id);
-
-/** The first of the versions whose subject the caller may read. */
-export function readableAmong(call: Call, holders: readonly SubjectVersion[], name: string): SubjectVersion {
-  const found = holders.find(({ subject }) => call.access.sees('read', subject));
-  if (found !== undefined) return found;
-  // Logs the denial; the response names no subject.
-  call.access.may('read', holders[0]!.subject);
-  throw forbidden('read', `any subject of schema ${name}`);
-}
 
 /** A version that has the id, of the `subject` parameter if possible. */
 function findId(call: Call): SubjectVersion {

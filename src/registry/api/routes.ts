@@ -1,20 +1,9 @@
-/** The routes of Confluent's API. A test keeps docs/openapi/registry.yaml equal to this table. */
+/** The routes of Confluent's API. A test keeps docs/registry.openapi.yaml equal to this table. */
 import { version } from '../../version';
-import type { Route } from './call';
+import { type Route, route } from '../routing/call';
 import * as ids from './ids';
 import * as settings from './settings';
 import * as subjects from './subjects';
-
-export function route(line: string, consistency: Route['consistency'], handle: Route['handle']): Route {
-  const [method, path, query] = line.split(/[ ?]/);
-  return {
-    method: method as Route['method'],
-    path: path!,
-    query: query?.split('&') ?? [],
-    consistency,
-    handle,
-  };
-}
 
 const PAGE = 'offset&limit';
 const RENDERING = 'format&referenceFormat&findTags';

@@ -1,13 +1,13 @@
 /** The routes below `/config`, `/mode` and `/contexts`. */
 import type { RegistryAction } from '../access';
+import { readBody } from '../routing/body';
+import type { Call } from '../routing/call';
 import { checkRuleSet, readConfig } from '../state/content';
 import { notPermitted, RegistryError, RegistryErrorCode, subjectNotFound } from '../state/errors';
 import { readString } from '../state/fields';
 import { checkSubject, contextOf, GLOBAL_CONTEXT, splitSubject } from '../state/names';
 import { configInScope, DEFAULT_MODE, modeInScope } from '../state/scopes';
 import { MODES, type Mode, type SubjectConfig } from '../state/types';
-import { readBody } from './bodies';
-import type { Call } from './call';
 
 /** A subject, a context, or null for the default context. Aliases are not followed: they are set here. */
 function scopeOf(call: Call, action: RegistryAction): string | null {

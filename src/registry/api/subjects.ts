@@ -1,4 +1,7 @@
 /** The routes below `/subjects` and `/compatibility`. */
+import { readBody } from '../routing/body';
+import { type Call, RawBody } from '../routing/call';
+import { authorizeReferences } from '../routing/permissions';
 import { propertyOf } from '../state/content';
 import {
   RegistryError,
@@ -10,16 +13,7 @@ import {
 import { parseInt32 } from '../state/fields';
 import { ALL_CONTEXTS, splitSubject } from '../state/names';
 import type { SubjectVersion } from '../state/types';
-import {
-  authorizeReferences,
-  contentJson,
-  formatted,
-  readBody,
-  readSchemaInput,
-  renderingOf,
-  versionJson,
-} from './bodies';
-import { type Call, RawBody } from './call';
+import { contentJson, formatted, readSchemaInput, renderingOf, versionJson } from './bodies';
 
 export const SCHEMAS_PAGE_MAX = 1000;
 

@@ -50,6 +50,16 @@ export function compact(log: readonly SchemasRecord[]): SchemasRecord[] {
   return log.filter((record) => record.value !== null && last.get(record.key?.toString('hex')) === record);
 }
 
+/** Everything that clients can observe. */
+export function describeState(state: RegistryState): object {
+  return {
+    versions: [...state.subjects()].sort().map((subject) => state.versions(subject)),
+    configs: new Map(state.configs()),
+    modes: new Map([...state.modeScopes()].map((scope) => [scope, state.mode(scope)])),
+    maxIds: state.contexts().map((context) => [context, state.maxId(context)]),
+  };
+}
+
 export const recordOf = (key: object | string, value: object | string | null): SchemasRecord => {
   const bytes = (json: object | string) =>
     Buffer.from(typeof json === 'string' ? json : JSON.stringify(json));
@@ -80,6 +90,10 @@ export class TestRegistry {
       },
     });
     this.#handler = createApiHandler(this.registry, { clusterId: () => 'cluster' });
+  }
+
+  restartedWith(log: SchemasRecord[]): TestRegistry {
+    return Object.assign(new TestRegistry(log, this.registry.settings), { access: this.access });
   }
 
   /** @param line  Method and target. @param body  A string or Buffer is sent as it is. */

@@ -7,7 +7,7 @@ import { parseInt32 } from '../state/fields';
 import { normalizeSubject, referencedSubject } from '../state/names';
 import { resolveAlias } from '../state/scopes';
 import type { RegistryView } from '../state/view';
-import type { ApiRequest } from './http';
+import type { ApiRequest } from './messages';
 
 export interface ServerInfo {
   clusterId(): string;
@@ -33,6 +33,18 @@ export interface Route extends RoutePattern {
   readonly consistency: 'none' | 'current' | 'local-first' | 'current-or-hit';
   /** Returns or resolves to a value to send as JSON, a RawBody, or undefined for status 204. */
   handle(call: Call): unknown;
+}
+
+/** @param line  For instance `GET /schemas/ids/:id?subject&format`. */
+export function route(line: string, consistency: Route['consistency'], handle: Route['handle']): Route {
+  const [method, path, query] = line.split(/[ ?]/);
+  return {
+    method: method as Route['method'],
+    path: path!,
+    query: query?.split('&') ?? [],
+    consistency,
+    handle,
+  };
 }
 
 export interface Target {

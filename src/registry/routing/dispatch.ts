@@ -1,7 +1,7 @@
 /** What Confluent's and Apicurio's API have in common: running a route, and turning its result into a response. */
 import { RegistryError } from '../state/errors';
 import { type Call, RawBody, type Route } from './call';
-import type { ApiRequest, ApiResponse } from './http';
+import type { ApiRequest, ApiResponse } from './messages';
 
 const PIECE_LENGTH = 256 * 1024;
 

@@ -1,0 +1,19 @@
+/** Requests and responses as values. */
+import type { RegistryAccess } from '../access';
+
+export interface ApiRequest {
+  readonly method: string;
+  /** Path and query, as sent. */
+  readonly target: string;
+  /** With lower-case names, as in Node's `IncomingMessage`. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  readonly body: Buffer;
+  readonly access: RegistryAccess;
+}
+
+export interface ApiResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The listener omits it for HEAD. One piece, except for long lists: yield to the event loop between pieces. */
+  readonly body: Iterable<string>;
+}
