@@ -11,6 +11,8 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'jwt-signed': () => import('./jwt-signed'),
   'jwt-unsecured': () => import('./jwt-unsecured'),
   jwks: () => import('./jwks'),
+  'registry-requests': () => import('./registry-requests'),
+  'registry-records': () => import('./registry-records'),
   telemetry: () => import('./telemetry'),
   'json-schema': () => import('./json-schema'),
   'json-schema-compatibility': () => import('./json-schema-compatibility'),
