@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { runOk } from './process';
 import { cacheFolder, sourceFolder } from './suite';
 
@@ -36,7 +36,11 @@ export function kafkaVersion(suite: string): string {
 }
 
 /** Arguments of `java` before the main class: flags for a faster start, and the suite's jars. */
-export function virtualMachine(suite: string, heapMb = 256): readonly string[] {
+export function virtualMachine(
+  suite: string,
+  heapMb = 256,
+  otherSuites: readonly string[] = [],
+): readonly string[] {
   return [
     `-Xmx${heapMb}M`,
     '-XX:+UseSerialGC',
@@ -44,6 +48,6 @@ export function virtualMachine(suite: string, heapMb = 256): readonly string[] {
     '-Xshare:auto',
     `-Dlog4j2.configurationFile=${join(sourceFolder('java'), 'log4j2.properties')}`,
     '-cp',
-    join(jarFolder(suite), '*'),
+    [suite, ...otherSuites].map((each) => join(jarFolder(each), '*')).join(delimiter),
   ];
 }

@@ -1,5 +1,7 @@
 /** Tests real clients against one broker: `npm run compat [-- NAME...]`. */
 
+import { debeziumAvroSuite } from './apicurio-v2/suite';
+import { apicurioSuite } from './apicurio-v3/suite';
 import { clusterSuite } from './cluster/suite';
 import { debeziumSuite } from './connect/debezium';
 import { connectSuite } from './connect/suite';
@@ -44,6 +46,8 @@ const suites: readonly Suite[] = [
   javaSharesSuite,
   connectSuite,
   debeziumSuite,
+  debeziumAvroSuite,
+  apicurioSuite,
   pyralogSuite,
   clusterSuite,
   executableSuite,

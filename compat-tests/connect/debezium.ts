@@ -79,7 +79,7 @@ async function run({ bootstrap, report }: SuiteContext): Promise<void> {
   }
 }
 
-function connector(name: string, database: Postgres): Readonly<Record<string, string>> {
+export function connector(name: string, database: Postgres): Readonly<Record<string, string>> {
   const address = Object.entries(database.address).map(([key, value]) => [
     `database.${key === 'host' ? 'hostname' : key === 'database' ? 'dbname' : key}`,
     value,

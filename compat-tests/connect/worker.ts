@@ -23,10 +23,14 @@ export class Worker {
   #child: ChildProcess | null = null;
   #url = '';
 
-  /** @param name  Name of the workers' group, and prefix of its three topics. */
+  /**
+   * @param name     Name of the workers' group, and prefix of its three topics.
+   * @param plugins  Other suites, whose jars are added to the class path.
+   */
   constructor(
     readonly bootstrap: string,
     readonly name: string,
+    private readonly plugins: readonly string[] = [],
   ) {}
 
   /** Resolves when it accepts requests. */
@@ -43,7 +47,7 @@ export class Worker {
     );
     const log = openSync(this.#logFile, 'a');
     const main = 'org.apache.kafka.connect.cli.ConnectDistributed';
-    const child = spawn('java', [...virtualMachine('connect', 512), main, settings], {
+    const child = spawn('java', [...virtualMachine('connect', 512, this.plugins), main, settings], {
       stdio: ['ignore', log, log],
     });
     closeSync(log);
