@@ -28,6 +28,7 @@ const inputAt = (target: FuzzTarget, seed: number, index: number): unknown =>
 export async function runJob({ name, seed, first, count, progressFile, isPrinting }: Job): Promise<void> {
   const target = await (await TARGETS[name]!()).createTarget();
   if (isPrinting) {
+    await target.close?.();
     const input = inputAt(target, seed, first);
     const shown = Buffer.isBuffer(input) ? input.toString('latin1') : input;
     return console.error(inspect(shown, { depth: 8, maxStringLength: 2000 }));
@@ -49,6 +50,7 @@ export async function runJob({ name, seed, first, count, progressFile, isPrintin
       throw new Error(`The input took ${Math.round(again.cpuMs)} ms of CPU time; the limit is ${cpuMsMax}.`);
   }
   setProgress(-1);
+  await target.close?.();
   const { user, system } = process.cpuUsage();
   console.log(JSON.stringify({ name, seed, ...counts, cpuSeconds: Math.round((user + system) / 1e5) / 10 }));
   if (runCount >= SHARE_COUNT_MIN && counts.rejected + counts.accepted < runCount * passedShareMin)

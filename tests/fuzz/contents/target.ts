@@ -12,6 +12,8 @@ export interface FuzzTarget<Input = unknown> {
   generate(random: SeededRandom): Input;
   /** Catches only the rejection that the parser declares. Any exception that escapes fails the run. */
   run(input: Input): Outcome | Promise<Outcome>;
+  /** Frees what would keep the process alive. */
+  close?(): Promise<void>;
   /** The CPU time that one input may take. Default: 250. */
   readonly cpuMsMax?: number;
   /** The share of `--count` that is run, for a target whose inputs are expensive. Default: 1. */

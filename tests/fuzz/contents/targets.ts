@@ -21,4 +21,5 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'avro-payload': () => import('./avro-payload'),
   'link-frames': () => import('./link-frames'),
   'link-messages': () => import('./link-messages'),
+  'rest-requests': () => import('./rest-requests'),
 };
