@@ -60,6 +60,7 @@ step all differential-patterns 600 suites 'npm run -s differential -- patterns -
 step all differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
 step all releases 900 one 'npm run -s compat -- releases'
 step all avro 900 one 'npm run -s compat -- avro --seed $SEED'
+step all validation 600 one 'npm run -s bench -- validation'
 step all scaling 1800 one 'npm run -s bench -- scaling'
 step all clients-all 3600 suites 'npm run -s compat'
 step all clients-previous 1200 suites 'KAFKA_VERSION=4.3.1 npm run -s compat -- java java-transactions'

@@ -53,6 +53,7 @@ const COMMANDS = {
     },
     codec: { file: 'tests/protocol/codec.bench.ts', about: 'encoding and decoding of messages' },
     avro: { file: 'tests/bench/avro.ts', about: 'validating and transcoding Avro; CPU time per budget step' },
+    validation: { file: 'tests/bench/validation.ts', build: true, about: 'the cost of schema validation' },
     validate: { file: 'tests/bench/validate.ts', about: 'validation of record batches' },
   },
   sim: {

@@ -36,7 +36,7 @@ import { rebuildBatch } from './record-build';
 import { surveyRecords } from './record-survey';
 import { DECOMPRESSED_SIZE_BYTES_MAX, RecordCursor, RecordFormatError } from './records';
 import { AppendErrorCode } from './validate-errors';
-import type { BatchResult, RecordError, RefusedBatch, ValidateConfig } from './verdict';
+import type { BatchResult, RecordError, RefusedBatch, ValidateConfig, ValidBatch } from './verdict';
 
 /** Without a limit, a batch of a million bad records would cause a response of a hundred megabytes. */
 export const RECORD_ERRORS_MAX = 1000;
@@ -376,7 +376,7 @@ function validateRecords(
       `the batch has ${batch.length} bytes, but the segment size is ${config.segmentSizeBytesMax}`,
     );
   }
-  return {
+  const valid: ValidBatch = {
     errorCode: AppendErrorCode.NONE,
     batch,
     recordCount,
@@ -389,6 +389,7 @@ function validateRecords(
     isTransactional: isTransactional(source, 0),
     logAppendTimeMs: isAppendTime ? nowMs : -1,
   };
+  return config.keepsPlain === true ? { ...valid, plain } : valid;
 }
 
 function refusedContent(error: unknown): RefusedBatch {

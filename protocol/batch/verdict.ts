@@ -30,6 +30,8 @@ export interface ValidateConfig {
   readonly compressionLevel: number | null;
   /** The batch may span more offsets than it has records, like a compacted one. It is then not re-compressed. */
   readonly allowsGaps?: boolean;
+  /** The result includes `plain`. Not for another thread, which would have to copy it. */
+  readonly keepsPlain?: boolean;
 }
 
 export interface ValidBatch {
@@ -52,6 +54,8 @@ export interface ValidBatch {
   readonly isTransactional: boolean;
   /** -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number;
+  /** The decompressed records, with `keepsPlain`; null if they were not compressed. */
+  readonly plain?: Buffer | null;
 }
 
 export interface RecordError {

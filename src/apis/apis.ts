@@ -1,6 +1,8 @@
 /** The entry point of the bundle with the schema registry and the HTTP API. Load it with `import()`. */
+
 import { openPort } from './ports';
 import { registryOf } from './registry';
+import { createSchemaChecker } from './schema-checker';
 import { seedSchemas } from './schema-seeds';
 
-export { openPort, registryOf, seedSchemas };
+export { createSchemaChecker, openPort, registryOf, seedSchemas };

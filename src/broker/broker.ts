@@ -1,4 +1,5 @@
 /** The composition root: constructs a whole broker over the host it is given. */
+
 import {
   DiskError,
   type DiskSpace,
@@ -24,6 +25,7 @@ import type { Logger } from '../telemetry/logger';
 import { DiskHealth, failureNotice } from './disk-health';
 import { BrokerParts } from './parts';
 import type { RemoteHighWatermarks } from './remote-high-watermarks';
+import type { LoadSchemaChecker } from './schema-checker';
 import type { Upkeep } from './upkeep';
 
 /** `connect` serves a client in this process. */
@@ -59,6 +61,8 @@ export interface BrokerOptions {
    * multi-broker cluster, where the other brokers wait for this one.
    */
   readonly beforeClients?: BeforeClients | undefined;
+  /** Without it, a topic with schema validation rejects every batch. */
+  readonly loadSchemaChecker?: LoadSchemaChecker | undefined;
 }
 
 export interface RunningBroker {
@@ -154,6 +158,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     levels,
     trouble,
     replicasPerTurn,
+    loadSchemaChecker: options.loadSchemaChecker,
     security,
     authorizer,
   });

@@ -66,6 +66,7 @@ import { LinkAccess } from './link-access';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
 import { guardMetadataLog, whenWitnessed } from './restored-controller';
+import { type LoadSchemaChecker, lazySchemaChecker } from './schema-checker';
 import { ServedPartitions } from './served-partitions';
 import { StrayLogs } from './stray-logs';
 import { TokenSweep } from './token-sweep';
@@ -81,6 +82,7 @@ export interface BrokerPartsOptions {
   readonly trouble: DiskHealth;
   /** See `BrokerOptions`. */
   readonly replicasPerTurn: number | undefined;
+  readonly loadSchemaChecker: LoadSchemaChecker | undefined;
   readonly security: ListenerSecurity;
   /** null: every client may do everything. */
   readonly authorizer: Authorizer | null;
@@ -156,6 +158,7 @@ export class BrokerParts {
       producerMemory: new ProducerMemory({ config, host, logger: levels.named('partition') }, () =>
         this.#registry.all(),
       ),
+      schemaChecker: lazySchemaChecker(() => this.services, options.loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);

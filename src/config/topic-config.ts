@@ -1,9 +1,16 @@
 /** Effective topic settings: the topic's own value, else the broker's, else Kafka's default. */
+
 import type { WriteCaching } from '../../storage';
 import type { BrokerConfig } from './broker-config';
 import { brokerSynonyms } from './broker-synonyms';
 import { type ConfigEntry, ConfigSource, type ConfigSynonym } from './config-entry';
 import { booleanValue, checkValue, configTypeCode, integerValue, listElements, shownValue } from './keys';
+import {
+  checkSchemaValidation,
+  type PartValidation,
+  resolveSchemaValidation,
+  schemaValidationKeys,
+} from './schema-validation';
 import { type TopicKey, topicKeyByName, topicKeys } from './topic-keys';
 
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
@@ -39,6 +46,8 @@ export interface TopicConfig {
   readonly maxDecompressedSizeBytes: number;
   /** Limit on the decompressed size of a batch; -1: derived from the machine's memory. */
   readonly maxDecompressedBatchSizeBytes: number;
+  /** null if neither keys nor values are validated against schemas. */
+  readonly schemaValidation: readonly PartValidation[] | null;
 }
 
 function effectiveValue(key: TopicKey, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string {
@@ -91,6 +100,7 @@ export function resolveTopicConfig(
       : null,
     maxDecompressedSizeBytes: integer('max.decompressed.message.bytes'),
     maxDecompressedBatchSizeBytes: broker.maxDecompressedBatchSizeBytes,
+    schemaValidation: resolveSchemaValidation(overrides),
   };
 }
 
@@ -120,7 +130,7 @@ export function checkTopicConfigs(
     if (wrong !== null) return wrong;
     values.set(name, value);
   }
-  return checkTogether(values, broker);
+  return checkTogether(values, broker) ?? checkSchemaValidation(values);
 }
 
 const throttledReplicas = /^(\*|\d+:\d+(,\d+:\d+)*)?$/;
@@ -169,7 +179,7 @@ export function topicDescriber(
   return (overrides) =>
     overrides.size === 0
       ? inherited
-      : topicKeys.map((key, at) =>
+      : [...topicKeys, ...schemaValidationKeys.filter(({ name }) => overrides.has(name))].map((key, at) =>
           overrides.has(key.name) ? entryOf(key, overrides, broker, form) : inherited[at]!,
         );
 }

@@ -2,7 +2,9 @@
  * Topic keys of Kafka 4, for CreateTopics and the config APIs.
  * `synonym` is the broker key that supplies the default; `fallbacks` are the same setting in coarser units.
  */
+
 import type { ConfigKey } from './keys';
+import { schemaValidationKeys } from './schema-validation';
 
 export interface TopicKey extends ConfigKey {
   /** null if there is no broker key. */
@@ -379,4 +381,6 @@ export const topicKeys: readonly TopicKey[] = rows.map(
   }),
 );
 
-export const topicKeyByName: ReadonlyMap<string, TopicKey> = new Map(topicKeys.map((key) => [key.name, key]));
+export const topicKeyByName: ReadonlyMap<string, TopicKey> = new Map(
+  [...topicKeys, ...schemaValidationKeys].map((key) => [key.name, key]),
+);

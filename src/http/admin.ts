@@ -1,4 +1,5 @@
 /** Handlers for health checks, metrics and the version. */
+
 import type { RunningBroker } from '../broker/broker';
 import { version } from '../version';
 import { availabilityFamilies } from './metrics/availability-metrics';
@@ -19,6 +20,7 @@ import { strayFamilies } from './metrics/stray-metrics';
 import { Survey } from './metrics/survey';
 import { topicFamilies } from './metrics/topic-metrics';
 import { trafficFamilies } from './metrics/traffic-metrics';
+import { validationFamilies } from './metrics/validation-metrics';
 import { type HttpResponse, JSON_CONTENT_TYPE, textResponse, uncachedResponse } from './response';
 
 export interface AdminSource {
@@ -99,6 +101,7 @@ function* families(source: AdminSource): Generator<Family> {
     yield* clientMetricFamilies(brokers.map(({ services }) => services));
     yield* metadataLogFamilies(broker.services);
     yield* registryFamilies(broker.services);
+    yield* validationFamilies(broker.services);
     yield* strayFamilies(broker.services);
     yield* linkFamilies(broker.services.counters.links);
   }

@@ -56,7 +56,10 @@ export class ApiPorts {
     options: StartOptions,
   ): Promise<Broker & WithApis> {
     const ports = this.of(options.config.nodeId);
-    const starting = start(options);
+    const starting = start({
+      ...options,
+      loadSchemaChecker: async (services) => (await import('../apis/apis')).createSchemaChecker(services),
+    });
     if (Object.keys(ports).length === 0) return { ...(await starting), apis: {} };
     // The code loads while the broker waits for its disk.
     const loading = import('../apis/apis');

@@ -2,6 +2,7 @@
  * Counters of the broker: plain numbers in objects that the hot paths use anyway. Only the metrics endpoint
  * reads them. They start at 0 with the process.
  */
+import type { SchemaValidationCounts } from './schema-validation';
 
 /** Traffic of one partition. Bytes are those of record batches. */
 export class PartitionTraffic {
@@ -195,6 +196,8 @@ export class BrokerCounters {
   strayLogs: Iterable<{ readonly sizeBytes: number }> = [];
   /** Traffic of deleted replicas. Without it, the broker's totals would drop whenever a topic is deleted. */
   readonly deletedTraffic = new PartitionTraffic();
+  /** By topic name. */
+  readonly schemaValidation = new Map<string, SchemaValidationCounts>();
 
   opened(listenerName: string): void {
     this.connectionsOpened++;

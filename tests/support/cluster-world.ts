@@ -3,7 +3,7 @@
  * any request to each of them.
  */
 import type { Fields, InputOf, Message, ValueOf } from '../../protocol';
-import { type RunningBroker, startBroker } from '../../src/broker/broker';
+import { type BrokerOptions, type RunningBroker, startBroker } from '../../src/broker/broker';
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { createWorld, SimulatedMachine } from '../sim/host';
 import { lineLogger, replicasPerTurn } from './fixtures';
@@ -12,7 +12,7 @@ import { decodeAnswer, elapse, elapseUntil, MemoryClient } from './memory-client
 const CLIENT_PORT = 9092;
 const PEER_PORT = 9093;
 
-export interface ClusterWorldOptions {
+export interface ClusterWorldOptions extends Pick<BrokerOptions, 'loadSchemaChecker'> {
   readonly seed?: number;
   /** Node ids; the first three are voters of the metadata log. */
   readonly nodeIds?: readonly number[];
@@ -85,6 +85,7 @@ export class ClusterWorld {
       }),
       logger: lineLogger(node.lines),
       replicasPerTurn,
+      loadSchemaChecker: this.#options.loadSchemaChecker,
     });
     node.broker = broker;
     return broker;

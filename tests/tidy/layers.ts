@@ -111,6 +111,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'handlers',
     'broker',
   ],
+  // Checks produced batches against the registry's schemas.
+  'registry/validation': [...ground, 'partition', 'schema', 'registry'],
   // The schema registry's store: follows `_schemas-0` and writes to it, through the partition's leader.
   'registry/replicated': [...ground, 'metadata', 'schema-log', 'handlers', 'registry'],
   // The HTTP API for producing and consuming, over the client: it also runs against a remote cluster.
@@ -122,6 +124,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'schema',
     'registry',
     'registry/replicated',
+    'registry/validation',
+    'partition',
     'rest',
     'cluster',
     'schema-log',
@@ -242,7 +246,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
   ],
   'src/broker': ['moves', '.'],
   'src/http': ['metrics', '.', 'security'],
-  'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'replicated'],
+  'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [

@@ -1,4 +1,5 @@
 /** Controller operation on settings of topics, brokers, groups and client metrics (KIP-133, KIP-339). */
+
 import { ErrorCode } from '../../../protocol';
 import type { BrokerConfig, DynamicSettings } from '../../config/broker-config';
 import { checkClientMetricsConfigs } from '../../config/client-metrics-config';
@@ -15,6 +16,7 @@ import type { MetadataRecord } from '../records';
 import { checkSchemasConfigs } from '../schemas-topic';
 import { checkTopicName } from '../topic-names';
 import type { AlteredResource, MetadataImage, Result } from '../types';
+import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 export interface AlterConfigs {
@@ -119,7 +121,10 @@ function planChanges(
   if (type === ResourceType.topic && !image.topicsByName.has(name)) {
     return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
   }
-  const unsafe = type === ResourceType.topic ? checkSchemasConfigs(name, after, image) : null;
+  const unsafe =
+    type === ResourceType.topic
+      ? (checkSchemasConfigs(name, after, image) ?? checkTopicValidation(name, before, after, image))
+      : null;
   return unsafe ?? { records: recordsOf(resource, before, after), after };
 }
 

@@ -1,4 +1,5 @@
 /** Keeps records out of the metadata log that a broker of an older release could not read. */
+
 import { ErrorCode } from '../../../protocol';
 import { DRAINED_BROKERS } from '../../config/own-keys';
 import { type ApiError, refused } from '../api-error';
@@ -12,6 +13,7 @@ import {
 } from '../features';
 import type { MetadataRecord } from '../records';
 import type { MetadataImage } from '../types';
+import { checkBrokerValidates } from './schema-validation';
 
 function isOfFirstRelease(record: MetadataRecord): boolean {
   switch (record.kind) {
@@ -60,7 +62,7 @@ function checkShareLevel(
 
 /** Why these records must not be written; null if all nodes can read them. */
 export function checkReleases(
-  { features, nodes }: MetadataImage,
+  { features, nodes, topicsByName }: MetadataImage,
   records: readonly MetadataRecord[],
 ): ApiError | null {
   const isNewest = features.size === 0 || servesMoves(features);
@@ -70,6 +72,8 @@ export function checkReleases(
     if (drains && !isNewest) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
     if (record.kind !== 'register-broker' || record.broker.isFenced) continue;
     const { id, isControllerOnly, olderLevel } = record.broker;
+    const unchecked = checkBrokerValidates(record.broker, { topicsByName });
+    if (unchecked !== null) return unchecked;
     if (isControllerOnly && !isNewest) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
     if (olderLevel !== undefined && isNewest)
       return refused(

@@ -1,4 +1,5 @@
 /** Controller operation that creates topics. */
+
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import { checkTopicConfigs } from '../../config/topic-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
@@ -12,6 +13,7 @@ import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
 import { charged } from './mutations';
 import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
+import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
 /** Limit of new partitions per request, which bounds the size of its batch. Kafka has the same. */
@@ -95,7 +97,7 @@ function planTopic(
   context: PlacingContext,
   notices: string[],
 ): PlannedTopic | ApiError {
-  const wrong = checkName(state, topic.name) ?? checkConfigs(topic, context);
+  const wrong = checkName(state, topic.name) ?? checkConfigs(topic, context, state);
   if (wrong !== null) return wrong;
   const replicas =
     topic.assignments !== null && topic.assignments.length > 0
@@ -136,9 +138,15 @@ function checkName(state: ControllerState, name: string): ApiError | null {
   return null;
 }
 
-function checkConfigs(topic: CreatableTopic, { config }: PlacingContext): ApiError | null {
+function checkConfigs(
+  topic: CreatableTopic,
+  { config }: PlacingContext,
+  { image }: ControllerState,
+): ApiError | null {
   const wrong = checkTopicConfigs(topic.configs, config);
-  return wrong === null ? null : refused(ErrorCode.INVALID_CONFIG, wrong);
+  if (wrong !== null) return refused(ErrorCode.INVALID_CONFIG, wrong);
+  const values = new Map(topic.configs.map(({ name, value }) => [name, value!]));
+  return checkTopicValidation(topic.name, new Map(), values, image);
 }
 
 function chooseReplicas(

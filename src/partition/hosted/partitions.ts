@@ -19,6 +19,7 @@ import type { RaftMembership } from '../raft/membership';
 import { recoveryFloor } from '../raft/recovered';
 import type { PartitionDriver } from '../replica/driver';
 import { type PartitionContext, PartitionReplica } from '../replica/partition';
+import type { SchemaChecker } from '../schema-check';
 import { logConfigOf } from '../settings';
 import type { ParkedFetch, Partitions } from '../types';
 import { serveCopyStates } from './copy-states';
@@ -39,6 +40,8 @@ export interface RegistryOptions {
   readonly uncommittedSizeBytesMax?: number;
   /** Absent: the number of producers has no limit. */
   readonly producerMemory?: ProducerMemory;
+  /** Needed if a topic has schema validation. */
+  readonly schemaChecker?: SchemaChecker;
   /** The other brokers, if there are any. Their messages go to `PartitionRegistry.peerListener`. */
   readonly peers?: Peers;
   /** `replica.lag.time.max.ms`. */
@@ -138,6 +141,7 @@ export class PartitionRegistry implements Partitions {
       memberships: new SharedMemberships(),
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,
       producerMemory: options.producerMemory,
+      schemaChecker: options.schemaChecker,
     };
     if (options.peers !== undefined) {
       const find = ({ topicId, partition }: LogKey) => this.get(topicId, partition);

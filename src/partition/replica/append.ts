@@ -26,6 +26,7 @@ import { notAppended } from '../outcomes';
 import { type BatchInfo, infoOf, type ProducerResult } from '../producers/producer-entry';
 import { ABORTED_TRANSACTION_BYTES, PRODUCER_BYTES, type ProducerMemory } from '../producers/producer-memory';
 import type { RaftMembership } from '../raft/membership';
+import type { SchemaChecker } from '../schema-check';
 import { validationOf } from '../settings';
 import type {
   AppendListener,
@@ -51,6 +52,8 @@ export interface AppendContext extends ReplicaContext {
   /** Appends are rejected above this many bytes of unapplied entries, across all partitions of the broker. */
   readonly uncommittedSizeBytesMax: number;
   readonly producerMemory?: ProducerMemory | undefined;
+  /** Needed if a topic has schema validation. */
+  readonly schemaChecker?: SchemaChecker | undefined;
 }
 
 /** Notified when an internal entry is applied here and replicated, or when that has failed. */
@@ -131,28 +134,48 @@ export class Appends {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
       const validation = request.allowsGaps ? { ...this.#validation, allowsGaps: true } : this.#validation;
+      const checksSchemas = this.#side.config.schemaValidation !== null;
       const result = validateSmallBatch(
         records,
-        validation,
+        checksSchemas ? { ...validation, keepsPlain: true } : validation,
         this.#nowMs(),
         apiVersion,
         validatedHereSizeBytesMax,
       );
       if (result === null) return this.#appendLarge(request, validation, listener);
+      if (checksSchemas) return this.#checkSchemas(request, result, listener);
       this.#appendValidated(request, result, listener);
     }
     listener.ordered();
   }
 
-  /** Validates the batch on another thread. The leader may have changed by the time that finishes. */
+  /** Validates the batch on another thread. */
   #appendLarge(request: AppendRequest, config: ValidateConfig, listener: AppendListener): void {
     const { records, apiVersion } = request;
-    this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (result) => {
-      const refusal = this.#refusal(request.acks);
-      if (refusal === ErrorCode.NONE) this.#appendValidated(request, result, listener);
-      else this.#refuse(refusal, null, listener);
+    this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (result) =>
+      this.#checkSchemas(request, result, listener),
+    );
+  }
+
+  /** Runs before the producer's sequence moves. Later requests of the connection wait until it is done. */
+  #checkSchemas(request: AppendRequest, result: BatchResult, listener: AppendListener): void {
+    const { config, topicName } = this.#side;
+    const parts = config.schemaValidation;
+    if (parts === null || result.errorCode !== 0) return this.#appendAfterWait(request, result, listener);
+    const batch = { topicName, parts, records: request.records, plain: result.plain ?? null };
+    this.#context.schemaChecker!.check(batch, (rejection) => {
+      if (rejection === null) return this.#appendAfterWait(request, result, listener);
+      listener.done(this.#refused(rejection.errorCode, rejection.errorMessage, rejection.recordErrors));
       listener.ordered();
     });
+  }
+
+  /** The leader may have changed meanwhile. */
+  #appendAfterWait(request: AppendRequest, result: BatchResult, listener: AppendListener): void {
+    const refusal = this.#refusal(request.acks);
+    if (refusal === ErrorCode.NONE) this.#appendValidated(request, result, listener);
+    else this.#refuse(refusal, null, listener);
+    listener.ordered();
   }
 
   #appendValidated(request: AppendRequest, result: BatchResult, listener: OutcomeListener): void {

@@ -1,10 +1,12 @@
 /** Renders docs/settings.md from the tables of configuration keys. */
+
 import { brokerKeys, shippedValues } from '../../../src/config/broker-config';
 import { brokerKeyTexts } from '../../../src/config/broker-key-texts';
 import { clientMetricsKeys } from '../../../src/config/client-metrics-config';
 import { groupKeys } from '../../../src/config/group-config';
 import type { ConfigKey } from '../../../src/config/keys';
 import { ownKeys } from '../../../src/config/own-keys';
+import { schemaValidationKeys } from '../../../src/config/schema-validation';
 
 import { withoutEffectHere } from '../../../src/config/served-keys';
 import { topicKeys } from '../../../src/config/topic-keys';
@@ -62,6 +64,12 @@ ${brokerTable(all.filter(({ name }) => !own.has(name) && !ignored.has(name)))}
 ## Topic settings
 
 ${entityTable(topicKeys)}
+
+### Schema validation
+
+A topic is described with these settings only if it sets them. See [Schema validation](schema-validation.md).
+
+${entityTable(schemaValidationKeys)}
 
 ## Group settings
 

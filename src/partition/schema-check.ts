@@ -1,0 +1,24 @@
+/** What an append needs of schema validation, which is implemented with the schema registry. */
+import type { ErrorCode } from '../../protocol';
+import type { PartValidation } from '../config/schema-validation';
+import type { RecordError } from './types';
+
+export interface CheckedBatch {
+  readonly topicName: string;
+  readonly parts: readonly PartValidation[];
+  /** Begins with a batch that is valid in all other respects. Lent until the check is done. */
+  readonly records: Buffer;
+  /** Its decompressed records, if they are at hand. */
+  readonly plain: Buffer | null;
+}
+
+export interface SchemaRejection {
+  readonly errorCode: ErrorCode;
+  readonly errorMessage: string;
+  readonly recordErrors: readonly RecordError[];
+}
+
+export interface SchemaChecker {
+  /** Calls `done` once, before it returns unless it has to wait. null: the batch may be appended. */
+  check(batch: CheckedBatch, done: (rejection: SchemaRejection | null) => void): void;
+}
