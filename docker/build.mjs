@@ -169,6 +169,14 @@ async function buildFeature(name, entry, isBorrowed, options) {
   return { name, borrowed, result };
 }
 
+/** The distinct copyright notices at the top of source files. @bufbuild/protobuf has these and no license file. */
+function noticesOf(inputs) {
+  const notices = inputs.flatMap(
+    (input) => /^\/\/ Copyright.*\n(?:\/\/.*\n)*/.exec(readFileSync(join(root, input), 'utf8'))?.[0] ?? [],
+  );
+  return [...new Set(notices.map((notice) => notice.replace(/^\/\/ ?/gm, '')))].sort().join('\n');
+}
+
 /** The licenses of the packages that the given source files belong to. */
 function licensesOf(inputs) {
   const folders = new Set(inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []));
@@ -176,8 +184,10 @@ function licensesOf(inputs) {
     const read = (name) => readFileSync(join(root, folder, name), 'utf8');
     const { name, version } = JSON.parse(read('package.json'));
     const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e/i.test(each));
-    if (file === undefined) throw new Error(`${name} has no license file, so it cannot be bundled`);
-    return `${name} ${version}\n\n${read(file).trim()}\n`;
+    const text =
+      file === undefined ? noticesOf(inputs.filter((input) => input.startsWith(folder))) : read(file);
+    if (text === '') throw new Error(`${name} has no license file or notice, so it cannot be bundled`);
+    return `${name} ${version}\n\n${text.trim()}\n`;
   });
   return texts.join('\n\n');
 }

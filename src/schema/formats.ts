@@ -7,6 +7,7 @@ const loaders: Readonly<Partial<Record<SchemaType, () => Promise<SchemaFormat>>>
   AVRO: async () => (await import('./avro')).avroFormat,
 
   // Protobuf, as text or as a base64 descriptor.
+  PROTOBUF: async () => (await import('./protobuf/index')).protobufFormat,
 
   // JSON Schema, drafts 4 to 2020-12.
   JSON: async () => (await import('./json-schema')).jsonSchemaFormat,

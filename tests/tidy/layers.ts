@@ -380,6 +380,10 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   pino: ['src/telemetry/logger.ts'],
   'pino-pretty': ['src/telemetry/logger.ts'],
   re2js: ['src/text/regex/re2.ts'],
+  '@bufbuild/protobuf': ['src/schema/protobuf/'],
+  '@bufbuild/protobuf/reflect': ['src/schema/protobuf/'],
+  '@bufbuild/protobuf/wire': ['src/schema/protobuf/'],
+  '@bufbuild/protobuf/wkt': ['src/schema/protobuf/'],
   // Lists that people write.
   yaml: ['src/test-controls/'],
   yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],

@@ -1,0 +1,184 @@
+/** The payloads of one schema. Our own check bounds the work; the library then converts between bytes and JSON. */
+import {
+  create,
+  createFileRegistry,
+  type DescMessage,
+  fromBinary,
+  fromJson,
+  type Registry,
+  toBinary,
+  toJson,
+} from '@bufbuild/protobuf';
+import { BinaryWriter } from '@bufbuild/protobuf/wire';
+import { type DescriptorProto, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { Budget } from '../budget';
+import { LimitError, PayloadError } from '../errors';
+import type { PayloadCodec } from '../format';
+import { printLibraryJson, toLibraryJson } from './json-mapping';
+import {
+  defaultJsonName,
+  fieldsIn,
+  type Message,
+  type Option,
+  optionWord,
+  type ProtoFile,
+  scopesOf,
+  VARINT,
+} from './model';
+import { checkPayload, type Layout, layoutsOf } from './payload-check';
+import { toDescriptor } from './to-descriptor';
+
+/** What the library's types cost for each field. They are built later, by the first payload that needs them. */
+const STEPS_PER_FIELD = 150;
+
+/** The only options that affect payloads: `FieldOptions.packed` and `MessageOptions.map_entry`. */
+function wireOptions(options: readonly Option[]): Uint8Array | undefined {
+  for (const [name, number] of [
+    ['packed', 2],
+    ['map_entry', 7],
+  ] as const) {
+    const value = optionWord(options, name);
+    if (value !== null)
+      return new BinaryWriter()
+        .tag(number, VARINT)
+        .bool(value === 'true')
+        .finish();
+  }
+  return undefined;
+}
+
+/** A file and all that it depends on, dependencies first. */
+function withDependencies(root: ProtoFile): ProtoFile[] {
+  const seen = new Set([root.path]);
+  const ordered: ProtoFile[] = [];
+  const stack = [{ file: root, rest: root.dependencies.values() }];
+  while (stack.length > 0) {
+    const next: ProtoFile | undefined = stack.at(-1)!.rest.next().value;
+    if (next === undefined) ordered.push(stack.pop()!.file);
+    else if (!seen.has(next.path)) {
+      seen.add(next.path);
+      stack.push({ file: next, rest: next.dependencies.values() });
+    }
+  }
+  return ordered;
+}
+
+/** The library expects the JSON names that `protoc` adds, and keeps each field in a property named after it. */
+function prepareNames(message: DescriptorProto): void {
+  const properties = new Set<string>();
+  for (const field of message.field) {
+    const property = defaultJsonName(field.name);
+    if (properties.has(property))
+      throw new Error(`two fields of ${message.name} have the JSON name ${property}`);
+    properties.add(property);
+    field.jsonName ||= property;
+  }
+  for (const [index, oneof] of message.oneofDecl.entries()) {
+    while (properties.has(defaultJsonName(oneof.name))) oneof.name += index;
+    properties.add(defaultJsonName(oneof.name));
+  }
+  message.nestedType.forEach(prepareNames);
+}
+
+function createTypes(files: readonly ProtoFile[]): Registry {
+  const descriptors = files.map((file) => toDescriptor(file, wireOptions, new Budget(Infinity)));
+  for (const { messageType } of descriptors) messageType.forEach(prepareNames);
+  return createFileRegistry(create(FileDescriptorSetSchema, { file: descriptors }));
+}
+
+/** The library throws plain errors, whose messages name the field. */
+function convert<T>(conversion: () => T): T {
+  try {
+    return conversion();
+  } catch (error) {
+    if (error instanceof LimitError || error instanceof PayloadError) throw error;
+    throw new PayloadError((error as Error).message);
+  }
+}
+
+export class Codecs {
+  readonly #files: readonly ProtoFile[];
+  readonly #layouts: ReadonlyMap<string, Layout>;
+  readonly #codecs = new Map<Message, PayloadCodec>();
+  #types: Registry | PayloadError | null = null;
+
+  /** @throws LimitError */
+  constructor(
+    private readonly file: ProtoFile,
+    budget: Budget,
+  ) {
+    this.#files = withDependencies(file);
+    this.#layouts = layoutsOf(this.#files, budget);
+    for (const scope of this.#files.flatMap(scopesOf)) {
+      const valueCount = scope.enums.reduce((sum, { values }) => sum + values.length, 0);
+      budget.spend(STEPS_PER_FIELD * (1 + fieldsIn(scope).length + valueCount));
+    }
+  }
+
+  /** @throws PayloadError */
+  get(indexes: readonly number[]): PayloadCodec {
+    const message = this.#messageAt(indexes.length === 0 ? [0] : indexes);
+    if (!this.#codecs.has(message)) this.#codecs.set(message, this.#create(message));
+    return this.#codecs.get(message)!;
+  }
+
+  #messageAt(indexes: readonly number[]): Message {
+    let scope: ProtoFile | Message = this.file;
+    // A file that only re-exports another one stands for that file.
+    const [only, ...others] = scope.imports;
+    if (scope.messages.length + scope.enums.length + others.length === 0 && only?.modifier === 'public')
+      scope = scope.dependencies.get(only.path) ?? scope;
+    for (const index of indexes) {
+      const message: Message | undefined = scope.messages[index];
+      if (message === undefined)
+        throw new PayloadError(`the schema has no message at the indexes [${indexes.join(', ')}]`);
+      scope = message;
+    }
+    return scope as Message;
+  }
+
+  #typeOf({ fullName }: Message): { readonly type: DescMessage; readonly registry: Registry } {
+    try {
+      this.#types ??= createTypes(this.#files);
+    } catch (error) {
+      this.#types = new PayloadError(`the schema cannot be used with JSON: ${(error as Error).message}`);
+    }
+    if (this.#types instanceof PayloadError) throw this.#types;
+    const type = this.#types.getMessage(fullName);
+    if (type === undefined)
+      throw new PayloadError(`${fullName} is the entry of a map, not a message of its own`);
+    return { type, registry: this.#types };
+  }
+
+  #create(message: Message): PayloadCodec {
+    const layouts = this.#layouts;
+    const layout = layouts.get(message.fullName)!;
+    const checkOnly = { layouts, willDecode: false };
+    const check = (payload: Buffer, willDecode: boolean, budget: Budget): Buffer => {
+      const problem = checkPayload(layout, payload, 0, payload.length, { layouts, willDecode }, budget);
+      if (problem !== null) throw new PayloadError(problem);
+      return payload;
+    };
+    return {
+      recordName: message.fullName,
+      validate: (bytes, start, end, budget) => checkPayload(layout, bytes, start, end, checkOnly, budget),
+      decode: (payload, style, budget) => {
+        check(payload, true, budget);
+        const { type, registry } = this.#typeOf(message);
+        return convert(() => {
+          const json = toJson(type, fromBinary(type, payload), { registry, alwaysEmitImplicit: true });
+          return printLibraryJson(json, type, registry, style, budget);
+        });
+      },
+      encode: (value, style, budget) => {
+        const { type, registry } = this.#typeOf(message);
+        const json = toLibraryJson(value, type, registry, style, budget);
+        return check(
+          Buffer.from(convert(() => toBinary(type, fromJson(type, json, { registry })))),
+          false,
+          budget,
+        );
+      },
+    };
+  }
+}

@@ -1,0 +1,258 @@
+/** Whether one schema can read what another wrote. Messages are matched by name and fields by number. */
+import type { CompatibilityOptions, Incompatibility } from '../format';
+import {
+  type Enum,
+  type Field,
+  isMapEntry,
+  type Message,
+  mapEntryOf,
+  type Oneof,
+  type ProtoFile,
+  SCALARS,
+  type Scope,
+  scopesOf,
+} from './model';
+import { type Report, strictEnumChanges, strictFieldChanges, strictReservations } from './strict-rules';
+
+/** Two versions of a file, or of a message that the files import. */
+interface Comparison {
+  readonly run: () => void;
+  readonly found: Incompatibility[];
+  /** The fields whose type this is. */
+  readonly users: { readonly comparison: Comparison; readonly path: string }[];
+}
+
+const localName = ({ fullName, packageName }: Message): string =>
+  packageName === '' ? fullName : fullName.slice(packageName.length + 1);
+const byNumber = (fields: readonly Field[]): Map<number, Field> =>
+  new Map(fields.map((field) => [field.number, field]));
+
+function kindOf(field: Field): 'map' | 'scalar' | 'message' {
+  if (mapEntryOf(field) !== null) return 'map';
+  return field.type?.kind === 'enum' || (field.type === null && SCALARS.has(field.typeName))
+    ? 'scalar'
+    : 'message';
+}
+
+const familyOf = (field: Field): string =>
+  field.type === null ? SCALARS.get(field.typeName)!.family : 'varint';
+const describe = (field: Field): string =>
+  kindOf(field) === 'map' ? 'a map' : (field.type?.fullName ?? field.typeName);
+
+/** The fields of each oneof by its name, and those outside all oneofs under null. Confluent ignores groups. */
+function membersOf(message: Message): Map<Oneof['name'] | null, Map<number, Field>> {
+  const members = new Map(
+    [null, ...message.oneofs.map(({ name }) => name)].map((name) => [name, new Map<number, Field>()]),
+  );
+  for (const field of message.fields)
+    if (field.form !== 'group') members.get(field.oneof?.name ?? null)!.set(field.number, field);
+  return members;
+}
+
+/** @throws LimitError */
+export const checkCanRead = (
+  reader: ProtoFile,
+  writer: ProtoFile,
+  options: CompatibilityOptions,
+): Incompatibility[] => new Checker(reader, writer, options).check();
+
+class Checker {
+  readonly #comparisons: Comparison[] = [];
+  readonly #imported = new Map<Message, Map<Message, Comparison>>();
+  readonly #local: ReadonlySet<Scope>;
+  #current: Comparison;
+
+  constructor(
+    reader: ProtoFile,
+    writer: ProtoFile,
+    private readonly options: CompatibilityOptions,
+  ) {
+    this.#local = new Set(scopesOf(reader).concat(scopesOf(writer)));
+    options.budget.spend(10 * this.#local.size);
+    this.#current = this.#schedule(() => {
+      if (reader.fullName !== writer.fullName)
+        this.#report(
+          'PACKAGE_CHANGED',
+          '#/',
+          `the reader's package is "${reader.fullName}", and the writer's is "${writer.fullName}"`,
+        );
+      this.#scopes(reader, writer, '#');
+    });
+  }
+
+  /** Imported messages wait in a list rather than on the stack, since their chains can be long or circular. */
+  check(): Incompatibility[] {
+    for (const comparison of this.#comparisons) {
+      this.#current = comparison;
+      comparison.run();
+    }
+    const failed = new Set(this.#comparisons.filter(({ found }) => found.length > 0));
+    for (const { users } of failed) {
+      for (const { comparison, path } of users) {
+        this.#current = comparison;
+        this.#report('FIELD_NAMED_TYPE_CHANGED', path, "the field's imported type has changed incompatibly");
+        failed.add(comparison);
+      }
+    }
+    const all = this.#comparisons.flatMap(({ found }) => found);
+    return [...new Map(all.map((item) => [`${item.rule} ${item.path}`, item])).values()];
+  }
+
+  #schedule(run: () => void): Comparison {
+    const comparison = { run, found: [], users: [] };
+    this.#comparisons.push(comparison);
+    return comparison;
+  }
+
+  readonly #report: Report = (rule, path, message) => {
+    this.options.budget.spend(20 + ((path.length + message.length) >> 2));
+    this.#current.found.push({ rule, path, message });
+  };
+
+  #scopes(reader: Scope, writer: Scope, path: string): void {
+    const messages = new Map(reader.messages.map((message) => [message.name, message]));
+    this.options.budget.spend(4 * (messages.size + writer.messages.length + reader.enums.length));
+    for (const written of writer.messages) {
+      const read = messages.get(written.name);
+      if (read !== undefined) this.#messages(read, written, `${path}/${written.name}`);
+      else if (!isMapEntry(written))
+        this.#report(
+          'MESSAGE_REMOVED',
+          `${path}/${written.name}`,
+          `the reader lacks the message ${written.fullName}`,
+        );
+    }
+    if (!this.options.isStrict) return;
+    const enums = new Map<string, Enum>(reader.enums.map((type) => [type.name, type]));
+    for (const written of writer.enums) {
+      const read = enums.get(written.name);
+      if (read !== undefined)
+        strictEnumChanges(read, written, `${path}/${written.name}`, this.options, this.#report);
+    }
+  }
+
+  #messages(reader: Message, writer: Message, path: string): void {
+    this.options.budget.spend(
+      40 + 15 * (reader.fields.length + writer.fields.length + reader.oneofs.length + writer.oneofs.length),
+    );
+    const [read, written] = [membersOf(reader), membersOf(writer)];
+    const [readPlain, writtenPlain] = [read.get(null)!, written.get(null)!];
+    const allWritten = byNumber(writer.fields);
+    const compared = new Set<Field>();
+    const compare = (field: Field, old: Field, fieldPath: string): void => {
+      compared.add(field);
+      this.#fields(field, old, fieldPath);
+    };
+    for (const [name, fields] of read) {
+      if (name === null) continue;
+      const numbers = [...fields.keys()];
+      const moved = numbers.filter((number) => writtenPlain.delete(number));
+      if (moved.length > 1)
+        this.#report(
+          'MULTIPLE_FIELDS_MOVED_TO_ONEOF',
+          `${path}/${name}`,
+          `the writer can set the fields ${moved.join(', ')} together, but the reader has them in one oneof`,
+        );
+      else if (moved.length === 1 && numbers.some((number) => allWritten.get(number)?.oneof))
+        this.#report(
+          'FIELD_MOVED_TO_EXISTING_ONEOF',
+          `${path}/${name}`,
+          `the writer can set field ${moved[0]} together with other fields of the reader's oneof`,
+        );
+      for (const [number, old] of written.get(name) ?? []) {
+        const field = fields.get(number);
+        if (field !== undefined) compare(field, old, `${path}/${name}/${number}`);
+        else
+          this.#report(
+            'ONEOF_FIELD_REMOVED',
+            `${path}/${name}/${number}`,
+            `the reader's oneof lacks the field ${old.name}`,
+          );
+      }
+    }
+    for (const [number, old] of writtenPlain) {
+      const field = readPlain.get(number);
+      if (field !== undefined) compare(field, old, `${path}/${number}`);
+      else if (old.label === 'required')
+        this.#report(
+          'REQUIRED_FIELD_REMOVED',
+          `${path}/${number}`,
+          `the reader lacks the required field ${old.name}`,
+        );
+    }
+    for (const [number, field] of readPlain) {
+      if (field.label === 'required' && !writtenPlain.has(number))
+        this.#report(
+          'REQUIRED_FIELD_ADDED',
+          `${path}/${number}`,
+          `the writer lacks the required field ${field.name}`,
+        );
+    }
+    if (this.options.isStrict) {
+      strictReservations(reader, writer, path, this.options, this.#report);
+      // Confluent does not compare groups, or fields that have moved into, out of or between oneofs.
+      for (const field of reader.fields) {
+        const old = allWritten.get(field.number);
+        if (old !== undefined && !compared.has(field)) this.#fields(field, old, `${path}/${field.number}`);
+      }
+    }
+    this.#scopes(reader, writer, path);
+  }
+
+  #fields(reader: Field, writer: Field, path: string, isInMap = false): void {
+    this.options.budget.spend(10 + (reader.type?.options.length ?? 0) + (writer.type?.options.length ?? 0));
+    const kind = kindOf(reader);
+    const types = (): string =>
+      `${reader.name} is read as ${describe(reader)}, but written as ${describe(writer)}`;
+    if (kind !== kindOf(writer) || (reader.form === 'group') !== (writer.form === 'group')) {
+      this.#report('FIELD_KIND_CHANGED', path, types());
+      return;
+    }
+    if (kind === 'map') {
+      // Only a stored schema can have a map in a map, and that may be itself.
+      if (isInMap) return;
+      const written = mapEntryOf(writer)!;
+      for (const [index, field] of mapEntryOf(reader)!.entries())
+        this.#fields(field, written[index]!, path, true);
+      return;
+    }
+    if (kind === 'message') {
+      if (!this.#namedTypes(reader, writer, path)) this.#report('FIELD_NAMED_TYPE_CHANGED', path, types());
+    } else if (familyOf(reader) !== familyOf(writer)) {
+      this.#report('FIELD_SCALAR_KIND_CHANGED', path, types());
+      return;
+    } else if (
+      reader.label !== null &&
+      writer.label !== null &&
+      reader.label !== writer.label &&
+      familyOf(reader) !== 'bytes'
+    ) {
+      this.#report(
+        'FIELD_NUMERIC_LABEL_CHANGED',
+        path,
+        `${reader.name} is read as ${reader.label}, but written as ${writer.label}`,
+      );
+      return;
+    }
+    if (this.options.isStrict) strictFieldChanges(reader, writer, path, this.options, this.#report);
+  }
+
+  /** Returns whether the names match. The package of an imported type may differ. */
+  #namedTypes(readerField: Field, writerField: Field, path: string): boolean {
+    const [reader, writer] = [readerField.type, writerField.type] as [Message | null, Message | null];
+    if (reader === null || writer === null) return readerField.typeName === writerField.typeName;
+    if (localName(reader) !== localName(writer)) return false;
+    const isComparedByName =
+      this.#local.has(reader) && this.#local.has(writer) && readerField.form !== 'group';
+    if (reader === writer || isComparedByName) return true;
+    if (!this.#imported.has(reader)) this.#imported.set(reader, new Map());
+    const pairs = this.#imported.get(reader)!;
+    if (!pairs.has(writer))
+      pairs.set(
+        writer,
+        this.#schedule(() => this.#messages(reader, writer, `#/${localName(reader).replaceAll('.', '/')}`)),
+      );
+    pairs.get(writer)!.users.push({ comparison: this.#current, path });
+    return true;
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * Adjusts the library's JSON mapping where it is not exact: 64-bit integers that are given as numbers, the digits of
+ * floats, and, in the readable style, Confluent's decimals.
+ */
+import {
+  type DescField,
+  type DescMessage,
+  type JsonValue as LibraryJson,
+  type Registry,
+  ScalarType,
+} from '@bufbuild/protobuf';
+import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
+import { PayloadError } from '../errors';
+import type { JsonStyle } from '../format';
+import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
+import { shortestFloat } from './literals';
+
+const DECIMAL = 'confluent.type.Decimal';
+/** Converting between digits and bytes takes quadratic time. */
+const DECIMAL_DIGITS_MAX = 1000;
+const { FIXED64, FLOAT, INT64, SFIXED64, SINT64, UINT64 } = ScalarType;
+const LONGS: ReadonlySet<ScalarType> = new Set([INT64, UINT64, SINT64, FIXED64, SFIXED64]);
+const WRAPPERS: ReadonlyMap<string, ScalarType> = new Map([
+  ['google.protobuf.Int64Value', INT64],
+  ['google.protobuf.UInt64Value', UINT64],
+  ['google.protobuf.FloatValue', FLOAT],
+]);
+
+type Members = Record<string, unknown>;
+
+interface Conversion {
+  readonly registry: Registry;
+  readonly budget: Budget;
+  readonly fieldsByKey: Map<DescMessage, ReadonlyMap<string, DescField>>;
+  scalar(value: unknown, type: ScalarType): unknown;
+  decimal: ((value: unknown) => unknown) | null;
+}
+
+const isMembers = (value: unknown): value is Members =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof JsonNumber);
+
+const mapMembers = (members: Members, convert: (value: unknown, key: string) => unknown): Members =>
+  Object.fromEntries(Object.entries(members).map(([key, value]) => [key, convert(value, key)]));
+
+function fieldOf(type: DescMessage, key: string, { fieldsByKey }: Conversion): DescField | undefined {
+  if (!fieldsByKey.has(type))
+    fieldsByKey.set(
+      type,
+      new Map(
+        type.fields.flatMap((field) => [
+          [field.name, field],
+          [field.jsonName, field],
+        ]),
+      ),
+    );
+  return fieldsByKey.get(type)!.get(key);
+}
+
+/** Converts the values that fit the type, and leaves the rest for the library to reject. */
+function convertMessage(value: unknown, type: DescMessage, conversion: Conversion): unknown {
+  const { typeName } = type;
+  // The library visits every field of each message, even of an empty one.
+  conversion.budget.spend(type.fields.length >> 1);
+  if (WRAPPERS.has(typeName)) return conversion.scalar(value, WRAPPERS.get(typeName)!);
+  if (typeName === DECIMAL && conversion.decimal !== null) return conversion.decimal(value);
+  if (!isMembers(value) || typeName === 'google.protobuf.Struct' || typeName === 'google.protobuf.Value')
+    return value;
+  if (typeName === 'google.protobuf.Any') {
+    const held = conversion.registry.getMessage(String(value['@type']).split('/').at(-1)!);
+    if (held === undefined || held.typeName === DECIMAL) return value;
+    if (held !== type && !WRAPPERS.has(held.typeName)) return convertMessage(value, held, conversion);
+    return mapMembers(value, (member, key) =>
+      key === 'value' ? convertMessage(member, held, conversion) : member,
+    );
+  }
+  return mapMembers(value, (member, key) => {
+    const field = key.startsWith('[')
+      ? conversion.registry.getExtension(key.slice(1, -1))
+      : fieldOf(type, key, conversion);
+    if (field === undefined) return member;
+    const convert = (item: unknown): unknown => {
+      if (field.message !== undefined) return convertMessage(item, field.message, conversion);
+      return field.scalar === undefined ? item : conversion.scalar(item, field.scalar);
+    };
+    if (field.fieldKind === 'list') return Array.isArray(member) ? member.map(convert) : member;
+    if (field.fieldKind === 'map') return isMembers(member) ? mapMembers(member, convert) : member;
+    return convert(member);
+  });
+}
+
+/** The digits and scale of a number in JSON's syntax. */
+function parseDecimal(text: string): { readonly unscaled: bigint; readonly scale: number } | null {
+  const match =
+    text.length > DECIMAL_DIGITS_MAX ? null : /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,3}))?$/.exec(text);
+  if (match === null) return null;
+  const [, whole, fraction = '', exponent = '0'] = match;
+  return { unscaled: BigInt(whole + fraction), scale: fraction.length - Number(exponent) };
+}
+
+/** The digits of an integer however it is written, such as `1.5e3`. Anything else is returned as it is. */
+function integerText(text: string): string {
+  const decimal = parseDecimal(text);
+  if (decimal === null) return text;
+  const power = 10n ** BigInt(Math.abs(decimal.scale));
+  if (decimal.scale <= 0) return String(decimal.unscaled * power);
+  return decimal.unscaled % power === 0n ? String(decimal.unscaled / power) : text;
+}
+
+function decimalFromText(value: unknown): unknown {
+  if (typeof value !== 'string' && !(value instanceof JsonNumber)) return value;
+  const text = typeof value === 'string' ? value : value.text;
+  const decimal = parseDecimal(text);
+  if (decimal === null)
+    throw new PayloadError(
+      `${JSON.stringify(text.slice(0, 40))} is not a decimal of at most ${DECIMAL_DIGITS_MAX} characters`,
+    );
+  const { unscaled, scale } = decimal;
+  const sizeBytes = ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1;
+  const hex = BigInt.asUintN(8 * sizeBytes, unscaled)
+    .toString(16)
+    .padStart(2 * sizeBytes, '0');
+  return {
+    value: Buffer.from(hex, 'hex').toString('base64'),
+    precision: String(unscaled).replace('-', '').length,
+    scale,
+  };
+}
+
+/** A decimal that is too long to print stays a message. */
+function decimalToText(value: unknown): unknown {
+  const { value: base64, scale } = value as Members;
+  if (typeof base64 !== 'string' || typeof scale !== 'number') return value;
+  if (base64.length > DECIMAL_DIGITS_MAX / 4 || Math.abs(scale) > DECIMAL_DIGITS_MAX / 2) return value;
+  const bytes = Buffer.from(base64, 'base64');
+  const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`));
+  if (scale <= 0) return scale === 0 ? String(unscaled) : `${unscaled}E+${-scale}`;
+  const digits = String(unscaled)
+    .replace('-', '')
+    .padStart(scale + 1, '0');
+  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+}
+
+/** Makes objects of maps, but keeps the digits of numbers. */
+function toMembers(value: JsonValue, budget: Budget, depth: number): unknown {
+  budget.spend(40 + (typeof value === 'string' ? value.length >> 4 : 0));
+  checkDepth(depth, 'the payload', 2 * DEPTH_MAX);
+  if (isJsonArray(value)) return value.map((item) => toMembers(item, budget, depth + 1));
+  if (!isJsonObject(value)) return value;
+  return Object.fromEntries([...value].map(([key, member]) => [key, toMembers(member, budget, depth + 1)]));
+}
+
+function withDoubles(value: unknown): unknown {
+  if (value instanceof JsonNumber) return value.value;
+  if (Array.isArray(value)) return value.map(withDoubles);
+  return isMembers(value) ? mapMembers(value, withDoubles) : value;
+}
+
+/** @throws PayloadError, LimitError */
+export function toLibraryJson(
+  value: JsonValue,
+  type: DescMessage,
+  registry: Registry,
+  style: JsonStyle,
+  budget: Budget,
+): LibraryJson {
+  const converted = convertMessage(toMembers(value, budget, 0), type, {
+    registry,
+    budget,
+    fieldsByKey: new Map(),
+    scalar: (item, scalar) =>
+      item instanceof JsonNumber && LONGS.has(scalar) ? integerText(item.text) : item,
+    decimal: style === 'readable' ? decimalFromText : null,
+  });
+  return withDoubles(converted) as LibraryJson;
+}
+
+export function printLibraryJson(
+  value: LibraryJson,
+  type: DescMessage,
+  registry: Registry,
+  style: JsonStyle,
+  budget: Budget,
+): string {
+  const converted = convertMessage(value, type, {
+    registry,
+    budget,
+    fieldsByKey: new Map(),
+    scalar: (item, scalar) =>
+      scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item,
+    decimal: style === 'readable' ? decimalToText : null,
+  });
+  return JSON.stringify(converted);
+}

@@ -1,0 +1,234 @@
+/** Prints a file byte for byte as Confluent does, because the GUID of a schema is a hash of this text. */
+import type { Budget } from '../budget';
+import { SchemaError } from '../errors';
+import type { LinkedFile } from './linker';
+import { isIdentifier, quote, toByteString } from './literals';
+import {
+  type Enum,
+  type Extend,
+  FIELD_NUMBER_MAX,
+  type Field,
+  INT32_MAX,
+  isMapEntry,
+  type Message,
+  type Method,
+  type MethodSide,
+  mapEntryOf,
+  type Oneof,
+  type ProtoFile,
+  type Range,
+  type Reserved,
+  SCALARS,
+  type Scope,
+  type Service,
+  standardOption,
+  word,
+} from './model';
+import { compareText, indent, type Lines, OptionPrinter, surround } from './print-options';
+
+const STEPS_PER_DEFINITION = 20;
+const CHARACTERS_PER_STEP = 8;
+
+/** @throws SchemaError, LimitError */
+export function printFile(
+  { file, definitions, resolver }: LinkedFile,
+  isNormalized: boolean,
+  budget: Budget,
+): string {
+  budget.spend(STEPS_PER_DEFINITION * definitions.length);
+  const lines = new Printer(
+    isNormalized,
+    new OptionPrinter(isNormalized ? resolver : null, budget),
+    budget,
+  ).file(file);
+  for (const line of lines) budget.spend(1 + Math.floor(line.length / CHARACTERS_PER_STEP));
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+const isGroup = (field: Field): boolean => field.form === 'group';
+const firstNumber = (item: Range | string): number => (typeof item === 'string' ? INT32_MAX : item.first);
+
+class Printer {
+  constructor(
+    private readonly isNormalized: boolean,
+    private readonly options: OptionPrinter,
+    private readonly budget: Budget,
+  ) {}
+
+  file(file: ProtoFile): Lines {
+    const head: string[] = [];
+    if (file.syntax === 'proto3' || (file.syntax !== null && !this.isNormalized))
+      head.push(`syntax = "${file.syntax}";`);
+    if (file.fullName !== '') head.push(`package ${file.fullName};`);
+    const imports = (modifier: 'public' | null): Lines => {
+      const paths = file.imports.filter((item) => item.modifier === modifier).map(({ path }) => path);
+      const keyword = modifier === null ? 'import' : 'import public';
+      return (this.isNormalized ? [...new Set(paths)].sort() : paths).map(
+        (path) => `${keyword} ${quote(toByteString(path))};`,
+      );
+    };
+    const sections = [
+      imports(null).concat(imports('public')),
+      this.options.statements(file.options, file.fullName),
+      this.#types(file),
+      this.#extends(file),
+      file.services.flatMap((service) => this.#service(service)),
+    ];
+    return head.concat(...sections.map((lines) => (lines.length === 0 ? [] : [''].concat(lines))));
+  }
+
+  /** Braces around sections with a blank line between them. Outer blocks indent blank lines too. */
+  #block(head: Lines | string, sections: readonly Lines[]): Lines {
+    const headLines = typeof head === 'string' ? [head] : head;
+    const filled = sections.filter((lines) => lines.length > 0);
+    if (filled.length === 0) return surround('', headLines, ' {}');
+    const body = filled.flatMap((lines, index) =>
+      (index === 0 ? [] : ['']).concat(indent(lines, this.budget)),
+    );
+    return surround('', headLines, ' {').concat(body, '}');
+  }
+
+  #sorted<T>(items: readonly T[], compare: (a: T, b: T) => number): readonly T[] {
+    return this.isNormalized ? items.toSorted(compare) : items;
+  }
+
+  #typeName(type: Message | Enum | null, written: string): string {
+    if (!this.isNormalized || (type === null && SCALARS.has(written))) return written;
+    if (type === null) throw new SchemaError(`the schema refers to ${written}, which is not a known type`);
+    return `.${type.fullName}`;
+  }
+
+  /** Messages keep their order in both forms, since records name them by index. */
+  #types({ messages, enums }: Scope): Lines {
+    return messages
+      .filter((message) => !this.isNormalized || !isMapEntry(message))
+      .flatMap((message) => this.#message(`message ${message.name}`, message))
+      .concat(enums.flatMap((type) => this.#enum(type)));
+  }
+
+  #message(head: Lines | string, message: Message): Lines {
+    const members = new Map<Oneof | null, Field[]>([null, ...message.oneofs].map((oneof) => [oneof, []]));
+    for (const field of this.#sorted(message.fields, (a, b) => a.number - b.number))
+      members.get(field.oneof)!.push(field);
+    const fieldsOf = (oneof: Oneof | null, areGroups: boolean): Lines =>
+      members
+        .get(oneof)!
+        .filter((field) => isGroup(field) === areGroups)
+        .flatMap((field) => this.#field(field, message));
+    const lowestNumber = (oneof: Oneof): number => members.get(oneof)![0]!.number;
+    const oneofs = message.oneofs.filter((oneof) => !this.isNormalized || members.get(oneof)!.length > 0);
+    return this.#block(head, [
+      this.#ranges('reserved', message.reserved, FIELD_NUMBER_MAX),
+      this.options.statements(message.options, message.fullName),
+      fieldsOf(null, false),
+      this.#sorted(oneofs, (a, b) => lowestNumber(a) - lowestNumber(b)).flatMap((oneof) =>
+        this.#block(`oneof ${oneof.name}`, [
+          this.options.statements(oneof.options, message.fullName),
+          fieldsOf(oneof, false),
+          fieldsOf(oneof, true),
+        ]),
+      ),
+      fieldsOf(null, true),
+      this.#ranges(
+        'extensions',
+        message.extensionRanges.map(({ ranges }) => [...ranges]),
+        FIELD_NUMBER_MAX,
+      ),
+      this.#extends(message),
+      this.#types(message),
+    ]);
+  }
+
+  #field(field: Field, scope: Scope): Lines {
+    const options = [...field.options];
+    const { defaultValue, jsonName, number } = field;
+    // Confluent prints the default of a `bytes` field without quotes. That can be read back only if it is one word.
+    if (field.typeName === 'bytes' && defaultValue?.kind === 'string' && isIdentifier(defaultValue.bytes))
+      options.push(standardOption('default', word(defaultValue.bytes)));
+    else if (defaultValue !== null) options.push(standardOption('default', defaultValue));
+    if (jsonName !== null) options.push(standardOption('json_name', { kind: 'string', bytes: jsonName }));
+
+    const label = field.label === null ? '' : `${field.label} `;
+    if (isGroup(field)) {
+      const head = this.options.declaration(
+        `${label}group ${field.typeName} = ${number}`,
+        options,
+        scope.fullName,
+        '',
+      );
+      return this.#message(head, field.type as Message);
+    }
+    this.budget.spend(field.type?.options.length ?? 0);
+    const entry = this.isNormalized || field.form === 'map' ? mapEntryOf(field) : null;
+    const type =
+      entry === null
+        ? label + this.#typeName(field.type, field.typeName)
+        : `map<${entry[0].typeName}, ${this.#typeName(entry[1].type, entry[1].typeName)}>`;
+    return this.options.declaration(`${type} ${field.name} = ${number}`, options, scope.fullName, ';');
+  }
+
+  /** The normalized form has one statement for each range or name. */
+  #ranges(keyword: string, statements: Reserved, max: number): Lines {
+    const print = (item: Range | string): string => {
+      this.budget.spend(10);
+      if (typeof item === 'string') return quote(item);
+      const { first, last, isSingle } = item;
+      if (isSingle || (this.isNormalized && first === last)) return String(first);
+      return `${first} to ${last === FIELD_NUMBER_MAX || last >= max ? 'max' : last}`;
+    };
+    const compare = (a: Range | string, b: Range | string): number =>
+      firstNumber(a) - firstNumber(b) || compareText(String(a), String(b));
+    const lists = this.isNormalized
+      ? statements
+          .flat()
+          .sort(compare)
+          .map((item) => [item])
+      : statements;
+    return lists.map((items) => `${keyword} ${items.map(print).join(', ')};`);
+  }
+
+  #enum(type: Enum): Lines {
+    const values = this.#sorted(type.values, (a, b) => a.number - b.number || compareText(a.name, b.name));
+    const lines = this.#ranges('reserved', type.reserved, INT32_MAX).concat(
+      this.options.statements(type.options, type.fullName),
+      values.flatMap(({ name, number, options }) =>
+        this.options.declaration(`${name} = ${number}`, options, type.fullName, ';'),
+      ),
+    );
+    return this.#block(`enum ${type.name}`, [lines]);
+  }
+
+  /** The normalized form has one block for each extended message. */
+  #extends(scope: Scope): Lines {
+    const blocks = new Map<Extend | string, { name: string; fields: Field[] }>();
+    for (const extend of scope.extends) {
+      const name = this.#typeName(extend.type, extend.typeName);
+      const key = this.isNormalized ? name : extend;
+      if (!blocks.has(key)) blocks.set(key, { name, fields: [] });
+      for (const field of extend.fields) blocks.get(key)!.fields.push(field);
+    }
+    return [...blocks.values()].flatMap(({ name, fields }) =>
+      this.#block(`extend ${name}`, [
+        this.#sorted(fields, (a, b) => a.number - b.number).flatMap((field) => this.#field(field, scope)),
+      ]),
+    );
+  }
+
+  #service(service: Service): Lines {
+    return this.#block(`service ${service.name}`, [
+      this.options.statements(service.options, service.fullName),
+      service.methods.flatMap((method) => this.#method(method, service.fullName)),
+    ]);
+  }
+
+  #method({ name, request, response, options }: Method, scope: string): Lines {
+    const side = ({ isStream, type, typeName }: MethodSide): string =>
+      `(${isStream ? 'stream ' : ''}${this.#typeName(type, typeName)})`;
+    const head = `rpc ${name} ${side(request)} returns ${side(response)}`;
+    return surround(
+      '',
+      options.length === 0 ? [head] : this.#block(head, [this.options.statements(options, scope)]),
+      ';',
+    );
+  }
+}
