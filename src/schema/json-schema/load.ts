@@ -12,8 +12,9 @@ const STEPS_PER_SCHEMA = 60;
 const PATH_LENGTH_MAX = 300;
 
 /** Stands for a metaschema, which is known without being registered. Only the type of a value is checked. */
-const METASCHEMA = new SchemaNode(new Map(), newResource('', 7, true));
-METASCHEMA.types = ['object', 'boolean'];
+const METASCHEMA: Readonly<SchemaNode> = Object.assign(new SchemaNode(new Map(), newResource('', 7, true)), {
+  types: ['object', 'boolean'] as const,
+});
 
 /** @throws SchemaError, LimitError */
 export const loadSchema = (source: SchemaSource, isNew: boolean, budget: Budget): SchemaNode =>

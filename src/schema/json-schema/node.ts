@@ -147,8 +147,8 @@ export const newResource = (uri: string, draft: Draft, json: JsonValue): Resourc
   dynamicAnchors: new Map(),
 });
 
-export const TRUE_SCHEMA = new SchemaNode(true, newResource('', 7, true));
-export const FALSE_SCHEMA = new SchemaNode(false, newResource('', 7, false));
+export const TRUE_SCHEMA: Readonly<SchemaNode> = new SchemaNode(true, newResource('', 7, true));
+export const FALSE_SCHEMA: Readonly<SchemaNode> = new SchemaNode(false, newResource('', 7, false));
 
 /** The schemas that an object's rules apply to the property `name`. @throws LimitError */
 export function schemasOfProperty(rules: ObjectRules, name: string, budget: Budget): readonly SchemaNode[] {
