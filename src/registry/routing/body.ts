@@ -4,7 +4,7 @@ import { type JsonFields, requireObject } from '../state/fields';
 import type { Call } from './call';
 
 /** Outside of strings. The time that parsing takes depends on this number far more than on the size. */
-const VALUES_MAX = 20_000;
+const VALUES_MAX = 5000;
 const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, OPEN_OBJECT] = Buffer.from('"\\,[{');
 
 function checkValueCount(body: Buffer): void {

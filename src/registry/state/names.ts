@@ -30,7 +30,10 @@ export const qualify = (context: string, name: string): string =>
 /** The one spelling that the state uses: `:.:name` becomes `name`, and `:.c` becomes `:.c:`. */
 export function normalizeSubject(subject: string): string {
   if (!subject.startsWith(':.')) return subject;
-  const { context, name } = splitSubject(subject);
+  // Repeated prefixes go too, or the result would be normalized again when its record is read.
+  let start = 0;
+  while (subject.startsWith(':.:', start)) start += ':.:'.length;
+  const { context, name } = splitSubject(subject.slice(start));
   return qualify(context, name);
 }
 

@@ -94,8 +94,18 @@ export class RegistryState implements RegistryView {
     const value = records.parseFields(record.value.toString());
     // Clients may have seen the id even if the record does not count.
     if (key.keytype === 'SCHEMA') this.#noteId(contextOf(key.subject), value.id);
-    const isApplied = this.#isInSequence(keyFields.seq, offset) && this.#put(key, value, timestampMs);
-    this.#spellings.noteValue(records.printKey(key), spelling, isApplied);
+    const isInSequence = this.#isInSequence(keyFields.seq, offset);
+    const isApplied = isInSequence && this.#put(key, value, timestampMs);
+    const ownSpelling = records.printKey(key);
+    this.#spellings.noteValue(ownSpelling, spelling, isApplied);
+    // A second text for an id would take the id over once the first is erased and compacted away.
+    if (
+      isInSequence &&
+      !isApplied &&
+      key.keytype === 'SCHEMA' &&
+      this.version(key.subject, key.version) === null
+    )
+      this.#spellings.noteRemoval(ownSpelling);
     return isApplied;
   }
 

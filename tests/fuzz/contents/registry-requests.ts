@@ -17,7 +17,7 @@ interface Request {
   readonly body: string;
 }
 
-const SUBJECTS = ['a', 'a', 'b', ':.c:a', ':.c:', ':.:b', '__proto__', ':.__GLOBAL:'];
+const SUBJECTS = ['a', 'a', 'b', ':.c:a', ':.c:', ':.:b', ':.::.:a', '__proto__', ':.__GLOBAL:'];
 const PARAMS: Readonly<Record<string, readonly string[]>> = {
   subject: SUBJECTS,
   artifact: SUBJECTS,

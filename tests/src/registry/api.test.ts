@@ -30,6 +30,8 @@ const rule = (name: string, fields = {}) => ({
   ...fields,
 });
 
+const json = (schema: string) => ({ schemaType: 'JSON', schema });
+
 const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   'a schema has one id under every subject, and is stored as printed': [
     [
@@ -59,6 +61,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   ],
   "errors have Confluent's codes": [
     ['POST /subjects/a/versions', INT, has({ id: 1 })],
+    ['POST /subjects/:.::.:a/versions', STRING, 'error 40901'],
     ['GET /subjects/b/versions', 'error 40401'],
     ['GET /subjects/b/versions/1', 'error 40401'],
     ['GET /subjects/a/versions/2', 'error 40402'],
@@ -80,7 +83,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/b/versions', { ...INT, id: 5 }, 'error 42205'],
     ['POST /subjects/b%0A/versions', INT, 'error 42208'],
     ['POST /subjects/:.__GLOBAL:b/versions', INT, 'error 42208'],
-    ['POST /subjects/b/versions', { ...INT, other: Array(20_000).fill(0) }, 'error 413'],
+    ['POST /subjects/b/versions', { ...INT, other: Array(5000).fill(0) }, 'error 413'],
     ['GET /subjects/%ff/versions', 'error 400'],
     ['GET /none', 'error 404'],
     ['PUT /subjects', {}, 'error 405'],
@@ -285,6 +288,26 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ],
     ['POST /subjects/b/versions', { ...ADDRESS, metadata: {} }, 'error 40901'],
   ],
+  'JSON Schema keeps its order of keys, and the type of a subject cannot change': [
+    [
+      'POST /subjects/a/versions',
+      json('{"type": "object", "title": "T"}'),
+      has({ schema: '{"type":"object","title":"T"}' }),
+    ],
+    ['POST /subjects/a', json('{"title":"T","type":"object"}'), 'error 40403'],
+    ['POST /subjects/a/versions', INT, 'error 40901'],
+    [
+      'POST /subjects/a/versions',
+      json('{"type":"object","properties":{"p":{"type":"string"}}}'),
+      'error 40901',
+    ],
+    ['PUT /config/a', { compatibilityPolicy: 'lenient' }, { compatibilityPolicy: 'LENIENT' }],
+    [
+      'POST /subjects/a/versions',
+      json('{"type":"object","properties":{"p":{"type":"string"}}}'),
+      has({ version: 2 }),
+    ],
+  ],
   'a compatibility test names the rule and the old version': [
     ['POST /compatibility/subjects/a/versions/latest', ADDRESS, { is_compatible: true }],
     ['POST /compatibility/subjects/a/versions/1', ADDRESS, 'error 40402'],
@@ -362,8 +385,7 @@ describe("Confluent's API", () => {
     });
     expect(await registry.call('POST /subjects/a/versions', padded(1_048_000))).toBe('error 42209');
     expect(registry.workerJobs).toBeGreaterThan(0);
-    for (const subject of 'abc')
-      await registry.call(`POST /subjects/${subject}/versions`, padded(140_000));
+    for (const subject of 'abc') await registry.call(`POST /subjects/${subject}/versions`, padded(140_000));
     expect(await registry.call('GET /schemas')).toHaveLength(3);
   });
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { guidOf } from '../../../src/registry/state/guid';
 import type { SchemasRecord } from '../../../src/registry/state/types';
 import { compact, MemoryStore, recordOf, TestRegistry } from './support/memory-store';
@@ -37,6 +38,20 @@ describe('the records of _schemas', () => {
     expect(guidOf(content)).toBe('095d71cf-1255-6b9d-5e33-0ad575b3df5d');
   });
 
+  test('a GUID covers references, metadata and rules, with keys in the order of strings', () => {
+    const guid = guidOf({
+      schemaType: 'AVRO',
+      schema: '"R"',
+      references: [{ name: 'R', subject: 's', version: 258 }],
+      metadata: { tags: { f: ['A', 'B'] }, properties: { 9: 'x', 10: 'y' }, sensitive: ['z'] },
+      ruleSet: {
+        domainRules: [{ name: 'r', kind: 'CONDITION', mode: 'READ', type: 'CEL', expr: 'e', disabled: true }],
+      },
+    });
+    const hashed = ['"R"', 'Rs\0\0\x01\x02', '\x01fAB', '10y9xz', '\x01rCONDITIONREADCELe\x01'].join('');
+    expect(guid.replaceAll('-', '')).toBe(createHash('md5').update(hashed).digest('hex'));
+  });
+
   test('unreadable records are counted, and unknown key types are ignored', () => {
     const { state } = new MemoryStore([
       { key: null, value: Buffer.from('{}') },
@@ -62,6 +77,12 @@ describe('the records of _schemas', () => {
       schemaRecord('c', 1, 2, '"int"'),
     ];
     expect(versionsIn(log)).toEqual(['a/1=1', 'c/1=2']);
+  });
+
+  test('a second text does not inherit the id when the first is erased', async () => {
+    const registry = new TestRegistry([schemaRecord('a', 1, 1, '"int"'), schemaRecord('b', 1, 1, '"long"')]);
+    await erase(registry, 'a');
+    expect(versionsIn(compact(registry.store.log))).toEqual([]);
   });
 
   test('DELETE_SUBJECT deletes only the versions before it, and CLEAR_SUBJECT drops them', () => {
