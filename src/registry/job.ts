@@ -105,7 +105,8 @@ function findConflict(
       return { index, backward: [{ rule: 'INVALID_OLD_SCHEMA', path: '/', message }], forward: [] };
     }
     const backward = check.isBackward ? schema.checkCanRead(old, options).slice(0, FINDINGS_MAX) : [];
-    const forward = check.isForward ? old.checkCanRead(schema, options).slice(0, FINDINGS_MAX) : [];
+    const reversed = { ...options, isReaderOlder: true };
+    const forward = check.isForward ? old.checkCanRead(schema, reversed).slice(0, FINDINGS_MAX) : [];
     if (backward.length + forward.length > 0) return { index, backward, forward };
   }
   return null;
