@@ -156,7 +156,10 @@ export interface PrintOptions {
 export function printJson(value: JsonValue, budget: Budget, options: PrintOptions = {}): string {
   if (typeof value === 'string') {
     budget.spend(3 + Math.floor(value.length / BYTES_PER_STEP));
-    return quoteJson(value);
+    const quoted = quoteJson(value);
+    // Escapes cost far more than other characters.
+    budget.spend(quoted.length - value.length - 2);
+    return quoted;
   }
   budget.spend(3);
   if (value === null || typeof value === 'boolean') return String(value);

@@ -86,7 +86,13 @@ function hostileCases(): Record<string, (budget: Budget) => unknown> {
       ),
     ),
   );
+  const [numbers, objects] = [1, { é: 'é' }].map((item) => JSON.stringify(times(20_000, () => item))) as [
+    string,
+    string,
+  ];
   const cases: Record<string, (budget: Budget) => unknown> = {
+    'JSON numbers': (budget) => parseJson(numbers, budget),
+    'JSON objects': (budget) => parseJson(objects, budget),
     parse: (budget) => parse(wide, budget),
     print: (budget) => parsedWide.print('normalized', budget),
     check: (budget) => ints!.checkCanRead(longs!, { budget, isStrict: true, isLenient: false }),
@@ -121,7 +127,7 @@ function hostileCases(): Record<string, (budget: Budget) => unknown> {
 
 throughput();
 for (const [name, work] of Object.entries(hostileCases())) {
-  const budgets = times(5, () => new Budget(INLINE_STEPS));
+  const budgets = times(9, () => new Budget(INLINE_STEPS));
   const runs = budgets.map((budget) =>
     cpuMs(() => {
       try {
@@ -132,5 +138,5 @@ for (const [name, work] of Object.entries(hostileCases())) {
     }),
   );
   const steps = INLINE_STEPS - Math.max(0, budgets[0]!.remaining);
-  console.log(`${name}: ${runs.sort((left, right) => left - right)[2]!.toFixed(1)} ms for ${steps} steps`);
+  console.log(`${name}: ${runs.sort((left, right) => left - right)[4]!.toFixed(1)} ms for ${steps} steps`);
 }

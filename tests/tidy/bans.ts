@@ -77,11 +77,11 @@ export const bans: readonly Ban[] = [
     instead: 'submit, and be called: below the handlers nothing waits (docs/decisions/0004)',
     pattern: /\basync\b|\bawait\b(?!\()|\bPromise\b|\.then\(/g,
     where: product,
-    // jwt.ts turns the promises of a library into a callback; formats.ts loads code on first use.
+    // jwt.ts turns the promises of a library into a callback; formats/ loads code on first use.
     except: [
       ...mayWait,
       'src/security/sasl/jwt.ts',
-      'src/schema/formats.ts',
+      'src/schema/formats/',
       ...worldFiles.lock,
       ...worldFiles.main,
     ],

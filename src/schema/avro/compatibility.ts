@@ -66,7 +66,7 @@ class Checker {
   ) {}
 
   check(reader: AvroType, writer: AvroType, depth: number): Findings {
-    this.budget.spend(3);
+    this.budget.spend(10);
     checkDepth(depth, 'the schema with its references', 4 * DEPTH_MAX);
     if (writer.kind === 'union') {
       const findings: Finding[] = [];
@@ -96,7 +96,7 @@ class Checker {
 
   #add(findings: Finding[], path: string, more: Findings): Finding[] {
     for (const finding of more) {
-      this.budget.spend(8);
+      this.budget.spend(24);
       if (findings.filter(({ isStrict }) => isStrict === finding.isStrict).length < FINDINGS_MAX)
         findings.push({ ...finding, path: path + finding.path });
     }
@@ -186,7 +186,7 @@ class Checker {
   }
 
   #field(field: Field, reader: RecordType, writer: RecordType, depth: number): Findings {
-    this.budget.spend(6 + field.aliases.length);
+    this.budget.spend(20 + field.aliases.length);
     const matches = [field.name, ...field.aliases].flatMap((name) => writer.fieldsByName.get(name) ?? []);
     const subject = (): string => `field '${excerpt(field.name)}' of ${excerpt(reader.name.simple)}`;
     if (matches.length > 1) {

@@ -2,7 +2,6 @@
 import { type Budget, checkDepth } from '../budget';
 import { LimitError, PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
-import { quoteJson } from '../json';
 import { kindOfText, kindOfType } from './json-kinds';
 import { Mismatch, within } from './mismatch';
 import { DIGITS_MAX, decimalText, doubleJson, floatJson, signedOf } from './numbers';
@@ -58,7 +57,7 @@ class Decoder {
   }
 
   #charge(text: string): string {
-    this.budget.spend(2 + (text.length >> 3));
+    this.budget.spend(4 + (text.length >> 3));
     this.#length += text.length;
     if (this.#length > TEXT_LENGTH_MAX)
       throw new LimitError('size', `the payload as JSON exceeds the limit of ${TEXT_LENGTH_MAX} characters`);
@@ -75,12 +74,12 @@ class Decoder {
     const logical = this.isReadable ? type.logical : null;
     switch (type.kind) {
       case 'string':
-        return quoteJson(this.#string());
+        return JSON.stringify(this.#string());
       case 'int':
       case 'long': {
         const value = type.kind === 'int' ? reader.int() : reader.long();
+        this.budget.spend(logical !== null ? 30 : type.kind === 'long' ? 8 : 0);
         if (logical === null) return String(value);
-        this.budget.spend(20);
         const text = timeText(timeTypes.get(logical.name)!, BigInt(value));
         return text === null ? String(value) : `"${text}"`;
       }
@@ -93,12 +92,12 @@ class Decoder {
         this.budget.spend(15);
         return doubleJson(reader.bytes.readDoubleLE(reader.skip(8)));
       case 'enum':
-        return quoteJson(type.symbols[reader.index(type.symbols.length, 'symbol')]!);
+        return JSON.stringify(type.symbols[reader.index(type.symbols.length, 'symbol')]!);
       case 'bytes':
       case 'fixed': {
         const start = type.kind === 'fixed' ? reader.skip(type.size) : reader.skipBytes();
-        if (logical === null) return quoteJson(reader.bytes.toString('latin1', start, reader.at));
-        this.budget.spend(20);
+        if (logical === null) return JSON.stringify(reader.bytes.toString('latin1', start, reader.at));
+        this.budget.spend(20 + 2 * Math.min(reader.at - start, DECIMAL_BYTES_MAX));
         return logicalJson(logical, reader.bytes.subarray(start, reader.at));
       }
       default:
@@ -110,7 +109,7 @@ class Decoder {
     checkDepth(depth, 'the payload');
     let separator = '{';
     for (const { name, type } of fields) {
-      this.#add(`${separator}${quoteJson(name)}:`);
+      this.#add(`${separator}${JSON.stringify(name)}:`);
       separator = ',';
       try {
         this.value(type, depth + 1);
@@ -132,7 +131,7 @@ class Decoder {
       for (; count > 0; count--, index++) {
         const key = kind === 'map' ? this.#string() : null;
         const separator = index === 0 ? brackets[0]! : ',';
-        this.#add(key === null ? separator : `${separator}${quoteJson(key)}:`);
+        this.#add(key === null ? separator : `${separator}${JSON.stringify(key)}:`);
         try {
           this.value(element, depth + 1);
         } catch (error) {
@@ -151,7 +150,7 @@ class Decoder {
     this.value(branch, depth);
     if (branch.kind === 'null') return;
     if (this.isReadable && !this.#isAmbiguous(union, branch, parts[wrapperAt + 1]!)) return;
-    parts[wrapperAt] = this.#charge(`{${quoteJson(typeName(branch))}:`);
+    parts[wrapperAt] = this.#charge(`{${JSON.stringify(typeName(branch))}:`);
     this.#add('}');
   }
 

@@ -28,7 +28,7 @@ export function writeScalar(
 ): void {
   const length =
     typeof value === 'string' ? value.length : value instanceof JsonNumber ? value.text.length : 0;
-  budget.spend((logical === null ? 6 : 40) + (length >> 3));
+  budget.spend((logical === null ? 12 : 50) + (length >> 3));
   switch (type.kind) {
     case 'null':
       if (value !== null) throw expected('null', value);
@@ -76,7 +76,7 @@ export function utf8Of(value: JsonValue): Buffer {
 function digitsOf(text: string, scale: number, budget: Budget): bigint | null {
   const decimal = parseDecimal(text);
   if (decimal === null) return null;
-  budget.spend(Math.min(1000, Math.abs(decimal.scale - scale) + text.length) >> 1);
+  budget.spend(Math.min(1000, Math.abs(decimal.scale - scale) + text.length));
   return rescale(decimal, scale);
 }
 

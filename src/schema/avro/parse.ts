@@ -31,10 +31,10 @@ const IDENTIFIER = /^[A-Za-z_]\w*$/;
 const TYPE_KEY = /^(?:type|name|namespace|doc|aliases|fields|symbols|items|values|size)$/;
 const ENUM_KEY = /^(?:type|name|namespace|doc|aliases|fields|symbols|items|values|size|default)$/;
 const FIELD_KEY = /^(?:type|name|doc|aliases|default|order)$/;
-const NO_PROPERTIES: JsonObject = new Map();
+const NO_PROPERTIES: ReadonlyMap<string, JsonValue> = new Map();
 /** Java's largest array. */
 const FIXED_SIZE_MAX = 2 ** 31 - 9;
-const STEPS_PER_TYPE = 16;
+const STEPS_PER_TYPE = 40;
 
 const isPrimitive = (name: string): name is PrimitiveKind => PRIMITIVE.test(name);
 const quoted = (text: string): string => JSON.stringify(excerpt(text));

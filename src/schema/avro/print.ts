@@ -38,7 +38,7 @@ class Printer {
   }
 
   type(type: AvroType, namespace: string | null, depth: number): string {
-    this.budget.spend(4);
+    this.budget.spend(24);
     if (isNamed(type)) return this.#named(type, namespace, depth);
     if (type.kind === 'union')
       return `[${type.branches.map((branch) => this.type(branch, namespace, depth)).join(',')}]`;

@@ -179,7 +179,7 @@ describe('Avro', () => {
     ['["int","long"]', '020a', '{"long":5}', null],
     ['["string",{"type":"map","values":"string"}]', '02020c737472696e670000', '{"map":{"string":""}}', null],
     [decimal(9, 2), '04fb2e', '"û."', '"-12.34"'],
-    [logical('bytes', 'big-decimal'), '06020f06', '"\\u0002\\u000F\\u0006"', '"0.015"'],
+    [logical('bytes', 'big-decimal'), '06020f06', '"\\u0002\\u000f\\u0006"', '"0.015"'],
     [logical('int', 'date'), '01', '-1', '"1969-12-31"'],
     [logical('int', 'time-millis'), '01', '-1', null],
     [logical('long', 'timestamp-nanos'), '01', '-1', '"1969-12-31T23:59:59.999999999Z"'],

@@ -9,6 +9,8 @@ import { produceCommand, runProduce } from '../../../../src/cli/commands/produce
 import { schemaCommand } from '../../../../src/cli/commands/schema';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
+import { certificatePath } from '../../../support/certificates';
+import { securedListener } from '../../../support/secured-listener';
 
 let broker: Broker;
 let directory: string;
@@ -138,4 +140,43 @@ test('a registry in the properties file is used only on request', async () => {
   expect(await run('consume longs -e --command-config @client.properties')).toMatch(
     /does not apply.*\n.{5}\*\n$/s,
   );
+});
+
+test('Protobuf records use the message that is named', async () => {
+  save(
+    'shop.proto',
+    'syntax = "proto3"; package shop; message A {} message B { message Line { int64 id = 1; } }',
+  );
+  await run('schema add lines-value @shop.proto');
+  expect(await run('produce lines -r URL --value-message C')).toContain(
+    'expected one of shop.A, shop.B, shop.B.Line',
+  );
+  expect(await run('produce lines -r URL --value-message Line', '{"id":9007199254740993}\n')).toBe('');
+  expect(await run('consume lines -r URL -e')).toMatch(/^{"id":"?9007199254740993"?}\n$/);
+});
+
+test('JSON Schema records are validated', async () => {
+  save('event.json', { $schema: 'http://json-schema.org/draft-07/schema#', required: ['id'] });
+  await run('schema add events-value @event.json');
+  expect(await run('produce events -r URL', '{"id":1.50}\n{}\n')).toMatch(
+    /Line 2: cannot encode the value: .*id/,
+  );
+  expect(await run('consume events -r URL -e --json')).toContain('"value":{"id":1.50},');
+});
+
+test('schema reaches a registry that requires TLS and a password', async () => {
+  const secured = await Broker.start({ registry: true, config: securedListener });
+  const list = (...more: readonly string[]) =>
+    runCommand(declare, ['schema', 'list', '--json', '-r', secured.registryUrl!, ...more]);
+  const ca = ['--registry-ca', certificatePath('ca')];
+  save('password', 'secret\n');
+  try {
+    expect(await list()).toMatch(/Cannot reach the schema registry at https:.*certificate/);
+    expect(await list(...ca)).toContain('registry error 40101');
+    expect(
+      await list(...ca, '--registry-user', 'alice', '--registry-password-file', join(directory, 'password')),
+    ).toBe('[]\n');
+  } finally {
+    await secured.stop();
+  }
 });
