@@ -102,6 +102,10 @@ class Recorder {
     return this;
   }
 
+  nargs(): this {
+    return this;
+  }
+
   positional(): this {
     return this;
   }

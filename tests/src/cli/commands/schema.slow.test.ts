@@ -7,6 +7,7 @@ import type { Argv } from 'yargs';
 import { consumeCommand, runConsume } from '../../../../src/cli/commands/consume';
 import { produceCommand, runProduce } from '../../../../src/cli/commands/produce';
 import { schemaCommand } from '../../../../src/cli/commands/schema';
+import { outlineOf } from '../../../../src/cli/parse/outline';
 import { Broker } from '../../../../src/embedded';
 import { runCommand } from '../../../support/admin-broker';
 import { certificatePath } from '../../../support/certificates';
@@ -59,6 +60,11 @@ const order = (scale: number, ...more: readonly object[]) => ({
   ],
 });
 const note = { name: 'note', type: ['null', 'string'], default: null };
+
+test('the declarations can be read for completion and usage errors', () => {
+  const { commands } = outlineOf('pyralog', '', declare).commands.get('schema')!;
+  expect([...commands.keys()]).toEqual(['list', 'get', 'add', 'check', 'diff', 'delete']);
+});
 
 test('a subject is added to, checked, compared, listed and deleted', async () => {
   save('1.avsc', order(2));
