@@ -20,6 +20,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
+import { buildFeatures } from './features.mjs';
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '..');
 const require = module.createRequire(import.meta.url);
@@ -35,16 +36,6 @@ const BUNDLES = {
   'schema-thread': 'src/apis/schema-thread.ts',
 };
 
-/**
- * Optional features, which the other bundles load with `import()`. A feature borrows the modules that its loader has,
- * so that their classes and state exist once. It contains all others, and the devDependencies that they import.
- */
-const FORMATS = {
-  avro: 'src/schema/avro/index.ts',
-  protobuf: 'src/schema/protobuf/index.ts',
-  'json-schema': 'src/schema/json-schema/index.ts',
-};
-const APIS = 'src/apis/apis.ts';
 const GLOBALS = 'src/host/node/globals.ts';
 
 const CACHE_TIMEOUT_MS = 30_000;
@@ -93,81 +84,6 @@ const inlinePino = {
     });
   },
 };
-
-/** Where an import of a project file leads, relative to the root; null for other imports. */
-function sourceOf({ path, resolveDir }) {
-  if (!path.startsWith('.') || PACKAGE_FOLDER.test(relative(root, resolveDir))) return null;
-  const base = relative(root, resolve(resolveDir, path)).replaceAll('\\', '/');
-  return [`${base}.ts`, `${base}/index.ts`].find((file) => existsSync(join(root, file))) ?? null;
-}
-
-/**
- * Replaces the import of a feature by a module that loads its bundle and lends it what it borrows.
- *
- * @param features  By entry file.
- */
-const linkFeatures = (features) => ({
-  name: 'link-features',
-  setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^\./ }, (request) => {
-      const source = sourceOf(request);
-      if (!features.has(source) || request.kind === 'entry-point') return null;
-      if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
-      return { errors: [{ text: `${source} is a bundle of its own: load it with import()` }] };
-    });
-    onResolve({ filter: /^bundle:/ }, ({ path }) => ({ path, external: true }));
-    onLoad({ filter: /^/, namespace: 'feature' }, ({ path }) => {
-      const { name, borrowed } = features.get(path);
-      const files = [...borrowed];
-      const lent = files.map(([file, names], at) => {
-        const members = names === null ? `m${at}` : `{ ${[...names].map((one) => `${one}: m${at}.${one}`)} }`;
-        return `'${file}': ${members}`;
-      });
-      const imports = files.map(([file], at) => `import * as m${at} from './${file}';`);
-      const contents = `${imports.join('\n')}\nmodule.exports = require('bundle:${name}.js')({ ${lent} });`;
-      return { contents, resolveDir: root };
-    });
-  },
-});
-
-/** Builds a feature as a function from the borrowed modules to its exports. */
-async function buildFeature(name, entry, isBorrowed, options) {
-  const { dependencies } = require('../package.json');
-  const borrow = {
-    name: 'borrow',
-    setup({ onResolve }) {
-      onResolve({ filter: /^\./ }, (request) => {
-        const source = sourceOf(request);
-        return source !== null && source !== GLOBALS && isBorrowed(source)
-          ? { path: `borrowed:${source}`, external: true }
-          : null;
-      });
-    },
-  };
-  const result = await build({
-    ...options,
-    entryPoints: { [name]: entry },
-    packages: 'bundle',
-    external: Object.keys(dependencies),
-    banner: { js: "'use strict'; module.exports = (borrowed) => { const module = {};" },
-    footer: { js: 'return module.exports; };' },
-    plugins: [...options.plugins, borrow],
-  });
-  const output = result.outputFiles.find(({ path }) => path.endsWith('.js'));
-  // By file, the names that the feature uses; null for all. Naming them lets the loader drop unused exports.
-  const borrowed = new Map();
-  const imports = /(?:\b(import_\w+) = )?require\("borrowed:([^"]+)"\)/g;
-  for (const [, variable, file] of output.text.matchAll(imports)) {
-    const uses = output.text.matchAll(new RegExp(`\\b${variable}\\.([\\w$]+)`, 'g'));
-    const isWhole = variable === undefined || borrowed.get(file) === null;
-    borrowed.set(
-      file,
-      isWhole ? null : new Set([...(borrowed.get(file) ?? []), ...[...uses].map((use) => use[1])]),
-    );
-  }
-  output.contents = Buffer.from(output.text.replace(/require\("borrowed:([^"]+)"\)/g, 'borrowed["$1"]'));
-  return { name, borrowed, result };
-}
 
 /** The distinct copyright notices at the top of source files. @bufbuild/protobuf has these and no license file. */
 function noticesOf(inputs) {
@@ -240,7 +156,6 @@ async function withTemporaryDirectory(use) {
 }
 
 async function buildCode(outdir) {
-  const features = new Map();
   const options = {
     ...common,
     write: false,
@@ -250,19 +165,12 @@ async function buildCode(outdir) {
     supported: { 'dynamic-import': false },
     sourcemap: true,
     sourcesContent: false,
-    plugins: [linkJose, linkFeatures(features)],
   };
-  const buildFormat = async ([name, entry]) => {
-    const isBorrowed = (file) => !file.startsWith(`${dirname(entry)}/`);
-    if (existsSync(join(root, entry)))
-      features.set(entry, await buildFeature(name, entry, isBorrowed, options));
-  };
-  const [ofBroker] = await Promise.all([modulesOfBroker(), ...Object.entries(FORMATS).map(buildFormat)]);
-  features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
-  const plugins = [...options.plugins, linkBundles, inlinePino];
-  const results = [await build({ ...options, entryPoints: BUNDLES, plugins })];
-  for (const { result } of features.values()) results.push(result);
-
+  // A feature contains the devDependencies that it imports.
+  const external = ['bundle:*', ...Object.keys(require('../package.json').dependencies)];
+  const features = await buildFeatures({ ...options, external, plugins: [linkJose] });
+  const plugins = [linkJose, features.plugin, linkBundles, inlinePino];
+  const results = [await build({ ...options, entryPoints: BUNDLES, plugins }), ...features.results];
   for (const { path, contents } of [...results, await bundleJose(outdir)].flatMap((one) => one.outputFiles)) {
     const toRoot = dirname(path) === outdir ? '.' : '..';
     const text = Buffer.from(contents).toString().replaceAll('require("bundle:', `require("${toRoot}/`);
@@ -270,20 +178,6 @@ async function buildCode(outdir) {
   }
   const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
   writeIfChanged(join(outdir, 'licenses.txt'), Buffer.from(licensesOf(inputs)));
-}
-
-/** The source files of `start.js`, without those of features. */
-async function modulesOfBroker() {
-  const entries = [APIS, ...Object.values(FORMATS)];
-  const plugins = [linkFeatures(new Map(entries.map((entry) => [entry, { name: '', borrowed: [] }])))];
-  const { metafile } = await build({
-    ...common,
-    entryPoints: [BUNDLES.start],
-    write: false,
-    metafile: true,
-    plugins,
-  });
-  return new Set(Object.keys(metafile.inputs));
 }
 
 async function buildTypes(outdir) {

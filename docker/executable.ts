@@ -8,6 +8,7 @@ import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writ
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { buildFeatures } from './features.mjs';
 
 const isWindows = process.platform === 'win32';
 const isMac = process.platform === 'darwin';
@@ -34,6 +35,17 @@ function embed(files: Map<string, string>): Plugin {
   return {
     name: 'embed',
     setup({ onLoad, onResolve, resolve: find }) {
+      // Features are files too, so that a process holds only the code that it uses.
+      onResolve({ filter: /^bundle:/ }, ({ path }) => ({
+        path: path.slice('bundle:'.length),
+        namespace: 'bundle',
+      }));
+      onLoad({ filter: /^/, namespace: 'bundle' }, ({ path }) => {
+        const contents = `const source = require(${helper}).embeddedFile('${path}').toString();
+          const run = require('node:vm').compileFunction(source, ['module', 'require', '__dirname'], { filename: '${path}' });
+          run(module, require, __dirname);`;
+        return { contents, resolveDir: '.' };
+      });
       // Packages look for their add-ons of all systems. Those of others are not installed.
       onResolve({ filter: ADDON }, async ({ path, pluginData, ...place }) => {
         if (pluginData === ADDON) return null;
@@ -82,7 +94,8 @@ function inject(config: string, prepared: string): void {
 async function main(): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-executable-'));
   const files = new Map<string, string>();
-  const common: BuildOptions = {
+  const common = {
+    absWorkingDir: resolve(),
     bundle: true,
     platform: 'node',
     target: 'node20',
@@ -92,8 +105,14 @@ async function main(): Promise<void> {
     supported: { 'dynamic-import': false },
     inject: ['src/host/node/globals.ts'],
     plugins: [embed(files)],
-  };
+  } satisfies BuildOptions;
   try {
+    const features = await buildFeatures({ ...common, outdir: folder });
+    for (const { contents, path } of features.results.flatMap(({ outputFiles }) => outputFiles)) {
+      writeFileSync(path, contents);
+      files.set(basename(path), path);
+    }
+    common.plugins.push(features.plugin);
     const program = join(folder, 'pyralog.js');
     await build({ ...common, entryPoints: ['src/main.ts'], outfile: program });
     for (const [name, entry] of Object.entries(THREADS)) {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { BrokerProcess } from '../../tests/support/broker-process';
+import { costlySchema } from '../../tests/support/costly-schema';
 import { freePort } from '../../tests/support/ports';
 import { runOk } from '../process';
 import type { Suite } from '../suite';
@@ -28,7 +29,7 @@ export const executableSuite: Suite = {
     const env = { PATH: '', PYRALOG_BOOTSTRAP: `127.0.0.1:${port}` };
     const ok = (words: readonly string[], input = ''): Promise<string> =>
       runOk(program, words, { env, input, cwd: folder });
-    const words = ['start', '--port', String(port), '--admin-port', '-1'];
+    const words = ['start', '--port', String(port), '--admin-port', '-1', '--registry-port', '0'];
     const broker = new BrokerProcess({ command: [program], args: words, cwd: folder, env });
     try {
       await report.case('it says its version and starts', async () => {
@@ -66,6 +67,28 @@ export const executableSuite: Suite = {
         assert.equal(await ok(['consume', 'large', '-e']), `${value}\n`);
         if (before !== null) assert.ok(threadsOf(broker)! > before, 'no thread was started');
       });
+      await report.case(
+        'the schema registry loads each format, and its thread for a costly schema',
+        async () => {
+          const [, url] = await broker.waitForLog(/Schema registry on (http:[^,]+)/);
+          const schemas = [
+            ['AVRO', '"string"'],
+            ['JSON', '{"type":"string","pattern":"^a"}'],
+            ['PROTOBUF', 'syntax = "proto3"; message M { string name = 1; }'],
+            ['AVRO', costlySchema('costly')],
+          ];
+          for (const [at, [schemaType, schema]] of schemas.entries()) {
+            const body = JSON.stringify({ schemaType, schema });
+            const headers = { 'content-type': 'application/json' };
+            const response = await fetch(`${url}/subjects/s${at}/versions`, {
+              method: 'POST',
+              headers,
+              body,
+            });
+            assert.equal(response.status, 200, await response.text());
+          }
+        },
+      );
       await report.case('it leaves nothing behind but its data, and stops in order', async () => {
         assert.deepEqual(readdirSync(folder).sort(), ['data', name]);
         await broker.stop();

@@ -1,0 +1,125 @@
+// Optional features are bundles that the others load with `import()`. A feature borrows the modules that its loader has,
+// so that their classes and state exist once, and contains all others. The loader gets it from `require('bundle:FILE')`,
+// which the package and the single executable each resolve in their own way.
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import { build } from 'esbuild';
+
+const FORMATS = {
+  avro: 'src/schema/avro/index.ts',
+  protobuf: 'src/schema/protobuf/index.ts',
+  'json-schema': 'src/schema/json-schema/index.ts',
+};
+const APIS = 'src/apis/apis.ts';
+const BROKER = 'src/cli/start/start.ts';
+
+/** Where an import of a project file leads, relative to the root; null for other imports. */
+function sourceOf(root, { path, resolveDir }) {
+  const base = relative(root, resolve(resolveDir, path)).replaceAll('\\', '/');
+  if (base.includes('node_modules/')) return null;
+  return [`${base}.ts`, `${base}/index.ts`].find((file) => existsSync(join(root, file))) ?? null;
+}
+
+/**
+ * Replaces the import of a feature by a module that loads its bundle and lends it what it borrows.
+ *
+ * @param features  By entry file.
+ */
+const linkFeatures = (root, features) => ({
+  name: 'link-features',
+  setup({ onLoad, onResolve }) {
+    // Only these names can lead to a feature; a callback for every import would slow the build.
+    onResolve({ filter: /^\..*\/(?:apis|avro|protobuf|json-schema|index)$/ }, (request) => {
+      const source = sourceOf(root, request);
+      if (!features.has(source) || request.kind === 'entry-point') return null;
+      if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
+      return { errors: [{ text: `${source} is a bundle of its own: load it with import()` }] };
+    });
+    onLoad({ filter: /^/, namespace: 'feature' }, ({ path }) => {
+      const { name, borrowed } = features.get(path);
+      const files = [...borrowed];
+      const lent = files.map(([file, names], at) => {
+        const members = names === null ? `m${at}` : `{ ${[...names].map((one) => `${one}: m${at}.${one}`)} }`;
+        return `'${file}': ${members}`;
+      });
+      const imports = files.map(([file], at) => `import * as m${at} from './${file}';`);
+      const contents = `${imports.join('\n')}\nmodule.exports = require('bundle:${name}.js')({ ${lent} });`;
+      return { contents, resolveDir: root };
+    });
+  },
+});
+
+/** By file, the names that a bundle uses; null for all. Naming them lets the loader drop unused exports. */
+function borrowedBy(code) {
+  const used = new Map();
+  for (const [, variable, name] of code.matchAll(/\b(import_\w+)\.([\w$]+)/g))
+    used.set(variable, (used.get(variable) ?? new Set()).add(name));
+  const borrowed = new Map();
+  for (const [, variable, file] of code.matchAll(/(?:\b(import_\w+) = )?require\("borrowed:([^"]+)"\)/g)) {
+    const isWhole = variable === undefined || borrowed.get(file) === null;
+    borrowed.set(
+      file,
+      isWhole ? null : new Set([...(borrowed.get(file) ?? []), ...(used.get(variable) ?? [])]),
+    );
+  }
+  return borrowed;
+}
+
+/** Builds a feature as a function from the borrowed modules to its exports. */
+async function buildFeature(name, entry, isBorrowed, options) {
+  const borrow = {
+    name: 'borrow',
+    setup({ onResolve }) {
+      onResolve({ filter: /^\./ }, (request) => {
+        const source = sourceOf(options.absWorkingDir, request);
+        const isOwn = source === null || options.inject.includes(source) || !isBorrowed(source);
+        return isOwn ? null : { path: `borrowed:${source}`, external: true };
+      });
+    },
+  };
+  const result = await build({
+    ...options,
+    entryPoints: { [name]: entry },
+    packages: 'bundle',
+    write: false,
+    metafile: true,
+    banner: { js: "'use strict'; module.exports = (borrowed) => { const module = {};" },
+    footer: { js: 'return module.exports; };' },
+    plugins: [...options.plugins, borrow],
+  });
+  const output = result.outputFiles.find(({ path }) => path.endsWith('.js'));
+  const { text } = output;
+  output.contents = Buffer.from(text.replace(/require\("borrowed:([^"]+)"\)/g, 'borrowed["$1"]'));
+  return { name, borrowed: borrowedBy(text), result };
+}
+
+/** The source files of the broker, without those of features. */
+async function modulesOfBroker(root) {
+  const empty = [APIS, ...Object.values(FORMATS)].map((entry) => [entry, { name: '', borrowed: [] }]);
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [BROKER],
+    bundle: true,
+    platform: 'node',
+    packages: 'external',
+    write: false,
+    metafile: true,
+    plugins: [linkFeatures(root, new Map(empty))],
+  });
+  return new Set(Object.keys(metafile.inputs));
+}
+
+/** See features.d.mts. */
+export async function buildFeatures(shared) {
+  const root = shared.absWorkingDir;
+  const features = new Map();
+  const plugin = linkFeatures(root, features);
+  const options = { ...shared, plugins: [...shared.plugins, plugin] };
+  const buildFormat = async ([name, entry]) => {
+    const isBorrowed = (file) => !file.startsWith(`${dirname(entry)}/`);
+    features.set(entry, await buildFeature(name, entry, isBorrowed, options));
+  };
+  const [ofBroker] = await Promise.all([modulesOfBroker(root), ...Object.entries(FORMATS).map(buildFormat)]);
+  features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
+  return { plugin, results: [...features.values()].map(({ result }) => result) };
+}
