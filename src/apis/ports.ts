@@ -7,7 +7,6 @@ import { startApiServer } from '../http/api-server';
 import { httpSecurityOf } from '../http/security';
 import type { HttpClient } from '../http/security/http-security';
 import { openRegistryApi } from './registry-api';
-import { openRest } from './rest-api';
 
 export interface OpenPort {
   readonly port: number;
@@ -20,6 +19,10 @@ export interface OpenPort {
 
 /** An API of one broker. It is closed after its port, and before the broker stops. */
 type BrokerApi = Api<HttpClient> & { close?(): Promise<void> };
+
+/** Evaluated on demand, so that the registry alone starts sooner. */
+const openRest = async (broker: RunningBroker, url: () => string): Promise<BrokerApi> =>
+  (await import('./rest-api')).openRest(broker, url);
 
 const APIS = {
   registry: { title: 'Schema registry', open: openRegistryApi },

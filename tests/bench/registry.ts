@@ -5,7 +5,6 @@ import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { CompressionCode } from '../../protocol/batch';
 import { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/producer';
@@ -201,16 +200,34 @@ function* costlyBodies(): Generator<readonly [string, Buffer]> {
   }
 }
 
+/** The longest time between two runs of a timer during `work`: on the clock, and in CPU time of this thread. */
+async function longestStall(work: () => Promise<unknown>): Promise<string> {
+  const now = (): number[] => [
+    performance.now(),
+    process.platform === 'linux'
+      ? Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1e6
+      : Number.NaN,
+  ];
+  let [last, longest] = [now(), [0, 0]];
+  const tick = (): void => {
+    const current = now();
+    longest = longest.map((most, at) => Math.max(most, current[at]! - last[at]!));
+    last = current;
+  };
+  const timer = setInterval(tick, 1);
+  await work().finally(() => clearInterval(timer));
+  tick();
+  return `${longest[0]!.toFixed(0)} ms (${longest[1]!.toFixed(0)} ms of CPU)`;
+}
+
 async function measureStalls(): Promise<void> {
   const built = require(join(process.cwd(), 'dist/index.js')) as { readonly Broker: typeof Broker };
   const broker = await built.Broker.start({ registry: true });
   const stalls = new Map<string, string[]>();
   for (const [type, body] of costlyBodies()) {
-    const delays = monitorEventLoopDelay({ resolution: 1 });
-    delays.enable();
-    const status = await statusOf(`${broker.registryUrl}/subjects/${type}/versions`, body);
-    delays.disable();
-    stalls.set(type, [...(stalls.get(type) ?? []), `${(delays.max / 1e6).toFixed(0)} ms (status ${status})`]);
+    const url = `${broker.registryUrl}/subjects/${type}/versions`;
+    const stall = await longestStall(async () => assert.equal(await statusOf(url, body), 200));
+    stalls.set(type, [...(stalls.get(type) ?? []), stall]);
   }
   for (const [type, [first, second]] of stalls)
     rows.push([

@@ -204,12 +204,11 @@ export class ReplicatedStore implements SchemaStore {
       const { offset } = current;
       try {
         const hasTopic = this.#topic.image !== undefined;
+        // First, because retention may be about to delete schemas.
+        if (hasTopic && isOn && (await this.#topic.find()) !== null) await this.#topic.secure();
         if (hasTopic || current.topicId !== null) await this.#follower.read(this.#isUp ? 'poll' : 'read');
         this.#isUp = !this.#isClosed;
-        if (hasTopic && isOn) {
-          await this.#topic.secure();
-          await this.#topic.checkIsOnlyRegistry();
-        }
+        if (hasTopic && isOn) await this.#topic.checkIsOnlyRegistry();
         reported = null;
       } catch (error) {
         this.#isUp = false;
