@@ -19,7 +19,7 @@ import { isCombinator, type Shape, Shapes } from './shape';
 /** References chain definitions far deeper than any one of them is nested. */
 const PAIR_DEPTH_MAX = 5 * DEPTH_MAX;
 /** A remembered pair also takes memory, which the budget thus bounds. */
-const PAIR_STEPS = 60;
+const PAIR_STEPS = 90;
 const COMPATIBLE: readonly Finding[] = [];
 
 /** A change that Confluent rejects is reported under its rules, also in a strict check. @throws LimitError */

@@ -206,6 +206,7 @@ class KeywordReader {
   }
 
   objectRules(): ObjectRules {
+    this.context.budget.spend(60);
     const dependentRequired = new Map<string, ReadonlySet<string>>();
     const dependentSchemas = new Map(this.schemaMap('dependentSchemas'));
     for (const [name, value] of this.#members('dependentRequired'))

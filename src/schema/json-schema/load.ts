@@ -8,7 +8,7 @@ import { FALSE_SCHEMA, newResource, type Reference, type Resource, SchemaNode, T
 import { DEFAULT_BASE_URI, draftOfUri, Resources } from './resources';
 import { clip } from './values';
 
-const STEPS_PER_SCHEMA = 60;
+const STEPS_PER_SCHEMA = 100;
 const PATH_LENGTH_MAX = 300;
 
 /** Stands for a metaschema, which is known without being registered. Only the type of a value is checked. */

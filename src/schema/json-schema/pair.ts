@@ -25,7 +25,7 @@ export class Pair {
   report(rule: Rule, path = ''): void {
     if (this.findings.length >= FINDINGS_MAX || (this.comparison.isLenient && LENIENT_RULES.has(rule)))
       return;
-    this.comparison.budget.spend(4 + (path.length >> 5));
+    this.comparison.budget.spend(8 + (path.length >> 5));
     this.findings.push({ rule, path: path.slice(0, PATH_LENGTH_MAX) });
   }
 

@@ -17,7 +17,7 @@ import type { Budget } from '../budget';
 import { LimitError } from '../errors';
 import { clip } from './values';
 
-const PARSE_STEPS_PER_CHARACTER = 60;
+const PARSE_STEPS_PER_CHARACTER = 100;
 /** Larger patterns backtrack, because writing out their repetitions would cost more than most matches. */
 const STATES_MAX = 1_000;
 /** One step of the backtracking matcher, in steps of a budget. */

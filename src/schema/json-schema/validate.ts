@@ -156,7 +156,7 @@ class Validation {
       return `must match the pattern ${clip(pattern.source)}`;
     const test = format === undefined ? null : formatTest(format, draft);
     if (test === null) return null;
-    this.budget.spend(20 + (text.length >> 2));
+    this.budget.spend(20 + text.length);
     return test(text) ? null : `must have the format ${format}`;
   }
 
