@@ -21,6 +21,7 @@ export {
   readEndMarker,
   thinBatch,
 } from './record-build';
+export { MIXED_IDS, NO_ID } from './record-survey';
 export {
   firstRecordAtOrAfter,
   headersOf,
@@ -31,4 +32,4 @@ export {
 } from './records';
 export { markLogAppendTime, validateBatch, validateSmallBatch } from './validate';
 export { AppendErrorCode } from './validate-errors';
-export type { BatchResult, ValidateConfig } from './verdict';
+export type { BatchContents, BatchResult, ValidateConfig } from './verdict';

@@ -11,6 +11,17 @@ export interface RecordSurvey {
   readonly hasNullKey: boolean;
 }
 
+/** The schema id that all keys, and all values, begin with, apart from null ones: byte 0 and an int32. */
+export interface SharedIds {
+  key: number;
+  value: number;
+}
+
+/** Every key, or every value, is null. */
+export const NO_ID = -1;
+/** They differ, or a record has headers, which may name its schema instead. */
+export const MIXED_IDS = -2;
+
 /** No four-byte varint reaches this value. */
 const DELTA_LIMIT = 1 << 28;
 const TOO_LONG = -1;
@@ -51,7 +62,17 @@ function behindHeaders(bytes: Uint8Array, from: number, end: number, count: numb
   return at;
 }
 
+/** `shared` after one more key or value, which ends at `end` and whose length is the packed varint `length`. */
+function withId(shared: number, bytes: Uint8Array, end: number, length: number): number {
+  if (length & NEGATIVE || shared === MIXED_IDS) return shared;
+  const at = end - (length >> 3);
+  if (at + 5 > end || bytes[at] !== 0) return MIXED_IDS;
+  const id = (bytes[at + 1]! << 24) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 8) | bytes[at + 4]!;
+  return id >= 0 && (id === shared || shared === NO_ID) ? id : MIXED_IDS;
+}
+
 /**
+ * @param ids  Set unless the result is null. A pass of its own would cost schema validation as much as this one.
  * @returns null unless `bytes` holds exactly `count` whole records from `from` on, at least one, none larger than
  * `recordSizeBytesMax`, with offset deltas that count from 0.
  */
@@ -60,6 +81,7 @@ export function surveyRecords(
   from: number,
   count: number,
   recordSizeBytesMax: number,
+  ids: SharedIds | null = null,
 ): RecordSurvey | null {
   const { length } = bytes;
   const sizeBytesMax = Math.min(recordSizeBytesMax, DELTA_LIMIT) | 0;
@@ -67,6 +89,8 @@ export function surveyRecords(
   let timestampDeltaMax = -DELTA_LIMIT;
   let indexOfMaxTimestamp = -1;
   let keys = 0;
+  let keyId = NO_ID;
+  let valueId = NO_ID;
   let at = from;
   for (let index = 0; index < count; index++) {
     const size = varintAt(bytes, at);
@@ -80,9 +104,14 @@ export function surveyRecords(
     at += (offset & 3) + 1;
     const key = varintAt(bytes, at);
     at += (key & 3) + 1 + (key & NEGATIVE ? 0 : key >> 3);
+    const keyEnd = at;
     const value = varintAt(bytes, at);
     at += (value & 3) + 1 + (value & NEGATIVE ? 0 : value >> 3);
     const headers = varintAt(bytes, at);
+    if (ids !== null) {
+      keyId = headers === 0 ? withId(keyId, bytes, keyEnd, key) : MIXED_IDS;
+      valueId = headers === 0 ? withId(valueId, bytes, at, value) : MIXED_IDS;
+    }
     at += (headers & 3) + 1;
     if ((timestamp | key | value) < 0 || (offset | headers) & NEGATIVE || offset >> 3 !== index) return null;
     if (headers >> 3 !== 0) at = behindHeaders(bytes, at, end, headers >> 3);
@@ -96,5 +125,9 @@ export function surveyRecords(
     }
   }
   if (at !== length || count <= 0) return null;
+  if (ids !== null) {
+    ids.key = keyId;
+    ids.value = valueId;
+  }
   return { timestampDeltaMin, timestampDeltaMax, indexOfMaxTimestamp, hasNullKey: (keys & NEGATIVE) !== 0 };
 }

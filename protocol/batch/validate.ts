@@ -33,7 +33,7 @@ import {
 import { CompressionCode, compressionCodeOf, decompress } from './compression/compression';
 import { CompressionError } from './compression/error';
 import { rebuildBatch } from './record-build';
-import { surveyRecords } from './record-survey';
+import { MIXED_IDS, type SharedIds, surveyRecords } from './record-survey';
 import { DECOMPRESSED_SIZE_BYTES_MAX, RecordCursor, RecordFormatError } from './records';
 import { AppendErrorCode } from './validate-errors';
 import type { BatchResult, RecordError, RefusedBatch, ValidateConfig, ValidBatch } from './verdict';
@@ -239,13 +239,19 @@ function walkRecords(cursor: RecordCursor, batch: Buffer, config: ValidateConfig
 }
 
 /** What `walkRecords` would find, if that is no error and nothing unusual. Else null. */
-function walkUsual(batch: Buffer, plain: Buffer | null, config: ValidateConfig, nowMs: number): Walk | null {
+function walkUsual(
+  batch: Buffer,
+  plain: Buffer | null,
+  config: ValidateConfig,
+  nowMs: number,
+  ids: SharedIds | null,
+): Walk | null {
   if (isLogAppendTime(batch, 0)) return null;
   const count = recordCountOf(batch, 0);
   const survey =
     plain === null
-      ? surveyRecords(batch, HEADER_SIZE_BYTES, count, Number.POSITIVE_INFINITY)
-      : surveyRecords(plain, 0, count, config.decompressedSizeBytesMax);
+      ? surveyRecords(batch, HEADER_SIZE_BYTES, count, Number.POSITIVE_INFINITY, ids)
+      : surveyRecords(plain, 0, count, config.decompressedSizeBytesMax, ids);
   if (survey === null || (config.isCompacted && survey.hasNullKey)) return null;
   const baseTimestamp = baseTimestampOf(batch, 0);
   const minTimestamp = baseTimestamp + survey.timestampDeltaMin;
@@ -343,8 +349,9 @@ function validateRecords(
   const plain = isPlain
     ? null
     : decompress(sourceCode, source.subarray(HEADER_SIZE_BYTES), plainSizeBytesMax);
+  const ids = config.reportsContents === true ? { key: MIXED_IDS, value: MIXED_IDS } : null;
   const walk =
-    walkUsual(source, plain, config, nowMs) ??
+    walkUsual(source, plain, config, nowMs, ids) ??
     walkRecords(cursorOf(source, plain, config), source, config, nowMs);
   if (walk.errorCode !== 0) return refusedRecords(walk);
 
@@ -389,7 +396,7 @@ function validateRecords(
     isTransactional: isTransactional(source, 0),
     logAppendTimeMs: isAppendTime ? nowMs : -1,
   };
-  return config.keepsPlain === true ? { ...valid, plain } : valid;
+  return ids === null ? valid : { ...valid, contents: { plain, ids } };
 }
 
 function refusedContent(error: unknown): RefusedBatch {

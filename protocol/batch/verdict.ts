@@ -1,5 +1,6 @@
 /** The settings and the result of `validateBatch`. */
 import type { CodecName } from './compression/compression';
+import type { SharedIds } from './record-survey';
 import type { AppendErrorCode } from './validate-errors';
 
 /** Settings of a topic; the comments give their names in Kafka. */
@@ -30,8 +31,8 @@ export interface ValidateConfig {
   readonly compressionLevel: number | null;
   /** The batch may span more offsets than it has records, like a compacted one. It is then not re-compressed. */
   readonly allowsGaps?: boolean;
-  /** The result includes `plain`. Not for another thread, which would have to copy it. */
-  readonly keepsPlain?: boolean;
+  /** The result includes `contents`. Not for another thread, which would have to copy them. */
+  readonly reportsContents?: boolean;
 }
 
 export interface ValidBatch {
@@ -54,8 +55,14 @@ export interface ValidBatch {
   readonly isTransactional: boolean;
   /** -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number;
-  /** The decompressed records, with `keepsPlain`; null if they were not compressed. */
-  readonly plain?: Buffer | null;
+  readonly contents?: BatchContents;
+}
+
+/** What validation has learnt of the records, so that schema validation need not find it out again. */
+export interface BatchContents {
+  /** The decompressed records; null if they were not compressed. */
+  readonly plain: Buffer | null;
+  readonly ids: Readonly<SharedIds>;
 }
 
 export interface RecordError {

@@ -1,5 +1,6 @@
 /** What an append needs of schema validation, which is implemented with the schema registry. */
 import type { ErrorCode } from '../../protocol';
+import type { BatchContents } from '../../protocol/batch';
 import type { PartValidation } from '../config/schema-validation';
 import type { RecordError } from './types';
 
@@ -8,8 +9,8 @@ export interface CheckedBatch {
   readonly parts: readonly PartValidation[];
   /** Begins with a batch that is valid in all other respects. Lent until the check is done. */
   readonly records: Buffer;
-  /** Its decompressed records, if they are at hand. */
-  readonly plain: Buffer | null;
+  /** null if it was validated on another thread. */
+  readonly contents: BatchContents | null;
 }
 
 export interface SchemaRejection {

@@ -9,8 +9,11 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CreateTopicsRequest, encodeRequest, ProduceRequest, ProduceResponse } from '../../protocol';
-import { buildBatch, CompressionCode, codecsInTurns } from '../../protocol/batch';
+import { buildBatch, CompressionCode, codecsInTurns, validateBatch } from '../../protocol/batch';
+import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { resolveSchemaValidation } from '../../src/config/schema-validation';
+import { resolveTopicConfig } from '../../src/config/topic-config';
+import { validationOf } from '../../src/partition/settings';
 import { SchemaValidator } from '../../src/registry/validation/validator';
 import { Budget, INLINE_STEPS } from '../../src/schema/budget';
 import { frame } from '../../src/schema/framing';
@@ -26,7 +29,7 @@ import { type Figures, medianOf } from './turns';
 const ID_SHARE_MAX = 0.03;
 const PAYLOADS_PER_SECOND_MIN = 200_000;
 const [RECORD_COUNT, RECORD_SIZE_BYTES] = [500, 200];
-const [ROUND_COUNT, REQUEST_COUNT, IN_FLIGHT] = [5, 200, 5];
+const [ROUND_COUNT, REQUEST_COUNT, IN_FLIGHT] = [5, 400, 5];
 const TIMEOUT_MS = 60_000;
 const HEADER = { correlationId: 1, clientId: 'bench' };
 const LEVELS = ['none', 'id', 'payload'] as const;
@@ -89,7 +92,7 @@ async function orders({ registry }: TestRegistry): Promise<Buffer[]> {
 const batchOf = (values: readonly Buffer[], compression: CompressionCode): Buffer =>
   buildBatch({ records: values.map((value) => ({ timestamp: Date.now(), key: null, value })), compression });
 
-/** The CPU time of the id check for one record. */
+/** The CPU time that the id check adds to the validation of one record. */
 function idCheckNs({ registry }: TestRegistry, records: Buffer): number {
   const validator = new SchemaValidator({
     registry,
@@ -102,18 +105,32 @@ function idCheckNs({ registry }: TestRegistry, records: Buffer): number {
     countsOf: () => new SchemaValidationCounts(),
   });
   const parts = resolveSchemaValidation(new Map([['value.schema.validation', 'id']]))!;
-  const batchCount = 5_000;
-  const rounds = Array.from({ length: ROUND_COUNT }, (): Figures => {
+  const plain = validationOf('id', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()), 0);
+  const [batchCount, nowMs] = [2_000, Date.now()];
+  const measure = (checksIds: boolean): number => {
     let acceptedCount = 0;
+    const accept = (rejection: unknown): void => {
+      if (rejection === null) acceptedCount++;
+    };
     const before = process.cpuUsage();
-    for (let left = batchCount; left > 0; left--)
-      validator.check({ topicName: 'id', parts, records, plain: null }, (rejection) => {
-        if (rejection === null) acceptedCount++;
-      });
+    for (let left = batchCount; left > 0; left--) {
+      const result = validateBatch(
+        records,
+        checksIds ? { ...plain, reportsContents: true } : plain,
+        nowMs,
+        12,
+      );
+      assert(result.errorCode === 0);
+      if (checksIds) validator.check({ topicName: 'id', parts, records, contents: result.contents! }, accept);
+    }
     const { system, user } = process.cpuUsage(before);
-    assert.equal(acceptedCount, batchCount);
-    return { ns: ((system + user) * 1000) / batchCount / RECORD_COUNT };
-  });
+    assert.equal(acceptedCount, checksIds ? batchCount : 0);
+    return ((system + user) * 1000) / batchCount / RECORD_COUNT;
+  };
+  const rounds = Array.from(
+    { length: 3 * ROUND_COUNT },
+    (): Figures => ({ ns: measure(true) - measure(false) }),
+  );
   return medianOf(rounds, 'ns')!;
 }
 

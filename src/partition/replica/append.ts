@@ -137,7 +137,7 @@ export class Appends {
       const checksSchemas = this.#side.config.schemaValidation !== null;
       const result = validateSmallBatch(
         records,
-        checksSchemas ? { ...validation, keepsPlain: true } : validation,
+        checksSchemas ? { ...validation, reportsContents: true } : validation,
         this.#nowMs(),
         apiVersion,
         validatedHereSizeBytesMax,
@@ -162,7 +162,7 @@ export class Appends {
     const { config, topicName } = this.#side;
     const parts = config.schemaValidation;
     if (parts === null || result.errorCode !== 0) return this.#appendAfterWait(request, result, listener);
-    const batch = { topicName, parts, records: request.records, plain: result.plain ?? null };
+    const batch = { topicName, parts, records: request.records, contents: result.contents ?? null };
     this.#context.schemaChecker!.check(batch, (rejection) => {
       if (rejection === null) return this.#appendAfterWait(request, result, listener);
       listener.done(this.#refused(rejection.errorCode, rejection.errorMessage, rejection.recordErrors));

@@ -79,8 +79,8 @@ export const ALL_NULL = -1;
 export const NOT_SHARED = -2;
 
 /**
- * The position of the reference that all of `count` records have, apart from null ones. That is so in nearly every
- * batch, and this pass is several times faster than a `RecordCursor`.
+ * The position of the reference that all of `count` records have, apart from null ones. This is for batches with headers
+ * or GUIDs, and is several times faster than a `RecordCursor`.
  */
 export function findSharedReference(bytes: Buffer, from: number, count: number, part: RecordPart): number {
   const isKey = part === 'key';

@@ -1,7 +1,14 @@
 /** Validates the batches of one broker against the registry's committed state. */
 import { ErrorCode } from '../../../protocol';
-import { compressionOf, decompressSteps, HEADER_SIZE_BYTES, recordCountOf } from '../../../protocol/batch';
-import type { PartValidation } from '../../config/schema-validation';
+import {
+  type BatchContents,
+  decompressSteps,
+  HEADER_SIZE_BYTES,
+  MIXED_IDS,
+  NO_ID,
+  recordCountOf,
+} from '../../../protocol/batch';
+import type { PartValidation, RecordPart } from '../../config/schema-validation';
 import type { Host } from '../../host/host';
 import type { CheckedBatch, SchemaChecker, SchemaRejection } from '../../partition/schema-check';
 import { INLINE_STEPS } from '../../schema/budget';
@@ -25,12 +32,23 @@ export interface ValidatorOptions {
 
 /** With the one payload that may exceed it, a turn stays below 20 ms. */
 const TURN_STEPS = INLINE_STEPS / 2;
-/** Larger batches are checked in steps. */
-const SINGLE_PASS_SIZE_BYTES_MAX = 2 << 20;
 /** After the registry was out of reach: the pause between warnings, and before `count` waits for it again. */
 const UNAVAILABLE_PAUSE_MS = 30_000;
 
 type Done = (rejection: SchemaRejection | null) => void;
+
+/** The schema that all keys or all values name; true if they are all null, and false if they name several or none. */
+function sharedName(records: Buffer, { ids, plain }: BatchContents, part: RecordPart): SchemaName | boolean {
+  if (ids[part] !== MIXED_IDS) return ids[part] === NO_ID || ids[part];
+  const bytes = plain ?? records;
+  const at = findSharedReference(
+    bytes,
+    plain === null ? HEADER_SIZE_BYTES : 0,
+    recordCountOf(records, 0),
+    part,
+  );
+  return at === ALL_NULL || (at !== NOT_SHARED && schemaNameAt(bytes, at));
+}
 
 export class SchemaValidator implements SchemaChecker {
   /** The schemas that are known to be under the subjects of TopicNameStrategy, for one revision of the state. */
@@ -50,25 +68,17 @@ export class SchemaValidator implements SchemaChecker {
   }
 
   /** The usual case of the level `id`: all records name the same schema, which is known. */
-  #isPlainlyValid({ plain, records, topicName }: CheckedBatch, settings: PartValidation): boolean {
-    if (settings.level !== 'id' || settings.strategy !== 'TopicNameStrategy') return false;
-    const bytes = plain ?? records;
-    if (bytes.length > SINGLE_PASS_SIZE_BYTES_MAX || (plain === null && compressionOf(records, 0) !== 0))
+  #isPlainlyValid({ contents, records, topicName }: CheckedBatch, settings: PartValidation): boolean {
+    if (contents === null || settings.level !== 'id' || settings.strategy !== 'TopicNameStrategy')
       return false;
-    const at = findSharedReference(
-      bytes,
-      plain === null ? HEADER_SIZE_BYTES : 0,
-      recordCountOf(records, 0),
-      settings.part,
-    );
-    if (at === ALL_NULL || at === NOT_SHARED) return at === ALL_NULL;
+    const name = sharedName(records, contents, settings.part);
+    if (typeof name === 'boolean') return name;
     const { state } = this.options.registry;
     if (state !== this.#knownState || state.revision !== this.#knownRevision) {
       this.#known.key.clear();
       this.#known.value.clear();
       [this.#knownState, this.#knownRevision] = [state, state.revision];
     }
-    const name = schemaNameAt(bytes, at);
     const byTopic = this.#known[settings.part];
     if (byTopic.get(topicName)?.has(name)) return true;
     const subject = subjectOf(topicName, settings, '');
@@ -111,7 +121,7 @@ export class SchemaValidator implements SchemaChecker {
     parts: readonly PartValidation[],
   ): Generator<Promise<void>, SchemaRejection | null> {
     const { records, topicName } = batch;
-    const plain = batch.plain ?? (yield* this.#decompress(records));
+    const plain = batch.contents?.plain ?? (yield* this.#decompress(records));
     const enforced: BatchCheck[] = [];
     for (const settings of parts) {
       const isEnforced = settings.level !== 'count';

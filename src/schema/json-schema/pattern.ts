@@ -178,14 +178,13 @@ function contains(ranges: readonly Range[], character: number): boolean {
   return low < ranges.length && ranges[low]![0] <= character;
 }
 
-const FINAL_TERMINATOR = /(?:\r\n|(?<!\r)\n|[\r\x85\u2028\u2029])$/y;
-
 function isAtAnchor(anchor: Anchor, text: string, at: number): boolean {
   if (anchor === 'start') return at === 0;
   if (at === text.length) return true;
   if (anchor === 'end' || at < text.length - 2) return false;
-  FINAL_TERMINATOR.lastIndex = at;
-  return FINAL_TERMINATOR.test(text);
+  // Java's `$` also matches before a final line terminator.
+  const rest = text.slice(at);
+  return rest === '\n' ? text[at - 1] !== '\r' : /^(?:\r\n|[\r\x85\u2028\u2029])$/.test(rest);
 }
 
 /** Thompson's construction: each character visits each state at most once. */

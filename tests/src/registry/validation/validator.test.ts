@@ -1,5 +1,12 @@
+import assert from 'node:assert/strict';
 import { ErrorCode } from '../../../../protocol';
-import { buildBatch, CompressionCode, codecsInTurns, type NewRecord } from '../../../../protocol/batch';
+import {
+  buildBatch,
+  CompressionCode,
+  codecsInTurns,
+  type NewRecord,
+  validateBatch,
+} from '../../../../protocol/batch';
 import { checkSchemaValidation, resolveSchemaValidation } from '../../../../src/config/schema-validation';
 import {
   checkBrokerValidates,
@@ -8,9 +15,11 @@ import {
 import { emptyImage, ImageEdit } from '../../../../src/metadata/image';
 import type { MetadataRecord } from '../../../../src/metadata/records';
 import type { SchemaRejection } from '../../../../src/partition/schema-check';
+import { validationOf } from '../../../../src/partition/settings';
 import { SchemaValidator } from '../../../../src/registry/validation/validator';
 import { frame } from '../../../../src/schema/framing';
 import { SchemaValidationCounts } from '../../../../src/telemetry/schema-validation';
+import { topicConfig } from '../../../support/fixtures';
 import { TestRegistry } from '../support/memory-store';
 
 type Settings = Readonly<Record<string, string>>;
@@ -69,7 +78,15 @@ class Setup {
       ...(item === null || Buffer.isBuffer(item) ? { value: item } : item),
     }));
     const parts = resolveSchemaValidation(mapOf(settings))!;
-    const batch = { topicName: 't', parts, records: buildBatch({ records, compression }), plain: null };
+    const bytes = buildBatch({ records, compression });
+    const result = validateBatch(
+      bytes,
+      { ...validationOf('t', 0, topicConfig(), 0), reportsContents: true },
+      0,
+      12,
+    );
+    assert(result.errorCode === 0);
+    const batch = { topicName: 't', parts, records: bytes, contents: result.contents! };
     return new Promise<SchemaRejection | null>((resolve) => this.#validator.check(batch, resolve));
   }
 
@@ -117,6 +134,33 @@ describe('schema ids', () => {
     expect(setup.warnings).toEqual([expect.stringContaining('the schema registry is unavailable')]);
     expect(await setup.check(COUNT, [json(2, 1)])).toBeNull();
     expect(setup.counts.unavailableBatches).toBe(3);
+  });
+
+  test('one odd record among those of a known id is found, wherever it is', async () => {
+    const setup = new Setup();
+    await setup.register('t-key');
+    await setup.local.registry.catchUp();
+    const settings = { 'key.schema.validation': 'id' };
+    const odd = [
+      Buffer.alloc(0),
+      json(1, 0).subarray(0, 4),
+      json(257, 0),
+      json(-1, 0),
+      Buffer.of(1, 0, 0, 0, 1),
+    ];
+    for (const headers of [[], [{ key: 'trace', value: null }]]) {
+      const keyed = (key: Buffer | null) => ({ key, value: json(7, 0), headers });
+      const valid = [keyed(json(1, 0)), keyed(null)];
+      expect(await setup.errors(settings, valid)).toEqual([]);
+      for (const key of odd) {
+        expect(await setup.errors(settings, [...valid, keyed(key)])).toEqual([
+          expect.stringMatching(/^2 key/),
+        ]);
+        expect(await setup.errors(settings, [keyed(key), ...valid])).toEqual([
+          expect.stringMatching(/^0 key/),
+        ]);
+      }
+    }
   });
 
   test('a soft-deleted version passes, and a permanently deleted one does not', async () => {
@@ -179,6 +223,29 @@ describe('schema ids', () => {
 });
 
 describe('payloads', () => {
+  test('the message indexes of Protobuf select the record name and the type', async () => {
+    const setup = new Setup();
+    const text = 'syntax = "proto3"; package shop; message A {} message B { string sku = 1; }';
+    await setup.register('shop.B', text, 'PROTOBUF');
+    const sku = (byte: number): Buffer => Buffer.of(0x0a, 1, byte);
+    const values = [
+      frame(1, [1], sku(0x61)),
+      frame(1, [1], sku(0xff)),
+      frame(1, [0], sku(0x61)),
+      frame(1, [2], sku(0x61)),
+    ];
+    expect(
+      await setup.errors(
+        { ...PAYLOAD, 'confluent.value.subject.name.strategy': 'RecordNameStrategy' },
+        values,
+      ),
+    ).toEqual([
+      expect.stringMatching(/^1 value: .*sku/),
+      '2 value: schema id 1 is not registered under the subject shop.A',
+      expect.stringMatching(/^3 value: schema id 1: /),
+    ]);
+  });
+
   test.each([CompressionCode.none, CompressionCode.gzip])(
     'errors name record, part and field, with codec %d',
     async (codec) => {
