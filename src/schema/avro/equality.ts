@@ -3,13 +3,22 @@ import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
 import { type AvroType, type Field, typeName } from './types';
 
-export function isSameType(left: AvroType, right: AvroType, budget: Budget, depth = 1): boolean {
+/** @param byName  Stand-ins that equal any type of their name. */
+export function isSameType(
+  left: AvroType,
+  right: AvroType,
+  byName: ReadonlySet<AvroType>,
+  budget: Budget,
+  depth = 1,
+): boolean {
   if (left === right) return true;
   budget.spend(4);
+  if (byName.has(left) || byName.has(right)) return typeName(left) === typeName(right);
   checkDepth(depth, 'the schema', 2 * DEPTH_MAX + 1);
   if (typeName(left) !== typeName(right) || !isSameJson(left.properties, right.properties, budget))
     return false;
-  const isSame = (one: AvroType, other: AvroType): boolean => isSameType(one, other, budget, depth + 1);
+  const isSame = (one: AvroType, other: AvroType): boolean =>
+    isSameType(one, other, byName, budget, depth + 1);
   const isSameField = (one: Field, other: Field): boolean =>
     one.name === other.name &&
     one.order === other.order &&

@@ -182,8 +182,10 @@ export class Parser {
   #define(type: NamedType): NamedType {
     const { full } = type.name;
     const earlier = this.#types.get(full);
+    // Printing repeats a type that is nested in a reference. If it is recursive, the stored text must still load.
+    const byName = this.isNew ? new Set<AvroType>() : this.#forward;
     if (earlier === undefined) this.#types.set(full, type);
-    else if (!isSameType(earlier, type, this.budget))
+    else if (!isSameType(earlier, type, byName, this.budget))
       throw this.#error(`the type ${quoted(full)} is defined twice, in different ways`);
     return type;
   }

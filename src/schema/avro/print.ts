@@ -1,17 +1,26 @@
 /** Prints a schema as Confluent stores it. Ids and GUIDs depend on every byte. */
 import { type Budget, checkDepth } from '../budget';
+import { SchemaError } from '../errors';
 import { type JsonNumber, type JsonObject, type JsonValue, type PrintOptions, printJson } from '../json';
 import { normalizeDefault } from './defaults';
 import { hasConfluentLogicalType } from './logical-types';
 import { doubleJson } from './numbers';
-import { type AvroType, type Field, isNamed, type Name, type NamedType, qualifiedAlias } from './types';
+import {
+  type AvroType,
+  excerpt,
+  type Field,
+  isNamed,
+  type Name,
+  type NamedType,
+  qualifiedAlias,
+} from './types';
 
 /** A reference to a type with such a name keeps its namespace. */
 const KIND = /^(?:null|boolean|int|long|float|double|bytes|string|record|enum|fixed|array|map|union)$/;
 
 const byText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
-/** @param known  Full names that are defined elsewhere, and so printed as references. @throws LimitError */
+/** @param known  Full names that are defined elsewhere, and so printed as references. @throws SchemaError, LimitError */
 export function print(
   root: AvroType,
   known: readonly string[],
@@ -23,6 +32,8 @@ export function print(
 
 class Printer {
   readonly #options: PrintOptions;
+  /** The full names of the records that enclose the current position. */
+  readonly #open = new Set<string>();
 
   constructor(
     private readonly known: Set<string>,
@@ -62,6 +73,11 @@ class Printer {
 
   #named(type: NamedType, enclosing: string | null, depth: number): string {
     const { name } = type;
+    // A use before the definition can cause this. Avro has no way to write such a reference.
+    if (name.namespace === null && enclosing !== null && this.#open.has(name.full))
+      throw new SchemaError(
+        `the record ${excerpt(name.full)} needs a namespace: it contains itself through a type that has one`,
+      );
     if (this.known.has(name.full)) return this.#json(relativeName(name, enclosing));
     this.known.add(name.full);
     const kind = type.kind === 'record' && type.isError && !this.isNormalized ? 'error' : type.kind;
@@ -70,7 +86,9 @@ class Printer {
     if (type.doc !== null && (type.doc !== '' || !this.isNormalized)) text += this.#member('doc', type.doc);
     if (type.kind === 'record') {
       checkDepth(depth, 'the schema');
+      this.#open.add(name.full);
       text += `,"fields":[${type.fields.map((field) => this.#field(field, name.namespace, depth)).join(',')}]`;
+      this.#open.delete(name.full);
     } else if (type.kind === 'enum') {
       text +=
         this.#member('symbols', type.symbols) + this.#member('default', type.defaultSymbol ?? undefined);

@@ -1,6 +1,7 @@
 /** Parsing, printing and comparing Avro schemas. */
+import assert from 'node:assert/strict';
 import { avroFormat } from '../../../src/schema/avro';
-import { Budget, INLINE_STEPS } from '../../../src/schema/budget';
+import { BACKGROUND_STEPS, Budget, INLINE_STEPS } from '../../../src/schema/budget';
 import { LimitError, SchemaError } from '../../../src/schema/errors';
 import { SchemaGenerator, textOf } from '../../src/schema/avro/generate';
 import { JSON_TOKENS } from './json-value';
@@ -22,7 +23,16 @@ export const createTarget = (): FuzzTarget<{ texts: readonly string[]; isNew: bo
     try {
       const schemas = texts.map((text) => avroFormat.parse({ text, references: [] }, { isNew, budget }));
       for (const reader of schemas) {
-        for (const style of ['plain', 'normalized'] as const) JSON.parse(reader.print(style, budget));
+        for (const style of isNew ? (['plain', 'normalized'] as const) : []) {
+          const text = reader.print(style, budget);
+          const load = () =>
+            avroFormat.parse(
+              { text, references: [] },
+              { isNew: false, budget: new Budget(BACKGROUND_STEPS) },
+            );
+          assert.doesNotThrow(load, `the registry would store ${text}`);
+        }
+        JSON.parse(reader.print('resolved', budget));
         for (const writer of schemas)
           reader.checkCanRead(writer, { budget, isStrict: isNew, isLenient: false });
       }

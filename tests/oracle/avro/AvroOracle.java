@@ -46,6 +46,9 @@ public class AvroOracle {
     Schema schema = parse(test, test.get("schema").asText(), isNew, references);
     if (schema == null) return result;
     result.put("plain", schema.toString(references, false)).put("resolved", schema.toString());
+    // Avro can print a schema as text that it cannot parse, or that means another schema.
+    Schema reloaded = parse(test, schema.toString(references, false), isNew, new ArrayList<>());
+    result.put("reloads", reloaded != null && reloaded.equals(schema));
     try {
       Set<String> known = new HashSet<>();
       for (Schema reference : references) known.add(reference.getFullName());

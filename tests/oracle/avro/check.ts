@@ -42,6 +42,7 @@ interface Case {
 
 interface Result {
   readonly plain?: string;
+  readonly reloads?: boolean;
   readonly resolved?: string;
   readonly normalized?: string;
   readonly findings?: readonly (readonly string[] | null)[];
@@ -153,8 +154,13 @@ function compareCase(test: Case, java: Result, compare: Compare): void {
   const schema = parse(test, test.schema);
   compare(java.plain === undefined ? 'rejected' : 'accepted', schema !== null, java.plain !== undefined);
   if (schema === null || java.plain === undefined) return;
-  for (const style of ['plain', 'resolved', 'normalized'] as const)
-    if (java[style] !== undefined) compare(style, schema.print(style, budget()), java[style]);
+  try {
+    for (const style of ['plain', 'resolved', 'normalized'] as const)
+      if (java[style] !== undefined) compare(style, schema.print(style, budget()), java[style]);
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    compare('unprintable', false, java.reloads);
+  }
   const other = parse(test, test.other);
   compare('changed', other !== null, java.findings !== undefined);
   if (other !== null && java.findings !== undefined) {

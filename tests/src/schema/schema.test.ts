@@ -92,6 +92,17 @@ describe('Avro', () => {
     expect(parse(text).print('normalized', budget())).toBe(text);
   });
 
+  test('loads the printed text of a recursive type from inside a reference', () => {
+    const references = [{ name: 'M', source: { text: record(field(list), 'M'), references: [] } }];
+    const printed = parse('["R"]', true, references).print('plain', budget());
+    expect(parse(printed, false, references).print('plain', budget())).toBe(`[${list}]`);
+  });
+
+  test('refuses to print text that would not load', () => {
+    const schema = parse(`[${record(field('"a.S"'))},${record(field('"R"'), 'a.S')}]`);
+    expect(() => schema.print('plain', budget())).toThrow('the record R needs a namespace');
+  });
+
   test('prints references by name, or resolved', () => {
     const inner = { name: 'F', source: { text: fixed(1), references: [] } };
     const middle = { name: 'M', source: { text: record(field('"F"'), 'M'), references: [inner] } };
