@@ -26,6 +26,7 @@ import { pyralogSuite } from './pyralog/suite';
 import { runSuites } from './runner';
 import { saramaSuite } from './sarama/suite';
 import { securitySuite } from './security/suite';
+import { standaloneSuite } from './standalone/suite';
 import type { Suite } from './suite';
 import { telemetrySuite } from './telemetry/suite';
 import { testingSuite } from './testing/suite';
@@ -58,6 +59,7 @@ const suites: readonly Suite[] = [
   adminKafkaToolsSuite,
   securitySuite,
   testingSuite,
+  standaloneSuite,
 ];
 
 runSuites(suites, process.argv.slice(2));

@@ -11,6 +11,7 @@ const FORMATS = {
   'json-schema': 'src/schema/json-schema/index.ts',
 };
 const APIS = 'src/apis/apis.ts';
+const STANDALONE = 'src/standalone/standalone.ts';
 const BROKER = 'src/cli/start/start.ts';
 
 /** Where an import of a project file leads, relative to the root; null for other imports. */
@@ -29,7 +30,7 @@ const linkFeatures = (root, features) => ({
   name: 'link-features',
   setup({ onLoad, onResolve }) {
     // Only these names can lead to a feature; a callback for every import would slow the build.
-    onResolve({ filter: /^\..*\/(?:apis|avro|protobuf|json-schema|index)$/ }, (request) => {
+    onResolve({ filter: /^\..*\/(?:apis|standalone|avro|protobuf|json-schema|index)$/ }, (request) => {
       const source = sourceOf(root, request);
       if (!features.has(source) || request.kind === 'entry-point') return null;
       if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
@@ -95,7 +96,10 @@ async function buildFeature(name, entry, isBorrowed, options) {
 
 /** The source files of the broker, without those of features. */
 async function modulesOfBroker(root) {
-  const empty = [APIS, ...Object.values(FORMATS)].map((entry) => [entry, { name: '', borrowed: [] }]);
+  const empty = [APIS, STANDALONE, ...Object.values(FORMATS)].map((entry) => [
+    entry,
+    { name: '', borrowed: [] },
+  ]);
   const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: [BROKER],
@@ -121,5 +125,9 @@ export async function buildFeatures(shared) {
   };
   const [ofBroker] = await Promise.all([modulesOfBroker(root), ...Object.entries(FORMATS).map(buildFormat)]);
   features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
+  features.set(
+    STANDALONE,
+    await buildFeature('standalone', STANDALONE, (file) => ofBroker.has(file), options),
+  );
   return { plugin, results: [...features.values()].map(({ result }) => result) };
 }

@@ -11,6 +11,7 @@ import { calledTool } from './cli/parse/kafka-tool';
 import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
+import { serviceCommands, serviceOptions } from './cli/start/service-arguments';
 import { printable } from './text/printable';
 import { version } from './version';
 
@@ -59,6 +60,11 @@ const declareStart = (command: Argv) =>
     .positional('config', { type: 'string', describe: "A properties file in Kafka's format" })
     .options(startOptions);
 
+const declareService = (command: Argv) =>
+  command
+    .positional('config', { type: 'string', describe: "A properties file in Confluent's format" })
+    .options(serviceOptions);
+
 const TOOLS_HELP = "Install drop-in replacements for Kafka's command-line tools";
 const declareTools = (command: Argv) =>
   command
@@ -89,6 +95,8 @@ async function outline(name?: string): Promise<Outline> {
         name === undefined || name === own ? client!.declareCommand(own, command as Argv) : command,
       );
     }
+    for (const [service, describe] of serviceCommands)
+      all.command(`${service} [config]`, describe, declareService);
     all.command(TOOLS, TOOLS_HELP, declareTools);
     all.command(COMPLETION, 'Print a shell completion script', declareCompletion);
   });
@@ -112,6 +120,15 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
       describe,
       async (command) => (await clientSide()).declareCommand(nameOf(usage), command as Argv),
       async (argv) => (await clientSide()).runCommand(nameOf(usage), argv),
+    );
+  }
+  for (const [service, describe] of serviceCommands) {
+    commandLine.command(
+      `${service} [config]`,
+      describe,
+      declareService,
+      async ({ env, override = [], ...argv }) =>
+        (await brokerSide()).start({ ...argv, service, override, env: env ? '' : undefined }),
     );
   }
   await commandLine

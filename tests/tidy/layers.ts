@@ -133,6 +133,8 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
     'broker',
     'http',
   ],
+  // The registry or the HTTP API without a broker, over the client.
+  standalone: [...ground, 'host/node', 'security', 'client', 'schema', 'registry', 'rest', 'http', 'apis'],
   // Inspection, backup and recovery of the data directory of a stopped broker.
   'data-dir': [
     'protocol',
@@ -179,6 +181,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
   'cli/parse': ['text'],
   // A broker in a process of its own.
   'cli/start': [
+    'standalone',
     'protocol',
     'version',
     'text',
@@ -285,6 +288,7 @@ export const worldFiles = {
     'src/embedded.ts',
     'src/embedded/',
     'src/launch/',
+    'src/standalone/',
     'src/data-dir/backup.ts',
     'src/data-dir/recover.ts',
     'src/client/',
@@ -342,6 +346,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/start/code-cache.ts',
     'src/http/auth.ts',
     'src/http/security/',
+    'src/standalone/password-file.ts',
     'src/registry/state/guid.ts',
     ...worldFiles.lock,
   ],
@@ -351,12 +356,20 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],
   'node:http': [
+    'src/standalone/',
+    'src/cli/kafka-tools/cub.ts',
     'src/client/registry-client.ts',
     ...worldFiles.http,
     'src/host/node/',
     'src/cli/commands/test.ts',
   ],
-  'node:https': ['src/client/registry-client.ts', 'src/host/node/'],
+  'node:stream/consumers': ['src/standalone/'],
+  'node:https': [
+    'src/standalone/',
+    'src/cli/kafka-tools/cub.ts',
+    'src/client/registry-client.ts',
+    'src/host/node/',
+  ],
   'node:stream': [...worldFiles.http, 'src/client/connection.ts', 'src/client/in-process-socket.ts'],
   'node:perf_hooks': [
     'src/client/perf/',

@@ -28,6 +28,8 @@ import { afterEachCollection, HeapGrowth } from './heap-growth';
 import { logLevelOf } from './log-level';
 import { memoryProblem } from './memory-limit';
 import { OtherProcesses, obeyFirst, ownIndex, reportServing } from './processes';
+import { serviceOf, startService } from './service';
+import type { ServiceArguments } from './service-arguments';
 import { isHangupIgnored, isRunByNpm, type Launch, ParentWatch, StopRequests } from './stop-signals';
 import { isOpenToAll, withTestControls } from './test-controls';
 
@@ -53,7 +55,7 @@ function tuneCollector(): void {
   });
 }
 
-export async function start(args: StartArguments): Promise<void> {
+export async function start(args: ServiceArguments): Promise<void> {
   tuneCollector();
   // The broker's own log levels, which clients may change, decide what is written.
   const output = standardOutput();
@@ -69,6 +71,8 @@ export async function start(args: StartArguments): Promise<void> {
     const options = withTestControls(args, process.env);
     const logLevel = logLevelOf(options.logLevel, process.env);
     levels.setLevel(ROOT_LOGGER, logLevel);
+    const service = serviceOf(args, process.env, logger);
+    if (service !== null) return serving([await startService(service, args, process.env, logger)]);
     const problem = memoryProblem(process.constrainedMemory() ?? 0, options.processes);
     if (problem !== null) throw new UsageError(problem);
     const environment = containerSettings(options, process.env, logger);
@@ -275,15 +279,17 @@ function adminOf(
   };
 }
 
+type Stoppable = Pick<RunningBroker, 'stop'>;
+
 /** Returns a function to call with the brokers once they are ready. */
 function stopOnRequest(
   logger: Logger,
   exit: Exit,
   others: OtherProcesses,
-): (brokers: readonly RunningBroker[]) => void {
-  let serving: readonly RunningBroker[] | null = null;
+): (brokers: readonly Stoppable[]) => void {
+  let serving: readonly Stoppable[] | null = null;
   const requests = new StopRequests();
-  const stopAll = (brokers: readonly RunningBroker[]): void => {
+  const stopAll = (brokers: readonly Stoppable[]): void => {
     Promise.all([...brokers, others].map((each) => each.stop())).then(
       () => {
         logger.info('Stopped');

@@ -1,0 +1,82 @@
+/** The schemas of the HTTP API, from any registry with Confluent's API. */
+import { type RegistryClient, RegistryError, type SubjectVersion } from '../../client/registry-client';
+import { RegistrySchemas } from '../../client/registry-schemas';
+import { BoundedCache } from '../../registry/cache';
+import { invalidSchema } from '../../registry/state/errors';
+import { contextOf, DEFAULT_CONTEXT } from '../../registry/state/names';
+import type { RestSchema, RestSchemas, RestSchemaVersion } from '../../rest/context';
+import { INLINE_STEPS } from '../../schema/budget';
+import { LimitError, SchemaError } from '../../schema/errors';
+import type { SchemaType } from '../../schema/format';
+
+/** In characters of the keys. */
+const CACHE_WEIGHT_MAX = 8 * 1024 * 1024;
+const ENTRY_WEIGHT = 1_000;
+
+/** As in Confluent's clients, what an id or a registration resolves to is cached, whereas a version is not. */
+export class RemoteSchemas implements RestSchemas {
+  readonly #client: RegistryClient;
+  readonly #schemas: RegistrySchemas;
+  readonly #versions = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
+  readonly #registered = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
+
+  constructor(client: RegistryClient) {
+    this.#client = client;
+    this.#schemas = new RegistrySchemas(client, 2 * INLINE_STEPS);
+  }
+
+  async byId(id: number, subject: string): Promise<RestSchema | null> {
+    // A registry may respond with 404 if the subject does not have the schema, so it is passed only for its context.
+    const parsed = await orNull(
+      this.#schemas.byId(id, contextOf(subject) === DEFAULT_CONTEXT ? undefined : subject),
+    );
+    return parsed && { id, parsed };
+  }
+
+  async byGuid(guid: string): Promise<RestSchema | null> {
+    const parsed = await orNull(this.#schemas.byGuid(guid));
+    // The response has no id, and decoding needs none.
+    return parsed && { id: -1, parsed };
+  }
+
+  async version(subject: string, version: number | 'latest'): Promise<RestSchemaVersion | null> {
+    const found = await orNull(this.#client.version(subject, version));
+    const schema = found && (await this.byId(found.id, subject));
+    return schema && { ...schema, subject, version: found.version };
+  }
+
+  async versionOf(subject: string, id: number): Promise<number | null> {
+    const key = `${id} ${subject}`;
+    const cached = this.#versions.get(key);
+    if (cached !== undefined) return cached;
+    type Holder = Pick<SubjectVersion, 'subject' | 'version'> | null;
+    const path = `/schemas/ids/${id}/versions`;
+    const holders = await orNull(
+      this.#client.request<Holder[]>('GET', path, { subject }, null, Array.isArray),
+    );
+    const version = holders?.findLast((holder) => holder?.subject === subject)?.version ?? null;
+    if (version !== null) this.#versions.set(key, version, ENTRY_WEIGHT);
+    return version;
+  }
+
+  async register(subject: string, type: SchemaType, text: string): Promise<RestSchemaVersion> {
+    const key = JSON.stringify([subject, type, text]);
+    let id = this.#registered.get(key);
+    if (id === undefined) {
+      ({ id } = await this.#client.register(subject, { schema: text, schemaType: type }).catch(rethrow));
+      this.#registered.set(key, id, ENTRY_WEIGHT + key.length);
+    }
+    const [schema, version] = await Promise.all([this.byId(id, subject), this.versionOf(subject, id)]);
+    if (schema !== null && version !== null) return { ...schema, subject, version };
+    throw new RegistryError(`Schema ${id} is registered, but subject ${subject} does not have it`, 500);
+  }
+}
+
+const orNull = <T>(request: Promise<T>): Promise<T | null> =>
+  request.catch((error) => (error instanceof RegistryError && error.status === 404 ? null : rethrow(error)));
+
+function rethrow(error: unknown): never {
+  // A registry that cannot be reached is worth a retry.
+  if (error instanceof RegistryError && error.status === 0) throw new RegistryError(error.message, 503);
+  throw error instanceof SchemaError || error instanceof LimitError ? invalidSchema(error.message) : error;
+}
