@@ -16,16 +16,17 @@ RUN --mount=type=secret,id=certificates \
 COPY . .
 RUN npm run executable
 
-# What scripts in containers use: bash, curl, wget, nc, ps, netstat and the usual small programs. Documentation and
-# the tools for disks are removed.
+# What scripts in containers use: bash, curl, wget, nc, ps, netstat and the usual small programs. Documentation, the
+# tools for disks, the texts of package dialogs and the time zones with leap seconds are removed.
 FROM debian:bookworm-slim AS system
 RUN apt-get update && apt-get install -y --no-install-recommends curl net-tools netcat-openbsd procps wget && \
   dpkg --purge --force-remove-protected e2fsprogs libext2fs2 libss2 logsave && \
   rm -rf /var/lib/apt/lists/* /var/lib/dpkg/*-old /var/cache/* /var/log/* /usr/lib/*/gconv && \
-  cd /usr/share && rm -rf bash-completion doc info lintian locale man
+  cd /usr/share && rm -rf bash-completion doc info lintian locale man zoneinfo/right
 COPY --from=program /pyralog/dist/pyralog /usr/local/bin/
 COPY docker /docker
-RUN sh /docker/arrange.sh && rm -r /docker /var/lib/dpkg/info/*.md5sums /var/lib/dpkg/info/*.symbols
+RUN sh /docker/arrange.sh && rm -r /docker && \
+  cd /var/lib/dpkg/info && rm -- *.md5sums *.symbols *.templates
 
 # The copy leaves the space of removed files behind.
 FROM scratch

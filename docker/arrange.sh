@@ -21,13 +21,14 @@ for folder in /opt/kafka/bin /opt/bitnami/kafka/bin /usr/bin; do
 done
 place zookeeper-server-start /usr/bin/zookeeper-server-start /opt/kafka/bin/zookeeper-server-start.sh
 
-# The scripts that start the broker.
+# The scripts that start the broker, the registry or the proxy.
 place start /etc/kafka/docker/run /etc/kafka/docker/launch /etc/confluent/docker/run /etc/confluent/docker/launch \
   /opt/bitnami/scripts/kafka/run.sh /run.sh /usr/bin/start-kafka.sh
+place service-start /usr/bin/schema-registry-start /usr/bin/kafka-rest-start
 
 place entrypoint /entrypoint.sh /opt/bitnami/scripts/kafka/entrypoint.sh /docker-entrypoint.sh /__cacert_entrypoint.sh
 mkdir -p /usr/share/pyralog
-pyralog --help | sed -n 's/^  pyralog \([a-z]*\).*/\1/p' >/usr/share/pyralog/commands
+pyralog --help | sed -n 's/^  pyralog \([a-z-]*\).*/\1/p' >/usr/share/pyralog/commands
 grep -qx topic /usr/share/pyralog/commands
 
 # The setup steps of those images. The broker needs none, but users' scripts run, source or edit them.
@@ -48,6 +49,10 @@ for folder in /opt/kafka/config /etc/kafka /opt/bitnami/kafka/config /kafka/conf
 done
 install -m 666 "$here/config/server.properties" /etc/kafka/kafka.properties
 install -m 666 /dev/null /etc/kafka/docker/initial-users
+for service in schema-registry kafka-rest; do
+  install -d -m 777 "/etc/$service" "/etc/$service/secrets"
+  install -m 666 /dev/null "/etc/$service/$service.properties"
+done
 install -d -m 777 /etc/kafka/secrets /opt/bitnami/kafka/config/certs /mnt/shared/config
 
 # Where users mount a volume or store data. A new volume gets the permissions of the directory, and the container may

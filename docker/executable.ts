@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Plugin, transform } from 'esbuild';
 import { buildFeatures } from './features.mjs';
 
 const isWindows = process.platform === 'win32';
@@ -21,6 +21,9 @@ const THREADS = {
   'codecs.js': 'protocol/batch/codecs-thread.ts',
   'schema-thread.js': 'src/apis/schema-thread.ts',
 };
+
+/** Removes indentation and comments. Names stay, for stack traces. */
+const COMPACT = { minifyWhitespace: true, lineLimit: 200 } as const;
 
 const zstdFolder = resolve('node_modules/@bokuweb/zstd-wasm/dist/common');
 
@@ -109,14 +112,14 @@ async function main(): Promise<void> {
   try {
     const features = await buildFeatures({ ...common, outdir: folder });
     for (const { contents, path } of features.results.flatMap(({ outputFiles }) => outputFiles)) {
-      writeFileSync(path, contents);
+      writeFileSync(path, (await transform(contents, COMPACT)).code);
       files.set(basename(path), path);
     }
     common.plugins.push(features.plugin);
     const program = join(folder, 'pyralog.js');
-    await build({ ...common, entryPoints: ['src/main.ts'], outfile: program });
+    await build({ ...common, ...COMPACT, entryPoints: ['src/main.ts'], outfile: program });
     for (const [name, entry] of Object.entries(THREADS)) {
-      await build({ ...common, entryPoints: [entry], outfile: join(folder, name) });
+      await build({ ...common, ...COMPACT, entryPoints: [entry], outfile: join(folder, name) });
       files.set(name, join(folder, name));
     }
     const hasOwnBuilder = canBuild();

@@ -1,10 +1,10 @@
-/** `cub`, which scripts in Confluent's images use to wait for brokers. */
+/** `cub`, which scripts in Confluent's images use to wait for brokers, a registry or a REST proxy. */
 
 import { Cluster, type ClusterOptions, pause } from '../../client/cluster';
 import { unappliedSettings, unappliedWarning } from '../../client/unapplied-settings';
 import { illegal, sentenceOf } from './java/errors';
 import { bootstrapWithoutZookeeper, parseServers, readSettings, securityOf } from './shell/connect';
-import { type ParsedOptions, text, whole } from './shell/options';
+import { flag, type ParsedOptions, text, whole } from './shell/options';
 import type { ToolOfParts } from './shell/subcommands';
 import type { Terminal } from './shell/terminal';
 
@@ -21,6 +21,13 @@ const ready = {
   s: text('protocol', '', { means: 'security' }),
 } as const;
 
+const httpReady = {
+  secure: flag('Use HTTPS'),
+  'ignore-cert': flag("Do not verify the server's certificate"),
+  username: text('name', 'The user for Basic authentication'),
+  password: text('password', 'Its password'),
+} as const;
+
 export const cubTool: ToolOfParts = {
   about: 'Confluent Platform Utility Belt: waits until the brokers are up.',
   parts: {
@@ -29,6 +36,18 @@ export const cubTool: ToolOfParts = {
       options: ready,
       required: [],
       run: kafkaReady,
+    },
+    'sr-ready': {
+      about: 'sr-ready HOST PORT SECONDS: wait for a schema registry',
+      options: httpReady,
+      required: [],
+      run: (options, terminal) => awaitHttp('/config', options, terminal),
+    },
+    'kr-ready': {
+      about: 'kr-ready HOST PORT SECONDS: wait for a REST proxy',
+      options: httpReady,
+      required: [],
+      run: (options, terminal) => awaitHttp('/topics', options, terminal),
     },
     'zk-ready': {
       about: 'zk-ready HOST:PORT SECONDS: succeeds immediately, because Kafka no longer uses ZooKeeper',
@@ -70,6 +89,36 @@ async function kafkaReady(options: ParsedOptions, terminal: Terminal): Promise<n
   } catch (error) {
     terminal.tell(`${sentenceOf(error)}\n`);
   }
+  return 1;
+}
+
+async function awaitHttp(path: string, options: ParsedOptions, terminal: Terminal): Promise<number> {
+  const [host, port, seconds] = options.others;
+  const url = `${options.has('secure') ? 'https' : 'http'}://${host}:${port}`;
+  if (options.others.length !== 3 || !URL.canParse(url) || !(Number(seconds) > 0)) {
+    terminal.tell('Expected a host, a port and the seconds to wait, as in: cub sr-ready localhost 8081 40\n');
+    return 1;
+  }
+  const { get } = options.has('secure') ? await import('node:https') : await import('node:http');
+  const user = options.text('username');
+  const signal = AbortSignal.timeout(Math.min(Math.ceil(Number(seconds) * 1_000), 2 ** 31 - 1));
+  const settings = {
+    auth: user === null ? null : `${user}:${options.text('password') ?? ''}`,
+    rejectUnauthorized: !options.has('ignore-cert'),
+    agent: false,
+    signal,
+  };
+  let problem = 'no response';
+  while (!signal.aborted) {
+    const outcome = await new Promise<number | Error>((resolve) => {
+      get(url + path, settings, (response) => resolve(response.destroy().statusCode!)).on('error', resolve);
+    });
+    if (outcome === 200) return 0;
+    if (typeof outcome === 'number') problem = `status ${outcome}`;
+    else if (!signal.aborted) problem = outcome.message || String((outcome as NodeJS.ErrnoException).code);
+    await pause(RETRY_PAUSE_MS);
+  }
+  terminal.tell(`${url}${path} is not ready: ${problem}\n`);
   return 1;
 }
 
