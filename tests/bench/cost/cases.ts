@@ -13,19 +13,21 @@ export interface Case {
   /** Rounds in one sample. */
   readonly rounds: number;
   readonly settings: readonly string[];
-  /** @param topic  Exists, and has one empty partition. */
+  /** Defaults to 1. */
+  readonly partitions?: number;
+  /** @param topic  Exists, and is empty. */
   prepare(broker: CountedBroker, topic: string, connections: number): Promise<Load>;
 }
 
 const PLAIN = ['offsets.topic.num.partitions=1'];
 const GUARDED = [...PLAIN, ...AUTHORIZER];
 
-function produceRequest(topic: string, sizeBytes: number, producer: object = {}): Request {
+function produceRequest(topic: string, sizeBytes: number, producer: object = {}, index = 0): Request {
   const records = buildBatch({
     records: [{ timestamp: Date.now(), key: null, value: Buffer.alloc(sizeBytes) }],
     ...producer,
   });
-  const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
+  const topicData = [{ name: topic, partitionData: [{ index, records }] }];
   return { api: 'Produce', version: 12, body: { acks: -1, timeoutMs: 30_000, topicData } };
 }
 
@@ -35,6 +37,10 @@ const produce =
     const request = produceRequest(topic, sizeBytes);
     return () => request;
   };
+
+/** With thousands of partitions, no two batches of a journal write share a partition. */
+const produceSpread: Case['prepare'] = async (_, topic) => (connection) =>
+  produceRequest(topic, 100, {}, connection);
 
 /** Idempotent producers, under a quota that they never reach. */
 const produceGuarded: Case['prepare'] = async (broker, topic, connections) => {
@@ -84,6 +90,14 @@ const commit: Case['prepare'] = async (broker, topic) => {
 export const cases: readonly Case[] = [
   { name: 'produce-1', connections: 1, rounds: 32, settings: PLAIN, prepare: produce(100) },
   { name: 'produce-64', connections: 64, rounds: 4, settings: PLAIN, prepare: produce(100) },
+  {
+    name: 'produce-spread-64',
+    connections: 64,
+    partitions: 64,
+    rounds: 4,
+    settings: PLAIN,
+    prepare: produceSpread,
+  },
   { name: 'fetch-1', connections: 1, rounds: 32, settings: PLAIN, prepare: fetch },
   { name: 'commit-1', connections: 1, rounds: 32, settings: PLAIN, prepare: commit },
   { name: 'commit-16', connections: 16, rounds: 8, settings: PLAIN, prepare: commit },

@@ -7,14 +7,15 @@
  *   systemCalls     reads and writes of all threads
  *
  * A case is named after its request and its number of connections. `guarded` has idempotent producers, an authorizer
- * and a quota. Exits with 1 if a figure is above its budget, or if `calls` is so far below it that the budget must be
+ * and a quota; in `spread` each connection has its own partition.
+ * Exits with 1 if a figure is above its budget, or if `calls` is so far below it that the budget must be
  * lowered. `--update` lowers budgets and never raises one.
  * `--functions N` lists the N most called functions.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { waitUntil } from '../../support/wait';
-import { outcomeOf } from '../scaling/target';
+import { outcomeOf, times } from '../scaling/target';
 import { type Case, cases, requestsOf } from './cases';
 import { CountedBroker, type Counts, type FunctionCalls } from './counted-broker';
 
@@ -45,10 +46,10 @@ function isSteady(samples: readonly Counts[]): boolean {
   return last.systemCalls === before.systemCalls && Math.abs(last.calls / before.calls - 1) < 0.002;
 }
 
-async function createTopic(broker: CountedBroker, name: string): Promise<void> {
-  const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }];
+async function createTopic(broker: CountedBroker, name: string, numPartitions: number): Promise<void> {
+  const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }];
   await broker.round([{ api: 'CreateTopics', version: 7, body: { topics, timeoutMs: 30_000 } }]);
-  const partitions = [{ partitionIndex: 0, timestamp: -1 }];
+  const partitions = times(numPartitions, (partitionIndex) => ({ partitionIndex, timestamp: -1 }));
   const body = { replicaId: -1, topics: [{ name, partitions }] };
   await waitUntil(
     `a leader of ${name}`,
@@ -58,7 +59,7 @@ async function createTopic(broker: CountedBroker, name: string): Promise<void> {
 
 async function measure(broker: CountedBroker, one: Case, functionCount: number): Promise<Cost> {
   const { name, connections, rounds } = one;
-  await createTopic(broker, name);
+  await createTopic(broker, name, one.partitions ?? 1);
   const load = await one.prepare(broker, name, connections);
   const samples: Counts[] = [];
   await broker.takeCounts();
