@@ -343,6 +343,8 @@ function buildConfig(
       recentSizeBytesMax: integer('journal.recent.bytes'),
       recycledSizeBytesMax: integer('journal.spare.bytes'),
       unsentSizeBytesMax: integer('fetch.unsent.bytes'),
+      // A stalled disk must not stop the heartbeats to other brokers.
+      blockingMsMax: cluster === null ? integer('disk.blocking.ms') : 0,
     },
     connectionsPerAddressOverrides: addressCounts(value('max.connections.per.ip.overrides')!),
     settings: set,

@@ -73,6 +73,7 @@ delegation.token.max.lifetime.ms Age beyond which a delegation token cannot be r
 delegation.token.secret.key Secret for creating and verifying delegation tokens.
 delete.records.purgatory.purge.interval.requests Requests after which waiting record deletions are swept.
 delete.topic.enable Whether topics may be deleted.
+disk.blocking.ms Mean duration up to which small journal writes and reads from the page cache block the event loop instead of using a thread; 0: never. Brokers of a cluster never block.
 early.start.listeners Listeners that accept connections before authorization is ready.
 errors.deadletterqueue.auto.create.topics.enable Whether the dead-letter topic of a share group is created when it is first needed.
 errors.deadletterqueue.topic.name.prefix Prefix that the name of a dead-letter topic must have. Empty: any name.

@@ -1,12 +1,13 @@
 /**
  * A directory of a real disk. It uses the callbacks of node:fs, so that reads, writes and syncs run on
- * libuv's threads and do not block the event loop.
+ * libuv's threads and do not block the event loop, unless the caller passes a `BlockingLimit`.
  */
 
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { assert } from '../../src/assert';
+import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
 import { DurableWays } from './durable-ways';
@@ -46,6 +47,18 @@ function fail<T>(done: Done<T>, error: DiskError): void {
 /** A callback for node:fs that passes its result on to `done`. */
 function passTo(done: Done, operation: string, at: string): (error: NodeJS.ErrnoException | null) => void {
   return (error) => (error === null ? done(null) : fail(done, diskError(error, operation, at)));
+}
+
+/** The callback of a read or write of node:fs. */
+type Transferred = (error: NodeJS.ErrnoException | null, sizeBytes: number) => void;
+
+/** Runs a synchronous read or write, and returns the arguments for its callback. */
+function attempt(transfer: () => number): { error: NodeJS.ErrnoException | null; sizeBytes: number } {
+  try {
+    return { error: null, sizeBytes: transfer() };
+  } catch (error) {
+    return { error: error as NodeJS.ErrnoException, sizeBytes: 0 };
+  }
 }
 
 const WASM_PAGE_SIZE_BYTES = 65_536;
@@ -156,16 +169,19 @@ class NodeFile implements DiskFile {
     });
   }
 
-  write(position: number, buffers: readonly Uint8Array[], done: Done): void {
+  write(position: number, buffers: readonly Uint8Array[], done: Done, blocking?: BlockingLimit): void {
     if (buffers.length === 0) {
       setImmediate(() => done(null));
       return;
     }
     const ended = this.mode === 'direct' ? this.beginDirect(position, buffers, done) : done;
-    this.writeFrom(position, buffers, 0, 0, (error) => {
+    const written: Done = (error) => {
       if (error !== null || this.mode !== 'buffered-synced') return ended(error);
       this.sync(ended);
-    });
+    };
+    // This write would wait in the device for another one in flight.
+    const isAlone = this.mode === 'direct' && this.writesInFlight === 1;
+    this.writeFrom(position, buffers, 0, 0, written, isAlone ? blocking : undefined);
   }
 
   /** Decides whether this write uses the page cache. Call the returned function when the write has ended. */
@@ -196,11 +212,12 @@ class NodeFile implements DiskFile {
     next: number,
     skipped: number,
     done: Done,
+    blocking?: BlockingLimit,
   ): void {
     const vector = buffers.slice(next, next + VECTOR_LENGTH_MAX);
     if (skipped > 0) vector[0] = vector[0]!.subarray(skipped);
     const descriptor = this.isCached ? this.readDescriptor : this.writeDescriptor;
-    fs.writev(descriptor, vector, position, (error, bytesWritten) => {
+    const written: Transferred = (error, bytesWritten) => {
       if (error?.code === 'EINVAL' && this.mode === 'direct' && !this.isCached) {
         return this.leaveDirect(error, () => this.writeFrom(position, buffers, next, skipped, done), done);
       }
@@ -216,7 +233,12 @@ class NodeFile implements DiskFile {
       if (index === buffers.length) return done(null);
       if (kept === 0) return fail(done, new DiskError('EIO', 'write', this.path, 'nothing was written'));
       this.writeFrom(position + kept, buffers, index, left, done);
-    });
+    };
+    const beganMs = this.ways.nowMs();
+    if (blocking?.allows(beganMs) !== true) return fs.writev(descriptor, vector, position, written);
+    const { error, sizeBytes } = attempt(() => fs.writevSync(descriptor, vector, position));
+    blocking.blocked(beganMs, this.ways.nowMs());
+    process.nextTick(written, error, sizeBytes);
   }
 
   /** Some file systems open a file with O_DIRECT and then refuse the first write, or need larger blocks. */

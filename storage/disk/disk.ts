@@ -5,6 +5,7 @@
  *
  * Paths are relative to the data directory and use `/`.
  */
+import type { BlockingLimit } from './blocking';
 
 export type DiskErrorCode =
   | 'ENOENT'
@@ -53,8 +54,12 @@ export interface DiskFile {
    * `done`.
    */
   read(position: number, into: Uint8Array, done: Done<number>): void;
-  /** Writes all `buffers` from `position` on. They are lent until `done`. Only direct writes are durable. */
-  write(position: number, buffers: readonly Uint8Array[], done: Done): void;
+  /**
+   * Writes all `buffers` from `position` on. They are lent until `done`. Only direct writes are durable.
+   *
+   * @param blocking  A direct write may block the event loop within this limit.
+   */
+  write(position: number, buffers: readonly Uint8Array[], done: Done, blocking?: BlockingLimit): void;
   /** Makes all completed writes durable (fdatasync). After an error, the contents of the file are unknown. */
   sync(done: Done): void;
   truncate(sizeBytes: number, done: Done): void;

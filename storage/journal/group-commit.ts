@@ -14,6 +14,7 @@
  */
 import { assert } from '../../src/assert';
 import type { Arena } from '../disk/arena';
+import { BlockingLimit } from '../disk/blocking';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse, SpaceWatch } from '../disk/space-watch';
 import { DiskFullError, StorageFailedError } from '../errors';
@@ -47,6 +48,8 @@ const PAYLOAD_SIZE_BYTES_MAX = 8192;
 const IDLE_MARK_MS = 10;
 /** Larger writes are bound by the disk, and two of them slow each other down. */
 const BESIDE_SIZE_BYTES_MAX = 65_536;
+/** During a larger write the event loop has enough to do: it reads and validates the next batches. */
+const BLOCKING_SIZE_BYTES_MAX = 131_072;
 /** Size of the record of a log deletion. */
 const DELETED_SIZE_BYTES = 64;
 
@@ -93,6 +96,7 @@ export class GroupCommit implements LogCommit {
   readonly #parts: GroupCommitParts;
   readonly #options: LogStoreOptions;
   readonly #writeOptions: JournalWriteOptions;
+  readonly #blocking: BlockingLimit;
   readonly #bypass: Bypass;
   readonly #gathering = new Gathering();
   readonly #writeCache: WriteCache;
@@ -125,6 +129,7 @@ export class GroupCommit implements LogCommit {
     this.#parts = parts;
     this.#options = options;
     this.#writeOptions = writeOptions;
+    this.#blocking = new BlockingLimit(options.journal.blockingMsMax ?? 0);
     const bypassOptions = {
       bypassSizeBytesMin: options.journal.bypassSizeBytesMin,
       inlineSizeBytesMax: inlineSizeBytesMax(writeOptions.sizeBytesMax),
@@ -368,14 +373,21 @@ export class GroupCommit implements LogCommit {
     this.#isMarked = write.recordCount === 0;
     const { timers } = this.#options;
     const beganMs = timers.nowMs();
-    journal.write(write, () => {
+    const written = (): void => {
       this.#gathering.written(timers.nowMs() - beganMs);
       this.#partWritten();
-    });
+    };
+    journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);
     for (const { log, entry } of write.bypassed) {
       if (log.failure !== null) this.#partFailed(log);
       else this.#bypass.whenSynced(log, entry, () => this.#partWritten());
     }
+  }
+
+  /** No client waits for a write without records. Beside large batches, a write waits for them in the device. */
+  #mayBlock({ bypassed, memory, recordCount }: JournalWrite): boolean {
+    const isSmall = recordCount > 0 && memory.length <= BLOCKING_SIZE_BYTES_MAX;
+    return isSmall && bypassed.length === 0 && !this.#bypass.isBusy;
   }
 
   /**

@@ -4,7 +4,8 @@
  * with a new generation.
  */
 import { assert } from '../../src/assert';
-import type { Disk, DiskError, DiskFile } from '../disk/disk';
+import type { BlockingLimit } from '../disk/blocking';
+import type { Disk, DiskError, DiskFile, Done } from '../disk/disk';
 import { writeJournalCount } from '../format/journal-count';
 import { JournalFlag, writeJournalHeader } from '../format/journal-format';
 
@@ -170,8 +171,10 @@ export class Journal {
   /**
    * `done` is called when the bytes are on stable storage, never after a failure. One at a time, unless
    * `takesBeside` said that another write can begin.
+   *
+   * @param blocking  See `DiskFile.write`. A write that has to wait for a file or for space does not block.
    */
-  write(write: JournalBytes, done: () => void): void {
+  write(write: JournalBytes, done: () => void, blocking?: BlockingLimit): void {
     assert(this.#waiting === null);
     const sizeBytes = write.memory.length;
     assert(sizeBytes <= this.writeSizeBytesMax);
@@ -204,12 +207,13 @@ export class Journal {
       this.#options.salt,
     );
     this.#writingCount++;
-    this.#put(this.#current.file!, this.#position, write.memory, () => {
+    const written = (): void => {
       this.#writingCount--;
       done();
       // There may now be no write in flight that zero-filling would delay.
       if (this.#current.filledSizeBytes < this.#fileSizeBytes) this.#prepare();
-    });
+    };
+    this.#put(this.#current.file!, this.#position, write.memory, written, blocking);
     this.#position += sizeBytes;
     this.#previous = { generation: this.#current.generation, end: this.#position };
     this.#current.lastSequence = this.#sequence;
@@ -249,9 +253,9 @@ export class Journal {
     }
   }
 
-  #put(file: DiskFile, position: number, memory: Buffer, done: () => void): void {
+  #put(file: DiskFile, position: number, memory: Buffer, done: () => void, blocking?: BlockingLimit): void {
     this.#busyCount++;
-    file.write(position, [memory], (error) => {
+    const written: Done = (error) => {
       this.#busyCount--;
       if (this.#isClosed) return void this.#endFilling();
       if (error === null) return done();
@@ -260,7 +264,8 @@ export class Journal {
         return;
       }
       this.#fail(error);
-    });
+    };
+    file.write(position, [memory], written, blocking);
   }
 
   #healed(done: () => void): void {

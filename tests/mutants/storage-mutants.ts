@@ -16,8 +16,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'acknowledges when the journal write is submitted',
     rule: 'synced before acknowledged',
     file: 'storage/journal/group-commit.ts',
-    find: '- beganMs);\n      this.#partWritten();\n    });',
-    replace: '- beganMs);\n    });\n    this.#partWritten();',
+    find: '      this.#partWritten();\n    };\n    journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);',
+    replace: '    };\n    journal.write(write, written);\n    this.#partWritten();',
     simulation,
   },
   {

@@ -19,7 +19,8 @@ export interface Case {
   prepare(broker: CountedBroker, topic: string, connections: number): Promise<Load>;
 }
 
-const PLAIN = ['offsets.topic.num.partitions=1'];
+/** The path that is counted must not depend on the speed of the disk. */
+const PLAIN = ['offsets.topic.num.partitions=1', 'disk.blocking.ms=60000'];
 const GUARDED = [...PLAIN, ...AUTHORIZER];
 
 function produceRequest(topic: string, sizeBytes: number, producer: object = {}, index = 0): Request {

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { BlockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../../../storage/disk/disk';
 import { nodeDisk } from '../../../storage/disk/disk-node';
 
@@ -78,6 +79,38 @@ test('direct: aligned writes arrive, and memory of any alignment may read them',
   await call<void>((done) => file.truncate(disk.alignmentBytes, done));
   expect((await readAll(file)).equals(Buffer.alloc(disk.alignmentBytes))).toBe(true);
   await call<void>((done) => file.close(done));
+});
+
+// Only where the system has direct writes do they block.
+(fs.constants.O_DIRECT === undefined ? describe.skip : describe)('blocking writes', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  async function write(blocking: BlockingLimit): Promise<void> {
+    const file = await call<DiskFile>((done) => disk.open('b', { create: 'if-missing', direct: true }, done));
+    const block = disk.allocateAligned(disk.alignmentBytes).fill(7);
+    try {
+      await call<void>((done) => file.write(0, [block], done, blocking));
+    } finally {
+      await call<void>((done) => file.close(done));
+    }
+  }
+
+  test.each([
+    ['block within the limit', 60_000, 1],
+    ['use the pool without one', 0, 0],
+  ])('%s', async (_, limitMs, blockedCount) => {
+    const blocked = jest.spyOn(fs, 'writevSync');
+    await write(new BlockingLimit(limitMs));
+    expect(blocked).toHaveBeenCalledTimes(blockedCount);
+    expect(fs.readFileSync(path.join(root, 'b'))).toEqual(Buffer.alloc(disk.alignmentBytes, 7));
+  });
+
+  test.each(['EIO', 'ENOSPC'])('report %s to the callback', async (code) => {
+    jest.spyOn(fs, 'writevSync').mockImplementationOnce(() => {
+      throw Object.assign(new Error('failed'), { code });
+    });
+    expect(await codeOf(write(new BlockingLimit(60_000)))).toBe(`${code} write`);
+  });
 });
 
 // If the system refuses O_DIRECT, each write must be followed by a sync. The refused call has already created

@@ -1,0 +1,46 @@
+import { BlockingLimit } from '../../../storage/disk/blocking';
+
+/** Runs operations back to back while they may block. Returns how many did, and the time after the last. */
+function run(
+  limit: BlockingLimit,
+  durationsMs: readonly number[],
+  nowMs = 0,
+): [count: number, nowMs: number] {
+  let count = 0;
+  for (const tookMs of durationsMs) {
+    if (!limit.allows(nowMs)) break;
+    limit.blocked(nowMs, nowMs + tookMs);
+    nowMs += tookMs;
+    count++;
+  }
+  return [count, nowMs];
+}
+
+const repeated = (count: number, tookMs: number): number[] => new Array(count).fill(tookMs);
+
+describe('BlockingLimit', () => {
+  test.each([
+    ['a limit of 0 allows nothing', 0, [0.1], 0],
+    ['fast operations keep blocking', 1, repeated(100, 0.9), 100],
+    ['one outlier does not end blocking', 1, [...repeated(50, 0.2), 20, ...repeated(49, 0.2)], 100],
+    ['a slow disk ends it after a few operations', 1, repeated(100, 5), 5],
+    ['a stall ends it at once', 1, [0.2, 50, 0.2], 2],
+  ])('%s', (_, limitMs, durationsMs, count) => {
+    expect(run(new BlockingLimit(limitMs), durationsMs)[0]).toBe(count);
+  });
+
+  test('after a pause, one operation shows whether the disk is still slow', () => {
+    const limit = new BlockingLimit(1);
+    const [, endedMs] = run(limit, repeated(100, 5));
+    expect(limit.allows(endedMs + 1_999)).toBe(false);
+    const [count, probedMs] = run(limit, repeated(100, 5), endedMs + 2_000);
+    expect(count).toBe(1);
+    expect(run(limit, repeated(100, 0.2), probedMs + 2_000)[0]).toBe(100);
+  });
+
+  test('the pause grows with the stall', () => {
+    const limit = new BlockingLimit(1);
+    limit.blocked(0, 1_000);
+    expect([limit.allows(20_999), limit.allows(21_000)]).toEqual([false, true]);
+  });
+});
