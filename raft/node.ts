@@ -349,6 +349,13 @@ export class Node<E extends Entry> {
     if (this.#raft.role !== 'leader') campaign(this.#raft, null);
   }
 
+  /** Whether `ready` has nothing to report, except perhaps a new commit index, which `commitIndex` shows too. */
+  get isSettled(): boolean {
+    const raft = this.#raft;
+    if (raft.transferTarget !== null || raft.mustReplicate || raft.pendingReads.length > 0) return false;
+    return !hasOutput(raft);
+  }
+
   /** Work for the host, or null. */
   ready(): Ready<E> | null {
     const raft = this.#raft;
@@ -361,7 +368,7 @@ export class Node<E extends Entry> {
       }
       if (raft.mustReplicate) replicate(raft);
     }
-    if (!hasWork(raft)) return null;
+    if (!hasOutput(raft) && log.commitIndex <= raft.handedCommitIndex) return null;
     if (raft.unmarkedSizeBytes > 0) {
       const mark = { index: log.lastIndex, sizeBytes: raft.unmarkedSizeBytes };
       raft.uncommittedMarks = added(raft.uncommittedMarks, mark);
@@ -536,10 +543,10 @@ function newRaft<E extends Entry>(options: NodeOptions<E>): Raft<E> {
   return raft;
 }
 
-function hasWork<E extends Entry>(raft: Raft<E>): boolean {
+/** Whether there is anything to store, send or read, or a change of role to report. */
+function hasOutput<E extends Entry>(raft: Raft<E>): boolean {
   return (
     raft.log.hasPending ||
-    raft.log.commitIndex > raft.handedCommitIndex ||
     raft.messages.length > 0 ||
     raft.hardStateChanged ||
     raft.leadershipChanged ||

@@ -49,6 +49,8 @@ export interface MemberOwner {
   onSnapshotWanted(to: ReplicaId): void;
   /** Schedules the partition for the driver's next turn. */
   mark(): void;
+  /** Like `mark`, for the first half of the turn only. */
+  markToStore(): void;
 }
 
 /** A partition counts as written to for this long after a batch. */
@@ -152,8 +154,15 @@ export class RaftMember implements NodeHost<LogEntry> {
     assert(refusal === null);
     this.#log.add(entry);
     if (kind === EntryKind.batch) this.#writtenAtMs = this.#context.host.monotonic.nowMs();
-    this.#owner.mark();
+    // Without followers, nothing happens to the entry until it is stored.
+    if (node.state.progress.length === 1 && this.#approach === null) this.#owner.markToStore();
+    else this.#owner.mark();
     return entry;
+  }
+
+  /** `takeReady` has nothing to do. */
+  get isSettled(): boolean {
+    return this.#approach === null && this.node.isSettled;
   }
 
   step(message: RaftMessage): void {

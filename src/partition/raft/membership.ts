@@ -30,6 +30,8 @@ export interface MembershipOwner {
   /** Schedules the partition for the driver's next turn. */
   mark(): void;
   /** See `MemberOwner`. */
+  markToStore(): void;
+  /** See `MemberOwner`. */
   confirmTarget(done: (isConfirmed: boolean) => void): void;
   /** See `MemberOwner`. */
   onTruncated(fromOffset: number, endOffset: number): void;
@@ -494,6 +496,11 @@ export class RaftMembership implements MemberOwner {
   /** See `MemberOwner`. */
   mark(): void {
     this.#owner.mark();
+  }
+
+  /** See `MemberOwner`. */
+  markToStore(): void {
+    this.#owner.markToStore();
   }
 
   /** See `MemberOwner`. */

@@ -22,6 +22,8 @@ export interface DrivenReplica {
   readonly log: StoredLog;
   /** First half of a turn: passes Raft's new state and entries to the store. No client gets a response yet. */
   takeReady(): void;
+  /** The first half has nothing to do, unless the replica was marked. */
+  readonly isSettled: boolean;
   /** Second half: applies the committed entries, and responds to the clients that wait for them. */
   finishReady(): void;
   /** The log is stored up to (index, term). Returns false if that changes nothing for this replica. */
@@ -63,6 +65,9 @@ interface PlaceWaiter {
  * partition. At the end of the event loop turn, each marked partition passes its new entries to the store,
  * and one flush makes them one journal write. Then each partition applies its committed entries and responds
  * to its clients.
+ *
+ * A partition without followers needs only the first half for a proposal, and only the second half when the entry
+ * is stored. That half runs right after the storage's callback.
  */
 export class PartitionDriver implements LogDriver {
   readonly #host: Host;
@@ -71,6 +76,10 @@ export class PartitionDriver implements LogDriver {
   readonly #replicas = new Map<StoredLog, DrivenReplica>();
   /** In the order in which they were marked. */
   readonly #marked = new Set<DrivenReplica>();
+  /** The marked replicas that need the second half of the turn too. */
+  readonly #markedToFinish = new Set<DrivenReplica>();
+  /** Replicas whose entries were stored in the current callback. */
+  #stored: DrivenReplica[] = [];
   #placeWaiters: PlaceWaiter[] = [];
   /** Replicas that are marked while `#onPlaced` runs; null at all other times. */
   #markedByPlaced: DrivenReplica[] | null = null;
@@ -97,6 +106,16 @@ export class PartitionDriver implements LogDriver {
     this.#isHurried = false;
     this.#onTurn();
   };
+  readonly #finishStored = () => {
+    const stored = this.#stored;
+    this.#stored = [];
+    if (this.#isClosed) return;
+    for (const replica of stored) {
+      if (replica.isSettled) replica.finishReady();
+      else this.mark(replica);
+    }
+    this.#scheduleWoken();
+  };
   readonly #wake = () => {
     for (const park of this.woken.splice(0)) park.wake();
   };
@@ -111,6 +130,10 @@ export class PartitionDriver implements LogDriver {
       const replica = this.#replicas.get(log);
       if (replica?.onStored(index, term) !== true) return;
       this.onWritten();
+      if (replica.isSettled && this.#stored.length < this.#replicasPerTurn) {
+        if (this.#stored.push(replica) === 1) this.#host.afterCall(this.#finishStored);
+        return;
+      }
       this.mark(replica);
       if (this.#isAmongLarge) this.#hurry();
     },
@@ -157,6 +180,12 @@ export class PartitionDriver implements LogDriver {
 
   /** Schedules `replica` for the end of this event loop turn. */
   mark(replica: DrivenReplica): void {
+    this.#markedToFinish.add(replica);
+    this.markToStore(replica);
+  }
+
+  /** Like `mark`, for the first half of the turn only. */
+  markToStore(replica: DrivenReplica): void {
     this.#markedByPlaced?.push(replica);
     if (this.#marked.has(replica)) return;
     this.#marked.add(replica);
@@ -229,13 +258,19 @@ export class PartitionDriver implements LogDriver {
     if (this.#isClosed) return;
     const turning = this.#nextMarked();
     if (this.#marked.size > turning.length) this.schedule();
+    const finishing: DrivenReplica[] = [];
     for (const replica of turning) {
       this.#marked.delete(replica);
+      if (this.#markedToFinish.delete(replica)) finishing.push(replica);
       replica.takeReady();
     }
     this.#store.flush();
-    for (const replica of turning) replica.finishReady();
-    // This turn's responses are sent before any parked fetch starts to read.
+    for (const replica of finishing) replica.finishReady();
+    this.#scheduleWoken();
+  }
+
+  /** Responses are sent before any parked fetch starts to read. */
+  #scheduleWoken(): void {
     if (this.woken.length > 0) this.#host.endOfTurn(this.#wake);
   }
 

@@ -162,6 +162,16 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     this.#context.driver.mark(this);
   }
 
+  /** See `MembershipOwner`. */
+  markToStore(): void {
+    this.#context.driver.markToStore(this);
+  }
+
+  /** See `DrivenReplica`. */
+  get isSettled(): boolean {
+    return this.membership.member?.isSettled === true;
+  }
+
   /** See `DrivenReplica`. */
   takeReady(): void {
     this.membership.takeReady();
