@@ -10,7 +10,7 @@ import { assert } from '../../src/assert';
 import type { BlockingLimit } from './blocking';
 import type { Disk, DiskErrorCode, DiskFile, DiskSpace, Done, OpenOptions } from './disk';
 import { DiskError } from './disk';
-import { DurableWays } from './durable-ways';
+import { COMPARED_SIZE_BYTES_MIN, DurableWays } from './durable-ways';
 import { Volume } from './volume';
 
 /** The size of a page, and the largest logical block of today's devices. */
@@ -197,10 +197,11 @@ class NodeFile implements DiskFile {
     if (this.writesInFlight === 0) this.isCached = this.ways.choose(sizeBytes) === 'cached';
     this.writesInFlight++;
     const way = this.isCached ? 'cached' : 'direct';
-    const startMs = this.ways.nowMs();
+    const isTimed = sizeBytes >= COMPARED_SIZE_BYTES_MIN;
+    const startMs = isTimed ? this.ways.nowMs() : 0;
     return (error) => {
       this.writesInFlight--;
-      if (error === null) this.ways.completed(way, sizeBytes, this.ways.nowMs() - startMs);
+      if (isTimed && error === null) this.ways.completed(way, sizeBytes, this.ways.nowMs() - startMs);
       done(error);
     };
   }
@@ -234,7 +235,7 @@ class NodeFile implements DiskFile {
       if (kept === 0) return fail(done, new DiskError('EIO', 'write', this.path, 'nothing was written'));
       this.writeFrom(position + kept, buffers, index, left, done);
     };
-    const beganMs = this.ways.nowMs();
+    const beganMs = blocking === undefined ? 0 : this.ways.nowMs();
     if (blocking?.allows(beganMs) !== true) return fs.writev(descriptor, vector, position, written);
     const { error, sizeBytes } = attempt(() => fs.writevSync(descriptor, vector, position));
     blocking.blocked(beganMs, this.ways.nowMs());

@@ -9,7 +9,7 @@
 export type DurableWay = 'direct' | 'cached';
 
 /** Smaller writes take the same time either way. */
-const COMPARED_SIZE_BYTES_MIN = 65_536;
+export const COMPARED_SIZE_BYTES_MIN = 65_536;
 /** Writes per phase. The first ones overlap with the previous phase and do not count. */
 const PHASE_WRITES = 8;
 const PHASE_WRITES_COUNTED = 5;

@@ -14,6 +14,16 @@ export function writeUint32LittleEndian(into: Buffer, at: number, value: number)
   into[at + 3] = value >>> 24;
 }
 
+/** Writes two 16-bit fields that follow each other. */
+export function writeUint16PairLittleEndian(into: Buffer, at: number, first: number, second: number): void {
+  if ((first & 0xffff) === first && (second & 0xffff) === second) {
+    writeUint32LittleEndian(into, at, first + second * 0x1_0000);
+    return;
+  }
+  into.writeUInt16LE(first, at);
+  into.writeUInt16LE(second, at + 2);
+}
+
 export function writeInt32LittleEndian(into: Buffer, at: number, value: number): void {
   if ((value | 0) === value) writeUint32LittleEndian(into, at, value >>> 0);
   else into.writeInt32LE(value, at);

@@ -20,7 +20,7 @@
  */
 
 import { crc32c } from '../../protocol/batch';
-import { writeUint32LittleEndian } from './int32';
+import { writeUint16PairLittleEndian, writeUint32LittleEndian } from './int32';
 import { readInt64LittleEndian, writeInt64LittleEndian } from './int64';
 
 export const JOURNAL_VERSION = 2;
@@ -77,8 +77,7 @@ export interface JournalHeader {
 export function writeJournalHeader(into: Buffer, at: number, header: JournalHeader, salt: number): void {
   into.fill(0, at, at + JOURNAL_HEADER_SIZE_BYTES);
   writeUint32LittleEndian(into, at, JOURNAL_MAGIC);
-  into.writeUInt16LE(JOURNAL_VERSION, at + 4);
-  into.writeUInt16LE(header.flags, at + 6);
+  writeUint16PairLittleEndian(into, at + 4, JOURNAL_VERSION, header.flags);
   writeUint32LittleEndian(into, at + 8, header.fileGeneration);
   writeUint32LittleEndian(into, at + 12, header.boot);
   writeInt64LittleEndian(into, at + 16, header.sequence);

@@ -21,6 +21,7 @@ import {
   readInt32LittleEndian,
   readUint32LittleEndian,
   writeInt32LittleEndian,
+  writeUint16PairLittleEndian,
   writeUint32LittleEndian,
 } from './int32';
 import { joined, readInt64LittleEndian, writeInt64LittleEndian } from './int64';
@@ -46,8 +47,7 @@ export interface RowFields {
 
 export function writeRow(into: Buffer, at: number, row: RowFields, timestampOrChecksum: number): void {
   writeUint32LittleEndian(into, at, row.index >>> 0);
-  into.writeUInt16LE(Math.floor(row.index / 0x1_0000_0000), at + 4);
-  into.writeUInt16LE(row.kind, at + 6);
+  writeUint16PairLittleEndian(into, at + 4, Math.floor(row.index / 0x1_0000_0000), row.kind);
   writeInt32LittleEndian(into, at + 8, row.term);
   writeUint32LittleEndian(into, at + 12, row.generation);
   writeInt64LittleEndian(into, at + 16, row.baseOffset);

@@ -65,10 +65,14 @@ export class Gathering {
     this.#mergeUntilMs = nowMs + this.#gatherMs * MERGE_FACTOR;
   }
 
+  /** Some entries are waiting, but fewer than expected. */
+  get expectsMore(): boolean {
+    return this.#waitingCount > 0 && this.#waitingCount < this.#expectedCount;
+  }
+
   /** Whether to delay the next write. Called once per event loop turn while a write could start. */
   isWorthWaiting(nowMs: number): boolean {
-    if (this.#waitingCount === 0 || this.#waitingCount >= this.#expectedCount) return false;
-    if (this.#turns >= TURNS_MAX) return false;
+    if (!this.expectsMore || this.#turns >= TURNS_MAX) return false;
     this.#turns++;
     return nowMs - this.#firstMs < this.#gatherMs || nowMs < this.#mergeUntilMs;
   }

@@ -120,6 +120,8 @@ export class GroupCommit implements LogCommit {
   /** The last write holds nothing that a mark would have to protect. */
   #isMarked = true;
   #markTimer: { cancel(): void } | null = null;
+  /** When the last write was stored. */
+  #idleSinceMs = 0;
   #whenBegun: (() => void) | null = null;
   /** Set while the store is closing: called whenever a shutdown step may have finished. */
   #closing: (() => void) | null = null;
@@ -182,8 +184,10 @@ export class GroupCommit implements LogCommit {
   flush(): void {
     if (this.#closing !== null) return;
     // Large batches start bypassing the journal regardless of the writes in flight.
-    for (const log of this.#large) if (!log.isDeleted && this.failure === null) this.#bypass.claim(log);
-    this.#large.clear();
+    if (this.#large.size > 0) {
+      for (const log of this.#large) if (!log.isDeleted && this.failure === null) this.#bypass.claim(log);
+      this.#large.clear();
+    }
     this.#writeCache.countAppended();
     if ((this.#isBusy && !this.#takesBeside()) || this.#isWorthWaiting()) return;
     this.#formIfPossible();
@@ -198,7 +202,7 @@ export class GroupCommit implements LogCommit {
   /** Whether more entries are about to arrive and should share the write. The next turn checks again. */
   #isWorthWaiting(): boolean {
     const { endOfTurn, timers } = this.#options;
-    if (endOfTurn === undefined || this.#bypass.isBusy) return false;
+    if (!this.#gathering.expectsMore || endOfTurn === undefined || this.#bypass.isBusy) return false;
     if (!this.#gathering.isWorthWaiting(timers.nowMs())) return false;
     if (this.#isFlushPlanned) return true;
     this.#isFlushPlanned = true;
@@ -337,15 +341,15 @@ export class GroupCommit implements LogCommit {
    * for bytes still being written to a segment. A snapshot of memory needs everything.
    */
   #choose(queue: readonly Log[], isWhole: boolean, hasOther: boolean): readonly Taken[] {
-    const all: Taken[] = [];
     const ready: Taken[] = [];
     for (const log of queue) {
       this.#bypass.claim(log);
-      all.push({ log, lastIndex: log.lastIndex });
       const lastIndex = isWhole || log.hasChanges ? log.lastIndex : readyIndex(log);
       if (lastIndex > log.formedIndex || log.hasChanges) ready.push({ log, lastIndex });
     }
-    if (isWhole || (ready.length === 0 && !hasOther)) return all;
+    if (ready.length === queue.length) return ready;
+    if (isWhole || (ready.length === 0 && !hasOther))
+      return queue.map((log) => ({ log, lastIndex: log.lastIndex }));
     const taken = new Set(ready.map(({ log }) => log));
     for (const log of queue) if (!taken.has(log)) this.#queue.push(log);
     return ready;
@@ -354,7 +358,6 @@ export class GroupCommit implements LogCommit {
   /** Begins to write `writes`, one after the other. Nothing may be in flight. */
   #write(writes: readonly JournalWrite[]): void {
     assert(!this.#isBusy && writes.length > 0);
-    this.#cancelMark();
     this.#isBusy = true;
     this.#writes.push(...writes);
     this.#writeFirst();
@@ -503,17 +506,23 @@ export class GroupCommit implements LogCommit {
     lazyWriter.kick();
     if (this.#isBusy) return;
     if (this.#closing !== null) return this.#closing();
-    this.#gathering.idle(this.#options.timers.nowMs());
+    this.#idleSinceMs = this.#options.timers.nowMs();
+    this.#gathering.idle(this.#idleSinceMs);
     if (!this.#isWorthWaiting()) this.form();
   }
 
-  #planMark(): void {
-    this.#cancelMark();
-    this.#markTimer = this.#options.timers.after(IDLE_MARK_MS, () => {
-      this.#markTimer = null;
-      if (!this.#isBusy && this.failure === null) this.#writeBare(JournalFlag.mark);
-    });
+  /** Writes leave the timer running, because restarting it for each of them is expensive. */
+  #planMark(delayMs = IDLE_MARK_MS): void {
+    this.#markTimer ??= this.#options.timers.after(delayMs, this.#onMarkTimer);
   }
+
+  readonly #onMarkTimer = (): void => {
+    this.#markTimer = null;
+    if (this.#isBusy || this.#isMarked || this.failure !== null) return;
+    const leftMs = Math.floor(this.#idleSinceMs + IDLE_MARK_MS - this.#options.timers.nowMs());
+    if (leftMs > 0) this.#planMark(leftMs);
+    else this.#writeBare(JournalFlag.mark);
+  };
 
   #cancelMark(): void {
     this.#markTimer?.cancel();

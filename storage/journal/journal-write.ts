@@ -64,7 +64,7 @@ const CONTROL_SIZE_BYTES_MAX = 512;
 
 export class JournalWriteBuilder {
   readonly #options: JournalWriteOptions;
-  readonly #fields = new FieldWriter(CONTROL_SIZE_BYTES_MAX);
+  #fieldWriter: FieldWriter | null = null;
   readonly #writes: JournalWrite[] = [];
   #sequence: number;
   #stamp = 0;
@@ -90,6 +90,12 @@ export class JournalWriteBuilder {
     return this.#sequence;
   }
 
+  /** Created on first use: most writes hold only entries. */
+  get #fields(): FieldWriter {
+    this.#fieldWriter ??= new FieldWriter(CONTROL_SIZE_BYTES_MAX);
+    return this.#fieldWriter;
+  }
+
   addDeleted(log: Log): void {
     this.#fields.reset();
     this.#control(RecordType.deleteLog, log.number);
@@ -100,6 +106,23 @@ export class JournalWriteBuilder {
    * relies on it.
    */
   addLog(log: Log, lastIndex: number): void {
+    const { changes, number } = log;
+    if (log.hasChanges || !log.journal.isRecorded) this.#addChanges(log);
+    const hasEntries = this.#addEntries(log, lastIndex) || changes.truncation !== null;
+    if (changes.start) {
+      const fields = this.#fields;
+      fields.reset();
+      fields.int64(log.startOffset);
+      fields.uint32(log.segments[0]?.isRecorded === true ? log.segments[0].generation : 0);
+      fields.int32(log.previousTerm);
+      this.#control(RecordType.start, number);
+    }
+    const hardState = changes.hardState ? log.hardState : null;
+    this.#parts.push({ log, index: lastIndex, hasEntries, hardState });
+  }
+
+  /** The changes that precede the entries. */
+  #addChanges(log: Log): void {
     const { changes, key, number } = log;
     const fields = this.#fields;
     if (!log.journal.isRecorded) {
@@ -136,16 +159,6 @@ export class JournalWriteBuilder {
       fields.int64(changes.truncation.nextOffset);
       this.#control(RecordType.truncate, number);
     }
-    const hasEntries = this.#addEntries(log, lastIndex) || changes.truncation !== null;
-    if (changes.start) {
-      fields.reset();
-      fields.int64(log.startOffset);
-      fields.uint32(log.segments[0]?.isRecorded === true ? log.segments[0].generation : 0);
-      fields.int32(log.previousTerm);
-      this.#control(RecordType.start, number);
-    }
-    const hardState = changes.hardState ? log.hardState : null;
-    this.#parts.push({ log, index: lastIndex, hasEntries, hardState });
   }
 
   /**
@@ -213,7 +226,7 @@ export class JournalWriteBuilder {
     const bytes = entry.bytes!;
     assert(entry.slab === null);
     writeRow(slab.memory, at, entry, rowTimestampOrChecksum(entry, bytes));
-    bytes.copy(slab.memory, at + ROW_SIZE_BYTES);
+    slab.memory.set(bytes, at + ROW_SIZE_BYTES);
     slab.addUse();
     entry.copied(slab, at, this.#sequence);
   }

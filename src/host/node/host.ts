@@ -40,7 +40,24 @@ export function nodeHost(disk: Disk): Host {
     codecs: nodeCodecs(),
     heapLimitBytes,
     endOfTurn: (run) => void setImmediate(run),
-    afterCall: (run) => process.nextTick(run),
+    afterCall: sharedTick(),
+  };
+}
+
+/** Like `process.nextTick`, with one tick for all callbacks: a journal write completes requests of many connections. */
+function sharedTick(): Host['afterCall'] {
+  let queue: (() => void)[] = [];
+  const drain = (): void => {
+    let next = 0;
+    try {
+      while (next < queue.length) queue[next++]!();
+    } finally {
+      queue = queue.slice(next);
+      if (queue.length > 0) process.nextTick(drain);
+    }
+  };
+  return (run) => {
+    if (queue.push(run) === 1) process.nextTick(drain);
   };
 }
 

@@ -263,10 +263,11 @@ export class PartitionLog implements AckOwner {
   #append(entries: readonly LogEntry[], isOwn = false): Error | null {
     let refusal: Error | null = null;
     let refused = entries;
-    const { takesMarkers } = this;
     const isTaken =
       isOwn ||
-      entries.every(({ bytes, kind }) => kind !== EntryKind.batch || (takesMarkers && isControl(bytes, 0)));
+      entries.every(
+        ({ bytes, kind }) => kind !== EntryKind.batch || (isControl(bytes, 0) && this.takesMarkers),
+      );
     if (!this.#isRefused || (this.takesCommands && isTaken)) {
       try {
         while (refused.length > 0) refused = this.#appendSome(refused, isTaken);

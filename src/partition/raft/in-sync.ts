@@ -42,6 +42,8 @@ export class InSyncReplicas {
     const isNew = this.#term !== leader.term;
     if (isNew) this.#lags = NOTHING;
     this.#term = leader.term;
+    // A leader without followers is the only replica in sync.
+    if (!isNew && leader.state.progress.length === 1 && this.#nodeIds.length === 1) return;
     const nodeIds: number[] = [];
     for (const progress of leader.state.progress) {
       const { nodeId } = progress.id;

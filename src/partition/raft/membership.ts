@@ -479,17 +479,14 @@ export class RaftMembership implements MemberOwner {
   /** Whether the leader, term, in-sync replicas or members changed since the last call. */
   takeNews(node: RaftNode): boolean {
     const isReady = this.#isReady(node);
-    const now: Standing = {
-      leaderId: node.leader?.nodeId ?? -1,
-      term: node.term,
-      isReady,
-      inSyncIds: isReady ? this.#inSync.nodeIds : UNKNOWN.inSyncIds,
-      membership: committedMembership(node),
-    };
+    const { term } = node;
+    const leaderId = node.leader?.nodeId ?? -1;
+    const inSyncIds = isReady ? this.#inSync.nodeIds : UNKNOWN.inSyncIds;
+    const membership = committedMembership(node);
     const told = this.#told;
-    const isSame = told.leaderId === now.leaderId && told.term === now.term && told.isReady === isReady;
-    if (isSame && told.inSyncIds === now.inSyncIds && told.membership === now.membership) return false;
-    this.#told = now;
+    const isSame = told.leaderId === leaderId && told.term === term && told.isReady === isReady;
+    if (isSame && told.inSyncIds === inSyncIds && told.membership === membership) return false;
+    this.#told = { leaderId, term, isReady, inSyncIds, membership };
     return true;
   }
 
