@@ -191,15 +191,18 @@ export class LazyWriter {
   }
 
   /**
-   * Writes rows and syncs segments: all of them for a checkpoint, otherwise only those with enough new bytes.
-   * Rows alone do not cause a sync, because it delays journal writes.
+   * Writes rows and syncs segments. A checkpoint syncs both files of each. Other syncs only keep that one short, and
+   * each delays journal writes, so they are limited to data files with enough new bytes.
    */
   #finishSegments(log: Log, segments: Segment[], isForSync: boolean, done: () => void): void {
     const segment = segments.pop();
     if (segment === undefined) return done();
     const next = (): void => this.#finishSegments(log, segments, isForSync, done);
-    const isSynced = isForSync || segment.unsyncedSizeBytes >= UNSYNCED_SIZE_BYTES_MAX;
-    this.#writer.writeRows(log, segment, () => (isSynced ? this.#writer.sync(log, segment, next) : next()));
+    this.#writer.writeRows(log, segment, () => {
+      if (isForSync) return this.#writer.sync(log, segment, next);
+      if (segment.unsyncedSizeBytes < UNSYNCED_SIZE_BYTES_MAX) return next();
+      this.#writer.syncData(log, segment, next);
+    });
   }
 
   #finish(log: Log, wasWriting: boolean): void {

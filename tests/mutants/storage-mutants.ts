@@ -225,8 +225,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'records a checkpoint before the data is synced',
     rule: 'files become durable in order',
     file: 'storage/segments/lazy-writer.ts',
-    find: '(isSynced ? this.#writer.sync(log, segment, next) : next())',
-    replace: 'next()',
+    find: 'if (isForSync) return this.#writer.sync(log, segment, next);',
+    replace: 'if (isForSync) return next();',
     simulation,
   },
   {

@@ -11,9 +11,11 @@ import { RecycledFiles } from '../../../storage/segments/recycled-files';
 import { SegmentWriter } from '../../../storage/segments/segment-writer';
 import {
   batchEntry,
+  closeStore,
   JOURNAL,
   LOG_CONFIG,
   memoryDisk,
+  noteFileCalls,
   openStore,
   readAll,
   storeOptions,
@@ -52,6 +54,22 @@ test('under memory pressure all logs are written, a few at a time', () => {
   expect(Math.max(...counts)).toBe(4);
   expect(logs.map((log) => log.durableIndex)).toEqual(new Array(30).fill(1));
   for (const log of logs) expect(readAll(log, queue).length).toBeGreaterThan(1_000);
+});
+
+test('the row file is synced only by a checkpoint', () => {
+  const { disk, queue } = memoryDisk();
+  const calls = [noteFileCalls(disk, '.data'), noteFileCalls(disk, '.rows')];
+  const syncCounts = (): number[] => calls.map((each) => each.filter((call) => call === 'sync').length);
+  const { store } = openStore(disk, queue, { journal: { ...JOURNAL, fileSizeBytes: 4 << 20 } });
+  const log = store.create({ topicId: TOPIC, partition: 0 }, LOG_CONFIG);
+  for (let count = 0; count < 20; count++) {
+    log.append([batchEntry(log, { valueSizeBytes: 80_000 })]);
+    store.flush();
+    queue.settle();
+  }
+  expect(syncCounts()).toEqual([1, 0]);
+  closeStore(store, queue);
+  expect(syncCounts()).toEqual([2, 1]);
 });
 
 // These logs have nothing to write and end at once. Starting each one from the previous one would overflow
