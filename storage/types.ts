@@ -89,7 +89,7 @@ export interface JournalConfig {
    * and the others nothing. Defaults to 64 MiB.
    */
   readonly unsentSizeBytesMax?: number;
-  /** Small journal writes block the event loop while their mean duration is at most this. Defaults to 0: never. */
+  /** Small journal writes and cached reads block the event loop while their mean duration is at most this. Defaults to 0: never. */
   readonly blockingMsMax?: number;
 }
 

@@ -13,18 +13,22 @@ const STALL_FACTOR = 50;
 const PAUSE_FACTOR = 20;
 const PAUSE_MS_MIN = 2_000;
 
+/** Returns undefined if `meanMsMax` is 0: no operation blocks. */
+export const blockingLimit = (meanMsMax = 0): BlockingLimit | undefined =>
+  meanMsMax > 0 ? new BlockingLimit(meanMsMax) : undefined;
+
 export class BlockingLimit {
   readonly #meanMsMax: number;
   #meanMs = 0;
   #pausedUntilMs = 0;
 
-  /** @param meanMsMax  Limit on the mean duration of recent operations. 0: no operation blocks. */
+  /** @param meanMsMax  Limit on the mean duration of recent operations. */
   constructor(meanMsMax: number) {
     this.#meanMsMax = meanMsMax;
   }
 
   allows(nowMs: number): boolean {
-    return this.#meanMsMax > 0 && nowMs >= this.#pausedUntilMs;
+    return nowMs >= this.#pausedUntilMs;
   }
 
   /** Records an operation that blocked. */

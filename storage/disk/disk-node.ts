@@ -52,15 +52,6 @@ function passTo(done: Done, operation: string, at: string): (error: NodeJS.Errno
 /** The callback of a read or write of node:fs. */
 type Transferred = (error: NodeJS.ErrnoException | null, sizeBytes: number) => void;
 
-/** Runs a synchronous read or write, and returns the arguments for its callback. */
-function attempt(transfer: () => number): { error: NodeJS.ErrnoException | null; sizeBytes: number } {
-  try {
-    return { error: null, sizeBytes: transfer() };
-  } catch (error) {
-    return { error: error as NodeJS.ErrnoException, sizeBytes: 0 };
-  }
-}
-
 const WASM_PAGE_SIZE_BYTES = 65_536;
 
 interface MappedMemory {
@@ -155,18 +146,47 @@ class NodeFile implements DiskFile {
     private readonly ways: DurableWays,
   ) {}
 
-  read(position: number, into: Uint8Array, done: Done<number>): void {
-    this.readFrom(position, into, 0, done);
+  read(position: number, into: Uint8Array, done: Done<number>, blocking?: BlockingLimit): void {
+    if (blocking === undefined) return this.readFrom(position, into, 0, done);
+    // Responses that are ready are sent first, and each part of a large fetch takes its own turn.
+    setImmediate(() => this.readFrom(position, into, 0, done, blocking));
   }
 
-  private readFrom(position: number, into: Uint8Array, filled: number, done: Done<number>): void {
+  private readFrom(
+    position: number,
+    into: Uint8Array,
+    filled: number,
+    done: Done<number>,
+    blocking?: BlockingLimit,
+  ): void {
     const wanted = into.length - filled;
-    fs.read(this.readDescriptor, into, filled, wanted, position + filled, (error, bytesRead) => {
+    const read: Transferred = (error, bytesRead) => {
       if (error !== null) return fail(done, diskError(error, 'read', this.path));
       const total = filled + bytesRead;
       if (bytesRead === 0 || total === into.length) return done(null, total);
       this.readFrom(position, into, total, done);
-    });
+    };
+    const readSync = (): number => fs.readSync(this.readDescriptor, into, filled, wanted, position + filled);
+    if (!this.maybeBlock(blocking, readSync, read))
+      fs.read(this.readDescriptor, into, filled, wanted, position + filled, read);
+  }
+
+  /** Runs a synchronous read or write, if `blocking` allows it. `done` follows after the current callback. */
+  private maybeBlock(
+    blocking: BlockingLimit | undefined,
+    transfer: () => number,
+    done: Transferred,
+  ): boolean {
+    if (blocking === undefined) return false;
+    const beganMs = this.ways.nowMs();
+    if (!blocking.allows(beganMs)) return false;
+    try {
+      process.nextTick(done, null, transfer());
+    } catch (error) {
+      process.nextTick(done, error, 0);
+    }
+    blocking.blocked(beganMs, this.ways.nowMs());
+    return true;
   }
 
   write(position: number, buffers: readonly Uint8Array[], done: Done, blocking?: BlockingLimit): void {
@@ -235,11 +255,8 @@ class NodeFile implements DiskFile {
       if (kept === 0) return fail(done, new DiskError('EIO', 'write', this.path, 'nothing was written'));
       this.writeFrom(position + kept, buffers, index, left, done);
     };
-    const beganMs = blocking === undefined ? 0 : this.ways.nowMs();
-    if (blocking?.allows(beganMs) !== true) return fs.writev(descriptor, vector, position, written);
-    const { error, sizeBytes } = attempt(() => fs.writevSync(descriptor, vector, position));
-    blocking.blocked(beganMs, this.ways.nowMs());
-    process.nextTick(written, error, sizeBytes);
+    if (!this.maybeBlock(blocking, () => fs.writevSync(descriptor, vector, position), written))
+      fs.writev(descriptor, vector, position, written);
   }
 
   /** Some file systems open a file with O_DIRECT and then refuse the first write, or need larger blocks. */

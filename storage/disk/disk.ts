@@ -52,8 +52,10 @@ export interface DiskFile {
   /**
    * Fills `into` from `position` on, with fewer bytes only at the end of the file. `into` is lent until
    * `done`.
+   *
+   * @param blocking  The bytes are probably in the page cache: the read may block the event loop within this limit.
    */
-  read(position: number, into: Uint8Array, done: Done<number>): void;
+  read(position: number, into: Uint8Array, done: Done<number>, blocking?: BlockingLimit): void;
   /**
    * Writes all `buffers` from `position` on. They are lent until `done`. Only direct writes are durable.
    *

@@ -14,7 +14,7 @@
  */
 import { assert } from '../../src/assert';
 import type { Arena } from '../disk/arena';
-import { BlockingLimit } from '../disk/blocking';
+import { type BlockingLimit, blockingLimit } from '../disk/blocking';
 import type { DiskError } from '../disk/disk';
 import type { FullDiskUse, SpaceWatch } from '../disk/space-watch';
 import { DiskFullError, StorageFailedError } from '../errors';
@@ -96,7 +96,7 @@ export class GroupCommit implements LogCommit {
   readonly #parts: GroupCommitParts;
   readonly #options: LogStoreOptions;
   readonly #writeOptions: JournalWriteOptions;
-  readonly #blocking: BlockingLimit;
+  readonly #blocking: BlockingLimit | undefined;
   readonly #bypass: Bypass;
   readonly #gathering = new Gathering();
   readonly #writeCache: WriteCache;
@@ -131,7 +131,7 @@ export class GroupCommit implements LogCommit {
     this.#parts = parts;
     this.#options = options;
     this.#writeOptions = writeOptions;
-    this.#blocking = new BlockingLimit(options.journal.blockingMsMax ?? 0);
+    this.#blocking = blockingLimit(options.journal.blockingMsMax);
     const bypassOptions = {
       bypassSizeBytesMin: options.journal.bypassSizeBytesMin,
       inlineSizeBytesMax: inlineSizeBytesMax(writeOptions.sizeBytesMax),

@@ -3,6 +3,8 @@
 import { baseOffsetOf } from '../../protocol/batch';
 import { assert } from '../../src/assert';
 import type { Arena, Slab } from '../disk/arena';
+import type { BlockingLimit } from '../disk/blocking';
+import type { Done } from '../disk/disk';
 import type { FilePool } from '../disk/file-pool';
 import { CorruptEntryError, OffsetOutOfRangeError, readFailure } from '../errors';
 import { ROW_SIZE_BYTES, rowBaseOffset } from '../format/rows';
@@ -54,6 +56,8 @@ const EMPTY: ReadResult = { buffers: [], sizeBytes: 0, release: nothing };
 interface LogReaderParts {
   readonly ahead: ReadAhead;
   readonly arena: Arena;
+  /** For reads of bytes that this process wrote or read through the page cache a short time ago. */
+  readonly blocking: BlockingLimit | undefined;
   readonly buffers: ReadBuffers;
   readonly files: FilePool;
   /**
@@ -68,15 +72,20 @@ export class LogFileReader implements LogReader {
   readonly rows: RowFiles;
   readonly #ahead: ReadAhead;
   readonly #arena: Arena;
+  readonly #blocking: BlockingLimit | undefined;
   readonly #entries: EntryReader;
   readonly #heads: HeadReader;
   readonly #buffers: ReadBuffers;
   readonly #pieceSizeBytes: number;
   readonly #owner: LogReaderOwner;
 
-  constructor({ ahead, arena, buffers, files, pieceSizeBytes }: LogReaderParts, owner: LogReaderOwner) {
+  constructor(
+    { ahead, arena, blocking, buffers, files, pieceSizeBytes }: LogReaderParts,
+    owner: LogReaderOwner,
+  ) {
     this.#ahead = ahead;
     this.#arena = arena;
+    this.#blocking = blocking;
     this.files = files;
     this.rows = new RowFiles(files);
     const parts: EntryReaderOwner = {
@@ -482,16 +491,18 @@ export class LogFileReader implements LogReader {
     into: Buffer,
     done: (error: Error | null) => void,
   ): void {
+    const isCached = segment.checked.has(position, position + into.length, this.#owner.nowMs());
     this.files.use(segment.dataPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError));
-      file.read(position, into, (error, sizeBytes) => {
+      const read: Done<number> = (error, sizeBytes) => {
         const isShort = error === null && sizeBytes < into.length;
         done(
           isShort ? new CorruptEntryError(segment.dataPath, position + sizeBytes, 'the file ends') : error,
         );
         // Only after `done`, which may read more: closing must wait until all reads have finished.
         this.files.done(segment.dataPath);
-      });
+      };
+      file.read(position, into, read, isCached ? this.#blocking : undefined);
     });
   }
 

@@ -4,6 +4,7 @@
  */
 import { assert } from '../../src/assert';
 import { Arena } from '../disk/arena';
+import { blockingLimit } from '../disk/blocking';
 import type { Disk } from '../disk/disk';
 import { FilePool } from '../disk/file-pool';
 import { SpaceWatch } from '../disk/space-watch';
@@ -67,7 +68,7 @@ export class Store implements LogStore {
 
   constructor(disk: Disk, options: LogStoreOptions, start: StoreStart) {
     const { timers } = options;
-    const { bypassSizeBytesMin, lazySizeBytesMax } = options.journal;
+    const { blockingMsMax, bypassSizeBytesMin, lazySizeBytesMax } = options.journal;
     const { boot, place } = start.journal;
     const liveLogs = (): readonly Log[] => this.liveLogs();
     this.#options = options;
@@ -117,7 +118,7 @@ export class Store implements LogStore {
     const ahead = new ReadAhead(buffers, unsentSizeBytesMax / 4, timers);
     const pieceSizeBytes = options.readPieceSizeBytes ?? READ_BUFFER_SIZE_BYTES_MAX;
     const reader = new LogFileReader(
-      { ahead, arena, buffers, files, pieceSizeBytes },
+      { ahead, arena, blocking: blockingLimit(blockingMsMax), buffers, files, pieceSizeBytes },
       { nowMs: () => timers.nowMs(), damaged: (log, offset, error) => this.#damaged(log, offset, error) },
     );
     const closed = { extents, files, journal, lazyWriter, buffers, removals, space, recycled, writer };

@@ -20,7 +20,6 @@ const repeated = (count: number, tookMs: number): number[] => new Array(count).f
 
 describe('BlockingLimit', () => {
   test.each([
-    ['a limit of 0 allows nothing', 0, [0.1], 0],
     ['fast operations keep blocking', 1, repeated(100, 0.9), 100],
     ['one outlier does not end blocking', 1, [...repeated(50, 0.2), 20, ...repeated(49, 0.2)], 100],
     ['a slow disk ends it after a few operations', 1, repeated(100, 5), 5],

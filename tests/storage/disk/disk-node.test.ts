@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { BlockingLimit } from '../../../storage/disk/blocking';
+import { BlockingLimit, blockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskError, DiskFile, Done } from '../../../storage/disk/disk';
 import { nodeDisk } from '../../../storage/disk/disk-node';
 
@@ -81,11 +81,31 @@ test('direct: aligned writes arrive, and memory of any alignment may read them',
   await call<void>((done) => file.close(done));
 });
 
+test('a blocking read fills its buffer without the pool, and returns to it after a stall', async () => {
+  fs.writeFileSync(path.join(root, 'r'), 'abcdef');
+  const file = await call<DiskFile>((done) => disk.open('r', { create: 'never' }, done));
+  const blocking = new BlockingLimit(60_000);
+  const pooled = jest.spyOn(fs, 'read');
+  const read = async (): Promise<[string, number]> => {
+    const into = Buffer.alloc(3);
+    await call<number>((done) => file.read(2, into, done, blocking));
+    return [into.toString(), pooled.mock.calls.length];
+  };
+  try {
+    expect(await read()).toEqual(['cde', 0]);
+    blocking.blocked(0, 3_600_000);
+    expect(await read()).toEqual(['cde', 1]);
+  } finally {
+    pooled.mockRestore();
+    await call<void>((done) => file.close(done));
+  }
+});
+
 // Only where the system has direct writes do they block.
 (fs.constants.O_DIRECT === undefined ? describe.skip : describe)('blocking writes', () => {
   afterEach(() => jest.restoreAllMocks());
 
-  async function write(blocking: BlockingLimit): Promise<void> {
+  async function write(blocking: BlockingLimit | undefined): Promise<void> {
     const file = await call<DiskFile>((done) => disk.open('b', { create: 'if-missing', direct: true }, done));
     const block = disk.allocateAligned(disk.alignmentBytes).fill(7);
     try {
@@ -100,7 +120,7 @@ test('direct: aligned writes arrive, and memory of any alignment may read them',
     ['use the pool without one', 0, 0],
   ])('%s', async (_, limitMs, blockedCount) => {
     const blocked = jest.spyOn(fs, 'writevSync');
-    await write(new BlockingLimit(limitMs));
+    await write(blockingLimit(limitMs));
     expect(blocked).toHaveBeenCalledTimes(blockedCount);
     expect(fs.readFileSync(path.join(root, 'b'))).toEqual(Buffer.alloc(disk.alignmentBytes, 7));
   });
