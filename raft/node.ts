@@ -222,6 +222,17 @@ export class Node<E extends Entry> {
   }
 
   /**
+   * While `defers` is true, this leader sends no message only for a new commit index: followers learn it from the next
+   * append. The host must end that when no more proposals follow. A new term ends it too.
+   */
+  deferCommit(defers: boolean): void {
+    const raft = this.#raft;
+    if (raft.role !== 'leader' || raft.defersCommit === defers) return;
+    raft.defersCommit = defers;
+    if (!defers) raft.mustReplicate = true;
+  }
+
+  /**
    * Requests a read barrier. False if this replica is not the leader; otherwise a ReadState with `context`
    * follows, immediately if this leader is the only voter and its term is committed.
    */
@@ -526,6 +537,7 @@ function newRaft<E extends Entry>(options: NodeOptions<E>): Raft<E> {
     uncommittedMarks: NOTHING,
     transferTarget: null,
     mustReplicate: false,
+    defersCommit: false,
     readSequence: 0,
     pendingReads: NOTHING,
     messages: NOTHING,

@@ -90,6 +90,8 @@ export interface Raft<E extends Entry> {
   transferTarget: ReplicaId | null;
   /** There may be something to send to followers. */
   mustReplicate: boolean;
+  /** See `Node.deferCommit`. */
+  defersCommit: boolean;
   readSequence: number;
   pendingReads: readonly PendingRead[];
 

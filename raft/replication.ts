@@ -23,7 +23,7 @@ export function sendMissing<E extends Entry>(raft: Raft<E>, progress: Progress):
   while (!isPaused(progress, config.inflightMessagesMax)) {
     const isProbe = progress.state === 'probe';
     if (progress.nextIndex > log.lastIndex && !isProbe) {
-      if (progress.commitSent < log.commitIndex) askAgain(raft, progress);
+      if (progress.commitSent < log.commitIndex && !raft.defersCommit) askAgain(raft, progress);
       return;
     }
     if (needsSnapshot(raft, progress)) return;

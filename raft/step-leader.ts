@@ -46,6 +46,7 @@ export function becomeLeader<E extends Entry>(raft: Raft<E>): void {
   setRole(raft, 'leader', raft.self);
   raft.electionElapsedTicks = 0;
   raft.heartbeatElapsedTicks = 0;
+  raft.defersCommit = false;
   raft.votes = NOTHING;
   raft.uncommittedSizeBytes = 0;
   raft.unmarkedSizeBytes = 0;

@@ -160,6 +160,7 @@ export class BrokerParts {
       ),
       schemaChecker: lazySchemaChecker(() => this.services, options.loadSchemaChecker),
       replicaLagMsMax: config.int('replica.lag.time.max.ms'),
+      mayDeferCommits: !config.value('replica.selector.class'),
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
         this.#clusterServices?.onLeadershipChanged(partition);

@@ -52,6 +52,8 @@ export interface ReplicaContext {
   readonly memberships: SharedMemberships;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax: number;
+  /** See `Node.deferCommit`. False if consumers are sent to followers (KIP-392), which need each commit at once. */
+  readonly mayDeferCommits: boolean;
 }
 
 /** The other brokers, as replicas use them. */

@@ -46,6 +46,8 @@ export interface RegistryOptions {
   readonly peers?: Peers;
   /** `replica.lag.time.max.ms`. */
   readonly replicaLagMsMax?: number;
+  /** See `ReplicaContext`. Defaults to false. */
+  readonly mayDeferCommits?: boolean;
   /** Limit on replicas per event loop turn. By default each kind of work has its own limit. */
   readonly replicasPerTurn?: number | undefined;
   /**
@@ -137,6 +139,7 @@ export class PartitionRegistry implements Partitions {
         options.onLeadershipChanged?.(replica);
       },
       replicaLagMsMax: options.replicaLagMsMax ?? 30_000,
+      mayDeferCommits: options.mayDeferCommits ?? false,
       raftConfig: options.raftConfig ?? defaultRaftConfig,
       memberships: new SharedMemberships(),
       uncommittedSizeBytesMax: options.uncommittedSizeBytesMax ?? 256 << 20,

@@ -29,7 +29,21 @@ const AWAY_MS_MAX = 3_600_000;
 /** A follower that makes no progress is probed less and less often, down to one tick in this many. */
 const STALLED_TICKS_MAX = 128;
 
+/**
+ * While batches follow each other within this time, followers learn the commit index from the next append. That takes
+ * two messages for each batch and follower instead of four.
+ */
+const COMMIT_DELAY_MS = 200;
+/** After this many such batches, another one is likely to follow. */
+const STEADY_COUNT = 16;
+/** The same in ticks: when no batch has followed, the commit index gets its own message. */
+const COMMIT_DELAY_TICKS = 10;
+/** Followers keep a batch in memory until it is committed, and beside a larger one the message costs little. */
+const COMMIT_DELAY_SIZE_BYTES_MAX = 32 << 10;
+
 export interface MemberOwner {
+  /** The state machine that is kept in this log, or null. Its followers apply each commit at once. */
+  readonly listener: object | null;
   /** See `Node.setFloor`. */
   readonly floor: LogPosition | null;
   /**
@@ -67,6 +81,10 @@ export class RaftMember implements NodeHost<LogEntry> {
   /** Sum of the indexes of all replicas at the last tick, and the number of ticks since it changed. */
   #reached = 0;
   #stalledTicks = 0;
+  /** Ticks since the last proposal. */
+  #quietTicks = 0;
+  /** Consecutive proposals that came within `COMMIT_DELAY_MS` of a batch. */
+  #steadyCount = 0;
   #isLeft = false;
   #writtenAtMs = Number.NEGATIVE_INFINITY;
   #heardAtMs = Number.NEGATIVE_INFINITY;
@@ -153,11 +171,35 @@ export class RaftMember implements NodeHost<LogEntry> {
     const refusal = node.propose(entry);
     assert(refusal === null);
     this.#log.add(entry);
+    const previousMs = this.#writtenAtMs;
     if (kind === EntryKind.batch) this.#writtenAtMs = this.#context.host.monotonic.nowMs();
+    const hasFollowers = node.state.progress.length > 1;
+    if (hasFollowers) this.#planCommit(entry, this.#writtenAtMs - previousMs);
     // Without followers, nothing happens to the entry until it is stored.
-    if (node.state.progress.length === 1 && this.#approach === null) this.#owner.markToStore();
-    else this.#owner.mark();
+    if (hasFollowers || this.#approach !== null) this.#owner.mark();
+    else this.#owner.markToStore();
     return entry;
+  }
+
+  /** Decides whether followers may learn the commit of `entry` late. `gapMs` is the time since the previous batch. */
+  #planCommit({ bytes, kind }: LogEntry, gapMs: number): void {
+    const isAwaited = this.#owner.listener !== null || !this.#context.mayDeferCommits;
+    const isSmall = kind === EntryKind.batch && bytes.length <= COMMIT_DELAY_SIZE_BYTES_MAX;
+    this.#steadyCount = gapMs < COMMIT_DELAY_MS ? Math.min(this.#steadyCount + 1, STEADY_COUNT) : 0;
+    const defers = isSmall && this.#steadyCount === STEADY_COUNT && !isAwaited;
+    this.node.deferCommit(defers);
+    this.#quietTicks = 0;
+    if (defers) this.#context.wake(this);
+  }
+
+  /** One tick. Returns whether the commit index is still deferred. */
+  #tickDeferredCommit(): boolean {
+    const { node } = this;
+    if (node.role !== 'leader' || !node.state.defersCommit) return false;
+    if (++this.#quietTicks < COMMIT_DELAY_TICKS) return true;
+    node.deferCommit(false);
+    this.#owner.mark();
+    return false;
   }
 
   /** `takeReady` has nothing to do. */
@@ -317,9 +359,10 @@ export class RaftMember implements NodeHost<LogEntry> {
   tick(isBusyTick: boolean): boolean {
     const { node } = this;
     if (this.#isLeft) return false;
+    const defersCommit = this.#tickDeferredCommit();
     if (!node.needsTime && !this.#awaitsLeader) {
       node.rest();
-      return false;
+      return defersCommit;
     }
     if (node.role === 'leader' && !this.#isReminderDue(isBusyTick)) return true;
     if (node.leader === null) this.#awaitsLeader = false;

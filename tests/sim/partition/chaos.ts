@@ -57,9 +57,11 @@ export class PartitionChaos {
     this.#badDiskId = random.chance(0.5) ? random.between(1, nodeCount) : null;
     const journalFileSizeBytes = random.pick([1 << 20, 32 << 10]);
     const delayMs = random.pick([0, 20, 200]);
+    const clusterSeed = random.word();
     this.cluster = new PartitionCluster({
       nodeCount,
-      seed: random.word(),
+      seed: clusterSeed,
+      registry: { mayDeferCommits: clusterSeed % 4 !== 0 },
       journalFileSizeBytes,
       metadataDelayMs: () => (delayMs === 0 ? 0 : random.exponential(delayMs)),
     });

@@ -1,0 +1,44 @@
+import { textBatch } from '../../../support/fixtures';
+import { PartitionCluster } from '../../../support/partition-cluster';
+import { shown } from '../../../support/partition-world';
+
+const BATCH_COUNT = 20;
+
+/** Appends a batch every 50 ms. Returns the cluster, and the messages for each batch after the first 20. */
+function written(mayDeferCommits = true): [PartitionCluster, number] {
+  const cluster = new PartitionCluster({ registry: { mayDeferCommits } });
+  cluster.create();
+  const leader = cluster.elected();
+  let before = 0;
+  for (let offset = 0; offset < 2 * BATCH_COUNT; offset++) {
+    if (offset === BATCH_COUNT) before = cluster.network.messageCount;
+    expect(shown(cluster.append(leader, textBatch('a=1')))).toBe(`NONE ${offset}`);
+    cluster.pass(50);
+  }
+  return [cluster, (cluster.network.messageCount - before) / BATCH_COUNT];
+}
+
+const watermarks = (cluster: PartitionCluster): number[] =>
+  cluster.nodes.map(({ id }) => cluster.replica(id).highWatermark);
+
+describe('messages of a partition with three replicas', () => {
+  test('a batch takes four, and followers learn the last commit soon afterwards', () => {
+    const [cluster, count] = written();
+    expect(Math.round(count)).toBe(4);
+    expect(watermarks(cluster)).toEqual([40, 39, 39]);
+    cluster.pass(200);
+    expect(watermarks(cluster)).toEqual([40, 40, 40]);
+  });
+
+  test('a batch takes eight if followers must learn each commit at once', () => {
+    const [cluster, count] = written(false);
+    expect(Math.round(count)).toBe(8);
+    expect(watermarks(cluster)).toEqual([40, 40, 40]);
+  });
+
+  test('a new leader commits what its predecessor acknowledged last', () => {
+    const [cluster] = written();
+    cluster.crash(1);
+    expect(cluster.elected().highWatermark).toBe(40);
+  });
+});
