@@ -62,6 +62,16 @@ export function needsTime<E extends Entry>(raft: Raft<E>): boolean {
   return false;
 }
 
+/** Every connected follower either has the whole log, or was sent the rest and has room in its window for more. */
+export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>): boolean {
+  const { lastIndex } = raft.log;
+  return raft.progress.every(({ id, inflight, isConnected, matchIndex, state }) => {
+    if (sameReplica(id, raft.self) || !isConnected) return true;
+    if (state !== 'replicate' || inflight.length >= raft.config.inflightMessagesMax) return false;
+    return matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
+  });
+}
+
 export function isQuorumConnected<E extends Entry>(raft: Raft<E>, countsSelf = true): boolean {
   const { membership, self } = raft;
   if (membership === null) return false;

@@ -1,7 +1,7 @@
 import { assert } from '../src/assert';
 import { goOnAlone, isIndispensable } from './alone';
 import { fence } from './conflict';
-import { contactLost, contactMade, isQuorumConnected, needsTime } from './contact';
+import { awaitsOnlyResponses, contactLost, contactMade, isQuorumConnected, needsTime } from './contact';
 import { added, NOTHING } from './lists';
 import { RaftLog } from './log';
 import { enterJoint, isJoint, isValidTarget, type MembershipTarget, sameReplica } from './membership';
@@ -137,6 +137,10 @@ export class Node<E extends Entry> {
   /** False when a host that reports contacts (`contactLost`, `contactMade`) need not tick this group now. */
   get needsTime(): boolean {
     return needsTime(this.#raft);
+  }
+  /** Leaders only: unless a message was lost, the followers catch up without a heartbeat. */
+  get awaitsOnlyResponses(): boolean {
+    return awaitsOnlyResponses(this.#raft);
   }
 
   /**

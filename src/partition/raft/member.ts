@@ -28,6 +28,11 @@ import { Approach, reachedAt } from './target';
 const AWAY_MS_MAX = 3_600_000;
 /** A follower that makes no progress is probed less and less often, down to one tick in this many. */
 const STALLED_TICKS_MAX = 128;
+/**
+ * Followers with an append in flight are not probed for this many ticks. A link loses nothing without breaking, so
+ * they are only slow, and probes would add to their load.
+ */
+const IN_FLIGHT_TICKS = 50;
 
 /**
  * While batches follow each other within this time, followers learn the commit index from the next append. That takes
@@ -364,7 +369,11 @@ export class RaftMember implements NodeHost<LogEntry> {
       node.rest();
       return defersCommit;
     }
-    if (node.role === 'leader' && !this.#isReminderDue(isBusyTick)) return true;
+    if (node.role === 'leader' && !this.#isReminderDue(isBusyTick)) {
+      // A turn checks whether lagging followers are still in sync.
+      if (isBusyTick) this.#owner.mark();
+      return true;
+    }
     if (node.leader === null) this.#awaitsLeader = false;
     node.tick();
     this.#owner.mark();
@@ -382,6 +391,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     const isMoving = reached !== this.#reached;
     this.#reached = reached;
     this.#stalledTicks = isMoving ? 0 : this.#stalledTicks + 1;
+    if (this.#stalledTicks < IN_FLIGHT_TICKS && this.node.awaitsOnlyResponses) return false;
     if (isMoving) return isBusyTick;
     const pause = Math.min(2 ** Math.floor(this.#stalledTicks / 16), STALLED_TICKS_MAX);
     return this.#stalledTicks % pause === 0;

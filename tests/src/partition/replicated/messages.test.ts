@@ -36,6 +36,24 @@ describe('messages of a partition with three replicas', () => {
     expect(watermarks(cluster)).toEqual([40, 40, 40]);
   });
 
+  test('slow followers are not probed while an append is in flight', () => {
+    const cluster = new PartitionCluster();
+    cluster.create();
+    const leader = cluster.elected();
+    cluster.pass(1_000);
+    cluster.network.silenceMs = 10_000;
+    cluster.network.isolate(1);
+    const before = cluster.network.messageCount;
+    const response = cluster.ask(leader, textBatch('a=1'));
+    cluster.pass(900);
+    expect(cluster.network.messageCount - before).toBe(2);
+    cluster.pass(1_000);
+    expect(cluster.network.messageCount - before).toBeGreaterThan(2);
+    cluster.network.heal();
+    cluster.until(() => response.isThere);
+    expect(shown(response.value!)).toBe('NONE 0');
+  });
+
   test('a new leader commits what its predecessor acknowledged last', () => {
     const [cluster] = written();
     cluster.crash(1);
