@@ -3,8 +3,9 @@ import { isProtectedSchemasTopic, SCHEMAS_TOPIC_NAME, schemasTopicMessage } from
 import { notAppended } from '../partition/outcomes';
 import type { AppendListener, AppendOutcome, Partition } from '../partition/types';
 import { thisBroker } from '../security/principal';
-import { delayed, unlessFatal } from './delayed';
+import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
+import { PendingResponse } from './pending-response';
 import { withoutRepeats } from './repeated-partitions';
 import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
 import {
@@ -13,6 +14,7 @@ import {
   NO_JOINED_BATCHES,
   transactionalBatches,
 } from './transactional-produce';
+import { withPromise } from './with-promise';
 
 type Response = InputOf<typeof ProduceResponse>;
 type Topic = ProduceRequest['topicData'][number];
@@ -64,7 +66,7 @@ export const produce: Handler<ProduceRequest, Response> = {
       );
     });
     return {
-      response: appended.then(({ response }) => response),
+      response: appended.then((handled) => withPromise(handled).response),
       ordered: appended.then(({ ordered }) => (ordered === 'now' ? undefined : ordered)),
     };
   },
@@ -117,7 +119,8 @@ class Produce {
   #hasFailed = false;
   /** Leaders of the partitions that this broker does not lead; null without such partitions. */
   #leaderIds: Set<number> | null = null;
-  #resolve: ((response: Response | null | 'close' | Promise<never>) => void) | null = null;
+  /** null while `run` has not returned. */
+  #pendingResponse: PendingResponse<Response | null | 'close'> | null = null;
 
   constructor(request: ProduceRequest, acks: -1 | 0 | 1, context: RequestContext, joined: JoinedBatches) {
     this.#request = request;
@@ -130,9 +133,8 @@ class Produce {
     for (const topic of withoutRepeats(this.#request.topicData)) this.#appendTopic(topic);
     this.#pending--;
     if (this.#pending === 0) return { response: this.#finished() };
-    const response = new Promise<Response | null | 'close'>((resolve) => {
-      this.#resolve = resolve;
-    });
+    const response = new PendingResponse<Response | null | 'close'>();
+    this.#pendingResponse = response;
     // The next request may start before these batches are committed.
     if (this.#unorderedCount === 0) return { response, ordered: 'now' };
     const ordered = new Promise<void>((resolve) => {
@@ -148,11 +150,11 @@ class Produce {
   onDone({ partition, into, at }: BatchAppend, outcome: AppendOutcome): void {
     try {
       into[at] = this.#answer(partition, outcome);
-      if (--this.#pending === 0) this.#resolve?.(this.#finished());
+      if (--this.#pending === 0) this.#pendingResponse?.resolve(this.#finished());
     } catch (error) {
       // A later call comes from a commit, which has other requests to complete.
-      if (this.#resolve === null) throw error;
-      this.#resolve(Promise.reject(unlessFatal(error)));
+      if (this.#pendingResponse === null) throw error;
+      this.#pendingResponse.reject(error);
     }
   }
 

@@ -5,9 +5,9 @@ import {
   type OffsetCommitResponse,
   saturate,
 } from '../../protocol';
-import { delayed } from './delayed';
 import { mergeCodes, offsetsToCommit, type SortedTopic, sortOut } from './groups';
 import type { Handler, RequestContext } from './handler';
+import { PendingResponse } from './pending-response';
 import { findTopic, topicMissing } from './topics';
 
 type Response = InputOf<typeof OffsetCommitResponse>;
@@ -33,19 +33,17 @@ export const offsetCommit: Handler<OffsetCommitRequest, Response> = {
     const { groupId, generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = request;
     const retentionTimeMs = saturate(request.retentionTimeMs);
     const canMissGroup = context.header.apiVersion >= 9;
-    return {
-      response: delayed((respond) => {
-        context.broker.groups.commitOffsets(
-          { groupId, generationId, memberId, groupInstanceId, retentionTimeMs, canMissGroup, topics },
-          respond((committed) => {
-            const codes: ErrorCode[] = [];
-            for (const { partitions } of committed.topics)
-              for (const one of partitions) codes.push(one.errorCode);
-            return reply(sorted, codes, context);
-          }),
-        );
+    const response = new PendingResponse<Response>();
+    context.broker.groups.commitOffsets(
+      { groupId, generationId, memberId, groupInstanceId, retentionTimeMs, canMissGroup, topics },
+      response.respond((committed) => {
+        const codes: ErrorCode[] = [];
+        for (const { partitions } of committed.topics)
+          for (const one of partitions) codes.push(one.errorCode);
+        return reply(sorted, codes, context);
       }),
-    };
+    );
+    return { response };
   },
   errorResponse: (request, errorCode) => ({
     topics: request.topics.map(({ name, topicId, partitions }) => ({

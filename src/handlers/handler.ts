@@ -22,6 +22,7 @@ import type { BrokerCounters } from '../telemetry/counters';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import type { FetchSessions } from './fetch/fetch-sessions';
+import type { PendingResponse } from './pending-response';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -105,6 +106,7 @@ export interface RequestContext {
 /**
  * The result of `handle`.
  * `response`: null sends no response (acks 0), `'close'` closes the connection (acks 0 that failed).
+ * Code that wraps a handler and reads its response must call `withPromise`.
  * `ordered`: the connection starts its next request when this settles; by default when `response` does.
  * `cancelled`: called once if the connection closes before the response is ready, to stop waiting for it.
  * `response` must still settle, since that releases the request's memory.
@@ -112,7 +114,12 @@ export interface RequestContext {
  * `closes`: the connection closes after the response.
  */
 export interface Handled<Response> {
-  readonly response: Response | null | 'close' | Promise<Response | null | 'close'>;
+  readonly response:
+    | Response
+    | null
+    | 'close'
+    | Promise<Response | null | 'close'>
+    | PendingResponse<Response | null | 'close'>;
   readonly ordered?: Promise<void> | 'now' | undefined;
   readonly cancelled?: (() => void) | undefined;
   readonly sent?: (() => void) | undefined;

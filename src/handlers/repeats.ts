@@ -13,6 +13,7 @@ import {
 import { estimateBytes } from '../config/memory-estimate';
 import { MemoryLimit } from '../config/memory-limits';
 import type { Handler } from './handler';
+import { withPromise } from './with-promise';
 
 interface Deduplicated<Value> {
   readonly distinct: Value;
@@ -40,9 +41,9 @@ export function boundingRepeats<Request, Response>(
       const limit = limits.get(broker) ?? new MemoryLimit('max.request.memory.bytes', broker);
       limits.set(broker, limit);
       const respond = async () => {
-        const sample = await handler.handle(distinct, context).response;
+        const sample = await withPromise(handler.handle(distinct, context)).response;
         return limit.check(0, REPEAT_FACTOR * (repeats - 1) * estimateBytes(sample)) === null
-          ? handler.handle(request, context).response
+          ? withPromise(handler.handle(request, context)).response
           : handler.errorResponse(request, ErrorCode.INVALID_REQUEST, context);
       };
       return { response: respond() };

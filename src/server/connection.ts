@@ -9,6 +9,7 @@
 import { type Frame, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
+import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler } from '../host/host';
 import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
@@ -30,6 +31,14 @@ import type { ResponseHolder } from './unsent-responses';
 export interface ConnectionContext extends ServerContext {
   /** Called once: the stream has ended, or belongs to another broker now. */
   connectionClosed(connection: Connection): void;
+}
+
+/** The result of a `PendingResponse`. */
+interface Settled {
+  readonly slot: Slot;
+  readonly result: unknown;
+  readonly hasFailed: boolean;
+  readonly throttleTimeMs: number;
 }
 
 /** Limit on the memory of responses that the socket has not taken yet. Above it no further request starts. */
@@ -67,6 +76,8 @@ export class Connection
   #isWaitingForRoom = false;
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
+  /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
+  readonly #settled: Settled[] = [];
   #isFlushPlanned = false;
   #isClosed = false;
   #isEnding = false;
@@ -309,6 +320,7 @@ export class Connection
     this.#budget.spend(slot.handledUs - slot.startedUs);
     this.#outbox.add(slot);
     const throttleTimeMs = this.#context.quotas.isActive && isCharged ? this.#charge(slot) : 0;
+    if (response instanceof PendingResponse) return this.#listen(slot, response, throttleTimeMs);
     if (!(response instanceof Promise)) return this.#finish(slot, response, throttleTimeMs);
     const finished = response.then(
       (value) => {
@@ -323,6 +335,30 @@ export class Connection
     if (ordered === 'now') return;
     this.#isOrdering = true;
     (ordered ?? finished).then(this.#onOrdered, this.#onOrdered);
+  }
+
+  #listen(slot: Slot, response: PendingResponse<unknown>, throttleTimeMs: number): void {
+    const { ordered } = slot.request!;
+    this.#isOrdering = ordered !== 'now';
+    if (ordered instanceof Promise) ordered.then(this.#onOrdered, this.#onOrdered);
+    response.listen((result, hasFailed) => {
+      this.#settled.push({ slot, result, hasFailed, throttleTimeMs });
+      this.#planFlush();
+    });
+  }
+
+  #finishSettled(): void {
+    this.touch();
+    for (const { hasFailed, result, slot, throttleTimeMs } of this.#settled) {
+      const request = slot.request!;
+      this.#finish(
+        slot,
+        hasFailed ? this.#context.dispatcher.failed(request, result) : result,
+        throttleTimeMs,
+      );
+      if (request.ordered === undefined) this.#isOrdering = false;
+    }
+    this.#settled.length = 0;
   }
 
   /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no response. */
@@ -424,12 +460,17 @@ export class Connection
 
   #queueResponse(slot: Slot, buffers: readonly Uint8Array[]): void {
     this.#outbox.complete(slot, buffers, this.lastActiveMs);
+    this.#planFlush();
+  }
+
+  #planFlush(): void {
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
     this.#context.host.afterCall(this.#flush);
   }
 
   readonly #flush = (): void => {
+    if (this.#settled.length > 0) this.#finishSettled();
     this.#isFlushPlanned = false;
     if (this.#outbox.isEnded) return;
     try {

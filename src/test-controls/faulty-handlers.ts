@@ -1,6 +1,7 @@
 /** Wraps the real handlers to apply fault rules. */
 import type { FetchRequest, ShareFetchRequest } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
+import { withPromise } from '../handlers/with-promise';
 import type { MonotonicClock } from '../host/host';
 import { isControlRequest } from './common/control-client';
 import { factsOf, type RequestInfo } from './common/request-facts';
@@ -36,7 +37,7 @@ function noted(handler: Handler, { history }: FaultyOptions): Handler {
   return {
     ...handler,
     handle: (body, context) => {
-      const handled = handler.handle(body, context);
+      const handled = withPromise(handler.handle(body, context));
       const { clientId } = context.header;
       if (handled.response instanceof Promise)
         handled.response.then(
@@ -121,7 +122,7 @@ function obey(
   if (fault.delayMs === 0) {
     const handled = begin();
     if (fault.deed !== 'loseAnswer' && fault.throttleMs === 0) return handled;
-    const { response } = handled;
+    const { response } = withPromise(handled);
     return { ...handled, response: response instanceof Promise ? response.then(end) : end(response) };
   }
   return later(begin, end, context, fault.delayMs, clock);
@@ -146,7 +147,7 @@ function later(
       if (isCancelled) return;
       try {
         handled = begin();
-        Promise.resolve(handled.response).then((result) => resolve(end(result)), reject);
+        Promise.resolve(withPromise(handled).response).then((result) => resolve(end(result)), reject);
       } catch (error) {
         reject(error as Error);
       }

@@ -11,6 +11,7 @@ import {
   zeroUuid,
 } from '../../protocol';
 import type { BrokerServices, Handled, Handler, RequestContext } from '../handlers/handler';
+import { withPromise } from '../handlers/with-promise';
 import type { Fault } from './fault-rule';
 
 export const PRODUCE_KEY = 0;
@@ -161,7 +162,7 @@ function refuseReads(
 }
 
 function answeredBy(handled: Handled<unknown>, end: (response: unknown) => unknown): Handled<unknown> {
-  const { response } = handled;
+  const { response } = withPromise(handled);
   return {
     ...handled,
     response: response instanceof Promise ? response.then(end) : (end(response) as object),

@@ -100,7 +100,12 @@ export const bans: readonly Ban[] = [
     pattern: /\bnew Promise\b|\bPromise\.withResolvers\b/g,
     where: ['src/handlers/'],
     // Produce and Fetch catch the exceptions of their callbacks themselves, without closures for each request.
-    except: ['src/handlers/delayed.ts', 'src/handlers/00-produce.ts', 'src/handlers/01-fetch.ts'],
+    except: [
+      'src/handlers/delayed.ts',
+      'src/handlers/pending-response.ts',
+      'src/handlers/00-produce.ts',
+      'src/handlers/01-fetch.ts',
+    ],
     bad: ['const response = new Promise((resolve) => list(resolve));', 'Promise.withResolvers()'],
     good: ['const response = delayed((respond) => list(respond(asIs)));', 'await Promise.all(results);'],
   },

@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import { CLUSTER_NAME, Resource } from '../../security/authorizer/actions';
 import type { Handled, Handler, RequestContext } from '../handler';
+import { withPromise } from '../with-promise';
 
 /** Wraps a handler in an authorization check. */
 export type Guard<Request = unknown, Response = unknown> = {
@@ -64,7 +65,7 @@ export function changed<Response>(
   handled: Handled<Response>,
   change: (response: Response) => Response | 'close',
 ): Handled<Response> {
-  const { response } = handled;
+  const { response } = withPromise(handled);
   const apply = (result: Response | null | 'close') =>
     result === null || result === 'close' ? result : change(result);
   return { ...handled, response: response instanceof Promise ? response.then(apply) : apply(response) };

@@ -1,6 +1,7 @@
 /** Records the requests of clients and the outcome of each. */
 import { apiByKey } from '../../../protocol';
 import type { Handler } from '../../handlers/handler';
+import { withPromise } from '../../handlers/with-promise';
 import type { Logger } from '../../telemetry/logger';
 import { isControlRequest } from '../common/control-client';
 import { type Line, misroutedPartitions, responseInfo } from './lines';
@@ -67,7 +68,7 @@ export class Recorder {
           version: header.apiVersion,
           ...(redacted === null ? { body: json } : { body: redacted, redacted: true }),
         });
-        const handled = real.handle(body, context);
+        const handled = withPromise(real.handle(body, context));
         const onResponse = (response: unknown): void => {
           const misrouted = api === 'Produce' ? misroutedPartitions(response) : [];
           const info = { ...responseInfo(response), ...(misrouted.length > 0 && { misrouted }) };
