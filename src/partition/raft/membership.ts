@@ -144,6 +144,13 @@ export class RaftMembership implements MemberOwner {
     return this.#damage !== null && this.#member === null && !this.#log.isDeleted;
   }
 
+  /** The state of the log is still being recovered; the replica then joins its Raft group. */
+  get isOpening(): boolean {
+    const { isDeleted, isLost, isQuarantined } = this.#log;
+    if (isDeleted || isLost || isQuarantined || this.#isFenced) return false;
+    return this.#member === null && this.#damage === null;
+  }
+
   /** Why this member should leave its Raft group; null if its log is intact or has no other copy. */
   get damage(): string | null {
     return this.isAlone ? null : (this.#log.stored.quarantine?.reason ?? this.#damage);

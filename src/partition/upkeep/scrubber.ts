@@ -5,9 +5,9 @@
 import type { Host, Timer } from '../../host/host';
 import type { PartitionReplica } from '../replica/partition';
 
-/** One chunk per pause: 20 MiB per second, which takes about two percent of a core. */
+/** One chunk per interval: 20 MiB per second, which takes about two percent of a core. */
 const PIECE_SIZE_BYTES = 1 << 20;
-const PAUSE_MS = 50;
+const INTERVAL_MS = 50;
 const EMPTY_LOGS_PER_TURN = 500;
 
 export interface ScrubberOptions {
@@ -21,6 +21,8 @@ export interface ScrubberOptions {
 export class Scrubber {
   readonly #options: ScrubberOptions;
   #replicas: Iterator<PartitionReplica> = [][Symbol.iterator]();
+  /** Replicas that were still opening at their turn. They are read after the others. */
+  #postponed: PartitionReplica[] = [];
   #timer: Timer | null = null;
   #isClosed = false;
 
@@ -38,18 +40,25 @@ export class Scrubber {
     this.#timer?.cancel();
   }
 
-  #later(run: () => void): void {
-    if (!this.#isClosed) this.#timer = this.#options.host.monotonic.after(PAUSE_MS, run);
+  #later(run: () => void, spentMs = 0): void {
+    if (this.#isClosed) return;
+    this.#timer = this.#options.host.monotonic.after(Math.max(0, INTERVAL_MS - spentMs), run);
   }
 
   #next(): void {
     const { replicasPerTurn = EMPTY_LOGS_PER_TURN } = this.#options;
     for (let count = 0; count < replicasPerTurn; count++) {
       const { done, value: replica } = this.#replicas.next();
-      if (done === true) return;
+      if (done === true) {
+        if (this.#postponed.length === 0) return;
+        this.#replicas = this.#postponed[Symbol.iterator]();
+        this.#postponed = [];
+        break;
+      }
       const { firstIndex, lastIndex } = replica.log;
+      if (replica.membership.isOpening) this.#postponed.push(replica);
       // Later entries are written by this process and need no check.
-      if (firstIndex <= lastIndex) return this.#read(replica, firstIndex, lastIndex);
+      else if (firstIndex <= lastIndex) return this.#read(replica, firstIndex, lastIndex);
     }
     this.#later(() => this.#next());
   }
@@ -58,11 +67,14 @@ export class Scrubber {
     const { log } = replica;
     // The replica was deleted, or is being repaired.
     if (replica.membership.member === null) return this.#later(() => this.#next());
+    const { monotonic } = this.#options.host;
+    const startMs = monotonic.nowMs();
     log.readEntries(Math.max(fromIndex, log.firstIndex), PIECE_SIZE_BYTES, (error, entries) => {
       if (error !== null) replica.membership.onUnreadable(error, null);
       const last = entries[entries.length - 1];
-      if (last === undefined || last.index >= lastIndex) this.#later(() => this.#next());
-      else this.#later(() => this.#read(replica, last.index + 1, lastIndex));
+      const spentMs = monotonic.nowMs() - startMs;
+      if (last === undefined || last.index >= lastIndex) this.#later(() => this.#next(), spentMs);
+      else this.#later(() => this.#read(replica, last.index + 1, lastIndex), spentMs);
     });
   }
 }

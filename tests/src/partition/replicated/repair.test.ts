@@ -2,6 +2,7 @@
 // acknowledge.
 
 import { ErrorCode, errorName } from '../../../../protocol';
+import { Scrubber } from '../../../../src/partition/upkeep/scrubber';
 import { textBatch } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
 import { recordsIn, shown } from '../../../support/partition-world';
@@ -46,6 +47,21 @@ const linesOf = (cluster: PartitionCluster): readonly string[] =>
   cluster.lines
     .filter((line) => /damaged here|whole again/.test(line))
     .map((line) => line.replace(/: .*/, ''));
+
+test.each([1, 30, 100])('the scan after a start finds damage on a disk that takes %d ms', (delayMs) => {
+  const cluster = started();
+  cluster.crash(3);
+  damage(cluster, 3);
+  const node = cluster.node(3);
+  node.machine.disk.faults.latencyMs = delayMs;
+  restart(cluster, 3);
+  const replica = cluster.replica(3);
+  // With a slow disk, the scan reaches the replica before its state is recovered.
+  expect(replica.membership.isOpening).toBe(true);
+  new Scrubber({ host: node.machine.host, replicas: () => [replica] }).start();
+  cluster.until(() => linesOf(cluster).length === 2);
+  expect(linesOf(cluster)[1]).toBe('info t-0 is whole again, up to offset 5');
+});
 
 test('a damaged follower gets a new copy of the log and can lead afterwards', () => {
   const cluster = started();
