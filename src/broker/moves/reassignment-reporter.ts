@@ -10,6 +10,7 @@ import type { BrokerMetadata } from '../../metadata/log/metadata';
 import { AS_CREATED, hostsOf, isSettled, targetOf } from '../../metadata/transitions';
 import type { PartitionImage } from '../../metadata/types';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
+import { markedAsLost } from '../../partition/raft/recovered';
 import { proposeLogStart } from '../../partition/replica/commands';
 import type { PartitionReplica } from '../../partition/replica/partition';
 import { RequestBatcher } from './request-batcher';
@@ -140,6 +141,7 @@ export class ReassignmentReporter {
     } else if (
       isStranded &&
       !this.#isLeaving &&
+      !awaitsSurvivor(replica, partition, nodeId) &&
       (permit === null || permit.nodeId === nodeId) &&
       servesMoves(metadata().image.features)
     ) {
@@ -210,4 +212,13 @@ function proveLeadership(replica: PartitionReplica, done: (isProven: boolean) =>
     done: (errorCode: ErrorCode) => done(errorCode === ErrorCode.NONE),
   };
   if (proposeLogStart(replica, replica.startOffset, awaited) !== ErrorCode.NONE) done(false);
+}
+
+/**
+ * Recovered metadata may have forgotten that the other replica went on alone. So the first leader after a recovery
+ * needs every surviving replica, and no permit replaces one. See `RecoveryElections`.
+ */
+function awaitsSurvivor({ log }: PartitionReplica, { replicas }: PartitionImage, nodeId: number): boolean {
+  const lost = markedAsLost(log);
+  return lost !== null && replicas.some((id) => id !== nodeId && !lost.includes(id));
 }
