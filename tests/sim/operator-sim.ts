@@ -7,7 +7,7 @@ const LINES_SHOWN = 80;
 void runProgram({
   file: __filename,
   seedsDefault: 200,
-  play: runOperator,
+  play: (seed) => runOperator(seed),
   summary: (counts) => [
     Object.entries(counts)
       .map(([kind, count]) => `${kind} ${count}`)

@@ -3,7 +3,7 @@ import { createWorld } from '../host';
 import type { SeedReport } from '../seed-program';
 import { check, Violation } from '../violation';
 import { Episodes } from './episodes';
-import { drawOperatorPlan } from './plan';
+import { drawOperatorPlan, type OperatorPlan } from './plan';
 import { Records } from './records';
 import { Remedies } from './remedies';
 import { Site } from './site';
@@ -11,7 +11,13 @@ import { Site } from './site';
 const EVENTS_MAX = 3_000_000;
 const WRITE_EVERY_MS = 250;
 
-async function play(site: Site): Promise<void> {
+/** A fixed sequence of steps, which runs after the episodes of its plan. */
+export interface Script {
+  readonly plan: Partial<OperatorPlan>;
+  run(site: Site, remedies: Remedies, records: Records): Promise<void>;
+}
+
+async function play(site: Site, script?: Script): Promise<void> {
   const records = new Records(site);
   const remedies = new Remedies(site, records);
   const episodes = new Episodes(site, records, remedies);
@@ -30,18 +36,19 @@ async function play(site: Site): Promise<void> {
     await episodes[episode]();
     await remedies.settle(episode);
   }
+  await script?.run(site, remedies, records);
   await remedies.restoreStrays();
 }
 
-export async function runOperator(seed: number): Promise<SeedReport> {
+export async function runOperator(seed: number, script?: Script): Promise<SeedReport> {
   const world = createWorld(seed);
   const { scheduler } = world;
-  const site = new Site(world, drawOperatorPlan(world.random.split()));
+  const site = new Site(world, { ...drawOperatorPlan(world.random.split()), ...script?.plan });
   const fail = (error: unknown): void => site.fail(error);
   let isDone = false;
   site.note(JSON.stringify(site.plan));
   process.on('unhandledRejection', fail);
-  play(site).then(() => {
+  play(site, script).then(() => {
     isDone = true;
   }, fail);
   try {
