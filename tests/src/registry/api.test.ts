@@ -32,6 +32,11 @@ const rule = (name: string, fields = {}) => ({
 
 const json = (schema: string) => ({ schemaType: 'JSON', schema });
 
+const proto = (fields: string) => ({
+  schemaType: 'PROTOBUF',
+  schema: `syntax = "proto3"; message M { ${fields} }`,
+});
+
 const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   'a schema has one id under every subject, and is stored as printed': [
     [
@@ -307,6 +312,20 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
       json('{"type":"object","properties":{"p":{"type":"string"}}}'),
       has({ version: 2 }),
     ],
+  ],
+  'a Protobuf look-up finds the normalized form, and reserved fields include those of a oneof': [
+    ['POST /subjects/a/versions', proto('int32 b = 2; int32 a = 1;'), has({ id: 1 })],
+    ['POST /subjects/a', proto('int32 a = 1; int32 b = 2;'), has({ id: 1 })],
+    ['GET /schemas/ids/1?format=serialized', has({ schema: expect.stringMatching(/^[\w+/]+=*$/) })],
+    ['POST /subjects/a/versions', proto('int32 a = 1; int32 b = 2;'), has({ id: 2 })],
+    [
+      'PUT /config/b',
+      { validateFields: true, overrideMetadata: { properties: { 'confluent:reserved': 'x' } } },
+      expect.any(Object),
+    ],
+    ['POST /subjects/b/versions', proto('map<string, int32> x = 1;'), 'error 40901'],
+    ['POST /subjects/b/versions', proto('oneof o { int32 x = 1; }'), 'error 40901'],
+    ['POST /subjects/b/versions', proto('message Inner { int32 x = 1; }'), has({ version: 1 })],
   ],
   'a compatibility test names the rule and the old version': [
     ['POST /compatibility/subjects/a/versions/latest', ADDRESS, { is_compatible: true }],
