@@ -496,6 +496,8 @@ paths:
           description: Success
           content: { application/json: { schema: { $ref: '#/components/schemas/TopicList' } } }
         default: { $ref: '#/components/responses/Error' }
+      parameters:
+        - { name: include_authorized_operations, in: query, schema: { type: boolean } }
     post:
       summary: Create a topic
       tags: [ v3 ]
@@ -519,6 +521,8 @@ paths:
           description: Success
           content: { application/json: { schema: { $ref: '#/components/schemas/Topic' } } }
         default: { $ref: '#/components/responses/Error' }
+      parameters:
+        - { name: include_authorized_operations, in: query, schema: { type: boolean } }
     patch:
       summary: Add partitions
       tags: [ v3 ]

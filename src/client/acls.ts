@@ -6,6 +6,8 @@ import {
   DeleteAclsResponse,
   DescribeAclsRequest,
   DescribeAclsResponse,
+  MetadataRequest,
+  MetadataResponse,
 } from '../../protocol';
 import type { Cluster } from './cluster';
 import { check } from './errors';
@@ -106,6 +108,24 @@ const roleTables: Readonly<Record<AclRole, OperationTable>> = {
 export const roleOperations = (roles: readonly AclRole[], type: AclResourceType): readonly AclOperation[] => [
   ...new Set(roles.flatMap((role) => roleTables[role][type] ?? [])),
 ];
+
+/** The operations that the client may perform on each topic. null: all topics. */
+export async function authorizedOperations(
+  cluster: Cluster,
+  topics: readonly string[] | null,
+): Promise<ReadonlyMap<string | null, readonly AclOperation[]>> {
+  const response = await (await cluster.any()).send(
+    { request: MetadataRequest, response: MetadataResponse },
+    {
+      topics: topics?.map((name) => ({ name })) ?? null,
+      allowAutoTopicCreation: false,
+      includeTopicAuthorizedOperations: true,
+    },
+  );
+  const decode = (bits: number): readonly AclOperation[] =>
+    operations.filter((_name, code) => (bits >> code) & 1);
+  return new Map(response.topics.map((topic) => [topic.name, decode(topic.topicAuthorizedOperations)]));
+}
 
 /** Accepts `DescribeConfigs`, `DESCRIBE_CONFIGS` and `describe-configs`. */
 export function parseOperation(text: string): AclOperation {

@@ -248,6 +248,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
     'transaction',
   ],
   'src/broker': ['moves', '.'],
+  'src/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['metrics', '.', 'security'],
   'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
   'src/share': ['partition', '.'],

@@ -1,13 +1,18 @@
 /** v2: the routes of consumer instances. */
 
 import type { ApiResponse } from '../../http/api';
+import { instanceKey, uniqueId } from '../consumer/consumers';
+import { EVENT_STREAM, eventStream } from '../consumer/events';
+import {
+  INSTANCE_FIELDS,
+  type InstanceRequest,
+  type InstanceResponse,
+  instanceConfigOf,
+} from '../consumer/instance';
 import { badRequest } from '../errors';
 import { Fields, optionalBody } from '../fields';
 import { JSON_TYPE, mediaTypeFor, V2_FORMATS, V2_JSON } from '../formats';
-import { type Call, controlBody, NO_CONTENT, type RestRoute, respond, responseOf } from '../route';
-import { instanceKey, uniqueId } from './consumers';
-import { EVENT_STREAM, eventStream } from './events';
-import { INSTANCE_FIELDS, type InstanceRequest, type InstanceResponse, instanceConfigOf } from './instance';
+import { type Call, controlBody, NO_CONTENT, type RestRoute, respond, responseOf } from '../routing/route';
 
 const INSTANCE = '/consumers/:group/instances/:instance';
 const consumes: readonly string[] = [V2_JSON, ...V2_FORMATS.map(mediaTypeFor)];

@@ -5,7 +5,7 @@ import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/of
 import { describeTopicConfig } from '../../client/topics';
 import type { PathParams } from '../../http/route-table';
 import { JSON_TYPE, V2_JSON } from '../formats';
-import { type RestRoute, respond } from '../route';
+import { type RestRoute, respond } from '../routing/route';
 import { describeTopic, findPartition, listTopics } from '../topic-info';
 
 const produces: readonly string[] = [V2_JSON, JSON_TYPE];

@@ -17,10 +17,10 @@ import {
   V2_JSON,
 } from '../formats';
 import { Pacer } from '../pacer';
-import { type Call, listPieces, type RestRoute, responseOf } from '../route';
+import { type Call, listPieces, type RestRoute, responseOf } from '../routing/route';
+import { readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema } from '../schema-choice';
 import { partitionNotFound } from '../topic-info';
-import { readRecordList, type Write, writeAll } from '../writes';
 
 const BODY_FIELDS: readonly string[] = [
   'records',

@@ -5,12 +5,7 @@ import { offsetsAt, type PartitionOffset } from '../../client/managed-consumer';
 import { earliestTimestamp, latestTimestamp } from '../../client/offsets';
 import type { ApiResponse } from '../../http/api';
 import { newClient } from '../client-pool';
-import { badRequest, RestError, RestErrorCode } from '../errors';
-import { integerOf } from '../fields';
-import { FORMATS, JSON_TYPE, mediaTypeFor, RecordPrinter, V2_FORMATS, V2_JSON } from '../formats';
-import { type Call, type RestRoute, responseOf } from '../route';
-import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
-import { EVENT_STREAM, eventStream, KEEP_ALIVE_MS } from './events';
+import { EVENT_STREAM, eventStream, KEEP_ALIVE_MS } from '../consumer/events';
 import {
   ISOLATION_LEVELS,
   jsonList,
@@ -19,7 +14,12 @@ import {
   READ_TIMEOUT_MS_MAX,
   readPage,
   rotated,
-} from './page';
+} from '../consumer/page';
+import { badRequest, RestError, RestErrorCode } from '../errors';
+import { integerOf } from '../fields';
+import { FORMATS, JSON_TYPE, mediaTypeFor, RecordPrinter, V2_FORMATS, V2_JSON } from '../formats';
+import { type Call, type RestRoute, responseOf } from '../routing/route';
+import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
 
 /** With more partitions a cursor is long, so only the last event of each read has one as its id. */
 const PARTITIONS_FOR_ALL_IDS_MAX = 16;

@@ -2,7 +2,7 @@
 import { type Acl, type AclFilter, aclNames, createAcls, deleteAcls, describeAcls } from '../../client/acls';
 import { badRequest } from '../errors';
 import type { Fields } from '../fields';
-import { NO_CONTENT, type RestRoute, respond } from '../route';
+import { NO_CONTENT, type RestRoute, respond } from '../routing/route';
 import { bodyOf, clusterRoute, listResponse, type Scope, urlOf } from './resources';
 
 /** The names in the API, by the names in the client. */

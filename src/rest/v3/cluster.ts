@@ -2,7 +2,7 @@
 
 import type { ClusterView } from '../../client/cluster';
 import { JSON_TYPE } from '../formats';
-import { type RestRoute, respond } from '../route';
+import { type RestRoute, respond } from '../routing/route';
 import {
   type ClusterCall,
   clusterRoute,

@@ -9,7 +9,7 @@ import {
   type Resource,
   ResourceType,
 } from '../../client/configs';
-import { NO_CONTENT, type RestRoute, respond } from '../route';
+import { NO_CONTENT, type RestRoute, respond } from '../routing/route';
 import { findBroker } from './cluster';
 import { bodyOf, type ClusterCall, clusterRoute, found, listResponse, resource } from './resources';
 

@@ -4,7 +4,7 @@ import { type ListedGroup, listGroups } from '../../client/groups';
 import { describeGroupLag, type GroupLag } from '../../client/lag';
 import type { TopicPartition } from '../../client/offsets';
 import { notFound } from '../errors';
-import { type RestRoute, respond } from '../route';
+import { type RestRoute, respond } from '../routing/route';
 import { type ClusterCall, clusterRoute, found, link, listResponse, resource, type Scope } from './resources';
 
 const GROUPS = 'consumer-groups';

@@ -2,7 +2,7 @@
 import type { TopicPartition } from '../../client/cluster';
 import { listReassignments, type Reassignment } from '../../client/replicas';
 import { RestErrorCode } from '../errors';
-import { type RestRoute, respond } from '../route';
+import { type RestRoute, respond } from '../routing/route';
 import { describeTopic, findPartition, listTopics } from '../topic-info';
 import { findBroker } from './cluster';
 import { type ClusterCall, clusterRoute, found, link, listResponse, resource, type Scope } from './resources';

@@ -8,9 +8,9 @@ import { Fields, INT32_MAX, parseBody, requiredBody } from '../fields';
 import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeOf } from '../formats';
 import { ObjectStream } from '../json-split';
 import { Pacer } from '../pacer';
-import { type Call, type RestRoute, respond, responseOf } from '../route';
+import { type Call, type RestRoute, respond, responseOf } from '../routing/route';
+import { readRecordList, type Write, writeAll } from '../routing/writes';
 import { resolveSchema, type SchemaChoice, STRATEGIES } from '../schema-choice';
-import { readRecordList, type Write, writeAll } from '../writes';
 import { CLUSTER_PATH, checkClusterId } from './resources';
 
 const RECORD_FIELDS: readonly string[] = ['partition_id', 'headers', 'key', 'value', 'timestamp'];

@@ -5,7 +5,7 @@ import type { ApiResponse } from '../../http/api';
 import { notFound, RestErrorCode } from '../errors';
 import { type Fields, requiredBody } from '../fields';
 import { JSON_TYPE } from '../formats';
-import { type Call, controlBody, listPieces, type RestRoute, responseOf } from '../route';
+import { type Call, controlBody, listPieces, type RestRoute, responseOf } from '../routing/route';
 
 export const CLUSTER_PATH = '/v3/clusters/:cluster_id';
 

@@ -1,6 +1,7 @@
 /** v3: topics. */
 
 import { ErrorCode } from '../../../protocol';
+import { authorizedOperations } from '../../client/acls';
 import type { Topic } from '../../client/cluster';
 import { check } from '../../client/errors';
 import { createPartitions, createTopic, deleteTopics, type NewTopic } from '../../client/topics';
@@ -8,7 +9,7 @@ import type { ApiResponse } from '../../http/api';
 import { JsonNumber } from '../../schema/json';
 import { RestError, RestErrorCode } from '../errors';
 import { type Fields, INT32_MAX, integerOf } from '../fields';
-import { NO_CONTENT, type RestRoute, respond } from '../route';
+import { NO_CONTENT, type RestRoute, respond } from '../routing/route';
 import { describeTopic, listTopics } from '../topic-info';
 import {
   bodyOf,
@@ -30,16 +31,10 @@ const CREATE_FIELDS: readonly string[] = [
   'validate_only',
 ];
 
-const summaryJson = (
-  scope: Scope,
-  name: string,
-  isInternal: boolean,
-  partitions: number,
-  factor: number,
-): unknown => ({
+const summaryJson = (scope: Scope, name: string, partitions: number, factor: number) => ({
   ...resource(scope, 'KafkaTopic', ['topics', name], `topic=${name}`),
   topic_name: name,
-  is_internal: isInternal,
+  is_internal: false,
   replication_factor: factor,
   partitions_count: partitions,
   partitions: link(scope, 'topics', name, 'partitions'),
@@ -48,8 +43,27 @@ const summaryJson = (
   authorized_operations: [],
 });
 
-const topicJson = (scope: Scope, { isInternal, name, partitions }: Topic): unknown =>
-  summaryJson(scope, name, isInternal, partitions.length, partitions[0]?.replicas.length ?? 0);
+type Operations = Awaited<ReturnType<typeof authorizedOperations>> | null;
+
+const topicJson = (
+  scope: Scope,
+  { isInternal, name, partitions }: Topic,
+  operations: Operations = null,
+): unknown => ({
+  ...summaryJson(scope, name, partitions.length, partitions[0]?.replicas.length ?? 0),
+  is_internal: isInternal,
+  authorized_operations: operations?.get(name) ?? [],
+});
+
+/** null unless the query asks for them. REST Proxy spells the parameter differently for the list. */
+async function operationsOf(
+  { cluster, query }: ClusterCall,
+  topics: readonly string[] | null,
+): Promise<Operations> {
+  const isWanted =
+    query.boolean('include_authorized_operations') ?? query.boolean('includeAuthorizedOperations');
+  return isWanted ? cluster.retrying(() => authorizedOperations(cluster, topics)) : null;
+}
 
 /** From an object whose keys are the partitions' numbers. */
 function assignmentsOf(body: Fields): readonly (readonly number[])[] {
@@ -83,7 +97,7 @@ async function create(call: ClusterCall): Promise<ApiResponse> {
   const { partitions, replicationFactor } = await createTopic(call.cluster, topic, isDryRun);
   const response = respond(
     call,
-    summaryJson(call, name, false, partitions, replicationFactor),
+    summaryJson(call, name, partitions, replicationFactor),
     isDryRun ? 200 : 201,
   );
   return { ...response, headers: { ...response.headers, location: urlOf(call, ['topics', name]) } };
@@ -104,13 +118,17 @@ async function addPartitions(call: ClusterCall): Promise<ApiResponse> {
 }
 
 export const topicRoutes: readonly RestRoute[] = [
-  clusterRoute('GET', '/topics', async (call) =>
-    listResponse(call, 'KafkaTopic', await listTopics(call.cluster), (topic) => topicJson(call, topic)),
-  ),
+  clusterRoute('GET', '/topics', async (call) => {
+    const operations = await operationsOf(call, null);
+    return listResponse(call, 'KafkaTopic', await listTopics(call.cluster), (topic) =>
+      topicJson(call, topic, operations),
+    );
+  }),
   clusterRoute('POST', '/topics', create),
-  clusterRoute('GET', '/topics/:topic_name', async (call) =>
-    respond(call, topicJson(call, await describeTopic(call.cluster, call.params.topic_name!))),
-  ),
+  clusterRoute('GET', '/topics/:topic_name', async (call) => {
+    const topic = await describeTopic(call.cluster, call.params.topic_name!);
+    return respond(call, topicJson(call, topic, await operationsOf(call, [topic.name])));
+  }),
   clusterRoute('PATCH', '/topics/:topic_name', addPartitions),
   clusterRoute('DELETE', '/topics/:topic_name', async ({ cluster, params }) => {
     const [result] = await deleteTopics(cluster, [params.topic_name!]);

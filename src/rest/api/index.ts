@@ -1,27 +1,27 @@
 /** The HTTP API: REST Proxy's v2 and v3, over any cluster. */
 
-import type { Api, ApiRequest, ApiResponse } from '../http/api';
-import { mediaTypeOf, negotiate } from '../http/media-types';
-import { RouteTable, splitTarget } from '../http/route-table';
-import type { Caller } from '../security/principal';
-import { ClientPool } from './client-pool';
-import type { RestContext } from './context';
-import { notFound, RestError, RestErrorCode, restErrorOf } from './errors';
-import { nameOf, queryFields } from './fields';
-import { JSON_TYPE, V2_JSON } from './formats';
-import { type RestRoute, type RestServices, responseOf } from './route';
-import { consumerRoutes } from './v2/consumer-routes';
-import { Consumers } from './v2/consumers';
-import { metadataRoutes, rootRoutes } from './v2/metadata';
-import { produceRoutes } from './v2/produce';
-import { readRoutes } from './v2/read';
-import { aclRoutes } from './v3/acls';
-import { clusterRoutes } from './v3/cluster';
-import { configRoutes } from './v3/configs';
-import { groupRoutes } from './v3/groups';
-import { partitionRoutes } from './v3/partitions';
-import { recordRoutes } from './v3/records';
-import { topicRoutes } from './v3/topics';
+import type { Api, ApiRequest, ApiResponse } from '../../http/api';
+import { mediaTypeOf, negotiate } from '../../http/media-types';
+import { RouteTable, splitTarget } from '../../http/route-table';
+import type { Caller } from '../../security/principal';
+import { ClientPool } from '../client-pool';
+import { Consumers } from '../consumer/consumers';
+import type { RestContext } from '../context';
+import { notFound, RestError, RestErrorCode, restErrorOf } from '../errors';
+import { nameOf, queryFields } from '../fields';
+import { JSON_TYPE, V2_JSON } from '../formats';
+import { type RestRoute, type RestServices, responseOf } from '../routing/route';
+import { consumerRoutes } from '../v2/consumer-routes';
+import { metadataRoutes, rootRoutes } from '../v2/metadata';
+import { produceRoutes } from '../v2/produce';
+import { readRoutes } from '../v2/read';
+import { aclRoutes } from '../v3/acls';
+import { clusterRoutes } from '../v3/cluster';
+import { configRoutes } from '../v3/configs';
+import { groupRoutes } from '../v3/groups';
+import { partitionRoutes } from '../v3/partitions';
+import { recordRoutes } from '../v3/records';
+import { topicRoutes } from '../v3/topics';
 
 export interface RestApi extends Api<{ readonly caller: Caller }> {
   /** Commits the offsets of the consumer instances and leaves their groups, so the brokers should still be up. */

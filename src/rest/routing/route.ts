@@ -1,12 +1,12 @@
 /** What a route of the HTTP API declares and receives. */
-import type { Cluster } from '../client/cluster';
-import type { ApiRequest, ApiResponse } from '../http/api';
-import type { PathParams, RoutePattern } from '../http/route-table';
-import type { Caller } from '../security/principal';
-import type { ClientPool } from './client-pool';
-import type { RestContext } from './context';
-import type { Fields } from './fields';
-import type { Consumers } from './v2/consumers';
+import type { Cluster } from '../../client/cluster';
+import type { ApiRequest, ApiResponse } from '../../http/api';
+import type { PathParams, RoutePattern } from '../../http/route-table';
+import type { Caller } from '../../security/principal';
+import type { ClientPool } from '../client-pool';
+import type { Consumers } from '../consumer/consumers';
+import type { RestContext } from '../context';
+import type { Fields } from '../fields';
 
 export interface RestServices {
   readonly context: RestContext;

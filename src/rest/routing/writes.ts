@@ -1,11 +1,11 @@
 /** What the produce routes of both versions share. */
-import type { NewRecord } from '../../protocol/batch';
-import type { Acknowledgement, BatchingProducer } from '../client/batching-producer';
-import { partitionOf } from '../client/partitioner';
-import { splitArray } from './json-split';
-import { Pacer } from './pacer';
+import type { NewRecord } from '../../../protocol/batch';
+import type { Acknowledgement, BatchingProducer } from '../../client/batching-producer';
+import { partitionOf } from '../../client/partitioner';
+import { splitArray } from '../json-split';
+import { Pacer } from '../pacer';
+import { partitionNotFound } from '../topic-info';
 import type { Call } from './route';
-import { partitionNotFound } from './topic-info';
 
 export interface Write {
   readonly record: NewRecord;
