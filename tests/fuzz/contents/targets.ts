@@ -19,6 +19,7 @@ export const TARGETS: Readonly<Record<string, () => Promise<TargetModule>>> = {
   'json-value': () => import('./json-value'),
   'avro-schema': () => import('./avro-schema'),
   'avro-payload': () => import('./avro-payload'),
+  'schema-validation': () => import('./schema-validation'),
   'link-frames': () => import('./link-frames'),
   'link-messages': () => import('./link-messages'),
   'rest-requests': () => import('./rest-requests'),
