@@ -396,7 +396,7 @@ function validateRecords(
     isTransactional: isTransactional(source, 0),
     logAppendTimeMs: isAppendTime ? nowMs : -1,
   };
-  return ids === null ? valid : { ...valid, contents: { plain, ids } };
+  return ids === null ? valid : Object.assign(valid, { contents: { plain, ids } });
 }
 
 function refusedContent(error: unknown): RefusedBatch {

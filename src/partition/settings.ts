@@ -55,5 +55,6 @@ export function validationOf(
     timestampAfterMsMax: config.timestampAfterMaxMs,
     compression: compressionType,
     compressionLevel: hasLevel ? compressionLevels[compressionType] : null,
+    reportsContents: config.schemaValidation !== null,
   };
 }

@@ -104,8 +104,10 @@ function idCheckNs({ registry }: TestRegistry, records: Buffer): number {
     logger: console,
     countsOf: () => new SchemaValidationCounts(),
   });
-  const parts = resolveSchemaValidation(new Map([['value.schema.validation', 'id']]))!;
+  const settings = new Map([['value.schema.validation', 'id']]);
+  const parts = resolveSchemaValidation(settings)!;
   const plain = validationOf('id', 0, resolveTopicConfig(new Map(), defaultBrokerConfig()), 0);
+  const checked = validationOf('id', 0, resolveTopicConfig(settings, defaultBrokerConfig()), 0);
   const [batchCount, nowMs] = [2_000, Date.now()];
   const measure = (checksIds: boolean): number => {
     let acceptedCount = 0;
@@ -114,12 +116,7 @@ function idCheckNs({ registry }: TestRegistry, records: Buffer): number {
     };
     const before = process.cpuUsage();
     for (let left = batchCount; left > 0; left--) {
-      const result = validateBatch(
-        records,
-        checksIds ? { ...plain, reportsContents: true } : plain,
-        nowMs,
-        12,
-      );
+      const result = validateBatch(records, checksIds ? checked : plain, nowMs, 12);
       assert(result.errorCode === 0);
       if (checksIds) validator.check({ topicName: 'id', parts, records, contents: result.contents! }, accept);
     }

@@ -134,24 +134,24 @@ export class Appends {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
       const validation = request.allowsGaps ? { ...this.#validation, allowsGaps: true } : this.#validation;
-      const checksSchemas = this.#side.config.schemaValidation !== null;
       const result = validateSmallBatch(
         records,
-        checksSchemas ? { ...validation, reportsContents: true } : validation,
+        validation,
         this.#nowMs(),
         apiVersion,
         validatedHereSizeBytesMax,
       );
       if (result === null) return this.#appendLarge(request, validation, listener);
-      if (checksSchemas) return this.#checkSchemas(request, result, listener);
+      if (validation.reportsContents) return this.#checkSchemas(request, result, listener);
       this.#appendValidated(request, result, listener);
     }
     listener.ordered();
   }
 
   /** Validates the batch on another thread. */
-  #appendLarge(request: AppendRequest, config: ValidateConfig, listener: AppendListener): void {
+  #appendLarge(request: AppendRequest, validation: ValidateConfig, listener: AppendListener): void {
     const { records, apiVersion } = request;
+    const config = { ...validation, reportsContents: false };
     this.#context.host.codecs.validate({ records, config, nowMs: this.#nowMs(), apiVersion }, (result) =>
       this.#checkSchemas(request, result, listener),
     );
