@@ -156,9 +156,9 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
   if (allowedUrls !== '' && !merged.has(ALLOWED_URLS)) merged.set(ALLOWED_URLS, allowedUrls);
   const { settings: filled, problems } =
     sources === undefined ? { settings: merged, problems: [] } : fillVariables(merged, sources);
-  const settings = withMinorRelease(filled);
-  errors.push(...problems, ...unresolvedSecrets(merged, sources !== undefined));
   const warnings: string[] = [];
+  const settings = withCurrentAuthorizer(withMinorRelease(filled), warnings);
+  errors.push(...problems, ...unresolvedSecrets(merged, sources !== undefined));
   for (const [name, value] of settings) {
     const key = brokerKeys.get(baseKeyOfListenerKey(name) ?? name);
     if (key === undefined) {
@@ -192,6 +192,20 @@ export function loadBrokerConfig({ file, overrides, sources }: BrokerConfigInput
     );
   }
   return { ...built, ...notes };
+}
+
+/** The authorizers that stored ACLs in ZooKeeper apply the same rules as their successor. */
+function withCurrentAuthorizer(
+  settings: ReadonlyMap<string, string>,
+  warnings: string[],
+): ReadonlyMap<string, string> {
+  const key = 'authorizer.class.name';
+  const name = settings.get(key)?.trim() ?? '';
+  if (!['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'].includes(name))
+    return settings;
+  const current = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+  warnings.push(`${name} is replaced by ${current}; ACLs in ZooKeeper are not read`);
+  return new Map([...settings, [key, current]]);
 }
 
 /** After a missing backslash, the lines of a PEM key are read as the names of settings. */

@@ -54,7 +54,7 @@ export function readEnvironment(sources: ContainerSources, name: DialectName | n
   const dialect = name ?? dialectOf(sources);
   const own = withLoginFile(dialects[dialect].read(sources), sources);
   const image = withStagedUsers(
-    withCurrentAuthorizer(withBaseFiles(withSecurityVariables(own, sources), dialects[dialect], sources)),
+    withBaseFiles(withSecurityVariables(own, sources), dialects[dialect], sources),
     sources,
   );
   const settings = new Map(image.settings);
@@ -85,20 +85,6 @@ function withLoginFile(image: ImageSettings, sources: ContainerSources): ImageSe
     ...image,
     settings: new Map([...image.settings, [LOGIN_FILE, path]]),
     variableOf: new Map([...image.variableOf, [LOGIN_FILE, 'KAFKA_OPTS']]),
-  };
-}
-
-/** The authorizers that stored ACLs in ZooKeeper apply the same rules as their successor. */
-function withCurrentAuthorizer(image: ImageSettings): ImageSettings {
-  const key = 'authorizer.class.name';
-  const name = image.settings.get(key)?.trim() ?? '';
-  if (!['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'].includes(name))
-    return image;
-  const current = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-  return {
-    ...image,
-    settings: new Map([...image.settings, [key, current]]),
-    warnings: [...image.warnings, `${name} is replaced by ${current}; ACLs in ZooKeeper are not read`],
   };
 }
 

@@ -135,6 +135,17 @@ test('says what has no effect', () => {
   ]);
 });
 
+test.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'])(
+  '%s selects the standard authorizer, with a warning',
+  (name) => {
+    const { config, warnings } = load({ 'authorizer.class.name': name });
+    expect(config!.value('authorizer.class.name')).toBe(
+      'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    );
+    expect(warnings).toEqual([expect.stringContaining('ACLs in ZooKeeper are not read')]);
+  },
+);
+
 testOracle('the table has every broker key of Kafka with its type and default', () => {
   const facts = JSON.parse(readOracle('broker-configs.json')) as {
     name: string;

@@ -90,14 +90,3 @@ test('a backslash at the end of a line continues the value of a variable', () =>
   const { settings } = readEnvironment({ ...sourcesOf([]), variables }, null);
   expect(settings.get('sasl.jaas.config')).toBe('Module required user="a\\b" other="c";');
 });
-
-test.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleAclAuthorizer'])(
-  '%s selects the standard authorizer, with a warning',
-  (name) => {
-    const { settings, warnings } = readEnvironment(sourcesOf([`KAFKA_AUTHORIZER_CLASS_NAME=${name}`]), null);
-    expect(settings.get('authorizer.class.name')).toBe(
-      'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    );
-    expect(warnings).toEqual([expect.stringContaining('ACLs in ZooKeeper are not read')]);
-  },
-);
