@@ -38,9 +38,9 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'the highest schema id is lost with its schema',
     rule: 'nothing is issued twice',
-    file: 'src/registry/state/state.ts',
-    find: 'max > 0 && !schemas.has(max)',
-    replace: 'false',
+    file: 'src/registry/state/batch.ts',
+    find: '[maxIdsRecord(maxIds)]',
+    replace: '[]',
     simulation,
   },
 ];

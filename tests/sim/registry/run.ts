@@ -29,7 +29,9 @@ function drawRegistryPlan(seed: number, random: SeededRandom): Plan {
   const stormMs = random.pick([500, 1000, 2500]);
   const every = (kind: FaultKind): number => {
     const needsOthers = ['deafness', 'isolation', 'wipe'].includes(kind);
-    if (random.chance(0.45) || (needsOthers && plan.nodes.length === 1)) return 0;
+    // These leave a deposed leader running, or lose responses.
+    const isFavoured = kind === 'isolation' || kind === 'resets';
+    if (random.chance(isFavoured ? 0.15 : 0.6) || (needsOthers && plan.nodes.length === 1)) return 0;
     return stormMs * (0.1 + 0.7 * random.fraction());
   };
   // Some brokers have the registry off, and may still lead its topic.
@@ -70,12 +72,15 @@ class Run {
   readonly nodes: readonly SimulatedNode[];
   readonly storm: Storm;
   readonly #random: SeededRandom;
+  readonly #twins = new WeakMap<object, ReplicatedStore>();
   #names = 0;
+  #reachable: readonly SimulatedNode[];
 
   constructor(seed: number, isTracing: boolean) {
     const world = createWorld(seed);
     this.scene = new Scene(world, drawRegistryPlan(seed, world.random.split()), new Ledger(), isTracing);
     this.nodes = this.scene.plan.nodes.map((node) => new SimulatedNode(this.scene, node));
+    this.#reachable = this.nodes;
     this.storm = new Storm(this.scene, this.nodes);
     this.#random = world.random.split();
   }
@@ -105,17 +110,41 @@ class Run {
     await Promise.all(players);
     await this.#until('a write', () => this.#registerShared());
     for (const node of nodes) await this.#until(`node ${node.plan.nodeId} reads`, () => this.#read(node));
+    await this.#eraseAndCompact();
     // A broker that starts now sees only what compaction has left.
-    await this.#erase('last', [await this.#surely('last')]);
-    for (let round = 0; round < 2; round++) {
-      for (const { broker } of nodes) broker?.upkeep.compact(SCHEMAS_TOPIC_NAME, () => {});
-      await scene.pause(100);
-    }
     for (const node of nodes) node.crash('power');
     await this.#surely('after-restart');
     for (const node of nodes)
       await this.#until(`node ${node.plan.nodeId} reads again`, () => this.#read(node));
     scene.phase = 'over';
+  }
+
+  /** Deletes the schema with the highest id, while a broker without a replica, if there is one, is cut off. */
+  async #eraseAndCompact(): Promise<void> {
+    const { nodes, scene } = this;
+    const { network } = scene.world;
+    const last = await this.#surely('last');
+    const { replicas } = nodes
+      .find(({ broker }) => broker !== null)!
+      .broker!.services.metadata.image.topicsByName.get(SCHEMAS_TOPIC_NAME)!.partitions[0]!;
+    const away = nodes.findLast(({ plan }) => !replicas.includes(plan.nodeId));
+    if (away !== undefined) {
+      await this.#until('a read before the cut', () => this.#read(away, true));
+      this.#reachable = nodes.filter((node) => node !== away);
+      for (const { plan } of this.#reachable) network.block(away.plan.address, plan.address);
+      // Longer than the links keep trying to deliver.
+      await scene.pause(1_000);
+    }
+    await this.#erase('last', [last]);
+    // The first round removes the schema, a later one its tombstone.
+    for (let round = 0; round < 3; round++) {
+      await this.#write({ kind: 'set-mode', subject: 'other', mode: 'READWRITE', isForced: false });
+      for (const { broker } of nodes) broker?.upkeep.compact(SCHEMAS_TOPIC_NAME, () => {});
+      await scene.pause(100);
+    }
+    network.heal();
+    this.#reachable = nodes;
+    if (away !== undefined) await this.#until('a read after the cut', () => this.#read(away, true));
   }
 
   async #repeat(pace: number, act: () => Promise<unknown>): Promise<void> {
@@ -143,13 +172,21 @@ class Run {
     return version!;
   }
 
+  /** A second store on a broker shares its turn to write, as a writer does whose turn has expired. */
+  #twinOf({ broker }: SimulatedNode): ReplicatedStore | null {
+    if (broker === null) return null;
+    if (!this.#twins.has(broker)) this.#twins.set(broker, new ReplicatedStore(broker.services));
+    return this.#twins.get(broker)!;
+  }
+
   /** null: the outcome is unknown. */
   async #call<T>(
     node: SimulatedNode,
     what: string,
     run: (store: ReplicatedStore) => Promise<T>,
+    isFirstStore = false,
   ): Promise<T | null> {
-    const store = storeOf(node);
+    const store = !isFirstStore && this.#random.chance(0.25) ? this.#twinOf(node) : storeOf(node);
     if (store === null) return null;
     const response = run(store).catch((error: unknown) => {
       if (!(error instanceof RegistryError)) throw error;
@@ -164,7 +201,7 @@ class Run {
 
   #write(command: WriteCommand): Promise<WriteResult | null> {
     const what = JSON.stringify(command).slice(0, 120);
-    return this.#call(this.#random.pick(this.nodes), what, (store) => store.write(command));
+    return this.#call(this.#random.pick(this.#reachable), what, (store) => store.write(command));
   }
 
   async #register(subject: string): Promise<Version | null> {
@@ -235,14 +272,19 @@ class Run {
     }
   }
 
-  async #read(node: SimulatedNode): Promise<boolean> {
+  async #read(node: SimulatedNode, isFirstStore = false): Promise<boolean> {
     const since = this.ledger.tick();
-    const isRead = await this.#call(node, 'catch up', async (store) => {
-      await store.catchUp();
-      this.ledger.checkCurrent(store.state, since, `node ${node.plan.nodeId}`);
-      this.counts.reads++;
-      return true;
-    });
+    const isRead = await this.#call(
+      node,
+      'catch up',
+      async (store) => {
+        await store.catchUp();
+        this.ledger.checkCurrent(store.state, since, `node ${node.plan.nodeId}`);
+        this.counts.reads++;
+        return true;
+      },
+      isFirstStore,
+    );
     return isRead === true;
   }
 
