@@ -18,6 +18,7 @@ import { printLibraryJson, toLibraryJson } from './json-mapping';
 import {
   defaultJsonName,
   fieldsIn,
+  isMapEntry,
   type Message,
   type Option,
   optionWord,
@@ -129,7 +130,10 @@ export class Codecs {
     if (scope.messages.length + scope.enums.length + others.length === 0 && only?.modifier === 'public')
       scope = scope.dependencies.get(only.path) ?? scope;
     for (const index of indexes) {
-      const message: Message | undefined = scope.messages[index];
+      let message: Message | undefined = scope.messages[index];
+      // No record is a map entry. Confluent's JavaScript client does not count them, although its descriptors have them.
+      if (message !== undefined && isMapEntry(message))
+        message = scope.messages.filter((each) => !isMapEntry(each))[index];
       if (message === undefined)
         throw new PayloadError(`the schema has no message at the indexes [${indexes.join(', ')}]`);
       scope = message;
@@ -146,7 +150,7 @@ export class Codecs {
     if (this.#types instanceof PayloadError) throw this.#types;
     const type = this.#types.getMessage(fullName);
     if (type === undefined)
-      throw new PayloadError(`${fullName} is the entry of a map, not a message of its own`);
+      throw new PayloadError(`${fullName} is also the name of something that is not a message`);
     return { type, registry: this.#types };
   }
 

@@ -343,6 +343,15 @@ describe('payloads', () => {
     expect(() => codec(1).decode(payload, 'wire', budget())).toThrow(LimitError);
   });
 
+  test('an index that leads to a map entry is read as one that does not count entries', () => {
+    const entry = 'message MEntry { option map_entry = true; string key = 1; string value = 2; }';
+    const outer = parse(proto3(`message Outer { ${entry} message Inner {} }`));
+    expect([0, 1].map((index) => outer.codec([0, index], budget()).recordName)).toEqual([
+      'Outer.Inner',
+      'Outer.Inner',
+    ]);
+  });
+
   test('indexes that name no message are rejected', () => {
     expect(() => codec(0, 1)).toThrow('the schema has no message at the indexes [0, 1]');
   });
