@@ -133,7 +133,7 @@ class Checker {
 
   #messages(reader: Message, writer: Message, path: string): void {
     this.options.budget.spend(
-      40 + 15 * (reader.fields.length + writer.fields.length + reader.oneofs.length + writer.oneofs.length),
+      100 + 50 * (reader.fields.length + writer.fields.length + reader.oneofs.length + writer.oneofs.length),
     );
     const [read, written] = [membersOf(reader), membersOf(writer)];
     const [readPlain, writtenPlain] = [read.get(null)!, written.get(null)!];

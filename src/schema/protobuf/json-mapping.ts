@@ -15,6 +15,7 @@ import type { JsonStyle } from '../format';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
 import { shortestFloat } from './literals';
 
+const TYPE_URL_PREFIX = 'type.googleapis.com/';
 const DECIMAL = 'confluent.type.Decimal';
 /** Converting between digits and bytes takes quadratic time. */
 const DECIMAL_DIGITS_MAX = 1000;
@@ -31,6 +32,7 @@ type Members = Record<string, unknown>;
 interface Conversion {
   readonly registry: Registry;
   readonly budget: Budget;
+  readonly isInput: boolean;
   readonly fieldsByKey: Map<DescMessage, ReadonlyMap<string, DescField>>;
   scalar(value: unknown, type: ScalarType): unknown;
   decimal: ((value: unknown) => unknown) | null;
@@ -66,7 +68,11 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
   if (!isMembers(value) || typeName === 'google.protobuf.Struct' || typeName === 'google.protobuf.Value')
     return value;
   if (typeName === 'google.protobuf.Any') {
-    const held = conversion.registry.getMessage(String(value['@type']).split('/').at(-1)!);
+    const url = typeof value['@type'] === 'string' ? value['@type'] : '';
+    const held = conversion.registry.getMessage(url.slice(url.lastIndexOf('/') + 1));
+    // The library would replace any other prefix silently.
+    if (conversion.isInput && held !== undefined && url !== TYPE_URL_PREFIX + held.typeName)
+      throw new PayloadError(`the "@type" of an Any must be ${TYPE_URL_PREFIX}${held.typeName}`);
     if (held === undefined || held.typeName === DECIMAL) return value;
     if (held !== type && !WRAPPERS.has(held.typeName)) return convertMessage(value, held, conversion);
     return mapMembers(value, (member, key) =>
@@ -166,6 +172,7 @@ export function toLibraryJson(
   const converted = convertMessage(toMembers(value, budget, 0), type, {
     registry,
     budget,
+    isInput: true,
     fieldsByKey: new Map(),
     scalar: (item, scalar) =>
       item instanceof JsonNumber && LONGS.has(scalar) ? integerText(item.text) : item,
@@ -184,6 +191,7 @@ export function printLibraryJson(
   const converted = convertMessage(value, type, {
     registry,
     budget,
+    isInput: false,
     fieldsByKey: new Map(),
     scalar: (item, scalar) =>
       scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item,

@@ -112,7 +112,7 @@ class Reader {
     private readonly options: CheckOptions,
     private readonly budget: Budget,
   ) {
-    this.#stepsPerValue = options.willDecode ? 20 : 1;
+    this.#stepsPerValue = options.willDecode ? 50 : 1;
   }
 
   /** @param group  The number of the group whose end is expected, or 0. */

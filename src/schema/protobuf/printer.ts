@@ -26,7 +26,7 @@ import {
 } from './model';
 import { compareText, indent, type Lines, OptionPrinter, surround } from './print-options';
 
-const STEPS_PER_DEFINITION = 20;
+const STEPS_PER_DEFINITION = 100;
 const CHARACTERS_PER_STEP = 8;
 
 /** @throws SchemaError, LimitError */

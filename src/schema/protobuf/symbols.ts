@@ -17,7 +17,7 @@ import type { Problems } from './problems';
 
 /** Every declaration repeats the name of its scope, so long names multiply. */
 const FULL_NAME_LENGTH_MAX = 1000;
-const STEPS_PER_DEFINITION = 25;
+const STEPS_PER_DEFINITION = 80;
 
 export interface Entry {
   readonly definition: Definition;

@@ -9,7 +9,7 @@ const STORED_IDENTIFIER = /[A-Za-z_][\w-]*/y;
 const NUMBER = /0[xX][\da-fA-F]+|0[0-7]+|(?:(?:0|[1-9]\d*)(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?/y;
 const WORD_REST = /[\w.]*/y;
 const BYTE_ORDER_MARK = '\xef\xbb\xbf';
-const STEPS_PER_TOKEN = 8;
+const STEPS_PER_TOKEN = 20;
 const BYTES_PER_STEP = 4;
 
 /** Reads a .proto file one token at a time. */

@@ -25,7 +25,7 @@ import {
 } from './model';
 import type { Problems } from './problems';
 
-const STEPS_PER_DEFINITION = 20;
+const STEPS_PER_DEFINITION = 100;
 
 function check(isValid: boolean, owner: { readonly fullName: string }, problem: string): void {
   if (!isValid) throw new SchemaError(`${owner.fullName || 'the file'} ${problem}`);

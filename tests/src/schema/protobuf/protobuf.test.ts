@@ -297,7 +297,7 @@ describe('payloads', () => {
       '{"c":{"list":[],"map":{"__proto__":"9007199254740993"}}}',
     ],
     [
-      '{"any":{"@type":"x/p.A.Long","bigId":9007199254740993}}',
+      '{"any":{"@type":"type.googleapis.com/p.A.Long","bigId":9007199254740993}}',
       '{"any":{"bigId":"9007199254740993","@type":"type.googleapis.com/p.A.Long"}}',
     ],
   ])('%s is encoded, and decoded as %s', (json, decoded) => {
@@ -311,6 +311,7 @@ describe('payloads', () => {
     ['{"n":9223372036854775808}', 'p.B.n'],
     ['{"n":1.5}', 'p.B.n'],
     ['{"d":"1.5"}', 'Decimal'],
+    ['{"any":{"@type":"other/p.A"}}', 'must be type.googleapis.com/p.A'],
   ])('%s cannot be encoded', (json, name) => {
     expect(() => encode(json, 'wire', 1)).toThrow(PayloadError);
     expect(() => encode(json, 'wire', 1)).toThrow(name);
