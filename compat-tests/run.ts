@@ -23,6 +23,7 @@ import { createdAgainSuite } from './librdkafka/created-again';
 import { librdkafkaSuite } from './librdkafka/suite';
 import { prometheusSuite } from './prometheus/suite';
 import { pyralogSuite } from './pyralog/suite';
+import { registrySuite } from './registry/suite';
 import { runSuites } from './runner';
 import { saramaSuite } from './sarama/suite';
 import { securitySuite } from './security/suite';
@@ -49,6 +50,7 @@ const suites: readonly Suite[] = [
   debeziumSuite,
   debeziumAvroSuite,
   apicurioSuite,
+  registrySuite,
   pyralogSuite,
   clusterSuite,
   executableSuite,
