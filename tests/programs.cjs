@@ -196,6 +196,11 @@ const COMMANDS = {
       options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",
     },
+    protoc: {
+      file: 'tests/oracle/protoc/run.ts',
+      options: '--seed N --count N',
+      about: 'generated .proto files against protoc',
+    },
     releases: {
       file: 'tests/oracle/releases/check.ts',
       about: "--as-version against each Kafka release's jars",
