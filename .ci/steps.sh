@@ -60,7 +60,7 @@ step all differential-patterns 600 suites 'npm run -s differential -- patterns -
 step all differential-new 1800 suites 'npm run -s differential -- --only walks --seed $SEED'
 step all releases 900 one 'npm run -s compat -- releases'
 step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'
-step all avro 900 one 'npm run -s compat -- avro --seed $SEED'
+step all avro 900 one 'npm run -s compat -- avro --count 10000'
 step all validation 600 one 'npm run -s bench -- validation'
 step all scaling 1800 one 'npm run -s bench -- scaling'
 step all clients-all 3600 suites 'npm run -s compat'

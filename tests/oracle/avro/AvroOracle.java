@@ -19,7 +19,13 @@ public class AvroOracle {
   public static void main(String[] args) throws IOException {
     try (BufferedReader in = Files.newBufferedReader(Path.of(args[0]));
         Writer out = Files.newBufferedWriter(Path.of(args[1]))) {
-      for (String line; (line = in.readLine()) != null; ) out.write(judge(JSON.readTree(line)) + "\n");
+      for (String line; (line = in.readLine()) != null; ) {
+        try {
+          out.write(judge(JSON.readTree(line)) + "\n");
+        } catch (UnsupportedOperationException error) {
+          out.write("{\"hasCrashed\":true}\n");
+        }
+      }
     }
   }
 
@@ -35,6 +41,8 @@ public class AvroOracle {
         if (type.getType() == Schema.Type.ENUM && type.hasEnumSymbol(null)) return null;
       return schema;
     } catch (RuntimeException | StackOverflowError error) {
+      // Avro crashes when it checks an object default against a record that encloses it, even if the default is valid.
+      if ("Schema fields not set yet".equals(error.getMessage())) throw new UnsupportedOperationException(error);
       return null;
     }
   }
@@ -97,10 +105,18 @@ public class AvroOracle {
       // Avro writes no JSON at all for a record without fields.
       if (json.size() == 0) return result;
       String text = json.toString(StandardCharsets.UTF_8);
+      result.put("json", text);
+      try {
+        value = reader.read(null, DecoderFactory.get().jsonDecoder(schema, text));
+      } catch (AvroTypeException error) {
+        // Avro writes NaN and the infinities as strings, but does not read them.
+        if (error.getMessage().matches("(?s).*Expected (float|double)\\. Got VALUE_STRING")) return result;
+        throw error;
+      }
       encoder = EncoderFactory.get().binaryEncoder(binary, null);
-      writer.write(reader.read(null, DecoderFactory.get().jsonDecoder(schema, text)), encoder);
+      writer.write(value, encoder);
       encoder.flush();
-      return result.put("json", text).put("hex", HEX.formatHex(binary.toByteArray()));
+      return result.put("hex", HEX.formatHex(binary.toByteArray()));
     } catch (StackOverflowError error) {
       // Avro cannot build its grammar if a record always contains itself, even in a branch that is not used.
       return result;

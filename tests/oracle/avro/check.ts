@@ -41,6 +41,7 @@ interface Case {
 }
 
 interface Result {
+  readonly hasCrashed?: true;
   readonly plain?: string;
   readonly reloads?: boolean;
   readonly resolved?: string;
@@ -118,6 +119,9 @@ function compareFindings(
   compare: Compare,
 ): void {
   const ours = reader.checkCanRead(writer, { budget: budget(), isStrict: false, isLenient: false });
+  // Java also throws for an ambiguous alias between union branches whose names differ. Those are never paired here.
+  const hasUnion = (): boolean => /(?:^|"(?:type|items|values)":)\[/.test(reader.print('resolved', budget()));
+  if (java === null && ours.length === 0 && hasUnion()) return;
   const isCompatible = java?.length === 0;
   compare(isCompatible ? 'compatible' : 'incompatible', ours.length === 0, isCompatible);
   if (java === null || isCompatible || java.length > 20) return;
@@ -135,13 +139,13 @@ function comparePayloads(test: Case, schema: ParsedSchema, java: Result, compare
     const wire = codec.decode(payload, 'wire', budget());
     compare('decoded', comparable(wire), comparable(theirs.json));
     // Corruption can make a NaN with other bits, or a decimal with too many digits.
-    if (at > 0) continue;
+    if (at > 0 || theirs.hex === undefined) continue;
     compare(
       'encoded',
       codec.encode(parseJson(theirs.json, budget()), 'wire', budget()).toString('hex'),
       theirs.hex,
     );
-    const readable = codec.decode(Buffer.from(theirs.hex!, 'hex'), 'readable', budget());
+    const readable = codec.decode(Buffer.from(theirs.hex, 'hex'), 'readable', budget());
     compare(
       'readable',
       codec.encode(parseJson(readable, budget()), 'readable', budget()).toString('hex'),
@@ -221,6 +225,7 @@ function main(): void {
             ].join('\n  '),
           );
       };
+      if (java.hasCrashed) continue;
       try {
         compareCase(test, java, compare);
       } catch (error) {

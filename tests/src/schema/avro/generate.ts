@@ -98,7 +98,7 @@ export class SchemaGenerator {
 
   #header(type: string, enclosing: string): { draft: DraftObject; namespace: string } {
     const { random } = this;
-    const simple = random.chance(0.03) ? random.pick(['map', 'record', 'T0']) : `T${this.#names.length}`;
+    const simple = random.chance(0.03) ? random.pick(['enum', 'record', 'T0']) : `T${this.#names.length}`;
     const draft: DraftObject = { type, name: simple };
     const namespace = random.chance(0.4) ? random.pick(NAMESPACES) : enclosing;
     if (namespace !== enclosing && random.chance(0.3)) draft.name = `${namespace}.${simple}`;
