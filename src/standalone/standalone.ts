@@ -1,11 +1,11 @@
 /** The entry point of the bundle that runs the schema registry or the HTTP API against any Kafka cluster. */
 import type { ServiceName } from '../config/environment/services';
 import type { Logger } from '../telemetry/logger';
-import { openHealthPort } from './health-port';
+import { openHealthPort } from './common/health-port';
+import type { Service } from './common/service';
+import { Settings, type SettingsInput } from './common/settings';
 import { createProxyService } from './proxy/proxy-service';
 import { createRegistryService } from './registry/registry-service';
-import type { Service } from './service';
-import { Settings, type SettingsInput } from './settings';
 
 /** @throws RefusedSettingError */
 export async function createService(

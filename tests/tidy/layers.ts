@@ -347,7 +347,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/cli/start/code-cache.ts',
     'src/http/auth.ts',
     'src/http/security/',
-    'src/standalone/password-file.ts',
+    'src/standalone/common/password-file.ts',
     'src/registry/state/guid.ts',
     ...worldFiles.lock,
   ],

@@ -11,7 +11,7 @@ import {
 import { javaProperty } from '../../config/java-options';
 import { readProperties } from '../../config/properties';
 import { fillVariables } from '../../config/variables';
-import type { SettingsInput } from '../../standalone/settings';
+import type { SettingsInput } from '../../standalone/common/settings';
 import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
 import { version } from '../../version';

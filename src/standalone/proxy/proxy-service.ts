@@ -4,10 +4,10 @@ import { listElements } from '../../config/keys';
 import { createRestApi } from '../../rest/api';
 import { defaultRestSettings as defaults, type RestSettings } from '../../rest/context';
 import type { Logger } from '../../telemetry/logger';
-import { awaitKafka, clusterFactoryOf } from '../kafka-connection';
-import { type Endpoint, Listeners, urlOf } from '../listeners';
-import type { Service } from '../service';
-import type { Settings } from '../settings';
+import { awaitKafka, clusterFactoryOf } from '../common/kafka-connection';
+import { type Endpoint, Listeners, urlOf } from '../common/listeners';
+import type { Service } from '../common/service';
+import type { Settings } from '../common/settings';
 import { registryOptionsOf } from './registry-connection';
 import { RemoteSchemas } from './remote-schemas';
 

@@ -3,8 +3,8 @@ import type { RegistryOptions } from '../../client/registry-client';
 import { registryOptions } from '../../client/registry-settings';
 import { parseJaasLine } from '../../security/sasl/jaas';
 import { explained } from '../../security/tls/client-settings';
-import { takeTlsValues } from '../server-tls';
-import type { Settings } from '../settings';
+import { takeTlsValues } from '../common/server-tls';
+import type { Settings } from '../common/settings';
 
 const PREFIX = 'schema.registry.';
 const SOURCE_KEY = 'basic.auth.credentials.source';

@@ -17,7 +17,7 @@ import type { Cluster } from '../../client/cluster';
 import type { ClientConnection } from '../../client/connection';
 import { check, ResponseError } from '../../client/errors';
 import type { Logger } from '../../telemetry/logger';
-import { type ClusterFactory, isTransient } from '../kafka-connection';
+import { type ClusterFactory, isTransient } from '../common/kafka-connection';
 
 export interface ElectionOptions {
   readonly groupId: string;

@@ -9,7 +9,7 @@ import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
 import type { RegistryView } from '../../registry/state/view';
 import type { SchemaStore } from '../../registry/store';
 import type { Logger } from '../../telemetry/logger';
-import { awaitKafka } from '../kafka-connection';
+import { awaitKafka } from '../common/kafka-connection';
 import { SchemasLog } from './schemas-log';
 import { ensureTopic, type TopicOptions } from './topic';
 

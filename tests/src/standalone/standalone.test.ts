@@ -14,8 +14,8 @@ import {
   variablePrefixOf,
 } from '../../../src/config/environment/services';
 import { nodeHost } from '../../../src/host/node/host';
+import type { Service } from '../../../src/standalone/common/service';
 import { SchemasLog } from '../../../src/standalone/registry/schemas-log';
-import type { Service } from '../../../src/standalone/service';
 import { createService } from '../../../src/standalone/standalone';
 import { MemoryDisk } from '../../../storage';
 import { certificatePath, certificateText } from '../../support/certificates';

@@ -1,6 +1,6 @@
 /** `/livez` and `/readyz` for a service in the image, whose health check asks the admin port. */
 import { createServer } from 'node:http';
-import { listenAtAll } from '../http/listen';
+import { listenAtAll } from '../../http/listen';
 
 /** @throws AdminListenError */
 export async function openHealthPort(port: number, isReady: () => boolean): Promise<() => void> {

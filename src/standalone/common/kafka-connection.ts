@@ -1,11 +1,11 @@
 /** The connection of a registry or proxy to its Kafka cluster. */
-import { Cluster, type ClusterOptions, parseBootstrap, pause } from '../client/cluster';
-import { BrokerConnectionError, ResponseError } from '../client/errors';
-import { clientSecurity } from '../client/security';
-import { unappliedSettings } from '../client/unapplied-settings';
-import { listElements } from '../config/keys';
-import { RefusedSettingError } from '../security/refused-setting';
-import type { Logger } from '../telemetry/logger';
+import { Cluster, type ClusterOptions, parseBootstrap, pause } from '../../client/cluster';
+import { BrokerConnectionError, ResponseError } from '../../client/errors';
+import { clientSecurity } from '../../client/security';
+import { unappliedSettings } from '../../client/unapplied-settings';
+import { listElements } from '../../config/keys';
+import { RefusedSettingError } from '../../security/refused-setting';
+import type { Logger } from '../../telemetry/logger';
 import type { Settings } from './settings';
 
 export type ClusterFactory = (options: Pick<ClusterOptions, 'clientId' | 'timeoutMs'>) => Cluster;

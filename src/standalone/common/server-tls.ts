@@ -1,10 +1,10 @@
 /** The TLS of the `https` listeners of a registry or proxy. */
-import type { OwnersFiles, TlsSettings } from '../host/host';
-import { checkTls } from '../host/node/secure-server';
-import { explained, readClientTls } from '../security/tls/client-settings';
-import { type PrincipalRules, parsePrincipalRules } from '../security/tls/principal-rules';
-import type { CurrentTls } from '../security/tls/tls-listeners';
-import type { Logger } from '../telemetry/logger';
+import type { OwnersFiles, TlsSettings } from '../../host/host';
+import { checkTls } from '../../host/node/secure-server';
+import { explained, readClientTls } from '../../security/tls/client-settings';
+import { type PrincipalRules, parsePrincipalRules } from '../../security/tls/principal-rules';
+import type { CurrentTls } from '../../security/tls/tls-listeners';
+import type { Logger } from '../../telemetry/logger';
 import type { Settings } from './settings';
 
 /** The type of a store is detected from its content, and stores are always reloaded. */

@@ -1,6 +1,6 @@
 /** The settings of a registry or proxy, under Confluent's keys. It records which were read, to report the others. */
-import { variableFor } from '../config/environment/variables';
-import { RefusedSettingError } from '../security/refused-setting';
+import { variableFor } from '../../config/environment/variables';
+import { RefusedSettingError } from '../../security/refused-setting';
 
 export interface SettingsInput {
   readonly values: ReadonlyMap<string, string>;

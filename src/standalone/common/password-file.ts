@@ -1,13 +1,13 @@
 /** The users of `authentication.method=BASIC`: Jetty's password file, which a JAAS section names. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { listElements } from '../config/keys';
-import { readProperties } from '../config/properties';
-import type { OwnersFiles } from '../host/host';
-import type { UserSource, Verification } from '../http/security/authenticator';
-import { shown } from '../security/sasl/exchange';
-import { parseJaasFile } from '../security/sasl/jaas';
-import { explained } from '../security/tls/client-settings';
-import type { Logger } from '../telemetry/logger';
+import { listElements } from '../../config/keys';
+import { readProperties } from '../../config/properties';
+import type { OwnersFiles } from '../../host/host';
+import type { UserSource, Verification } from '../../http/security/authenticator';
+import { shown } from '../../security/sasl/exchange';
+import { parseJaasFile } from '../../security/sasl/jaas';
+import { explained } from '../../security/tls/client-settings';
+import type { Logger } from '../../telemetry/logger';
 import type { Settings } from './settings';
 
 interface User {

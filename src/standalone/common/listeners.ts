@@ -1,15 +1,15 @@
 /** The HTTP listeners of a registry or proxy, and their security. */
 import { hostname } from 'node:os';
-import { addressText } from '../../protocol';
-import { listElements } from '../config/keys';
-import { ownersFiles } from '../host/node/owners-files';
-import type { Api } from '../http/api';
-import { type ApiServer, startApiServer } from '../http/api-server';
-import { Authenticator } from '../http/security/authenticator';
-import { corsPolicyOf } from '../http/security/cors';
-import { type HttpClient, HttpSecurity, type HttpSecurityOptions } from '../http/security/http-security';
-import { everyRight } from '../security/authorizer/permissions';
-import type { Logger } from '../telemetry/logger';
+import { addressText } from '../../../protocol';
+import { listElements } from '../../config/keys';
+import { ownersFiles } from '../../host/node/owners-files';
+import type { Api } from '../../http/api';
+import { type ApiServer, startApiServer } from '../../http/api-server';
+import { Authenticator } from '../../http/security/authenticator';
+import { corsPolicyOf } from '../../http/security/cors';
+import { type HttpClient, HttpSecurity, type HttpSecurityOptions } from '../../http/security/http-security';
+import { everyRight } from '../../security/authorizer/permissions';
+import type { Logger } from '../../telemetry/logger';
 import { PasswordFile } from './password-file';
 import { clientCertificatesOf, ServerTls, takeTlsValues } from './server-tls';
 import type { Settings } from './settings';
