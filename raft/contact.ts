@@ -16,7 +16,7 @@ export function contactLost<E extends Entry>(raft: Raft<E>, nodeId: number): voi
   if (raft.role !== 'leader') {
     if (raft.leader?.nodeId !== nodeId) return;
     setRole(raft, 'follower', null);
-    answerDeferred(raft);
+    respondToDeferred(raft);
     return;
   }
   for (const progress of raft.progress) {
@@ -41,7 +41,7 @@ export function contactMade<E extends Entry>(raft: Raft<E>, nodeId: number): voi
 }
 
 /** Responds to the pre-vote that was deferred while this follower still trusted its leader. */
-function answerDeferred<E extends Entry>(raft: Raft<E>): void {
+function respondToDeferred<E extends Entry>(raft: Raft<E>): void {
   const { deferredPreVote } = raft;
   raft.deferredPreVote = null;
   if (deferredPreVote !== null && deferredPreVote.term > raft.term) respondToVote(raft, deferredPreVote);

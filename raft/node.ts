@@ -177,7 +177,7 @@ export class Node<E extends Entry> {
     }
     raft.electionElapsedTicks++;
     if (raft.electionElapsedTicks >= raft.electionTimeoutTicks) campaign(raft, null);
-    else if (raft.hasVotesToAsk && raft.electionElapsedTicks > 1) requestVotes(raft, true);
+    else if (raft.hasVotesToRequest && raft.electionElapsedTicks > 1) requestVotes(raft, true);
   }
 
   /** Takes a message from a replica of this group. Late, duplicated and reordered messages are safe. */
@@ -532,7 +532,7 @@ function newRaft<E extends Entry>(options: NodeOptions<E>): Raft<E> {
     heartbeatElapsedTicks: 0,
     electionTimeoutTicks: 0,
     votes: NOTHING,
-    hasVotesToAsk: false,
+    hasVotesToRequest: false,
     deferredPreVote: null,
     progress: NOTHING,
     termStartIndex: 0,

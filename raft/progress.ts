@@ -103,9 +103,9 @@ export function sentTo(progress: Progress, lastIndex: number): void {
 /** The replica has our log up to `matchIndex`. True when `matchIndex` advanced. */
 export function accepted(progress: Progress, matchIndex: number): boolean {
   const { inflight } = progress;
-  let answered = 0;
-  while (answered < inflight.length && inflight[answered]! <= matchIndex) answered++;
-  if (answered > 0) progress.inflight = answered === inflight.length ? NOTHING : inflight.slice(answered);
+  let responded = 0;
+  while (responded < inflight.length && inflight[responded]! <= matchIndex) responded++;
+  if (responded > 0) progress.inflight = responded === inflight.length ? NOTHING : inflight.slice(responded);
   if (progress.state === 'probe') progress.probeSent = false;
   if (matchIndex <= progress.matchIndex) return false;
   progress.matchIndex = matchIndex;

@@ -71,7 +71,7 @@ export interface Raft<E extends Entry> {
   /** Candidates: votes by replica. With a mere count, a duplicated response would count twice. */
   votes: readonly { readonly id: ReplicaId; readonly granted: boolean }[];
   /** Candidates: vote requests are not sent yet, because the old leader's unsolicited vote is enough. */
-  hasVotesToAsk: boolean;
+  hasVotesToRequest: boolean;
   /** Followers: the last pre-vote that was deferred because we had a leader. */
   deferredPreVote: PreVote | null;
 

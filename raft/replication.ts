@@ -23,7 +23,7 @@ export function sendMissing<E extends Entry>(raft: Raft<E>, progress: Progress):
   while (!isPaused(progress, config.inflightMessagesMax)) {
     const isProbe = progress.state === 'probe';
     if (progress.nextIndex > log.lastIndex && !isProbe) {
-      if (progress.commitSent < log.commitIndex && !raft.defersCommit) askAgain(raft, progress);
+      if (progress.commitSent < log.commitIndex && !raft.defersCommit) requestAgain(raft, progress);
       return;
     }
     if (needsSnapshot(raft, progress)) return;
@@ -56,7 +56,7 @@ function needsSnapshot<E extends Entry>(raft: Raft<E>, progress: Progress): bool
  * Checks, regardless of the window, whether the follower has all entries sent so far. A rejection shows which
  * were lost.
  */
-export function askAgain<E extends Entry>(raft: Raft<E>, progress: Progress): void {
+export function requestAgain<E extends Entry>(raft: Raft<E>, progress: Progress): void {
   if (!progress.readPending && !needsSnapshot(raft, progress)) sendAppend(raft, progress, []);
 }
 

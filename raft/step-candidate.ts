@@ -71,12 +71,12 @@ function becomeCandidate<E extends Entry>(raft: Raft<E>, leader: ReplicaId | nul
   }
   // A leader that transfers leadership also sends its vote. If that is lost, the second tick requests the
   // other votes.
-  raft.hasVotesToAsk = leader !== null && isEnough(raft, [raft.self, leader]);
-  if (!raft.hasVotesToAsk) requestVotes(raft, leader !== null);
+  raft.hasVotesToRequest = leader !== null && isEnough(raft, [raft.self, leader]);
+  if (!raft.hasVotesToRequest) requestVotes(raft, leader !== null);
 }
 
 export function requestVotes<E extends Entry>(raft: Raft<E>, transfer: boolean): void {
-  raft.hasVotesToAsk = false;
+  raft.hasVotesToRequest = false;
   if (raft.role !== 'candidate') return;
   const { lastIndex, lastTerm } = raft.log;
   for (const to of otherVoters(raft)) {

@@ -15,10 +15,10 @@ import {
 } from './raft';
 import { confirmReads } from './read-index';
 import {
-  askAgain,
   broadcastHeartbeat,
   maybeCommit,
   noteOwnDurable,
+  requestAgain,
   sendMissing,
   sendTimeoutNow,
 } from './replication';
@@ -117,7 +117,7 @@ function onHeartbeatResponse<E extends Entry>(
   progress.probeSent = false;
   if (progress.state === 'replicate' && progress.matchIndex < raft.log.lastIndex) {
     if (progress.nextIndex > raft.log.lastIndex || isPaused(progress, raft.config.inflightMessagesMax)) {
-      askAgain(raft, progress);
+      requestAgain(raft, progress);
       return;
     }
   }

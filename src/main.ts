@@ -169,11 +169,11 @@ function run(args: readonly string[]): Promise<void> {
   return runCommandLine(own).catch((error: Error) => explain(error, own));
 }
 
-const words = process.argv.slice(2);
+const commandArgs = process.argv.slice(2);
 const tool = calledTool([process.argv0, ...process.argv.slice(1)]);
 // Kafka's script takes the file first; any other first argument is handled by the tool.
 const isBroker = tool?.name === 'kafka-server-start' && /^[^-]/.test(tool.words[0] ?? '');
 if (isBroker) void run(['start', ...tool.words]);
 else if (tool !== null) void toolSide().then(({ runKafkaTool }) => runKafkaTool(tool.name, tool.words));
-else if (words.join() === '--version') process.stdout.write(`${version}\n`);
-else void run(words);
+else if (commandArgs.join() === '--version') process.stdout.write(`${version}\n`);
+else void run(commandArgs);

@@ -162,7 +162,7 @@ const COMMANDS = {
       about: 'malformed frames',
     },
     unauthenticated: {
-      file: 'tests/fuzz/strangers-run.ts',
+      file: 'tests/fuzz/unauthenticated-run.ts',
       options: '--frames N --seed N --oracle',
       about: 'frames from clients that never authenticate',
     },

@@ -30,22 +30,22 @@ export async function growsQuorum(folder: string, report: Report): Promise<void>
     const options = { name: `controller ${nodeId}`, args: [fileOf(nodeId)], port: ports[nodeId - 1]! };
     controllers.push(await startBrokerProcess(options));
   };
-  const ask = (nodeId: number, name: ToolName, ...words: string[]): Promise<string> =>
-    toolOk(name, ['--bootstrap-controller', address(nodeId), ...words]);
+  const request = (nodeId: number, name: ToolName, ...args: string[]): Promise<string> =>
+    toolOk(name, ['--bootstrap-controller', address(nodeId), ...args]);
   try {
     await report.case('--bootstrap-controller: add-controller, describe, features', async () => {
       await start(1, '--standalone');
       await start(2, '--no-initial-controllers');
       // A node answers when it has joined.
       assert.match(
-        await ask(2, 'kafka-features', 'describe'),
+        await request(2, 'kafka-features', 'describe'),
         /metadata\.version.*FinalizedVersionLevel: 4\.4/,
       );
       assert.match(
-        await ask(1, 'kafka-metadata-quorum', '--command-config', fileOf(2), 'add-controller'),
+        await request(1, 'kafka-metadata-quorum', '--command-config', fileOf(2), 'add-controller'),
         /Added controller 2/,
       );
-      const status = await ask(2, 'kafka-metadata-quorum', 'describe', '--status');
+      const status = await request(2, 'kafka-metadata-quorum', 'describe', '--status');
       assert.match(status, /LeaderId:\s+1\n/);
       const voters = JSON.parse(/CurrentVoters:(.*)/.exec(status)![1]!) as { endpoints: string[] }[];
       assert.deepEqual(

@@ -49,8 +49,8 @@ interface Status {
   readonly underReplicated: number;
 }
 
-const pyralog = (...words: readonly string[]): Promise<string> =>
-  runOk(process.execPath, ['dist/pyralog.js', 'cluster', ...words], { timeoutMs: HANG_MS });
+const pyralog = (...args: readonly string[]): Promise<string> =>
+  runOk(process.execPath, ['dist/pyralog.js', 'cluster', ...args], { timeoutMs: HANG_MS });
 
 class Operator {
   #writtenCount = 0;
@@ -61,8 +61,8 @@ class Operator {
     readonly report: Report,
   ) {}
 
-  #command(...words: readonly string[]): Promise<string> {
-    return pyralog(...words, '-b', this.fleet.address(1));
+  #command(...args: readonly string[]): Promise<string> {
+    return pyralog(...args, '-b', this.fleet.address(1));
   }
 
   async #status(): Promise<Status> {
@@ -126,7 +126,7 @@ class Operator {
   async usesKafkaTools(): Promise<void> {
     const { fleet, folder, report } = this;
     const tools = new Tools(fleet.address(1));
-    const reassign = (...words: string[]) => tools.ok('kafka-reassign-partitions', words);
+    const reassign = (...args: string[]) => tools.ok('kafka-reassign-partitions', args);
     const fileOf = (name: string, text: string): string => {
       writeFileSync(join(folder, name), text);
       return join(folder, name);

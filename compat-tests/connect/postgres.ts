@@ -15,8 +15,8 @@ export class Postgres {
 
   static async start(): Promise<Postgres> {
     // The server runs as long as this command, which ends when its input is closed.
-    const words = ['-o', 'wal_level=logical', 'sh', '-c', 'env; echo ready; cat'];
-    const child = spawn('pg_virtualenv', words, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const args = ['-o', 'wal_level=logical', 'sh', '-c', 'env; echo ready; cat'];
+    const child = spawn('pg_virtualenv', args, { stdio: ['pipe', 'pipe', 'inherit'] });
     const environment: Record<string, string> = {};
     for await (const line of createInterface({ input: child.stdout })) {
       if (line === 'ready') return new Postgres(child, environment);
@@ -32,8 +32,8 @@ export class Postgres {
   }
 
   run(statements: string): Promise<string> {
-    const words = ['--quiet', '--set', 'ON_ERROR_STOP=1', '--command', statements];
-    return runOk('psql', words, { env: this.#environment });
+    const args = ['--quiet', '--set', 'ON_ERROR_STOP=1', '--command', statements];
+    return runOk('psql', args, { env: this.#environment });
   }
 
   /** Stops the server and removes its data. */

@@ -146,8 +146,9 @@ async function mirrors(worker: Worker, kafka: Kafka, admin: Admin, report: Repor
     const reader = await Member.start(kafka, copy, { topics: [copy] });
     await waitUntil('300 copies', () => reader.seen.length >= 300, { timeoutMs: MOVED_WITHIN_MS });
     await reader.stop();
-    const place = ({ partition, value }: { partition: number; value: string }) => `${partition} ${value}`;
-    assert.deepEqual(reader.seen.map(place).sort(), messages.map(place).sort());
+    const topicPartition = ({ partition, value }: { partition: number; value: string }) =>
+      `${partition} ${value}`;
+    assert.deepEqual(reader.seen.map(topicPartition).sort(), messages.map(topicPartition).sort());
     const { resources } = await admin.describeConfigs({
       includeSynonyms: false,
       resources: [{ type: ConfigResourceTypes.TOPIC, name: copy }],

@@ -53,27 +53,27 @@ export class Worker {
     closeSync(log);
     this.#child = child;
     await this.#until('the REST API of the worker', async () => {
-      const answer = await fetch(`${this.#url}/connectors`).catch(() => null);
-      return answer?.ok === true;
+      const response = await fetch(`${this.#url}/connectors`).catch(() => null);
+      return response?.ok === true;
     });
   }
 
   /** Creates or changes a connector; resolves when the connector and its tasks run. */
   async connect(name: string, config: Config): Promise<void> {
-    const answer = await fetch(`${this.#url}/connectors/${name}/config`, {
+    const response = await fetch(`${this.#url}/connectors/${name}/config`, {
       method: 'PUT',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(config),
     });
-    if (!answer.ok) throw new Error(`${name}: ${answer.status} ${await answer.text()}`);
+    if (!response.ok) throw new Error(`${name}: ${response.status} ${await response.text()}`);
     await this.untilRunning(name);
   }
 
   async untilRunning(name: string): Promise<void> {
     await this.#until(`${name} to run`, async () => {
-      const answer = await fetch(`${this.#url}/connectors/${name}/status`);
-      if (!answer.ok) return false;
-      const { connector, tasks } = (await answer.json()) as Status;
+      const response = await fetch(`${this.#url}/connectors/${name}/status`);
+      if (!response.ok) return false;
+      const { connector, tasks } = (await response.json()) as Status;
       const failed = tasks.find(({ state }) => state === 'FAILED');
       if (failed !== undefined) return new Error(`${name} failed: ${failed.trace}`);
       return [connector, ...tasks].every(({ state }) => state === 'RUNNING') && tasks.length > 0;

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type RunOptions, run, runOk } from '../process';
 import { cacheFolder, type Suite, sourceFolder } from '../suite';
-import { buildImage, checkHealthUntil, composeWords, IMAGE, tryContainer } from './engine';
+import { buildImage, checkHealthUntil, composeArgs, IMAGE, tryContainer } from './engine';
 import { clientOf, roundTrip } from './round-trip';
 
 /** Takes connections in place of ZooKeeper, whose image belongs to the user's file. */
@@ -87,8 +87,8 @@ class Project {
       const trial = this.#starts(file);
       await Promise.all([trial, checkHealthUntil(trial)]);
     } catch (error) {
-      const [program, ...words] = this.#words(['logs', '--tail', '25']);
-      const { stdout } = await run(program, words, this.#options);
+      const [program, ...args] = this.#args(['logs', '--tail', '25']);
+      const { stdout } = await run(program, args, this.#options);
       throw new Error(`${error instanceof Error ? error.message : error}\n${stdout}`);
     } finally {
       await this.#compose('down', '--volumes', '--timeout', '5');
@@ -113,16 +113,16 @@ class Project {
       const lines = (await this.#compose('ps', '--all', '--format', 'json')).trim().split('\n');
       const waiting = lines.map((line) => JSON.parse(line) as ServiceState).filter((one) => !isSettled(one));
       if (waiting.length === 0) return;
-      const words = waiting.map(({ Service, State, Health, ExitCode }) =>
+      const args = waiting.map(({ Service, State, Health, ExitCode }) =>
         [Service, State, Health, State === 'exited' ? ExitCode : ''].join(' ').trim(),
       );
-      assert.ok(performance.now() < endMs, `not settled: ${words.join(', ')}`);
+      assert.ok(performance.now() < endMs, `not settled: ${args.join(', ')}`);
       await delay(250);
     }
   }
 
-  #words(words: readonly string[]): [string, ...string[]] {
-    return [...composeWords(), '--project-name', 'pyralog-compat', '--file', this.file, ...words];
+  #args(args: readonly string[]): [string, ...string[]] {
+    return [...composeArgs(), '--project-name', 'pyralog-compat', '--file', this.file, ...args];
   }
 
   get #options(): RunOptions {
@@ -130,8 +130,8 @@ class Project {
     return { env, timeoutMs: WITHIN_MS * 2 };
   }
 
-  #compose(...words: readonly string[]): Promise<string> {
-    const [program, ...rest] = this.#words(words);
+  #compose(...args: readonly string[]): Promise<string> {
+    const [program, ...rest] = this.#args(args);
     return runOk(program, rest, this.#options);
   }
 }

@@ -9,7 +9,7 @@ export const IMAGE = 'localhost/pyralog-compat:7.9.0';
 const engine = (): string => (isInstalled('podman') ? 'podman' : 'docker');
 
 /** Compose is a program of its own or a plugin of Docker. */
-export const composeWords = (): readonly [string, ...string[]] =>
+export const composeArgs = (): readonly [string, ...string[]] =>
   isInstalled('docker-compose') ? ['docker-compose'] : ['docker', 'compose'];
 
 /** Builds the image as README.md says. Where the registries have certificates of their own, the build gets them. */
@@ -22,12 +22,12 @@ export async function buildImage(): Promise<void> {
 }
 
 /** Runs a command of the engine; returns what it prints. */
-export function container(...words: readonly string[]): Promise<string> {
-  return runOk(engine(), words, { timeoutMs: 600_000 });
+export function container(...args: readonly string[]): Promise<string> {
+  return runOk(engine(), args, { timeoutMs: 600_000 });
 }
 
 /** The same for a command that may fail. */
-export const tryContainer = (...words: readonly string[]) => run(engine(), words, { timeoutMs: 60_000 });
+export const tryContainer = (...args: readonly string[]) => run(engine(), args, { timeoutMs: 60_000 });
 
 /**
  * podman leaves the times of health checks to systemd. Where that is missing, this runs the checks until `done` settles.

@@ -31,7 +31,7 @@ async function start(
   return elapsedMs;
 }
 
-async function answersMetadata(port: number): Promise<boolean> {
+async function respondsToMetadata(port: number): Promise<boolean> {
   const cluster = new Cluster({ bootstrap: [{ host: HOST, port }], clientId: 'figures', timeoutMs: 1_000 });
   try {
     return (await cluster.describe([])).brokers.length === 1;
@@ -42,7 +42,7 @@ async function answersMetadata(port: number): Promise<boolean> {
   }
 }
 
-async function answersByte(port: number): Promise<boolean> {
+async function respondsToByte(port: number): Promise<boolean> {
   const socket = connect(port, HOST);
   try {
     await once(socket, 'data', { signal: AbortSignal.timeout(1_000) });
@@ -68,14 +68,14 @@ async function main(): Promise<void> {
   console.log(`image: ${Math.round(sizeBytes / 1e6)} MB`);
   const ready: number[] = [];
   const engine: number[] = [];
-  const answerOnce = ['sh', '-c', 'while true; do echo | nc -l -N -p 9092; done'];
+  const respondOnce = ['sh', '-c', 'while true; do echo | nc -l -N -p 9092; done'];
   for (let round = 0; round < rounds; round += 1) {
-    engine.push(await start(answerOnce, answersByte));
-    ready.push(await start([], answersMetadata));
+    engine.push(await start(respondOnce, respondsToByte));
+    ready.push(await start([], respondsToMetadata));
   }
   console.log(`docker run to the first answered Metadata: ${Math.round(median(ready))} ms`);
   console.log(`docker run to a byte from nc: ${Math.round(median(engine))} ms`);
-  await start([], answersMetadata, async (id) => {
+  await start([], respondsToMetadata, async (id) => {
     console.log(`memory at rest: ${Math.round(await memoryMb(id))} MB`);
   });
 }

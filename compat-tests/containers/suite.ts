@@ -46,8 +46,8 @@ export const containersSuite: Suite = {
     await runClient('containers/python', context, 200_000);
     await goModules.run(context);
     const program = join(sourceFolder('containers/java'), 'Modules.java');
-    const words = [...virtualMachine('containers/java'), program, IMAGE];
-    const { stdout, stderr } = await run('java', words, { timeoutMs: 300_000 });
+    const args = [...virtualMachine('containers/java'), program, IMAGE];
+    const { stdout, stderr } = await run('java', args, { timeoutMs: 300_000 });
     report.takeLines(stdout, stderr);
   },
 };
@@ -150,9 +150,9 @@ async function triesImage(report: Report): Promise<void> {
     assert.match(`${stderr}${stdout}`, /The memory limit of this process is 48 MiB: .*\n$/);
   });
   await report.case('the programs that scripts in containers use are there', async () => {
-    const words =
+    const args =
       'bash --version && curl --version && nc -h; sed --version && grep --version && awk 1 /dev/null; wget --version; ps aux; netstat -ltn';
-    await container('run', '--rm', IMAGE, 'bash', '-ec', words);
+    await container('run', '--rm', IMAGE, 'bash', '-ec', args);
   });
 }
 

@@ -27,10 +27,10 @@ export const executableSuite: Suite = {
     const program = join(folder, name);
     const port = await freePort();
     const env = { PATH: '', PYRALOG_BOOTSTRAP: `127.0.0.1:${port}` };
-    const ok = (words: readonly string[], input = ''): Promise<string> =>
-      runOk(program, words, { env, input, cwd: folder });
-    const words = ['start', '--port', String(port), '--admin-port', '-1', '--registry-port', '0'];
-    const broker = new BrokerProcess({ command: [program], args: words, cwd: folder, env });
+    const ok = (args: readonly string[], input = ''): Promise<string> =>
+      runOk(program, args, { env, input, cwd: folder });
+    const argv = ['start', '--port', String(port), '--admin-port', '-1', '--registry-port', '0'];
+    const broker = new BrokerProcess({ command: [program], args: argv, cwd: folder, env });
     try {
       await report.case('it says its version and starts', async () => {
         const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };

@@ -329,9 +329,11 @@ function ownedCount(events: readonly Event[]): number {
   const owned = new Set<string>();
   for (const { name, partitions } of events) {
     if (!Array.isArray(partitions)) continue;
-    const places = partitions.map((place) => JSON.stringify(place));
-    if (name === 'partitions_assigned') for (const place of places) owned.add(place);
-    if (name === 'partitions_revoked') for (const place of places) owned.delete(place);
+    const topicPartitions = partitions.map((topicPartition) => JSON.stringify(topicPartition));
+    if (name === 'partitions_assigned')
+      for (const topicPartition of topicPartitions) owned.add(topicPartition);
+    if (name === 'partitions_revoked')
+      for (const topicPartition of topicPartitions) owned.delete(topicPartition);
   }
   return owned.size;
 }

@@ -61,9 +61,9 @@ async function shareOut(tools: Tools): Promise<void> {
   const members = [member(tools, topic), member(tools, topic)] as const;
   try {
     // The second of them joins while the first one reads: it takes a heartbeat until both do.
-    const ask = (...more: readonly string[]) =>
+    const request = (...more: readonly string[]) =>
       tools.ok('kafka-share-groups', ['--describe', '--group', topic, ...more]);
-    while (lines(await ask('--members')).filter((line) => line.includes(`${topic}:0`)).length < 2);
+    while (lines(await request('--members')).filter((line) => line.includes(`${topic}:0`)).length < 2);
     const values = Array.from(
       { length: 2_000 },
       (_, at) => `${at}${at % 10 === 0 ? '!' : at % 10 === 1 ? '?' : ''}`,
@@ -81,8 +81,8 @@ async function shareOut(tools: Tools): Promise<void> {
     }
     await tellsTheSame(tools, 'kafka-share-groups', ['--describe', '--group', topic, '--members']);
     for (const one of members) await one.stop();
-    assert.match(await ask('--state'), new RegExp(`${topic}\\s+\\S+\\s+\\(\\d+\\)\\s+Empty\\s+0`));
-    assert.match(await ask(), new RegExp(`${topic}\\s+${topic}\\s+0\\s+\\d+\\s+0\\s`));
+    assert.match(await request('--state'), new RegExp(`${topic}\\s+\\S+\\s+\\(\\d+\\)\\s+Empty\\s+0`));
+    assert.match(await request(), new RegExp(`${topic}\\s+${topic}\\s+0\\s+\\d+\\s+0\\s`));
     await readsAgain(tools, topic, values.length);
   } finally {
     for (const one of members) one.kill();

@@ -112,26 +112,29 @@ async function describes({ sink, source, tools }: Application): Promise<void> {
     await tools.ok('kafka-groups', ['--list', '--streams']),
     new RegExp(`${sink}\\s+Streams\\s+streams`),
   );
-  const ask = (...more: readonly string[]) =>
+  const request = (...more: readonly string[]) =>
     tools.ok('kafka-streams-groups', ['--describe', '--group', sink, ...more]);
-  assert.match(await ask('--state'), new RegExp(`${sink}\\s+\\S+\\s+\\(\\d+\\)\\s+sticky\\s+Stable\\s+1`));
-  assert.match(await ask('--members'), /ACTIVE: 0:\[0,1\]; 1:\[0,1\]/);
-  assert.match(await ask(), new RegExp(`${source}\\s+0\\s+\\d+`));
+  assert.match(
+    await request('--state'),
+    new RegExp(`${sink}\\s+\\S+\\s+\\(\\d+\\)\\s+sticky\\s+Stable\\s+1`),
+  );
+  assert.match(await request('--members'), /ACTIVE: 0:\[0,1\]; 1:\[0,1\]/);
+  assert.match(await request(), new RegExp(`${source}\\s+0\\s+\\d+`));
   for (const what of ['--members', '--state', '--offsets'])
     await tellsTheSame(tools, 'kafka-streams-groups', ['--describe', '--group', sink, what, '--verbose']);
 }
 
 /** This project's tool prints what Kafka's does, in some order. */
-export async function tellsTheSame(tools: Tools, name: ToolName, words: readonly string[]): Promise<void> {
+export async function tellsTheSame(tools: Tools, name: ToolName, args: readonly string[]): Promise<void> {
   const sorted = (text: string): string => text.split('\n').sort().join('\n');
-  const ask = async (): Promise<string> => {
-    const { stdout } = await runOwn(name, [...words, '--bootstrap-server', tools.bootstrap], '');
+  const request = async (): Promise<string> => {
+    const { stdout } = await runOwn(name, [...args, '--bootstrap-server', tools.bootstrap], '');
     return sorted(stdout);
   };
   // The application may commit between two answers.
-  const before = await ask();
-  const theirs = sorted(await tools.ok(name, words));
-  if (before !== theirs) assert.equal(await ask(), theirs);
+  const before = await request();
+  const theirs = sorted(await tools.ok(name, args));
+  if (before !== theirs) assert.equal(await request(), theirs);
 }
 
 async function deletes({ sink, tools }: Application): Promise<void> {

@@ -88,7 +88,7 @@ async function committed(tools: Tools, topic: string, count: number): Promise<re
 async function administers(tools: Tools): Promise<void> {
   const topic = freshTopic('java-transactions');
   await tools.create(topic, 1);
-  const ask = (...args: readonly string[]) => tools.command('kafka-transactions', args);
+  const request = (...args: readonly string[]) => tools.command('kafka-transactions', args);
   const writer = new Running(tools, 'kafka-producer-perf-test', [
     '--topic',
     topic,
@@ -107,7 +107,7 @@ async function administers(tools: Tools): Promise<void> {
   ]);
   try {
     const producers = async () =>
-      lines(await ask('describe-producers', '--topic', topic, '--partition', '0'));
+      lines(await request('describe-producers', '--topic', topic, '--partition', '0'));
     const opened = await waitUntil('an open transaction', async () => {
       const [, row] = await producers();
       // ProducerId, ProducerEpoch, LatestCoordinatorEpoch, LastSequence, LastTimestamp,
@@ -116,15 +116,15 @@ async function administers(tools: Tools): Promise<void> {
       return start === undefined || start === 'None' ? null : start;
     });
     assert.equal(opened, '0');
-    assert.match(await ask('list'), new RegExp(`${topic}\\s+\\d+\\s+\\d+\\s+Ongoing`));
+    assert.match(await request('list'), new RegExp(`${topic}\\s+\\d+\\s+\\d+\\s+Ongoing`));
     assert.match(
-      await ask('describe', '--transactional-id', topic),
+      await request('describe', '--transactional-id', topic),
       new RegExp(`${topic}\\s.*Ongoing\\s+600000\\s.*${topic}-0`),
     );
     // An open transaction that its coordinator knows does not count as hanging.
-    const hanging = await ask('find-hanging', '--topic', topic, '--max-transaction-timeout', '0');
+    const hanging = await request('find-hanging', '--topic', topic, '--max-transaction-timeout', '0');
     assert.doesNotMatch(hanging, new RegExp(`${topic}\\s+0\\s`));
-    await ask('abort', '--topic', topic, '--partition', '0', '--start-offset', opened);
+    await request('abort', '--topic', topic, '--partition', '0', '--start-offset', opened);
     await waitUntil('an aborted transaction', async () => {
       const [, row] = await producers();
       const start = row?.trim().split(/\s+/).at(-1);
@@ -133,8 +133,8 @@ async function administers(tools: Tools): Promise<void> {
   } finally {
     writer.kill();
   }
-  await ask('forceTerminateTransaction', '--transactionalId', topic);
+  await request('forceTerminateTransaction', '--transactionalId', topic);
   await waitUntil('no open transaction any more', async () =>
-    /Empty|Complete/.test(await ask('describe', '--transactional-id', topic)) ? true : null,
+    /Empty|Complete/.test(await request('describe', '--transactional-id', topic)) ? true : null,
   );
 }

@@ -164,9 +164,9 @@ export async function callbacks(client: KafkaJavascript, bootstrap: string, repo
   });
 }
 
-function result<Result = unknown>(ask: (done: Done<Result>) => void): Promise<Result> {
+function result<Result = unknown>(request: (done: Done<Result>) => void): Promise<Result> {
   return new Promise((resolve, reject) => {
-    ask((error, value) => (error ? reject(error) : resolve(value)));
+    request((error, value) => (error ? reject(error) : resolve(value)));
   });
 }
 

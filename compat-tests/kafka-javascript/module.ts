@@ -65,7 +65,7 @@ export interface Consumer extends Client {
   run(config: { eachMessage(received: Received): Promise<void> }): Promise<void>;
   commitOffsets(offsets?: readonly { topic: string; partition: number; offset: string }[]): Promise<void>;
   assignment(): readonly { readonly topic: string; readonly partition: number }[];
-  seek(place: { topic: string; partition: number; offset: string }): void;
+  seek(topicPartition: { topic: string; partition: number; offset: string }): void;
 }
 
 export interface Admin extends Client {
@@ -161,7 +161,7 @@ export interface CallbackConsumer extends CallbackClient {
   commitSync(places: readonly Place[]): void;
   committed(places: readonly Place[], timeoutMs: number, done: Done<readonly Place[]>): void;
   offsetsForTimes(places: readonly Place[], timeoutMs: number, done: Done<readonly Place[]>): void;
-  seek(place: Place, timeoutMs: number, done: Done): void;
+  seek(topicPartition: Place, timeoutMs: number, done: Done): void;
 }
 
 export interface ReadStream extends AsyncIterable<CallbackMessage> {

@@ -26,9 +26,9 @@ const tools: readonly (readonly [name: string, className: string, ...words: stri
   ['kafka-broker-api-versions', 'org.apache.kafka.tools.BrokerApiVersionsCommand'],
 ];
 
-async function timed(program: string, words: readonly string[]): Promise<number> {
+async function timed(program: string, args: readonly string[]): Promise<number> {
   const startMs = performance.now();
-  await runOk(program, words);
+  await runOk(program, args);
   return performance.now() - startMs;
 }
 
@@ -40,8 +40,8 @@ async function main(): Promise<void> {
   const broker = await startBroker();
   try {
     await runOk(process.execPath, ['dist/pyralog.js', 'tools', 'install', folder]);
-    for (const [name, className, ...words] of tools) {
-      const all = [...words, '--bootstrap-server', broker.bootstrap];
+    for (const [name, className, ...args] of tools) {
+      const all = [...args, '--bootstrap-server', broker.bootstrap];
       const [ours, theirs]: [number[], number[]] = [[], []];
       for (let round = 0; round < rounds; round += 1) {
         ours.push(await timed(join(folder, name), all));

@@ -80,7 +80,7 @@ async function compare(server: ToolServer, name: string, { bootstrap, report }: 
   const theirs = await replay(script, {
     bootstrap,
     prefix: `${runs}-theirs-`,
-    run: (...words) => server.run(...words),
+    run: (...args) => server.run(...args),
   });
   if (isRecording) writeFileSync(file, withoutApis(theirs));
   // Scripts leave out what tools log. It tells why a record is missing in a later command.
@@ -88,10 +88,10 @@ async function compare(server: ToolServer, name: string, { bootstrap, report }: 
   const ours = await replay(script, {
     bootstrap,
     prefix: `${runs}-really-`,
-    run: async (tool, words, input) => {
-      const outcome = await runOwn(tool, words, input);
+    run: async (tool, args, input) => {
+      const outcome = await runOwn(tool, args, input);
       if (/ (?:ERROR|WARN) /.test(outcome.stderr))
-        logged.push(`${tool} ${words.join(' ')}\n${outcome.stderr}`);
+        logged.push(`${tool} ${args.join(' ')}\n${outcome.stderr}`);
       return outcome;
     },
   });

@@ -41,10 +41,10 @@ export class ToolServer {
   #machine: Machine | null = null;
 
   /** One call at a time. */
-  async run(name: string, words: readonly string[], input: string): Promise<ToolOutcome> {
+  async run(name: string, args: readonly string[], input: string): Promise<ToolOutcome> {
     this.#machine ??= new Machine();
-    const request = [classes[name]!, input, ...words].map((word) => Buffer.from(word).toString('base64'));
-    const [code, stdout, stderr] = (await this.#machine.ask(request.join(' '))).split(' ');
+    const request = [classes[name]!, input, ...args].map((word) => Buffer.from(word).toString('base64'));
+    const [code, stdout, stderr] = (await this.#machine.request(request.join(' '))).split(' ');
     const text = (word: string | undefined): string => Buffer.from(word ?? '', 'base64').toString();
     if (code !== 'exit') return { code: Number(code), stdout: text(stdout), stderr: text(stderr) };
     const exitCode = await this.#machine.ended;
@@ -73,7 +73,7 @@ class Machine {
     this.#lines = createInterface({ input: this.#child.stdout! })[Symbol.asyncIterator]();
   }
 
-  async ask(line: string): Promise<string> {
+  async request(line: string): Promise<string> {
     this.#child.stdin!.write(`${line}\n`);
     const { value } = await this.#lines.next();
     if (value === undefined) throw new Error(`the JVM ended: ${this.#errors}`);

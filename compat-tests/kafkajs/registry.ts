@@ -22,7 +22,7 @@ class RegistryStub {
 
   constructor() {
     this.#server = createServer((request, response) => {
-      void this.#answer(request).then(({ status, body }) => {
+      void this.#response(request).then(({ status, body }) => {
         response.writeHead(status, { 'content-type': 'application/vnd.schemaregistry.v1+json' });
         response.end(JSON.stringify(body));
       });
@@ -45,7 +45,7 @@ class RegistryStub {
     this.#server.closeAllConnections();
   }
 
-  async #answer(request: IncomingMessage): Promise<{ status: number; body: object }> {
+  async #response(request: IncomingMessage): Promise<{ status: number; body: object }> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const path = request.url ?? '';

@@ -96,8 +96,8 @@ async function administers({ admin }: Clients, report: Report): Promise<void> {
 
   await report.case('createTopics refuses a name with a space', async () => {
     await assert.rejects(admin.createTopics({ topics: [{ topic: 'not a name' }] }), (error: Error) => {
-      const words = JSON.stringify(error, Object.getOwnPropertyNames(error));
-      assert.match(`${words} ${nested(error)}`, /INVALID_TOPIC_EXCEPTION|invalid topic/i);
+      const message = JSON.stringify(error, Object.getOwnPropertyNames(error));
+      assert.match(`${message} ${nested(error)}`, /INVALID_TOPIC_EXCEPTION|invalid topic/i);
       return true;
     });
   });

@@ -294,9 +294,9 @@ async function balances(kcat: Kcat, report: Report): Promise<void> {
       for (const partition of ['0', '1', '2', '3'])
         await kcat.produce(topic, `${lines.join('\n')}\n`, ['-K', ':', '-p', partition]);
       const read = await Promise.all(members);
-      const places = read.flat().map((line) => `${line.partition}/${line.offset}`);
-      assert.equal(new Set(places).size, 80);
-      assert.equal(places.length, 80);
+      const topicPartitions = read.flat().map((line) => `${line.partition}/${line.offset}`);
+      assert.equal(new Set(topicPartitions).size, 80);
+      assert.equal(topicPartitions.length, 80);
     });
   }
 

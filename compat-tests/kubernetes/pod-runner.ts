@@ -126,7 +126,7 @@ export class PodRunner {
       `([\\w-]+)\\.${pod.spec.subdomain}\\.${this.#namespace}\\.svc\\.cluster\\.local`,
       'g',
     );
-    let words = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
+    let argv = [...command, ...args, '--override=admin.host=POD_IP'].map((word) =>
       expand(word)
         .replace(dnsName, (_all, podName) => podAddress(podName))
         .replaceAll('://:', '://POD_IP:')
@@ -134,16 +134,16 @@ export class PodRunner {
     );
     for (const mount of volumeMounts) {
       const folder = await this.#mount(pod.spec.volumes.find((volume) => volume.name === mount.name)!);
-      words = words.map((word) => word.replace(mount.mountPath, folder));
+      argv = argv.map((word) => word.replace(mount.mountPath, folder));
     }
-    assert.equal(words[0], EXECUTABLE);
-    assert.doesNotMatch(words.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
+    assert.equal(argv[0], EXECUTABLE);
+    assert.doesNotMatch(argv.join(' '), /\.svc\b/, 'a DNS name belongs to no pod');
     const running = {
       pod,
       process: new BrokerProcess({
         name,
         command: [process.execPath, 'dist/pyralog.js'],
-        args: words.slice(1),
+        args: argv.slice(1),
         env: variables,
       }),
       isReady: false,

@@ -112,7 +112,7 @@ async function upgradesUnderLoad(release: Release): Promise<void> {
     release.pods.events.slice(before),
     [2, 1, 0].flatMap((index) => ['stop', 'start', 'ready'].map((event) => `${event} pyralog-${index}`)),
   );
-  const { acknowledged, duplicated, lost } = ledger.judge(await readBack(load));
+  const { acknowledged, duplicated, lost } = ledger.check(await readBack(load));
   assert.ok(acknowledged > 0);
   assert.deepEqual({ lost, duplicated }, { lost: 0, duplicated: 0 });
 }

@@ -168,8 +168,8 @@ class Reader {
     return this.#until(`all of ${word}`, () => wanted.every((value) => this.#values.has(value)));
   }
 
-  untilError(words: string): Promise<void> {
-    return this.#until(words, () => this.#errors.includes(words));
+  untilError(message: string): Promise<void> {
+    return this.#until(message, () => this.#errors.includes(message));
   }
 
   async #until(what: string, holds: () => boolean): Promise<void> {

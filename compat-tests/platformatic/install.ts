@@ -10,7 +10,7 @@ export const platformaticNode = (): string => join(platformaticFolder(), 'node_m
 
 export async function installPlatformatic(): Promise<void> {
   const quiet = ['--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline'];
-  const words = [
+  const args = [
     'install',
     '--prefix',
     platformaticFolder(),
@@ -18,5 +18,5 @@ export async function installPlatformatic(): Promise<void> {
     '@platformatic/kafka@2.15.0',
     `${node}@24`,
   ];
-  await runOk('npm', words, { timeoutMs: 600_000 });
+  await runOk('npm', args, { timeoutMs: 600_000 });
 }

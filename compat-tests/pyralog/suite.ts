@@ -22,25 +22,25 @@ export const pyralogSuite: Suite = {
 class Cli {
   constructor(readonly bootstrap: string) {}
 
-  run(words: readonly string[], input = ''): Promise<Finished> {
-    const all = ['dist/pyralog.js', ...words, '--bootstrap', this.bootstrap];
+  run(args: readonly string[], input = ''): Promise<Finished> {
+    const all = ['dist/pyralog.js', ...args, '--bootstrap', this.bootstrap];
     return run(process.execPath, all, { input, timeoutMs: 30_000 });
   }
 
-  async ok(words: readonly string[], input = ''): Promise<string> {
-    const { code, stdout, stderr } = await this.run(words, input);
-    assert.deepEqual([code, stderr], [0, ''], words.join(' '));
+  async ok(args: readonly string[], input = ''): Promise<string> {
+    const { code, stdout, stderr } = await this.run(args, input);
+    assert.deepEqual([code, stderr], [0, ''], args.join(' '));
     return stdout;
   }
 
-  async json<T>(...words: readonly string[]): Promise<T> {
-    return JSON.parse(await this.ok([...words, '--json'])) as T;
+  async json<T>(...args: readonly string[]): Promise<T> {
+    return JSON.parse(await this.ok([...args, '--json'])) as T;
   }
 
   /** Runs a command that must fail; returns its error message. */
-  async refused(...words: readonly string[]): Promise<string> {
-    const { code, stderr } = await this.run(words);
-    assert.equal(code, 1, words.join(' '));
+  async refused(...args: readonly string[]): Promise<string> {
+    const { code, stderr } = await this.run(args);
+    assert.equal(code, 1, args.join(' '));
     return stderr;
   }
 }

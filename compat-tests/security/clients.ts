@@ -31,10 +31,10 @@ export function clients(): readonly Client[] {
   ];
 }
 
-const program = (name: string, command: string, words: readonly string[]): Client => ({
+const program = (name: string, command: string, args: readonly string[]): Client => ({
   name,
   make: async (attempts) => {
-    const output = await runOk(command, words, { input: attempts.map(lineOf).join(''), timeoutMs: 240_000 });
+    const output = await runOk(command, args, { input: attempts.map(lineOf).join(''), timeoutMs: 240_000 });
     return output.split('\n').filter((line) => /^(read|failed) /.test(line));
   },
 });

@@ -80,8 +80,8 @@ export async function admitAlice(open: string, topics: readonly string[]): Promi
       timeout: 60_000,
       waitForLeaders: false,
     });
-    const words = ['dist/pyralog.js', 'user', 'add', 'alice', '-b', open];
-    await runOk(process.execPath, words, { input: `${PASSWORD}\n` });
+    const args = ['dist/pyralog.js', 'user', 'add', 'alice', '-b', open];
+    await runOk(process.execPath, args, { input: `${PASSWORD}\n` });
     for (const topic of topics)
       await waitUntil(`a leader of ${topic}`, () => admin.fetchTopicOffsets(topic), { intervalMs: 50 });
   } finally {

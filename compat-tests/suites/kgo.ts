@@ -50,16 +50,16 @@ function suite(name: string, list: string, env: (bootstrap: string) => Record<st
           },
         },
       );
-      const verdicts = new Map<string, string>();
-      for (const [, verdict = '', name = ''] of stdout.matchAll(/--- (PASS|FAIL|SKIP): (\S+) \(/g)) {
-        verdicts.set(name, verdict);
+      const results = new Map<string, string>();
+      for (const [, result = '', name = ''] of stdout.matchAll(/--- (PASS|FAIL|SKIP): (\S+) \(/g)) {
+        results.set(name, result);
         // The upstream test called t.Skip. It checked nothing, so it must not count as passed.
-        if (verdict === 'SKIP') report.skip(name, 'it skipped itself');
-        else if (verdict === 'PASS') report.pass(name);
+        if (result === 'SKIP') report.skip(name, 'it skipped itself');
+        else if (result === 'PASS') report.pass(name);
         else report.fail(name, failureOf(name, stdout));
       }
       for (const name of allowed) {
-        if (!verdicts.has(name))
+        if (!results.has(name))
           report.fail(name, `did not run to its end\n${stdout.slice(-2_000)}\n${stderr}`);
       }
     },

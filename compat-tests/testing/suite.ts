@@ -35,8 +35,8 @@ export const testingSuite: Suite = {
     const at = { cwd: folder, timeoutMs: 120_000 };
     const fault = async (api: string, error: string, times: number): Promise<void> => {
       const body = JSON.stringify({ api, error, times });
-      const answer = await fetch(`http://127.0.0.1:${adminPort}/test/fault`, { method: 'POST', body });
-      if (!answer.ok) throw new Error(await answer.text());
+      const response = await fetch(`http://127.0.0.1:${adminPort}/test/fault`, { method: 'POST', body });
+      if (!response.ok) throw new Error(await response.text());
     };
 
     await report.case('pytest', async () => {
@@ -60,20 +60,20 @@ export const testingSuite: Suite = {
     await report.case(
       'librdkafka sends again after an error that passes, and reports one that stays',
       async () => {
-        const words = ['-b', broker.bootstrap, '-P', '-t', 'orders'];
+        const args = ['-b', broker.bootstrap, '-P', '-t', 'orders'];
         await fault('Produce', 'NOT_LEADER_OR_FOLLOWER', 2);
-        await runOk('kcat', words, { input: 'two shirts\n' });
+        await runOk('kcat', args, { input: 'two shirts\n' });
         await fault('Produce', 'TOPIC_AUTHORIZATION_FAILED', 1);
-        const { stderr } = await run('kcat', words, { input: 'two shirts\n' });
+        const { stderr } = await run('kcat', args, { input: 'two shirts\n' });
         assert.match(stderr, /Topic authorization failed/);
       },
     );
     await report.case('librdkafka begins anew when its offset is out of range', async () => {
-      const words = ['-b', broker.bootstrap, '-t', 'resets'];
-      await runOk('kcat', [...words, '-P'], { input: 'first\nsecond\n' });
+      const args = ['-b', broker.bootstrap, '-t', 'resets'];
+      await runOk('kcat', [...args, '-P'], { input: 'first\nsecond\n' });
       await fault('Fetch', 'OFFSET_OUT_OF_RANGE', 1);
       const reading = ['-C', '-o', '1', '-e', '-q', '-X', 'auto.offset.reset=earliest'];
-      assert.equal(await runOk('kcat', [...words, ...reading]), 'first\nsecond\n');
+      assert.equal(await runOk('kcat', [...args, ...reading]), 'first\nsecond\n');
     });
     await report.case('the broker stops in order', async () => {
       const problem = await broker.stop();

@@ -50,7 +50,7 @@ class ThreadCodecs implements Codecs {
   readonly #program: Program;
   #thread: Worker | null = null;
   /** In task order, which is also the order of the results. */
-  readonly #waiting: Answered[] = [];
+  readonly #waiting: OnResponse[] = [];
   /** Start the validation of one batch each. One runs at a time, because each copies its batch. */
   readonly #produced: (() => void)[] = [];
   #idle: NodeJS.Timeout | null = null;
@@ -60,16 +60,16 @@ class ThreadCodecs implements Codecs {
   }
 
   compress(code: CompressionCode, level: number | null, bytes: Buffer, done: CodecDone): void {
-    this.#submit({ kind: 'compress', code, bound: level, bytes }, answerWith(done));
+    this.#submit({ kind: 'compress', code, bound: level, bytes }, respondWith(done));
   }
 
   decompress(code: CompressionCode, bytes: Buffer, sizeBytesMax: number, done: CodecDone): void {
-    this.#submit({ kind: 'decompress', code, bound: sizeBytesMax, bytes }, answerWith(done));
+    this.#submit({ kind: 'decompress', code, bound: sizeBytesMax, bytes }, respondWith(done));
   }
 
   validate(batch: ProducedBatch, done: (result: BatchResult) => void): void {
     const { records, ...rest } = batch;
-    const onResponse: Answered = (error, response) => {
+    const onResponse: OnResponse = (error, response) => {
       this.#produced.shift();
       this.#produced[0]?.();
       done(error === null ? checkResultOf(records, response!) : validateHere(batch));
@@ -80,10 +80,10 @@ class ThreadCodecs implements Codecs {
     if (this.#produced.length === 1) this.#produced[0]!();
   }
 
-  #submit(task: CodecTask, answered: Answered): void {
+  #submit(task: CodecTask, onResponse: OnResponse): void {
     if (this.#idle !== null) clearTimeout(this.#idle);
     this.#idle = null;
-    this.#waiting.push(answered);
+    this.#waiting.push(onResponse);
     this.#thread ??= this.#begin();
     this.#thread.postMessage(task, [task.bytes.buffer as ArrayBuffer]);
   }
@@ -97,14 +97,14 @@ class ThreadCodecs implements Codecs {
       this.#thread = null;
       for (const onResponse of this.#waiting.splice(0)) onResponse(error, null);
     };
-    thread.on('message', (response: CodecResponse) => this.#answered(response));
+    thread.on('message', (response: CodecResponse) => this.#onResponse(response));
     thread.on('error', ended);
     thread.on('exit', () => ended(new Error('the worker thread for large batches has exited')));
     thread.unref();
     return thread;
   }
 
-  #answered(response: CodecResponse): void {
+  #onResponse(response: CodecResponse): void {
     const onResponse = this.#waiting.shift()!;
     if (this.#waiting.length === 0) this.#idle = setTimeout(() => this.#end(), IDLE_MS).unref();
     const { failure } = response;
@@ -121,13 +121,13 @@ class ThreadCodecs implements Codecs {
 }
 
 /** Exactly one of the two is null. */
-type Answered = (error: Error | null, response: CodecResponse | null) => void;
+type OnResponse = (error: Error | null, response: CodecResponse | null) => void;
 
 const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
 
-const answerWith =
-  (done: CodecDone): Answered =>
+const respondWith =
+  (done: CodecDone): OnResponse =>
   (error, response) =>
     done(error, error === null ? bufferOf(response!.bytes!) : (undefined as unknown as Buffer));
 
@@ -142,12 +142,12 @@ function copyInTurns(bytes: Buffer, done: (copy: Buffer) => void): void {
 }
 
 /** The thread validated a copy: applies its changes of the header to `records`. */
-function checkResultOf(records: Buffer, { verdict, bytes }: CodecResponse): BatchResult {
-  if (verdict!.errorCode !== 0) return verdict!;
+function checkResultOf(records: Buffer, { result, bytes }: CodecResponse): BatchResult {
+  if (result!.errorCode !== 0) return result!;
   const isNew = bytes!.length > HEADER_SIZE_BYTES;
-  if (isNew) return { ...verdict!, batch: bufferOf(bytes!) };
+  if (isNew) return { ...result!, batch: bufferOf(bytes!) };
   records.set(bytes!);
-  return { ...verdict!, batch: records.subarray(0, sizeBytesOf(records, 0)) };
+  return { ...result!, batch: records.subarray(0, sizeBytesOf(records, 0)) };
 }
 
 const validateHere = ({ records, config, nowMs, apiVersion }: ProducedBatch): BatchResult =>

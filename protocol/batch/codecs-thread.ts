@@ -22,7 +22,7 @@ export interface CodecResponse {
   /** A valid batch that was rebuilt, or else only its header: validation changes nothing after it. */
   readonly bytes: Uint8Array | null;
   readonly failure: { readonly code: CompressionErrorCode | null; readonly message: string } | null;
-  readonly verdict: BatchResult | null;
+  readonly result: BatchResult | null;
 }
 
 /** Smaller buffers may share their memory with others. Such memory cannot be moved and is copied. */
@@ -36,12 +36,12 @@ function validate(
   records: Buffer,
   { config, nowMs, apiVersion }: Omit<ProducedBatch, 'records'>,
 ): CodecResponse {
-  const verdict = validateBatch(records, config, nowMs, apiVersion);
-  if (verdict.errorCode !== 0) return { bytes: null, failure: null, verdict };
-  const { batch } = verdict;
+  const result = validateBatch(records, config, nowMs, apiVersion);
+  if (result.errorCode !== 0) return { bytes: null, failure: null, result };
+  const { batch } = result;
   const isNew = batch.buffer !== records.buffer;
   const bytes = movable(isNew ? batch : batch.subarray(0, HEADER_SIZE_BYTES));
-  return { bytes, failure: null, verdict: { ...verdict, batch: NOTHING } };
+  return { bytes, failure: null, result: { ...result, batch: NOTHING } };
 }
 
 function work(task: CodecTask): CodecResponse {
@@ -50,10 +50,10 @@ function work(task: CodecTask): CodecResponse {
     if (task.kind === 'validate') return validate(buffer, task.batch);
     const { kind, code, bound } = task;
     const result = kind === 'compress' ? compress(code, bound, buffer) : decompress(code, buffer, bound!);
-    return { bytes: movable(result), failure: null, verdict: null };
+    return { bytes: movable(result), failure: null, result: null };
   } catch (error) {
     const reason = error instanceof CompressionError ? error.code : null;
-    return { bytes: null, failure: { code: reason, message: (error as Error).message }, verdict: null };
+    return { bytes: null, failure: { code: reason, message: (error as Error).message }, result: null };
   }
 }
 

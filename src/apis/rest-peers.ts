@@ -24,7 +24,7 @@ export function restPeersOf(peers: Peers): RestPeers {
         const withheld = (): void => reject(new Error('the link to it is too weakly protected for records'));
         whenRoom(nodeId, () => {
           if (isWithheld(nodeId)) return withheld();
-          peers.ask(nodeId, TOPIC, body, timeoutMs, (error, response) => {
+          peers.request(nodeId, TOPIC, body, timeoutMs, (error, response) => {
             if (error === null) return response!.length === 0 ? withheld() : resolve(Buffer.from(response!));
             if (error.isUnsupported || error.code === 'NOT_SENT') resolve(null);
             else reject(error);

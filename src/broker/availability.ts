@@ -11,7 +11,7 @@ import type { ReplicaFault } from '../partition/types';
 export interface AvailabilityOptions {
   readonly config: BrokerConfig;
   /** null: a single broker. */
-  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peer' | 'peers'> | null;
+  readonly peers: Pick<Peers, 'request' | 'onRequest' | 'peer' | 'peers'> | null;
   readonly registry: Pick<PartitionRegistry, 'all' | 'get'>;
   readonly metadata: () => Pick<Metadata, 'image' | 'leadership'>;
 }
@@ -44,7 +44,7 @@ export class Availability {
     let missing = heard.length;
     if (missing === 0) done();
     for (const { identity } of heard) {
-      peers!.ask(identity.nodeId, FAULTS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) => {
+      peers!.request(identity.nodeId, FAULTS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) => {
         this.#faults.set(identity.nodeId, new Map(error === null ? JSON.parse(response!.toString()) : []));
         if (--missing === 0) done();
       });

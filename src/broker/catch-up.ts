@@ -16,7 +16,7 @@ export interface CatchUpOptions {
   readonly clock: Pick<MonotonicClock, 'nowMs'>;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: Pick<Metadata, 'image' | 'leadership'>;
-  readonly remoteHighWatermarks: Pick<RemoteHighWatermarks, 'ask'>;
+  readonly remoteHighWatermarks: Pick<RemoteHighWatermarks, 'request'>;
 }
 
 /**
@@ -53,7 +53,7 @@ export class CatchUp {
     if (this.#isDone) return done([]);
     this.#pending ??= this.#ownReplicas();
     const unknown = this.#pending.filter(({ targetOffset }) => targetOffset < 0);
-    this.#options.remoteHighWatermarks.ask(
+    this.#options.remoteHighWatermarks.request(
       unknown.map(({ index, topicId }) => [topicId, index]),
       (ends) => {
         for (const [at, one] of unknown.entries()) one.targetOffset = Math.max(one.targetOffset, ends[at]!);

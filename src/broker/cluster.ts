@@ -221,7 +221,7 @@ export class BrokerCluster {
       this.#port = ofBrokers?.port ?? 0;
       this.#listenerName = ofBrokers?.name ?? '';
       for (const { nodeId, host: name, port } of cluster.voters) this.links.setAddress(nodeId, name, port);
-      if (cluster.mayBeNewcomer && joined === null) this.#askWhoIsAt(cluster.bootstrapServers[0]!);
+      if (cluster.mayBeNewcomer && joined === null) this.#requestIdentityAt(cluster.bootstrapServers[0]!);
       else for (const { host: name, port } of cluster.bootstrapServers) this.links.seek(name, port);
       if (joined !== null) resolve(joined);
       else this.#wait();
@@ -245,7 +245,7 @@ export class BrokerCluster {
   }
 
   /** Only the node at the one bootstrap server founds the cluster: two clusters could have the same id. */
-  #askWhoIsAt({ host: name, port }: BrokerAddress): void {
+  #requestIdentityAt({ host: name, port }: BrokerAddress): void {
     const { host, logger } = this.#options;
     this.#bootstrapTimer = host.monotonic.after(BOOTSTRAP_SERVER_WITHIN_MS, () => {
       if (this.#forming!.clusterId !== null) return;

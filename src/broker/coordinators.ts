@@ -166,13 +166,13 @@ function allBrokers(own: TransactionBrokers, peers: Peers): TransactionBrokers {
   const { nodeId: self } = peers.self;
   const encode = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
   const decode = <T>(bytes: Buffer): T => JSON.parse(bytes.toString()) as T;
-  const ask = <Response>(
+  const send = <Response>(
     nodeId: number,
     topic: string,
     request: unknown,
     done: (response: Response | null) => void,
   ): void =>
-    peers.ask(nodeId, topic, encode(request), RESPONSE_MS_MAX, (error, response) =>
+    peers.request(nodeId, topic, encode(request), RESPONSE_MS_MAX, (error, response) =>
       done(error === null ? decode<Response>(response!) : null),
     );
   peers.onRequest(WRITE_MARKERS, (_from, body, respond) =>
@@ -185,11 +185,11 @@ function allBrokers(own: TransactionBrokers, peers: Peers): TransactionBrokers {
     ...own,
     writeTxnMarkers(nodeId, request, respondWhen, done) {
       if (nodeId === self) own.writeTxnMarkers(nodeId, request, respondWhen, done);
-      else ask(nodeId, WRITE_MARKERS, request, done);
+      else send(nodeId, WRITE_MARKERS, request, done);
     },
     addPartitionsToTxn(nodeId, request, respondWhen, done) {
       if (nodeId === self) own.addPartitionsToTxn(nodeId, request, respondWhen, done);
-      else ask(nodeId, ADD_PARTITIONS, request, done);
+      else send(nodeId, ADD_PARTITIONS, request, done);
     },
   };
 }

@@ -52,7 +52,7 @@ export function deadLetterRoute(services: () => BrokerServices, peers: Peers | n
       const head = Buffer.alloc(BATCH_AT);
       head.write(topicId, 'latin1');
       head.writeInt32BE(index, INDEX_AT);
-      peers.ask(
+      peers.request(
         leaderId,
         TOPIC,
         Buffer.concat([head, batch]),

@@ -31,7 +31,7 @@ const ANNOUNCE_TIMEOUT_MS = 30_000;
 
 export interface GenerationsOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
-  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'peers'>;
+  readonly peers: Pick<Peers, 'request' | 'onRequest' | 'peers'>;
   readonly logger: Logger;
   /** The last index of the metadata log in this directory. */
   metadataIndex(): number;
@@ -190,7 +190,7 @@ export class Generations {
     const request: AnnouncementRequest = { ...this.#durable, metadataIndex: this.#metadataIndexAtStart };
     const body = Buffer.from(JSON.stringify(request));
     this.#announcing++;
-    this.#options.peers.ask(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
+    this.#options.peers.request(nodeId, ANNOUNCE, body, ANNOUNCE_TIMEOUT_MS, (error, response) => {
       this.#announcing--;
       const lost: number | null = error === null ? JSON.parse(response!.toString()) : null;
       if (lost !== null && lost > this.#wanted.startedAt && this.#isOpen) this.#onObjection(nodeId, lost);

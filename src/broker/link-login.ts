@@ -53,7 +53,7 @@ interface LoggingInOptions {
 class LoggingIn implements StreamHandler {
   readonly #options: LoggingInOptions;
   readonly #exchange: ClientExchange;
-  readonly #answer = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
+  readonly #response = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
   #sizeBytes = 0;
   #stream: Stream | null = null;
   #late: Timer | null = null;
@@ -81,7 +81,7 @@ class LoggingIn implements StreamHandler {
   readBuffer(): Uint8Array {
     return this.#state === 'open'
       ? this.#options.handler.readBuffer()
-      : this.#answer.subarray(this.#sizeBytes);
+      : this.#response.subarray(this.#sizeBytes);
   }
 
   onData(sizeBytes: number): void {
@@ -89,15 +89,15 @@ class LoggingIn implements StreamHandler {
     if (this.#state === 'failed') return;
     this.#sizeBytes += sizeBytes;
     if (this.#sizeBytes < 4) return;
-    const end = 4 + this.#answer.readInt32BE(0);
-    if (end < 8 || end >= this.#answer.length) {
+    const end = 4 + this.#response.readInt32BE(0);
+    if (end < 8 || end >= this.#response.length) {
       this.#fail(new LinkLoginError(`invalid login response size of ${end} bytes`));
       return;
     }
     if (this.#sizeBytes < end) return;
     this.#sizeBytes = 0;
     try {
-      this.#take(this.#answer.subarray(4, end));
+      this.#take(this.#response.subarray(4, end));
     } catch (error) {
       this.#fail(error instanceof SaslError ? error : new LinkLoginError('malformed login response'));
     }
@@ -122,12 +122,12 @@ class LoggingIn implements StreamHandler {
       this.#send(SaslAuthenticateRequest, AUTHENTICATE_VERSION, { authBytes: this.#exchange.first });
       return;
     }
-    const answered = read(SaslAuthenticateResponse, AUTHENTICATE_VERSION, frame);
-    if (answered.errorCode !== ErrorCode.NONE) {
-      this.#fail(new LinkLoginError(answered.errorMessage ?? 'the login is refused'));
+    const response = read(SaslAuthenticateResponse, AUTHENTICATE_VERSION, frame);
+    if (response.errorCode !== ErrorCode.NONE) {
+      this.#fail(new LinkLoginError(response.errorMessage ?? 'the login is refused'));
       return;
     }
-    const authBytes = this.#exchange.answer(answered.authBytes);
+    const authBytes = this.#exchange.answer(response.authBytes);
     if (authBytes !== null) {
       this.#send(SaslAuthenticateRequest, AUTHENTICATE_VERSION, { authBytes });
       return;

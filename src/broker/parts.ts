@@ -663,7 +663,7 @@ export class BrokerParts {
         below: (bound) => host.random.below(bound),
       }),
       endOffsets: (partitions, done) => {
-        if (this.remoteHighWatermarks !== null) this.remoteHighWatermarks.ask(partitions, done);
+        if (this.remoteHighWatermarks !== null) this.remoteHighWatermarks.request(partitions, done);
         else done(partitions.map((partition) => endHere(this.#registry, partition)));
       },
       acceptPeer:

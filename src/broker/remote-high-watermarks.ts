@@ -7,7 +7,7 @@ import type { Metadata } from '../metadata/types';
 import type { Partitions } from '../partition/types';
 
 export interface RemoteEndsOptions {
-  readonly peers: Pick<Peers, 'ask' | 'onRequest'>;
+  readonly peers: Pick<Peers, 'request' | 'onRequest'>;
   readonly partitions: Pick<Partitions, 'get'>;
   readonly metadata: () => Pick<Metadata, 'leadership'>;
 }
@@ -49,7 +49,7 @@ export class RemoteHighWatermarks {
   }
 
   /** The high watermarks as of now, in the order of `names`; -1 if the leader does not respond. */
-  ask(names: readonly Name[], done: (ends: readonly number[]) => void): void {
+  request(names: readonly Name[], done: (ends: readonly number[]) => void): void {
     const { metadata, partitions } = this.#options;
     const ends = names.map((name) => endHere(partitions, name));
     const byLeader = new Map<number, number[]>();
@@ -61,13 +61,13 @@ export class RemoteHighWatermarks {
     const onResponse = (): void => {
       if (--missing === 0) done(ends);
     };
-    for (const [leaderId, places] of byLeader) {
+    for (const [leaderId, topicPartitions] of byLeader) {
       missing++;
       this.#requestOne(
         leaderId,
-        places.map((at) => names[at]!),
+        topicPartitions.map((at) => names[at]!),
         (found) => {
-          for (const [index, at] of places.entries()) ends[at] = found[index] ?? -1;
+          for (const [index, at] of topicPartitions.entries()) ends[at] = found[index] ?? -1;
           onResponse();
         },
       );
@@ -77,7 +77,7 @@ export class RemoteHighWatermarks {
 
   #requestOne(leaderId: number, names: readonly Name[], done: (ends: readonly number[]) => void): void {
     const body = Buffer.from(JSON.stringify(names));
-    this.#options.peers.ask(leaderId, TOPIC, body, TIMEOUT_MS, (_error, response) =>
+    this.#options.peers.request(leaderId, TOPIC, body, TIMEOUT_MS, (_error, response) =>
       done(response === null ? [] : (JSON.parse(response.toString()) as readonly number[])),
     );
   }

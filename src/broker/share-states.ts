@@ -54,7 +54,7 @@ export class RoutedShareStates implements ShareStates {
     this.#options = options;
     options.peers?.onRequest(TOPIC, (_from, body, respond) => {
       const { asked, call, place } = JSON.parse(body.toString()) as PendingRequest<StateCall>;
-      options.local.ask(call, place, asked, (found) => respond(Buffer.from(JSON.stringify(found))));
+      options.local.request(call, place, asked, (found) => respond(Buffer.from(JSON.stringify(found))));
     });
   }
 
@@ -62,7 +62,7 @@ export class RoutedShareStates implements ShareStates {
     this.#isStopping = true;
   }
 
-  ask<Call extends StateCall>(
+  request<Call extends StateCall>(
     call: Call,
     place: SharePartitionId,
     asked: StateCalls[Call]['asked'],
@@ -98,7 +98,7 @@ export class RoutedShareStates implements ShareStates {
             .leaderId;
     const { asked, call, place } = request;
     if (leaderId === nodeId) {
-      local.ask(call, place, asked, done);
+      local.request(call, place, asked, done);
       return;
     }
     const unavailable = {
@@ -111,7 +111,7 @@ export class RoutedShareStates implements ShareStates {
       return;
     }
     const body = Buffer.from(JSON.stringify(request));
-    peers.ask(leaderId, TOPIC, body, RESPONSE_MS_MAX, (_error, response) =>
+    peers.request(leaderId, TOPIC, body, RESPONSE_MS_MAX, (_error, response) =>
       done(response === null ? unavailable : (JSON.parse(response.toString()) as StateResult<Call>)),
     );
   }

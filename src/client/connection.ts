@@ -212,9 +212,9 @@ export class ClientConnection {
           try {
             // An ApiVersions response may have an older format, which its first two bytes show; its header is
             // the same in all versions.
-            const answered = versionAnswered(request.apiKey, frame, version);
-            const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, answered));
-            resolve(decode(response, answered, frame, bodyOffset));
+            const responded = versionOfResponse(request.apiKey, frame, version);
+            const { bodyOffset } = decodeResponseHeader(frame, responseHeaderVersion(response, responded));
+            resolve(decode(response, responded, frame, bodyOffset));
           } catch (error) {
             reject(error);
           }
@@ -295,7 +295,7 @@ async function explained(error: unknown, address: Address, options: ConnectionOp
 
 const API_VERSIONS_KEY = 18;
 
-function versionAnswered(apiKey: number, frame: Buffer, version: number): number {
+function versionOfResponse(apiKey: number, frame: Buffer, version: number): number {
   if (apiKey !== API_VERSIONS_KEY || frame.length < 6) return version;
   return frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION ? 0 : version;
 }

@@ -153,8 +153,8 @@ export async function commitOffsets(
     for (const { name, partitions } of response.topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         const isActive = errorCode === ErrorCode.UNKNOWN_MEMBER_ID && generationId < 0;
-        const words = isActive ? 'the group has members; stop them first' : null;
-        check(errorCode, `Group ${group}, topic ${name}, partition ${partitionIndex}`, words);
+        const message = isActive ? 'the group has members; stop them first' : null;
+        check(errorCode, `Group ${group}, topic ${name}, partition ${partitionIndex}`, message);
       }
     }
   });

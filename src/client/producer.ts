@@ -235,8 +235,8 @@ export class Producer {
       this.#cluster.timeoutMs,
     );
     const result = response.responses[0]!.partitionResponses[0]!;
-    const words = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage;
-    check(result.errorCode, about, words);
+    const message = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage;
+    check(result.errorCode, about, message);
     return result.baseOffset;
   }
 

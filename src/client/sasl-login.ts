@@ -29,10 +29,10 @@ export async function logIn(connection: ClientConnection, login: SaslLogin, nonc
   try {
     const { answer, first } = clientExchange(login, nonce);
     for (let authBytes: Buffer | null = first; authBytes !== null; ) {
-      const answered = await connection.send(authenticate, { authBytes });
-      if (answered.errorCode !== ErrorCode.NONE)
-        throw refused(answered.errorMessage ?? 'Authentication failed');
-      authBytes = answer(answered.authBytes);
+      const response = await connection.send(authenticate, { authBytes });
+      if (response.errorCode !== ErrorCode.NONE)
+        throw refused(response.errorMessage ?? 'Authentication failed');
+      authBytes = answer(response.authBytes);
     }
   } catch (error) {
     throw error instanceof SaslError ? refused(error.message) : error;

@@ -111,9 +111,9 @@ export class AcceptedLink implements StreamHandler {
         this.#name(frame);
         return;
       case FrameKind.told:
-      case FrameKind.question:
-      case FrameKind.answer:
-      case FrameKind.noAnswer: {
+      case FrameKind.request:
+      case FrameKind.response:
+      case FrameKind.noResponse: {
         frame.own();
         const id = frame.number();
         const topic = frame.name();

@@ -33,7 +33,7 @@ export class DialledLink implements StreamHandler {
   state: 'dialling' | 'greeting' | 'open' | 'closed' = 'dialling';
   readonly #options: DialledLinkOptions;
   readonly #writer = new FrameWriter();
-  readonly #answer = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
+  readonly #response = Buffer.alloc(RESPONSE_SIZE_BYTES_MAX);
   #responseSizeBytes = 0;
   #stream: Stream | null = null;
   /**
@@ -74,13 +74,13 @@ export class DialledLink implements StreamHandler {
   }
 
   readBuffer(): Uint8Array {
-    return this.#answer.subarray(this.#responseSizeBytes);
+    return this.#response.subarray(this.#responseSizeBytes);
   }
 
   onData(sizeBytes: number): void {
     if (this.state !== 'greeting' || this.#fault !== null) return;
     this.#responseSizeBytes += sizeBytes;
-    const response = this.#answer;
+    const response = this.#response;
     if (this.#responseSizeBytes < 4) return;
     const end = 4 + response.readInt32BE(0);
     try {

@@ -8,10 +8,10 @@ export const FrameKind = {
   /** Assigns a number to the log of a partition. */
   log: 17,
   told: 18,
-  question: 19,
-  answer: 20,
+  request: 19,
+  response: 20,
   /** The receiver has no handler for the topic, because its version does not know it. */
-  noAnswer: 21,
+  noResponse: 21,
   /** A new hello, with changed fields. */
   hello: 22,
   /** The sender has not heard the receiver for the silence limit, and gives up the link. */

@@ -77,7 +77,7 @@ const DIAL_TIMEOUT_MS_MIN = 500;
 export class PeerConnection implements PeerState, AcceptedLinkEvents {
   readonly nodeId: number;
   readonly #context: PeerConnectionContext;
-  readonly #questions: PeerRequests;
+  readonly #requests: PeerRequests;
   /**
    * Silence is counted in heartbeats of this node, so that time in which its own event
    * loop was blocked does not count.
@@ -120,7 +120,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   constructor(nodeId: number, context: PeerConnectionContext) {
     this.nodeId = nodeId;
     this.#context = context;
-    this.#questions = new PeerRequests(context.host, nodeId);
+    this.#requests = new PeerRequests(context.host, nodeId);
     const { heartbeatIntervalMs } = context.limits;
     this.#silenceLimit = new SilenceLimit(context.limits, context.ownStalls);
     this.#silentTicks = this.#silenceLimit.ticksMax;
@@ -249,9 +249,9 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
     this.#sendBody(FrameKind.told, 0, topic, body);
   }
 
-  ask(topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
-    const send = (id: number): boolean => this.#sendBody(FrameKind.question, id, topic, body);
-    this.#questions.ask(topic, timeoutMs, send, done);
+  request(topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
+    const send = (id: number): boolean => this.#sendBody(FrameKind.request, id, topic, body);
+    this.#requests.request(topic, timeoutMs, send, done);
   }
 
   whenRoom(sizeBytesMax: number, run: () => void): void {
@@ -302,16 +302,16 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   onBody(kind: number, id: number, topic: string, body: Buffer): void {
     if (!this.#isComplete) return;
-    if (kind === FrameKind.answer) this.#questions.answered(id, body);
-    else if (kind === FrameKind.noAnswer) this.#questions.notAnswered(id, topic);
+    if (kind === FrameKind.response) this.#requests.onResponse(id, body);
+    else if (kind === FrameKind.noResponse) this.#requests.onNoResponse(id, topic);
     else if (kind === FrameKind.told) this.#context.onTold(this.identity, topic, body);
     else {
       // A response belongs to the contact in which the request arrived, and is dropped if that has ended.
       const link = this.#out!;
       const hasResponse = this.#context.onRequest(this.identity, topic, body, (response) => {
-        if (link === this.#open()) link.body(FrameKind.answer, id, topic, response);
+        if (link === this.#open()) link.body(FrameKind.response, id, topic, response);
       });
-      if (!hasResponse) link.body(FrameKind.noAnswer, id, topic, Buffer.alloc(0));
+      if (!hasResponse) link.body(FrameKind.noResponse, id, topic, Buffer.alloc(0));
     }
   }
 
@@ -547,7 +547,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
   #break(): void {
     if (!this.#isComplete) return;
     this.#isComplete = false;
-    this.#questions.lose();
+    this.#requests.lose();
   }
 
   /** Treats the process as gone. `kept` is the link to its successor. */
@@ -572,7 +572,7 @@ export class PeerConnection implements PeerState, AcceptedLinkEvents {
 
   /** See `PeerRequests.abandon`. */
   abandonRequests(): void {
-    this.#questions.abandon();
+    this.#requests.abandon();
   }
 
   close(): void {

@@ -22,7 +22,7 @@ export class PeerRequests {
   }
 
   /** `send` receives the request id and returns whether the request was sent. */
-  ask(topic: string, timeoutMs: number, send: (id: number) => boolean, done: ResponseCallback): void {
+  request(topic: string, timeoutMs: number, send: (id: number) => boolean, done: ResponseCallback): void {
     const id = ++this.#idLast;
     if (!send(id)) {
       this.#host.endOfTurn(() => done(this.#error('NOT_SENT', topic, 'there is no contact'), null));
@@ -34,11 +34,11 @@ export class PeerRequests {
     this.#pending.set(id, { topic, done, late });
   }
 
-  answered(id: number, response: Buffer): void {
+  onResponse(id: number, response: Buffer): void {
     this.#settle(id, null, response);
   }
 
-  notAnswered(id: number, topic: string): void {
+  onNoResponse(id: number, topic: string): void {
     this.#settle(id, this.#error('NOT_SENT', topic, 'its version does not support this request', true), null);
   }
 

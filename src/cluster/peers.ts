@@ -69,7 +69,7 @@ export class PeerLinks implements Peers {
   readonly #context: PeerConnectionContext;
   readonly #contacts = new Map<number, PeerConnection>();
   readonly #told = new Map<string, Told>();
-  readonly #asked = new Map<string, RequestHandler>();
+  readonly #requested = new Map<string, RequestHandler>();
   readonly #refusals = new Map<number, string>();
   readonly #seekers = new Set<PeerDiscovery>();
   #timer: Timer | null = null;
@@ -94,7 +94,7 @@ export class PeerLinks implements Peers {
       whyRefused: (hello) => this.#whyRefused(hello),
       onTold: (from, topic, body) => this.#told.get(topic)?.(from, body),
       onRequest: (from, topic, body, response) => {
-        const take = this.#asked.get(topic);
+        const take = this.#requested.get(topic);
         take?.(from, body, response);
         return take !== undefined;
       },
@@ -128,8 +128,8 @@ export class PeerLinks implements Peers {
     this.#contacts.get(nodeId)?.tell(topic, body);
   }
 
-  ask(nodeId: number, topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
-    this.#contact(nodeId).ask(topic, body, timeoutMs, done);
+  request(nodeId: number, topic: string, body: Buffer, timeoutMs: number, done: ResponseCallback): void {
+    this.#contact(nodeId).request(topic, body, timeoutMs, done);
   }
 
   onTold(topic: string, take: Told): void {
@@ -138,8 +138,8 @@ export class PeerLinks implements Peers {
   }
 
   onRequest(topic: string, take: RequestHandler): void {
-    assert(!this.#asked.has(topic));
-    this.#asked.set(topic, take);
+    assert(!this.#requested.has(topic));
+    this.#requested.set(topic, take);
   }
 
   whenRoom(nodeId: number, sizeBytesMax: number, run: () => void): void {

@@ -89,7 +89,7 @@ export class Tunnels implements Pick<PeerListener, 'onPeerUp' | 'onPeerDown'> {
     const id = ++this.#lastId;
     const request = Buffer.concat([Buffer.alloc(ID_BYTES), header]);
     request.writeUIntBE(id, 0, ID_BYTES);
-    peers.ask(nodeId, OPEN, request, timeoutMs, (error, rejection) => {
+    peers.request(nodeId, OPEN, request, timeoutMs, (error, rejection) => {
       // The peer may still accept it.
       if (error?.code === 'TIMED_OUT') peers.tell(nodeId, TO_ACCEPTOR, frameOf(TunnelFrame.close, id));
       if (error !== null) done(tunnelErrorOf(error));

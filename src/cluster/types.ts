@@ -97,7 +97,7 @@ export interface Peers {
   /** Sends a one-way notice; `topic` selects the handler. Dropped under the same conditions as `send`. */
   tell(nodeId: number, topic: string, body: Buffer): void;
   /** Sends a request. `done` is called once. `timeoutMs` limits the wait, not the work of the peer. */
-  ask(
+  request(
     nodeId: number,
     topic: string,
     body: Buffer,

@@ -70,8 +70,8 @@ export function outsideOf(
     const isInside =
       bound === 'min' ? integerValue(text) >= integerValue(limit) : integerValue(text) <= integerValue(limit);
     if (isInside) continue;
-    const words = bound === 'min' ? 'at least' : 'no more than';
-    return `Invalid value ${text} for configuration ${key}: Value must be ${words} ${limit} (${limitKey})`;
+    const message = bound === 'min' ? 'at least' : 'no more than';
+    return `Invalid value ${text} for configuration ${key}: Value must be ${message} ${limit} (${limitKey})`;
   }
   return null;
 }

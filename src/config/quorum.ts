@@ -139,11 +139,11 @@ export function parseCluster(
   const self = voters.find((voter) => voter.nodeId === nodeId);
   const isController = roles.includes('controller');
   if (roles.length > 0 && voters.length > 0 && isController !== (self !== undefined)) {
-    const words = isController ? 'has controller, and' : 'lacks controller, and';
+    const message = isController ? 'has controller, and' : 'lacks controller, and';
     const where = isController ? 'is not in' : 'is in';
     return {
       cluster: null,
-      problems: [`process.roles ${words} node.id=${nodeId} ${where} controller.quorum.voters`],
+      problems: [`process.roles ${message} node.id=${nodeId} ${where} controller.quorum.voters`],
     };
   }
   const isVoter = roles.length > 0 ? isController : self !== undefined || voters.length === 0;

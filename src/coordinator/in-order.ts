@@ -1,10 +1,10 @@
 /** Each pending write holds a batch and a ticket, which are a hundred times the size of its item in the request. */
 const PENDING_MAX = 2_000;
 
-/** Calls `ask` for each item with bounded concurrency, then `done` with the results in the items' order. */
+/** Calls `request` for each item with bounded concurrency, then `done` with the results in the items' order. */
 export function inOrder<Item, Result>(
   items: readonly Item[],
-  ask: (item: Item, answered: (response: Result) => void) => void,
+  request: (item: Item, onResponse: (response: Result) => void) => void,
   done: (responses: readonly Result[]) => void,
 ): void {
   const responses: Result[] = [];
@@ -17,7 +17,7 @@ export function inOrder<Item, Result>(
     isStarting = true;
     while (startedCount < items.length && startedCount - finishedCount < PENDING_MAX) {
       const at = startedCount++;
-      ask(items[at]!, (response) => {
+      request(items[at]!, (response) => {
         responses[at] = response;
         finishedCount++;
         if (finishedCount === items.length) done(responses);

@@ -62,8 +62,8 @@ export async function* walked(
   log: InspectedLog,
   fromOffset?: number,
 ): AsyncGenerator<readonly Walked[]> {
-  const { disk, placeOf } = inspection;
-  const walk = new LogWalk(disk, log, { placeOf, ...(fromOffset === undefined ? {} : { fromOffset }) });
+  const { disk, positionOf } = inspection;
+  const walk = new LogWalk(disk, log, { positionOf, ...(fromOffset === undefined ? {} : { fromOffset }) });
   try {
     for (;;) {
       const items = await new Promise<readonly Walked[] | null>((done) => walk.next(done));

@@ -143,12 +143,12 @@ function entryLine(named: Named, { entry, file, position }: WalkedEntry, isJson:
     });
   }
   const head = `${named.name} entry ${index} term ${term} ${kindName(kind)}`;
-  const place = `at ${file}:${position}`;
+  const location = `at ${file}:${position}`;
   if (isBatch) {
-    return `${head} ${span(baseOffset, nextOffset)} time ${maxTimestamp} ${bytes.length} bytes ${place}`;
+    return `${head} ${span(baseOffset, nextOffset)} time ${maxTimestamp} ${bytes.length} bytes ${location}`;
   }
   const payload = payloadText(entry);
-  return `${head} offset ${baseOffset}${payload === '' ? '' : ` ${payload}`} ${bytes.length} bytes ${place}`;
+  return `${head} offset ${baseOffset}${payload === '' ? '' : ` ${payload}`} ${bytes.length} bytes ${location}`;
 }
 
 const span = (base: number, next: number): string =>

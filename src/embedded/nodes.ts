@@ -11,7 +11,7 @@ import { checkDirectory, type Remedy } from '../launch/directory-check';
 import { localNodeOverrides } from '../launch/local-nodes';
 import type { Seeding } from '../launch/seed/seeding';
 import type { TestControls } from '../test-controls/controls';
-import { DirectoryStorage, MemoryStorage, type Place, type TestWorld } from '../test-controls/storage';
+import { DirectoryStorage, MemoryStorage, type NodeStorage, type TestWorld } from '../test-controls/storage';
 import { type LogChoice, loggerOf } from './log';
 import { optionProblems } from './options';
 
@@ -47,7 +47,7 @@ const PORT_ATTEMPTS = 5;
 export class InvalidOptionsError extends Error {}
 
 export class EmbeddedNodes implements TestWorld {
-  readonly places: readonly Place[];
+  readonly storages: readonly NodeStorage[];
   readonly #options: NodesOptions;
   readonly #shared: Omit<StartOptions, 'config'>;
   readonly #seeding: Seeding | null;
@@ -63,7 +63,7 @@ export class EmbeddedNodes implements TestWorld {
     this.#options = options;
     this.#seeding = seeding;
     this.#shared = shared;
-    this.places = Array.from({ length: nodes }, (_, index) =>
+    this.storages = Array.from({ length: nodes }, (_, index) =>
       isDirectory(storage)
         ? new DirectoryStorage(nodes === 1 ? storage.directory : join(storage.directory, String(index)))
         : new MemoryStorage(() => newDisk(storage)),
@@ -101,8 +101,8 @@ export class EmbeddedNodes implements TestWorld {
   }
 
   async startNode(index: number, abandoned: Promise<never>): Promise<void> {
-    const place = this.places[index]!;
-    if (place instanceof MemoryStorage) place.reopen();
+    const storage = this.storages[index]!;
+    if (storage instanceof MemoryStorage) storage.reopen();
     const config = this.#ports === null ? this.#configOf({}) : this.#configAt(index, this.#ports);
     const started = await this.#startAt(index, { config, abandoned });
     this.#brokers = this.#brokers.with(index, started);
@@ -112,9 +112,9 @@ export class EmbeddedNodes implements TestWorld {
     // The nodes of a cluster differ only in their ids, which are their indexes.
     const { config } = own;
     this.#apiPorts ??= new ApiPorts(
-      this.places.length === 1 ? [config] : this.places.map((_place, nodeId) => ({ ...config, nodeId })),
+      this.storages.length === 1 ? [config] : this.storages.map((_place, nodeId) => ({ ...config, nodeId })),
     );
-    return this.#apiPorts.startWithApis((all) => startAt(this.places[index]!, all), {
+    return this.#apiPorts.startWithApis((all) => startAt(this.storages[index]!, all), {
       ...own,
       ...this.#shared,
     });
@@ -221,9 +221,10 @@ function newDisk(storage: 'memory' | { readonly memoryBytesMax: number }): Memor
   return new MemoryDisk((run) => void setImmediate(run), sizeBytesMax);
 }
 
-function startAt(place: Place, options: StartOptions): Promise<RunningBroker> {
-  if (place instanceof DirectoryStorage) return startInDirectory({ directory: place.directory, ...options });
-  return startInMemory((place as MemoryStorage).disk, options);
+function startAt(storage: NodeStorage, options: StartOptions): Promise<RunningBroker> {
+  if (storage instanceof DirectoryStorage)
+    return startInDirectory({ directory: storage.directory, ...options });
+  return startInMemory((storage as MemoryStorage).disk, options);
 }
 
 async function startInMemory(disk: MemoryDisk, options: StartOptions): Promise<RunningBroker> {
@@ -283,7 +284,7 @@ function configOf(options: NodesOptions): BrokerConfig {
   const { config, errors, warnings } = loadBrokerConfig({ file: null, overrides });
   // Unlike a file, which may be shared with other brokers, these keys are for this one, so an unknown key is
   // an error.
-  problems.push(...warnings.map((words) => words.replace(' is ignored.', '')), ...(errors ?? []));
+  problems.push(...warnings.map((message) => message.replace(' is ignored.', '')), ...(errors ?? []));
   if (config === null || problems.length > 0) throw new InvalidOptionsError(problems.join('\n'));
   return config;
 }

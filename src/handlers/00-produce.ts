@@ -149,7 +149,7 @@ class Produce {
 
   onDone({ partition, into, at }: BatchAppend, outcome: AppendOutcome): void {
     try {
-      into[at] = this.#answer(partition, outcome);
+      into[at] = this.#reply(partition, outcome);
       if (--this.#pending === 0) this.#pendingResponse?.resolve(this.#finished());
     } catch (error) {
       // A later call comes from a commit, which has other requests to complete.
@@ -191,7 +191,7 @@ class Produce {
     const joined = this.#joined.get(data);
     if (joined !== undefined && joined.errorCode !== ErrorCode.NONE) {
       const { errorCode, errorMessage = null } = joined;
-      into[at] = { ...this.#answer(partition, notAppended(errorCode, -1)), errorMessage };
+      into[at] = { ...this.#reply(partition, notAppended(errorCode, -1)), errorMessage };
       return;
     }
     this.#pending++;
@@ -230,7 +230,7 @@ class Produce {
     this.#hasFailed = true;
   }
 
-  #answer(partition: Partition, outcome: AppendOutcome): PartitionResponse {
+  #reply(partition: Partition, outcome: AppendOutcome): PartitionResponse {
     const { index } = partition;
     const { errorCode, errorMessage, baseOffset, logAppendTimeMs, logStartOffset, recordErrors } = outcome;
     if (errorCode === ErrorCode.NONE)

@@ -25,7 +25,7 @@ interface Part {
   readonly topic: string;
   readonly topicId: string;
   /** From this request, or from its fetch session. */
-  readonly asked: RequestedPartition;
+  readonly requested: RequestedPartition;
   readonly offset: number;
   readonly partition: Partition | undefined;
   /** Error code if `partition` is undefined. */
@@ -136,13 +136,13 @@ class Fetch {
     for (const topic of this.#request.topics) {
       const found = findTopic(this.#context, topic);
       const mayRead = this.#mayRead(found?.name ?? topic.topic);
-      for (const asked of topic.partitions) {
-        const existing = mayRead ? this.#partition(found, asked.partition) : undefined;
+      for (const requested of topic.partitions) {
+        const existing = mayRead ? this.#partition(found, requested.partition) : undefined;
         this.#parts.push({
           topic: topic.topic,
           topicId: topic.topicId,
-          asked,
-          offset: asOffset(asked.fetchOffset),
+          requested,
+          offset: asOffset(requested.fetchOffset),
           partition: this.#isFollower ? undefined : existing,
           missing: mayRead
             ? found === undefined
@@ -166,7 +166,7 @@ class Fetch {
       this.#parts.push({
         topic: sessionPartition.topic,
         topicId: sessionPartition.topicId,
-        asked: sessionPartition,
+        requested: sessionPartition,
         offset: sessionPartition.offset,
         partition: this.#isFollower ? undefined : existing,
         missing: mayRead
@@ -266,7 +266,7 @@ class Fetch {
           continue;
         }
         isWaiting = true;
-        const { currentLeaderEpoch, lastFetchedEpoch, partitionMaxBytes } = part.asked;
+        const { currentLeaderEpoch, lastFetchedEpoch, partitionMaxBytes } = part.requested;
         part.partition.fetch(
           {
             offset: part.offset,
@@ -398,22 +398,22 @@ class Fetch {
   }
 
   #finishFull(): Response {
-    const answered: PartitionResult[] | null = this.#plan.kind === 'full' ? [] : null;
+    const responded: PartitionResult[] | null = this.#plan.kind === 'full' ? [] : null;
     const response = this.#respondToAll((part) => {
-      answered?.push({
+      responded?.push({
         topic: part.partition?.topicName ?? part.topic,
         topicId: part.topicId,
-        asked: part.asked,
+        requested: part.requested,
         offset: part.offset,
         highWatermark: part.outcome?.highWatermark ?? -1,
         logStartOffset: part.outcome?.logStartOffset ?? -1,
       });
       return true;
     });
-    if (answered === null) return response;
+    if (responded === null) return response;
     const { fetchSessions, host } = this.#context.broker;
     const sessionId = fetchSessions.create(
-      answered,
+      responded,
       { usesTopicIds: this.#context.header.apiVersion >= 13, isPrivileged: this.#isFollower },
       host.brokerTime.elapsedMs(),
     );
@@ -441,13 +441,13 @@ class Fetch {
     const leaderIds = new Set<number>();
     const respond = (part: Part): void => {
       if (!isIncluded(part)) return;
-      const answered = this.#answer(part);
-      if (answered.currentLeader !== undefined) leaderIds.add(part.partition!.leaderId);
+      const responded = this.#reply(part);
+      if (responded.currentLeader !== undefined) leaderIds.add(part.partition!.leaderId);
       const { topic, topicId } = part;
       const last = responses[responses.length - 1];
       if (last !== undefined && last.topicId === topicId && last.topic === topic)
-        last.partitions.push(answered);
-      else responses.push({ topic, topicId, partitions: [answered] });
+        last.partitions.push(responded);
+      else responses.push({ topic, topicId, partitions: [responded] });
     };
     let unknownCount = 0;
     for (const part of this.#parts) {
@@ -462,12 +462,12 @@ class Fetch {
       : { ...nothing, responses };
   }
 
-  #answer({ asked, partition, missing, outcome, preferredReplica }: Part): PartitionResponse {
-    if (partition === undefined || outcome === null) return refused(asked.partition, missing);
+  #reply({ requested, partition, missing, outcome, preferredReplica }: Part): PartitionResponse {
+    if (partition === undefined || outcome === null) return refused(requested.partition, missing);
     const { errorCode, divergingEpoch } = outcome;
     partition.traffic.bytesOut += outcome.sizeBytes;
     const response: PartitionResponse = {
-      partitionIndex: asked.partition,
+      partitionIndex: requested.partition,
       errorCode:
         errorCode === ErrorCode.KAFKA_STORAGE_ERROR && this.#isBeforeStorageErrors()
           ? ErrorCode.NOT_LEADER_OR_FOLLOWER

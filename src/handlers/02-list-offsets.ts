@@ -97,7 +97,7 @@ class ListOffsets {
     this.#pending++;
     partition.listOffset({ timestamp, isolation: this.#isolation, currentLeaderEpoch }, (outcome) =>
       this.#protect(() => {
-        into[at] = this.#answer(partitionIndex, outcome);
+        into[at] = this.#response(partitionIndex, outcome);
         if (--this.#pending === 0) this.#resolve?.();
       })(),
     );
@@ -118,7 +118,7 @@ class ListOffsets {
     return currentLeaderEpoch < -1 ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.NONE;
   }
 
-  #answer(
+  #response(
     partitionIndex: number,
     { errorCode, offset, timestamp, leaderEpoch }: OffsetOutcome,
   ): PartitionResponse {

@@ -51,13 +51,13 @@ export const metadata: Handler<MetadataRequest, Response> = {
     }
     const requested = withoutRepeats(namedOneWay(request.topics));
     const missing = requested.filter((topic) => mayBeCreated(topic, request, context));
-    if (missing.length === 0) return { response: answerAsked(requested, request, context, new Map()) };
+    if (missing.length === 0) return { response: respondToRequested(requested, request, context, new Map()) };
     return {
       response: delayed((respond) => {
         create(
           missing,
           context,
-          respond((failures) => answerAsked(requested, request, context, failures)),
+          respond((failures) => respondToRequested(requested, request, context, failures)),
         );
       }),
     };
@@ -116,7 +116,7 @@ function create(
   );
 }
 
-function answerAsked(
+function respondToRequested(
   requested: readonly Requested[],
   request: MetadataRequest,
   context: RequestContext,

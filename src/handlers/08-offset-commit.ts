@@ -61,6 +61,10 @@ function reply(
 ): Response {
   const merged = mergeCodes(sorted, codes, (requested) => topicMissing(requested, header.apiVersion >= 10));
   return {
-    topics: merged.map(({ asked, partitions }) => ({ name: asked.name, topicId: asked.topicId, partitions })),
+    topics: merged.map(({ requested, partitions }) => ({
+      name: requested.name,
+      topicId: requested.topicId,
+      partitions,
+    })),
   };
 }

@@ -39,7 +39,7 @@ interface RequestedGroup {
 export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
   apiKey: 9,
   handle(request, context) {
-    const groups = askedGroups(request, context);
+    const groups = requestedGroups(request, context);
     const responses: GroupResponse[] = new Array(groups.length);
     if (groups.length === 0) return { response: reply(responses, context) };
     return {
@@ -57,12 +57,12 @@ export const offsetFetch: Handler<OffsetFetchRequest, Response> = {
   },
   errorResponse: (request, errorCode, context) =>
     reply(
-      askedGroups(request, context).map((group) => failed(group, errorCode, context)),
+      requestedGroups(request, context).map((group) => failed(group, errorCode, context)),
       context,
     ),
 };
 
-function askedGroups(request: OffsetFetchRequest, { header }: RequestContext): readonly RequestedGroup[] {
+function requestedGroups(request: OffsetFetchRequest, { header }: RequestContext): readonly RequestedGroup[] {
   if (header.apiVersion >= 8) return request.groups;
   const topics = request.topics?.map((topic) => ({ ...topic, topicId: zeroUuid })) ?? null;
   return [{ groupId: request.groupId, memberId: null, memberEpoch: -1, topics }];

@@ -47,7 +47,7 @@ interface Found {
 export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
   apiKey: 10,
   handle(request, context) {
-    const keys = askedKeys(request, context);
+    const keys = requestedKeys(request, context);
     const { keyType } = request;
     const topicName = topicNames[keyType];
     if (topicName === undefined || (keyType === SHARE_KEY && context.header.apiVersion < 6)) {
@@ -71,13 +71,13 @@ export const findCoordinator: Handler<FindCoordinatorRequest, Response> = {
   },
   errorResponse: (request, errorCode, context) =>
     reply(
-      askedKeys(request, context),
+      requestedKeys(request, context),
       () => failed(errorCode as ErrorCode, rejectionMessage(errorCode)),
       context,
     ),
 };
 
-function askedKeys(request: FindCoordinatorRequest, { header }: RequestContext): readonly string[] {
+function requestedKeys(request: FindCoordinatorRequest, { header }: RequestContext): readonly string[] {
   return header.apiVersion >= 4 ? request.coordinatorKeys : [request.key];
 }
 

@@ -31,7 +31,7 @@ export const createTopics: Handler<CreateTopicsRequest, Response> = {
         context.broker.metadata.createTopics(
           { topics, validateOnly, timeoutMs, isAutomatic: false, origin: mutationOrigin(context, 6) },
           respond((results) => {
-            const response = answering(once, context);
+            const response = responding(once, context);
             const responses = results.map(response);
             return { throttleTimeMs: longestWaitMs(results), topics: [...responses, ...refused] };
           }),
@@ -75,11 +75,11 @@ function failed(name: string, errorCode: number, errorMessage: string | null): T
 }
 
 /** Builds the results of one request. Topics with the same settings share the list of configs. */
-function answering(
+function responding(
   requested: readonly Requested[],
   { broker }: RequestContext,
 ): (result: CreatedTopic) => TopicResponse {
-  const askedByName = new Map(requested.map((topic) => [topic.name, topic]));
+  const requestedByName = new Map(requested.map((topic) => [topic.name, topic]));
   const describe = topicDescriber(broker.config, 'written');
   const shown = new Map<readonly ConfigEntry[], TopicResponse['configs']>();
   return ({ name, errorCode, errorMessage, topicId, numPartitions, replicationFactor }) => {
@@ -87,7 +87,7 @@ function answering(
       return failed(name, errorCode, errorCode === ErrorCode.REQUEST_TIMED_OUT ? null : errorMessage);
     }
     const overrides = new Map<string, string>();
-    for (const config of askedByName.get(name)?.configs ?? []) {
+    for (const config of requestedByName.get(name)?.configs ?? []) {
       if (config.value !== null) overrides.set(config.name, config.value);
     }
     const entries = describe(overrides);

@@ -27,7 +27,7 @@ interface Requested {
 export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
   apiKey: 20,
   handle(request, context) {
-    const requested = askedTopics(request);
+    const requested = requestedTopics(request);
     const { apiVersion } = context.header;
     if (!context.broker.config.deleteTopicEnabled) {
       const errorCode = apiVersion < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
@@ -57,7 +57,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
   },
   errorResponse: (request, errorCode) => ({
     throttleTimeMs: 0,
-    responses: askedTopics(request).map(({ name, topicId }) => ({ name, topicId, errorCode })),
+    responses: requestedTopics(request).map(({ name, topicId }) => ({ name, topicId, errorCode })),
   }),
 };
 
@@ -65,7 +65,7 @@ export const deleteTopics: Handler<DeleteTopicsRequest, Response> = {
  * Up to v5 clients send names, from v6 on names or ids. The field that a version lacks decodes to an empty
  * list.
  */
-function askedTopics({ topics, topicNames }: DeleteTopicsRequest): Requested[] {
+function requestedTopics({ topics, topicNames }: DeleteTopicsRequest): Requested[] {
   return [
     ...topics.map(({ name, topicId }) => ({ name, topicId })),
     ...topicNames.map((name) => ({ name, topicId: zeroUuid })),

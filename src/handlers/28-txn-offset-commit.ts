@@ -117,7 +117,11 @@ function reply(
   const codes = Array.from({ length: count }, (_, at) => clientErrorCode(codeOf(at), header.apiVersion));
   const merged = mergeCodes(sorted, codes, (requested) => topicMissing(requested, header.apiVersion >= 6));
   return {
-    topics: merged.map(({ asked, partitions }) => ({ name: asked.name, topicId: asked.topicId, partitions })),
+    topics: merged.map(({ requested, partitions }) => ({
+      name: requested.name,
+      topicId: requested.topicId,
+      partitions,
+    })),
   };
 }
 

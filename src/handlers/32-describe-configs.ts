@@ -49,12 +49,12 @@ export const describeConfigs: Handler<DescribeConfigsRequest, Response> = {
 
 function respondToAll(request: DescribeConfigsRequest, { broker }: RequestContext): Response {
   const { resources, includeDocumentation } = request;
-  const isAsked = (type: number): boolean => resources.some(({ resourceType }) => resourceType === type);
+  const isRequested = (type: number): boolean => resources.some(({ resourceType }) => resourceType === type);
   const source: Source = {
     broker,
     withDocumentation: includeDocumentation,
-    ofBroker: isAsked(ResourceType.broker) ? describeBroker(broker.config, includeDocumentation) : [],
-    describeTopic: isAsked(ResourceType.topic) ? topicDescriber(broker.config, 'understood') : () => [],
+    ofBroker: isRequested(ResourceType.broker) ? describeBroker(broker.config, includeDocumentation) : [],
+    describeTopic: isRequested(ResourceType.topic) ? topicDescriber(broker.config, 'understood') : () => [],
     entriesLeft: entriesMax(broker),
   };
   return { throttleTimeMs: 0, results: resources.map((resource) => describe(resource, request, source)) };

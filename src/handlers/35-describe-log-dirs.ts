@@ -56,7 +56,7 @@ export const describeLogDirs: Handler<DescribeLogDirsRequest, Response> = {
 };
 
 function describeTopics({ topics }: DescribeLogDirsRequest, context: RequestContext): TopicResponse[] {
-  return Array.from(asked(topics, context), ([name, partitions]) => ({
+  return Array.from(requested(topics, context), ([name, partitions]) => ({
     name,
     partitions: Array.from(partitions, ({ index, sizeBytes }) => ({
       partitionIndex: index,
@@ -69,7 +69,7 @@ function describeTopics({ topics }: DescribeLogDirsRequest, context: RequestCont
 }
 
 /** The requested partitions that have a replica here, once each, by topic name. */
-function asked(
+function requested(
   topics: DescribeLogDirsRequest['topics'],
   context: RequestContext,
 ): ReadonlyMap<string, ReadonlySet<Partition>> {

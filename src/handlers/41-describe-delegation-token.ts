@@ -27,9 +27,9 @@ export const describeDelegationToken: Handler<DescribeDelegationTokenRequest, Re
     const errorCode = tokenProblem(context) || problem;
     if (errorCode !== ErrorCode.NONE) return { response: { errorCode, tokens: [] } };
     const requested = owners === null ? null : new Set(owners.map(asText));
-    const isAsked = (token: DelegationToken): boolean =>
+    const isRequested = (token: DelegationToken): boolean =>
       requested === null || principalsOf(token).some((principal) => requested.has(principal));
-    const found = [...tokens.all].filter((token) => isAsked(token) && maySee(token, context));
+    const found = [...tokens.all].filter((token) => isRequested(token) && maySee(token, context));
     return {
       response: { errorCode, tokens: found.map((token) => described(token, tokens.hmacOf(token.id))) },
     };

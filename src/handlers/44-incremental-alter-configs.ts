@@ -32,7 +32,7 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     const { resources, validateOnly } = request;
     const isLoggers = ({ resourceType }: Altered): boolean => resourceType === ResourceType.brokerLogger;
     const loggers = alterLoggers(resources.filter(isLoggers), broker, validateOnly);
-    const settings = resources.filter((resource) => !isLoggers(resource)).map(asked);
+    const settings = resources.filter((resource) => !isLoggers(resource)).map(requested);
     return {
       response: alterSettings(broker, settings, validateOnly, isAtController(context)).then((results) => {
         const ofLoggers = loggers.values();
@@ -51,7 +51,7 @@ export const incrementalAlterConfigs: Handler<IncrementalAlterConfigsRequest, Re
     ),
 };
 
-function asked({ resourceType, resourceName, configs }: Altered): AlteredResource {
+function requested({ resourceType, resourceName, configs }: Altered): AlteredResource {
   return {
     type: resourceType,
     name: resourceName,

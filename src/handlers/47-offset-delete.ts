@@ -17,7 +17,7 @@ export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
   apiKey: 47,
   handle({ groupId, topics: requested }, context) {
     const sorted = sortOut(requested, (topic) => findTopic(context, topic));
-    const topics = sorted.map(({ asked: { name, partitions }, isThere }) => ({
+    const topics = sorted.map(({ requested: { name, partitions }, isThere }) => ({
       name,
       partitions: partitions.filter((_, at) => isThere[at]),
     }));
@@ -31,7 +31,7 @@ export const offsetDelete: Handler<OffsetDeleteRequest, Response> = {
             const merged = mergeCodes(sorted, codes, () => ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
             return {
               errorCode: ErrorCode.NONE,
-              topics: merged.map(({ asked: { name }, partitions }) => ({ name, partitions })),
+              topics: merged.map(({ requested: { name }, partitions }) => ({ name, partitions })),
             };
           }),
         );

@@ -24,7 +24,7 @@ type PartitionResponse = Response['topics'][number]['partitions'][number];
 export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {
   apiKey: 55,
   handle(request, context) {
-    if (!asksForMetadata(request)) {
+    if (!requestsMetadata(request)) {
       const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       return { response: refused(request, errorCode, 'No such partition has a quorum.') };
     }
@@ -45,7 +45,7 @@ export const describeQuorum: Handler<DescribeQuorumRequest, Response> = {
 
 const NO_LEADER = 'The leader of the metadata log is unknown or does not respond.';
 
-function asksForMetadata({ topics }: DescribeQuorumRequest): boolean {
+function requestsMetadata({ topics }: DescribeQuorumRequest): boolean {
   const [topic] = topics;
   return (
     topics.length === 1 &&

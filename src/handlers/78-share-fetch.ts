@@ -97,7 +97,7 @@ class ShareFetching {
     const response = delayed<Response>((respond) => {
       let missing = 2;
       let acknowledged: readonly Acknowledged[] = [];
-      const finish = respond(() => this.#answer(acknowledged));
+      const finish = respond(() => this.#response(acknowledged));
       const onResponse = (): void => {
         if (--missing === 0) finish();
       };
@@ -172,10 +172,10 @@ class ShareFetching {
     }
     const failed: Fetched[] = [];
     const partitions: TopicPartitionId[] = [];
-    for (const place of shares.sessions.partitionsOf(this.#member, epoch)) {
-      const errorCode = readError(place, this.#context);
-      if (errorCode === ErrorCode.NONE) partitions.push(place);
-      else failed.push(unfetched(place, new ShareError(errorCode, null)));
+    for (const sharePartition of shares.sessions.partitionsOf(this.#member, epoch)) {
+      const errorCode = readError(sharePartition, this.#context);
+      if (errorCode === ErrorCode.NONE) partitions.push(sharePartition);
+      else failed.push(unfetched(sharePartition, new ShareError(errorCode, null)));
     }
     const sizeBytesMax = Math.min(maxBytes, config.fetchSizeBytesMax, Math.max(1, allowedSizeBytes));
     let isDone = false;
@@ -229,7 +229,7 @@ class ShareFetching {
     return quotas.fetch.take(client, sizeBytes, host.monotonic.nowMs());
   }
 
-  #answer(acknowledged: readonly Acknowledged[]): Response {
+  #response(acknowledged: readonly Acknowledged[]): Response {
     const { groupId } = this.#member;
     const { broker } = this.#context;
     if (this.#request.shareSessionEpoch === CLOSES) broker.shares.sessions.close(this.#member);
@@ -237,13 +237,13 @@ class ShareFetching {
     const results = new Map<string, TopicPartitionId & { answer: PartitionResponse }>();
     for (const fetched of this.#fetched) {
       const { acquired, partition, refusal, topicId } = fetched;
-      const isNews = broker.shares.sessions.noteAnswer(this.#member, fetched, refusal === null);
+      const isNews = broker.shares.sessions.noteResponse(this.#member, fetched, refusal === null);
       if (!isNews && acquired.length === 0) continue;
-      results.set(`${topicId}/${partition}`, { topicId, partition, answer: this.#answerOf(fetched) });
+      results.set(`${topicId}/${partition}`, { topicId, partition, answer: this.#responseOf(fetched) });
     }
     for (const { partition, refusal, topicId } of acknowledged) {
       const key = `${topicId}/${partition}`;
-      const response = results.get(key)?.answer ?? this.#answerOf(unfetched({ topicId, partition }, null));
+      const response = results.get(key)?.answer ?? this.#responseOf(unfetched({ topicId, partition }, null));
       results.set(key, {
         topicId,
         partition,
@@ -268,7 +268,7 @@ class ShareFetching {
     };
   }
 
-  #answerOf({ acquired, buffers, partition, refusal, topicId }: Fetched): PartitionResponse {
+  #responseOf({ acquired, buffers, partition, refusal, topicId }: Fetched): PartitionResponse {
     const errorCode = refusal?.errorCode ?? ErrorCode.NONE;
     const replica = this.#context.broker.partitions.get(topicId, partition);
     if (replica !== undefined)

@@ -32,7 +32,7 @@ interface RequestedTopic {
  * the response.
  */
 export interface SortedTopic<Requested extends RequestedTopic> {
-  readonly asked: Requested;
+  readonly requested: Requested;
   readonly topic: TopicImage | undefined;
   readonly isThere: readonly boolean[];
 }
@@ -41,12 +41,12 @@ export function sortOut<Requested extends RequestedTopic>(
   topics: readonly Requested[],
   find: (requested: Requested) => TopicImage | undefined,
 ): SortedTopic<Requested>[] {
-  return topics.map((asked) => {
-    const topic = find(asked);
-    const isThere = asked.partitions.map(
+  return topics.map((requested) => {
+    const topic = find(requested);
+    const isThere = requested.partitions.map(
       ({ partitionIndex }) => topic?.partitions[partitionIndex] !== undefined,
     );
-    return { asked, topic, isThere };
+    return { requested, topic, isThere };
   });
 }
 
@@ -62,9 +62,9 @@ interface RequestedOffsets extends RequestedTopic {
 /** The offsets of all partitions that exist. Spreads and `flatMap` would take a tenth of the time of a commit. */
 export function offsetsToCommit(sorted: readonly SortedTopic<RequestedOffsets>[]): CommitOffsets['topics'] {
   const topics: CommitOffsets['topics'][number][] = [];
-  for (const { asked, topic, isThere } of sorted) {
+  for (const { requested, topic, isThere } of sorted) {
     if (topic === undefined || !isThere.includes(true)) continue;
-    const partitions = asked.partitions
+    const partitions = requested.partitions
       .filter((_, at) => isThere[at])
       .map((partition) => {
         const { partitionIndex, committedLeaderEpoch, committedMetadata } = partition;
@@ -98,15 +98,18 @@ export function mergeCodes<Requested extends RequestedTopic>(
   topics: readonly SortedTopic<Requested>[],
   codes: readonly ErrorCode[],
   topicMissing: (requested: Requested) => ErrorCode,
-): { readonly asked: Requested; readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[] }[] {
+): {
+  readonly requested: Requested;
+  readonly partitions: { partitionIndex: number; errorCode: ErrorCode }[];
+}[] {
   let next = 0;
-  const merged = topics.map(({ asked, topic, isThere }) => {
-    const missing = topic === undefined ? topicMissing(asked) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    const partitions = asked.partitions.map(({ partitionIndex }, at) => ({
+  const merged = topics.map(({ requested, topic, isThere }) => {
+    const missing = topic === undefined ? topicMissing(requested) : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    const partitions = requested.partitions.map(({ partitionIndex }, at) => ({
       partitionIndex,
       errorCode: isThere[at] ? codes[next++]! : missing,
     }));
-    return { asked, topic, partitions };
+    return { requested, topic, partitions };
   });
   return merged.filter(({ topic, partitions }) => topic === undefined || partitions.length > 0);
 }

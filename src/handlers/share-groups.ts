@@ -87,9 +87,9 @@ export function acknowledgeAll(
       const refusal = errorCode === ErrorCode.NONE ? null : new ShareError(errorCode, null);
       results.push({ topicId, partition, refusal });
       if (refusal !== null || batches.length === 0) continue;
-      const place: SharePartitionId = { groupId, topicId, partition };
+      const sharePartition: SharePartitionId = { groupId, topicId, partition };
       missing++;
-      context.broker.shares.acknowledge(place, memberId, batches, (refused) => {
+      context.broker.shares.acknowledge(sharePartition, memberId, batches, (refused) => {
         results[at] = { topicId, partition, refusal: refused };
         onResponse();
       });

@@ -28,7 +28,7 @@ export function stateHandler<
 >(
   apiKey: number,
   call: Call,
-  askedOf: (partition: Partition) => StateCalls[Call]['asked'],
+  requestedOf: (partition: Partition) => StateCalls[Call]['asked'],
   resultOf: (result: PartitionResult, found: StateCalls[Call]['answer'] | null) => Result,
 ): Handler<RequestedStates<Partition>, Results<Result>> {
   return {
@@ -39,10 +39,10 @@ export function stateHandler<
           topics.flatMap(({ partitions, topicId }) => partitions.map((asked) => ({ asked, topicId }))),
           ({ asked, topicId }, take: (result: Result) => void) => {
             const { partition } = asked;
-            broker.shareStates.ask(
+            broker.shareStates.request(
               call,
               { groupId, topicId, partition },
-              askedOf(asked),
+              requestedOf(asked),
               protect(({ errorCode, errorMessage, found }) => {
                 const message = errorCode === ErrorCode.NONE ? null : errorMessage;
                 take(resultOf({ partition, errorCode, errorMessage: message }, found));

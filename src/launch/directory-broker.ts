@@ -90,11 +90,11 @@ function unlockable(directory: string, error: unknown): unknown {
     EROFS: 'the file system is read-only',
   };
   const reason = reasons[code ?? ''];
-  const words =
+  const text =
     reason === undefined
       ? `Cannot lock data directory ${directory}: ${message}`
       : `Cannot write to data directory ${directory}: ${reason} (${code})`;
-  return new DataDirectoryError(words, { cause: error });
+  return new DataDirectoryError(text, { cause: error });
 }
 
 /** Storage errors name files relative to the directory; this adds the directory's path. */

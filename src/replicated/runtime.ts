@@ -203,11 +203,11 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
     this.machine.endBatch?.(offset);
     this.#replayedOffset = offset;
     ticket = this.#wait(false, settle);
-    if (respondWhen === 'placed') this.#answerWhenPlaced(ticket);
+    if (respondWhen === 'placed') this.#respondWhenPlaced(ticket);
   }
 
   /** The ticket stays in the list, like one that timed out. */
-  #answerWhenPlaced(ticket: Ticket): void {
+  #respondWhenPlaced(ticket: Ticket): void {
     if (!this.#log.isOnlyCopy) return;
     this.#log.whenPlaced(() => {
       if (ticket.hasResponse || ticket.isDropped) return;
@@ -222,7 +222,7 @@ export class LogRuntime<M extends Machine> implements Runtime<M>, PartitionListe
       return;
     }
     const ticket = this.#wait(true, settle);
-    if (respondWhen === 'placed') this.#answerWhenPlaced(ticket);
+    if (respondWhen === 'placed') this.#respondWhenPlaced(ticket);
   }
 
   #wait(isCommitted: boolean, settle: Ticket['settle']): Ticket {

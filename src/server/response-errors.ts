@@ -13,20 +13,20 @@ type Shape = Extract<Fields[string], { readonly shape: unknown }>['shape'];
 
 /** Returns a function that counts the errors in a response. The error fields of each API are located once. */
 export function errorCounter(counters: BrokerCounters): (api: Api, response: unknown) => void {
-  const placesByApi: (readonly ErrorField[] | undefined)[] = [];
+  const errorFieldsByApi: (readonly ErrorField[] | undefined)[] = [];
   return ({ key, response }, result) => {
-    placesByApi[key] ??= placesOf(response.fields);
-    visit(placesByApi[key], result as Record<string, unknown>, key, counters);
+    errorFieldsByApi[key] ??= errorFieldsOf(response.fields);
+    visit(errorFieldsByApi[key], result as Record<string, unknown>, key, counters);
   };
 }
 
 function visit(
-  places: readonly ErrorField[],
+  errorFields: readonly ErrorField[],
   value: Readonly<Record<string, unknown>>,
   apiKey: number,
   counters: BrokerCounters,
 ): void {
-  for (const { name, within } of places) {
+  for (const { name, within } of errorFields) {
     const found = value[name];
     if (found === undefined || found === null || found === 0) continue;
     if (within === null) counters.refused(apiKey, found as number);
@@ -35,7 +35,7 @@ function visit(
   }
 }
 
-function placesOf(fields: Fields): readonly ErrorField[] {
+function errorFieldsOf(fields: Fields): readonly ErrorField[] {
   return Object.entries(fields).flatMap(([name, field]): ErrorField[] => {
     if (/errorCode$/i.test(name)) return [{ name, within: null }];
     const within = placesWithin('shape' in field ? field.shape : field.type.shape);
@@ -44,7 +44,7 @@ function placesOf(fields: Fields): readonly ErrorField[] {
 }
 
 function placesWithin(shape: Shape): readonly ErrorField[] {
-  if (shape.kind === 'struct') return placesOf(shape.fields);
+  if (shape.kind === 'struct') return errorFieldsOf(shape.fields);
   if (shape.kind === 'array') return placesWithin(shape.element.shape);
   return shape.kind === 'nullable' ? placesWithin(shape.of.shape) : [];
 }

@@ -84,8 +84,8 @@ export class ServedPartition {
   /** Measured by the last read; null if it found nothing. */
   #density: { readonly bytesPerOffset: number; readonly bytesPerBatch: number } | null = null;
 
-  constructor(place: SharePartitionId, log: Partition, options: ServedPartitionOptions) {
-    this.place = place;
+  constructor(sharePartition: SharePartitionId, log: Partition, options: ServedPartitionOptions) {
+    this.place = sharePartition;
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.#options = options;
@@ -202,7 +202,7 @@ export class ServedPartition {
       failed(refusal);
     };
     const { leaderEpoch } = this;
-    this.#options.states.ask('read', this.place, { leaderEpoch }, (response) => {
+    this.#options.states.request('read', this.place, { leaderEpoch }, (response) => {
       const { found } = response;
       if (found === null) {
         const { errorCode, errorMessage } = storedError(response);
@@ -230,16 +230,16 @@ export class ServedPartition {
       return;
     }
     const { host } = this.#options;
-    const ask = (timestamp: number): void =>
+    const request = (timestamp: number): void =>
       this.log.listOffset(
         { timestamp, isolation: 'read_uncommitted', currentLeaderEpoch: this.leaderEpoch },
         ({ errorCode, offset }) => {
           // No record is at or after that timestamp: the group starts at the end of the log.
-          if (errorCode === ErrorCode.NONE && offset < 0 && timestamp >= 0) ask(-1);
+          if (errorCode === ErrorCode.NONE && offset < 0 && timestamp >= 0) request(-1);
           else done(errorCode, offset);
         },
       );
-    ask(startTimestamp(this.#options, this.place.groupId, host.brokerTime.nowMs()));
+    request(startTimestamp(this.#options, this.place.groupId, host.brokerTime.nowMs()));
   }
 
   acknowledge(memberId: string, batches: readonly AcknowledgedBatch[], done: Settled): void {
@@ -277,7 +277,7 @@ export class ServedPartition {
     const { leaderEpoch } = this;
     const written = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount: completeCount, batches };
     this.#writeCount++;
-    this.#options.states.ask('write', this.place, written, (response) => {
+    this.#options.states.request('write', this.place, written, (response) => {
       const refusal = response.errorCode === ErrorCode.NONE ? null : storedError(response);
       done(refusal);
       if (refusal !== null && refusal.errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE)

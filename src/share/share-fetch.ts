@@ -74,10 +74,10 @@ export class ShareFetch {
     this.#done = done;
   }
 
-  run(serve: (place: SharePartitionId) => ServedPartition | ErrorCode): void {
+  run(serve: (sharePartition: SharePartitionId) => ServedPartition | ErrorCode): void {
     const { groupId, partitions, recordCountMax, sizeBytesMax } = this.#request;
     if (partitions.length === 0 || recordCountMax === 0 || sizeBytesMax === 0) {
-      this.#answer([]);
+      this.#response([]);
       return;
     }
     for (const { partition, topicId } of partitions) {
@@ -103,8 +103,8 @@ export class ShareFetch {
     if (this.#done !== null && !this.#isReading) this.#read(this.#ready());
   }
 
-  #fail(place: TopicPartitionId, refusal: ShareError): void {
-    this.#failed.push(unfetched(place, refusal));
+  #fail(sharePartition: TopicPartitionId, refusal: ShareError): void {
+    this.#failed.push(unfetched(sharePartition, refusal));
   }
 
   /** Partitions that have records for this member, or are at the end of the log. */
@@ -191,7 +191,7 @@ export class ShareFetch {
         fetched.push(unfetched(ready[at]!.place, null));
       const served = ready[at];
       if (served === undefined) {
-        this.#answer(fetched);
+        this.#response(fetched);
         return;
       }
       const fetchOffset = served.share!.fetchOffset();
@@ -261,7 +261,7 @@ export class ShareFetch {
     };
   }
 
-  #answer(fetched: readonly Fetched[]): void {
+  #response(fetched: readonly Fetched[]): void {
     this.#isReading = false;
     const done = this.#done;
     this.#done = null;

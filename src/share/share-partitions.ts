@@ -40,27 +40,27 @@ export class SharePartitions {
   }
 
   /** Undefined unless members of the group read the partition here. */
-  find(place: SharePartitionId): ServedPartition | undefined {
-    const served = this.#served.get(keyOf(place));
+  find(sharePartition: SharePartitionId): ServedPartition | undefined {
+    const served = this.#served.get(keyOf(sharePartition));
     return served?.isFenced === false ? served : undefined;
   }
 
   /** The partition as this group reads it; an error if this broker does not lead it. */
-  serve(place: SharePartitionId): ServedPartition | ErrorCode {
-    const log = this.#options.partitions().get(place.topicId, place.partition);
+  serve(sharePartition: SharePartitionId): ServedPartition | ErrorCode {
+    const log = this.#options.partitions().get(sharePartition.topicId, sharePartition.partition);
     if (log === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     const wrong = log.checkLeader(-1);
-    const key = keyOf(place);
+    const key = keyOf(sharePartition);
     const known = this.#served.get(key);
     if (wrong === ErrorCode.NONE && known?.isFenced === false && isCurrent(known, log)) return known;
     if (known !== undefined) this.#fence(known);
     if (wrong !== ErrorCode.NONE) return wrong;
-    const served = new ServedPartition(place, log, {
+    const served = new ServedPartition(sharePartition, log, {
       ...this.#options,
       onFenced: (fenced) => this.#fence(fenced),
     });
     this.#served.set(key, served);
-    this.#options.deadLetters.warnIfDisabled(place.groupId);
+    this.#options.deadLetters.warnIfDisabled(sharePartition.groupId);
     return served;
   }
 
@@ -75,7 +75,7 @@ export class SharePartitions {
       },
     );
     this.#waiting.add(fetch);
-    fetch.run((place) => this.serve(place));
+    fetch.run((sharePartition) => this.serve(sharePartition));
     return {
       cancel: () => {
         this.#waiting.delete(fetch);
@@ -85,12 +85,12 @@ export class SharePartitions {
   }
 
   acknowledge(
-    place: SharePartitionId,
+    sharePartition: SharePartitionId,
     memberId: string,
     batches: readonly AcknowledgedBatch[],
     done: Settled,
   ): void {
-    const served = this.#served.get(keyOf(place));
+    const served = this.#served.get(keyOf(sharePartition));
     if (served === undefined || served.isFenced) {
       const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       done(new ShareError(errorCode, errorOf(errorCode)!.description));

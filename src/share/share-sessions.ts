@@ -136,7 +136,7 @@ export class ShareSessions {
    * Records a partition's result. @returns Whether it must be sent even without records: it is the first
    * response, an error, or the recovery from one.
    */
-  noteAnswer(member: SessionMember, partition: TopicPartitionId, isWell: boolean): boolean {
+  noteResponse(member: SessionMember, partition: TopicPartitionId, isWell: boolean): boolean {
     const well = this.#sessions.get(keyOf(member))?.well;
     const key = partitionKey(partition);
     const wasWell = well?.delete(key) === true;

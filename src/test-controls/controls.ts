@@ -365,7 +365,7 @@ export class TestControls implements Controlled {
       for (const disk of disks) disk.hold();
       try {
         await this.#quiet(disks);
-        await Promise.all(this.#brokers.places.map((place) => place.save(name)));
+        await Promise.all(this.#brokers.storages.map((storage) => storage.save(name)));
         this.#aheadMs.set(name, this.#clock.aheadMs);
         for (const disk of disks) disk.sharesFiles = true;
       } finally {
@@ -375,7 +375,7 @@ export class TestControls implements Controlled {
   }
 
   snapshots(): Promise<readonly string[]> {
-    return this.#brokers.places[0]!.names();
+    return this.#brokers.storages[0]!.names();
   }
 
   /** Restores the saved data and clock offset. Clients see a broker restart. */
@@ -415,7 +415,7 @@ export class TestControls implements Controlled {
 
   /** The brokers have stopped. */
   async #replaceData(name: string | null): Promise<void> {
-    const { places } = this.#brokers;
+    const { storages } = this.#brokers;
     const disks = [...this.#disks.values()];
     for (const disk of disks) disk.detach();
     await this.#quiet(disks);
@@ -425,8 +425,8 @@ export class TestControls implements Controlled {
     this.#clock.setAhead(name === null ? 0 : (this.#aheadMs.get(name) ?? 0));
     const floors = this.#ledger.seal();
     this.#floors = floors;
-    await Promise.all(places.map((place) => place.saveFloors?.(floors)));
-    await Promise.all(places.map((place) => place.put(name)));
+    await Promise.all(storages.map((storage) => storage.saveFloors?.(floors)));
+    await Promise.all(storages.map((storage) => storage.put(name)));
   }
 
   /** Serializes calls: two concurrent calls of `advance` move time by their sum. */

@@ -3,7 +3,7 @@ import { type Api, apis, type Fields } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import { releaseOf } from '../handlers/releases';
 import { checkTopicName } from '../metadata/topic-names';
-import { factsOf } from './common/request-facts';
+import { infoOf } from './common/request-info';
 import { counted } from './counted';
 import type { Fault, FaultRule } from './fault-rule';
 
@@ -30,15 +30,15 @@ export interface Reach {
 export function reachOf(fault: Fault, nodes: readonly BrokerConfig[], isFromFile: boolean): Reach {
   const errors = [...valueProblems(fault), ...linkProblems(fault.rule, nodes)];
   const warnings: string[] = [];
-  const { deed, delayMs, rule, throttleMs } = fault;
+  const { action, delayMs, rule, throttleMs } = fault;
   const hasOtherProcesses = nodes.length === 1 && nodes[0]!.cluster !== null;
   if (rule.node !== undefined && isMissing(rule.node, nodes))
     (isFromFile && hasOtherProcesses ? warnings : errors).push(`node: ${noNode(rule.node, nodes)}`);
-  if (throttleMs > 0 && deed !== 'none' && deed !== 'error')
-    warnings.push(`throttle: with ${deed} there is no response that could carry it`);
+  if (throttleMs > 0 && action !== 'none' && action !== 'error')
+    warnings.push(`throttle: with ${action} there is no response that could carry it`);
 
   const release = nodes[0]?.value('as.version') ?? null;
-  const onlyThrottles = deed === 'none' && delayMs === 0;
+  const onlyThrottles = action === 'none' && delayMs === 0;
   const ofApis = apis
     .filter(({ key }) => fault.apiKeys?.has(key))
     .map((api) => {
@@ -107,7 +107,7 @@ function* throttleProblems({ throttleMs }: Fault, api: Api, release: string | nu
     yield `throttle: ${api.name} responses have no throttle time`;
 }
 
-function* apiProblems({ deed, rule }: Fault, api: Api, release: string | null): Generator<string> {
+function* apiProblems({ action, rule }: Fault, api: Api, release: string | null): Generator<string> {
   const version = newestVersion(api, release);
   if (version === null) {
     yield `api: Kafka ${release} (as.version) has no ${api.name}`;
@@ -120,7 +120,7 @@ function* apiProblems({ deed, rule }: Fault, api: Api, release: string | null): 
     for (const name of never) yield `${name}: ${api.name} requests cannot be selected by ${name}`;
     if (never.length === 0) yield `${wanted.join(' and ')}: a ${api.name} request has only one of them`;
   }
-  if (deed === 'error' && api.key === DESCRIBE_LOG_DIRS_KEY && version < LOG_DIRS_ERROR_VERSION)
+  if (action === 'error' && api.key === DESCRIBE_LOG_DIRS_KEY && version < LOG_DIRS_ERROR_VERSION)
     yield `error: in Kafka ${release} (as.version) ${api.name} responses have no error code of their own`;
 }
 
@@ -130,7 +130,7 @@ function* apiProblems({ deed, rule }: Fault, api: Api, release: string | null): 
  */
 function selectorsOf({ key, request }: Api): readonly (readonly Selector[])[] {
   return [0, 1].map((number) => {
-    const { groups, topics, transactions } = factsOf(key, sampleOf(request.fields, number), () => 'name');
+    const { groups, topics, transactions } = infoOf(key, sampleOf(request.fields, number), () => 'name');
     const found: Readonly<Record<Selector, boolean>> = {
       topic: topics.size > 0,
       partition: [...topics.values()].some((partitions) => partitions.has(number)),

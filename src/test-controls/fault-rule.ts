@@ -54,7 +54,7 @@ export interface Fault {
   /** null: every API. */
   readonly apiKeys: ReadonlySet<number> | null;
   readonly rule: FaultRule;
-  readonly deed: FaultAction;
+  readonly action: FaultAction;
   readonly errorCode: ErrorCode;
   readonly delayMs: number;
   readonly throttleMs: number;
@@ -62,7 +62,7 @@ export interface Fault {
 
 const texts = ['topic', 'group', 'transaction', 'clientId'] as const;
 const counts = ['partition', 'connection', 'node', 'skip', 'times', 'seed'] as const;
-const deeds = ['error', 'close', 'silence', 'loseAnswer'] as const;
+const actions = ['error', 'close', 'silence', 'loseAnswer'] as const;
 const often: readonly string[] = ['skip', 'times', 'probability', 'seed'];
 const names: readonly string[] = [
   'api',
@@ -71,7 +71,7 @@ const names: readonly string[] = [
   'probability',
   'disk',
   'link',
-  ...deeds,
+  ...actions,
   'delay',
   'throttle',
 ];
@@ -119,7 +119,7 @@ export function readFault(rule: unknown): Fault | readonly string[] {
   if (subject === 'disk' && !diskFaults.includes(given.disk)) wrong('disk', 'full, failing or slow');
   if (subject === 'link' && !isPair(given.link)) wrong('link', 'the ids of two brokers, such as [0, 1]');
 
-  const ordered = deeds.filter((name) => given[name] !== undefined && given[name] !== false);
+  const ordered = actions.filter((name) => given[name] !== undefined && given[name] !== false);
   const delayMs = durationMs(given.delay ?? 0);
   const throttleMs = durationMs(given.throttle ?? 0);
   if (delayMs === null) wrong('delay', 'milliseconds, or a duration such as 200ms, 5s, 2m');
@@ -128,7 +128,7 @@ export function readFault(rule: unknown): Fault | readonly string[] {
     problems.push(`${ordered.join(' and ')}: a fault can have only one of these actions`);
   const isDone = ordered.length > 0 || delayMs !== 0 || throttleMs !== 0;
   if (subject === 'request' && !isDone)
-    problems.push(`the fault has no action: add one of ${[...deeds, 'delay', 'throttle'].join(', ')}`);
+    problems.push(`the fault has no action: add one of ${[...actions, 'delay', 'throttle'].join(', ')}`);
   if (subject === 'link' && !isDone) problems.push('the fault has no action: add silence or delay');
   if (given.disk === 'slow' && delayMs === 0) problems.push('disk: slow: add a delay');
   if (given.disk === 'full') problems.push(...fullDiskProblems(given));
@@ -147,7 +147,7 @@ export function readFault(rule: unknown): Fault | readonly string[] {
     subject,
     apiKeys,
     rule: given as FaultRule,
-    deed: ordered[0] ?? 'none',
+    action: ordered[0] ?? 'none',
     errorCode: error?.code ?? 0,
     delayMs: delayMs!,
     throttleMs: throttleMs!,

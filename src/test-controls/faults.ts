@@ -1,16 +1,16 @@
 /** The active fault rules: matches them against requests and counts their hits. */
 import type { BrokerConfig } from '../config/broker-config';
-import type { RequestInfo } from './common/request-facts';
+import type { RequestInfo } from './common/request-info';
 import { reachOf, selectorWarnings } from './fault-reach';
 import { type Fault, type FaultRule, readFault } from './fault-rule';
 
-/** A request as rules see it. `facts` are computed when the first rule needs them. */
+/** A request as rules see it. `info` are computed when the first rule needs them. */
 export interface SeenRequest {
   readonly apiKey: number;
   readonly clientId: string | null;
   readonly connection: number;
   readonly node: number;
-  facts(): RequestInfo;
+  info(): RequestInfo;
 }
 
 export interface OrderedFault {
@@ -52,7 +52,7 @@ export class Faults {
   /** @returns the id for `remove`. @param isFromFile  See `reachOf`. */
   add(rule: unknown, isFromFile = false): number {
     const fault = readFault(rule);
-    if (!('deed' in fault)) throw new FaultRuleError(fault.join('\n'));
+    if (!('action' in fault)) throw new FaultRuleError(fault.join('\n'));
     const { errors, warnings } = reachOf(fault, this.nodes, isFromFile);
     if (errors.length > 0) throw new FaultRuleError(errors.join('\n'));
     const id = ++this.#lastId;
@@ -141,7 +141,7 @@ function isFor({ apiKeys, rule }: Fault, request: SeenRequest): boolean {
   if (connection !== undefined && connection !== request.connection) return false;
   if (node !== undefined && node !== request.node) return false;
   if ((group ?? topic ?? transaction ?? partition) === undefined) return true;
-  const info = request.facts();
+  const info = request.info();
   if (group !== undefined && !info.groups.has(group)) return false;
   if (transaction !== undefined && !info.transactions.has(transaction)) return false;
   if (topic !== undefined && !info.topics.has(topic)) return false;

@@ -4,7 +4,7 @@ import type { BrokerServices, Handled, Handler, RequestContext } from '../handle
 import { withPromise } from '../handlers/with-promise';
 import type { MonotonicClock } from '../host/host';
 import { isControlRequest } from './common/control-client';
-import { factsOf, type RequestInfo } from './common/request-facts';
+import { infoOf, type RequestInfo } from './common/request-info';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
 import type { History } from './history';
@@ -16,7 +16,7 @@ export interface FaultyOptions {
   readonly clock: MonotonicClock;
 }
 
-type Answer = unknown;
+type Reply = unknown;
 
 const SHARE_FETCH_KEY = 78;
 
@@ -29,7 +29,7 @@ export function faultyHandlers(handlers: readonly Handler[], options: FaultyOpti
 
 /** Records why records were rejected, without delaying the response. */
 function noted(handler: Handler, { history }: FaultyOptions): Handler {
-  const note = (clientId: string | null, { metadata }: BrokerServices, respond: Answer): void => {
+  const note = (clientId: string | null, { metadata }: BrokerServices, respond: Reply): void => {
     const nameOfTopic = (topicId: string): string => metadata.image.topicsById.get(topicId)?.name ?? topicId;
     if (typeof respond === 'object' && respond !== null)
       history.refusedRecords(clientId, respond as Parameters<History['refusedRecords']>[1], nameOfTopic);
@@ -71,8 +71,8 @@ function seen(apiKey: number, body: unknown, { broker, connection, header }: Req
     clientId: header.clientId,
     connection: connection.id,
     node: broker.nodeId,
-    facts: () => {
-      info ??= factsOf(
+    info: () => {
+      info ??= infoOf(
         apiKey,
         wholeOf(apiKey, body, broker),
         (topicId) => broker.metadata.image.topicsById.get(topicId)?.name,
@@ -107,21 +107,21 @@ function obey(
   body: unknown,
   context: RequestContext,
   clock: MonotonicClock,
-): Handled<Answer> {
-  const begin = (): Handled<Answer> => {
-    if (fault.deed === 'close') return { response: 'close' };
-    if (fault.deed === 'silence') return { response: new Promise(() => {}), ordered: 'now' };
-    if (fault.deed === 'error') return refusePartitions(fault, handler, body, context);
+): Handled<Reply> {
+  const begin = (): Handled<Reply> => {
+    if (fault.action === 'close') return { response: 'close' };
+    if (fault.action === 'silence') return { response: new Promise(() => {}), ordered: 'now' };
+    if (fault.action === 'error') return refusePartitions(fault, handler, body, context);
     return handler.handle(body, context);
   };
-  const end = (respond: Answer): Answer => {
-    if (fault.deed === 'loseAnswer') return 'close';
+  const end = (respond: Reply): Reply => {
+    if (fault.action === 'loseAnswer') return 'close';
     if (fault.throttleMs === 0 || typeof respond !== 'object' || respond === null) return respond;
     return { ...respond, throttleTimeMs: Math.ceil(fault.throttleMs) };
   };
   if (fault.delayMs === 0) {
     const handled = begin();
-    if (fault.deed !== 'loseAnswer' && fault.throttleMs === 0) return handled;
+    if (fault.action !== 'loseAnswer' && fault.throttleMs === 0) return handled;
     const { response } = withPromise(handled);
     return { ...handled, response: response instanceof Promise ? response.then(end) : end(response) };
   }
@@ -130,16 +130,16 @@ function obey(
 
 /** The request, and those behind it on the same connection, begin after the delay. */
 function later(
-  begin: () => Handled<Answer>,
-  end: (response: Answer) => Answer,
+  begin: () => Handled<Reply>,
+  end: (response: Reply) => Reply,
   { lease }: RequestContext,
   delayMs: number,
   clock: MonotonicClock,
-): Handled<Answer> {
+): Handled<Reply> {
   let isCancelled = false;
-  let handled: Handled<Answer> | null = null;
+  let handled: Handled<Reply> | null = null;
   let release = (): void => {};
-  const response = new Promise<Answer>((resolve, reject) => {
+  const response = new Promise<Reply>((resolve, reject) => {
     lease.retain();
     const timer = clock.after(delayMs, () => {
       release = () => {};

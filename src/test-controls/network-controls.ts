@@ -53,7 +53,7 @@ export function controlledNetwork(real: Network, options: ControlledNetworkOptio
       const peer = ports.nodeAt(at.port);
       const faultNow = (): Fault | null =>
         peer === null || faults.isEmpty ? null : faults.ofLink(nodeId, peer);
-      if (faultNow()?.deed === 'silence') {
+      if (faultNow()?.action === 'silence') {
         const error = Object.assign(new Error('the link is down because of an injected fault'), {
           code: 'ETIMEDOUT',
         });
@@ -111,7 +111,7 @@ class ControlledStream {
   }
 
   #isLost(fault: Fault | null): boolean {
-    if (fault?.deed === 'silence') {
+    if (fault?.action === 'silence') {
       this.#hasLostBytes = true;
       return true;
     }

@@ -113,7 +113,7 @@ function refuseBatches(
     return { ...response, responses: [...own, ...others] };
   };
   if (served.topicData.length === 0) return { response: end({ responses: [] }) as object | 'close' };
-  return answeredBy(handler.handle(served, context), end);
+  return respondedBy(handler.handle(served, context), end);
 }
 
 function refuseReads(
@@ -125,7 +125,7 @@ function refuseReads(
 ): Handled<unknown> {
   const refused = fetchedPartitions(request, context.broker).filter((one) => isHit(one, one.partition));
   // Return the error at once, without waiting for records.
-  return answeredBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
+  return respondedBy(handler.handle({ ...request, maxWaitMs: 0 }, context), (response) => {
     if (typeof response !== 'object' || response === null || (response as FetchResponse).errorCode !== 0)
       return response;
     const served = (response as FetchResponse).responses
@@ -161,7 +161,7 @@ function refuseReads(
   });
 }
 
-function answeredBy(handled: Handled<unknown>, end: (response: unknown) => unknown): Handled<unknown> {
+function respondedBy(handled: Handled<unknown>, end: (response: unknown) => unknown): Handled<unknown> {
   const { response } = withPromise(handled);
   return {
     ...handled,

@@ -7,7 +7,7 @@ import { isStoreName, type MemoryDisk } from '../../storage';
 import type { RunningBroker } from '../broker/broker';
 import { ID_FLOORS_PATH, type IdFloors } from '../host/id-floors';
 
-export interface Place {
+export interface NodeStorage {
   names(): Promise<readonly string[]>;
   /** Saves the current data; nothing may write meanwhile. Replaces a snapshot with the same name. */
   save(name: string): Promise<void>;
@@ -21,7 +21,7 @@ export interface Place {
 export interface TestWorld {
   readonly brokers: readonly RunningBroker[];
   /** One for each broker. */
-  readonly places: readonly Place[];
+  readonly storages: readonly NodeStorage[];
   /**
    * Stops all brokers, waits for `change`, and restarts them on the same ports.
    *
@@ -33,7 +33,7 @@ export interface TestWorld {
 }
 
 /** Snapshots and live data share the memory of unchanged content. */
-export class MemoryStorage implements Place {
+export class MemoryStorage implements NodeStorage {
   readonly #newDisk: () => MemoryDisk;
   readonly #states = new Map<string, MemoryDisk>();
   #disk: MemoryDisk;
@@ -76,7 +76,7 @@ const segmentFile = /^(\d{10})\.(?:data|rows)$/;
  * Snapshots are kept inside the data directory, so that they move with it. The directory may also hold the
  * user's files, which are neither copied nor removed.
  */
-export class DirectoryStorage implements Place {
+export class DirectoryStorage implements NodeStorage {
   constructor(readonly directory: string) {}
 
   async names(): Promise<readonly string[]> {

@@ -54,7 +54,7 @@ export interface Inspection {
   readonly journal: InspectedJournal | null;
   /** The logs according to the manifest and the readable journal, sorted by topic id and partition. */
   readonly logs: readonly Log[];
-  readonly placeOf: FindPosition;
+  readonly positionOf: FindPosition;
   readonly nextSegmentGeneration: number;
   /** Damage in the files of the directory itself. A LogWalk finds the damage in logs. */
   readonly damages: readonly Damage[];
@@ -155,7 +155,7 @@ class Inspector {
       identity: this.#identity,
       manifest,
       logs: logs.sort(byKey),
-      placeOf: (slab, at) => {
+      positionOf: (slab, at) => {
         const chunk = this.#chunks.get(slab);
         return chunk === undefined
           ? { file: 'journal', position: at }

@@ -63,13 +63,13 @@ export function slotsAt(rows: Buffer, at: number, generation: number): number {
 function entryIn(rows: Buffer, at: number, slot: number, slots: number, generation: number): FoundEntry {
   const length = rowLength(rows, at);
   const payloadAt = at + ROW_SIZE_BYTES;
-  const place = { slot, slots, position: rowPosition(rows, at), length };
+  const position = { slot, slots, position: rowPosition(rows, at), length };
   if (rowKind(rows, at) === EntryKind.batch) {
-    return { ...place, entry: entryAt(rows, at, NO_BYTES), damage: null };
+    return { ...position, entry: entryAt(rows, at, NO_BYTES), damage: null };
   }
   const payload = readOverflow(rows, payloadAt, length);
   return {
-    ...place,
+    ...position,
     entry: entryAt(rows, at, payload),
     damage:
       overflowDamage(rows, payloadAt, at + slots * ROW_SIZE_BYTES, rowIndex(rows, at), generation) ??

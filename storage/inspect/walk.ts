@@ -40,7 +40,7 @@ export interface WalkedDamage {
 export type Walked = WalkedEntry | WalkedDamage;
 
 export interface WalkOptions {
-  readonly placeOf: FindPosition;
+  readonly positionOf: FindPosition;
   /** Entries that end here or before are skipped without reading their batches. */
   readonly fromOffset?: number;
 }
@@ -71,7 +71,7 @@ type Planned = FoundEntry | WalkedDamage;
 export class LogWalk {
   readonly #disk: Disk;
   readonly #log: Log;
-  readonly #placeOf: FindPosition;
+  readonly #positionOf: FindPosition;
   readonly #fromOffset: number;
   readonly #opened = new Map<string, Opened>();
   #segmentAt = 0;
@@ -89,7 +89,7 @@ export class LogWalk {
   constructor(disk: Disk, log: Log, options: WalkOptions) {
     this.#disk = disk;
     this.#log = log;
-    this.#placeOf = options.placeOf;
+    this.#positionOf = options.positionOf;
     this.#fromOffset = options.fromOffset ?? -1;
     this.#tailAt = log.tailHead;
     this.#segmentAt =
@@ -334,7 +334,7 @@ export class LogWalk {
     const damage = isBatch
       ? batchDamage(bytes, 0, one.length, one.baseOffset, one.term)
       : payloadDamage(one.slab.memory, one.rowAt, bytes);
-    const { file, position } = this.#placeOf(one.slab, one.rowAt + ROW_SIZE_BYTES);
+    const { file, position } = this.#positionOf(one.slab, one.rowAt + ROW_SIZE_BYTES);
     this.#addEntry(entryOf(one, bytes), file, position, damage);
   }
 

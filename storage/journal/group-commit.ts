@@ -66,7 +66,7 @@ export interface Checkpoints {
   /** Entries of this total size became durable. */
   stored(sizeBytes: number): void;
   /** Nothing is in flight; the journal ends at `place`. */
-  idle(place: JournalPosition): void;
+  idle(position: JournalPosition): void;
   /** Data that the snapshot refers to left memory before it reached its segment. */
   abort(): void;
 }

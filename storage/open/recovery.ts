@@ -81,7 +81,7 @@ class Recovery {
   readonly #files: ScannedFile[] = [];
   readonly #handles: DiskFile[] = [];
   /** Where the last write ends. */
-  #place: JournalPosition;
+  #position: JournalPosition;
   /** Where the last write begins. */
   #beforeLast: JournalPosition;
   #boot: number;
@@ -107,16 +107,16 @@ class Recovery {
     this.#observer = options.observer;
     this.#done = done;
     this.#replay = new Replay(options.manifest);
-    this.#place = this.#beforeLast = options.manifest.place;
+    this.#position = this.#beforeLast = options.manifest.place;
     this.#boot = options.manifest.boot;
     this.#nextGeneration = options.manifest.nextJournalGeneration;
   }
 
   start(): void {
     this.#openFiles(0, () => {
-      if (this.#files[this.#place.number] === undefined) {
-        if (this.#place.sequence > 0) {
-          const reason = `it counts ${this.#files.length} files, and the manifest names file ${this.#place.number}`;
+      if (this.#files[this.#position.number] === undefined) {
+        if (this.#position.sequence > 0) {
+          const reason = `it counts ${this.#files.length} files, and the manifest names file ${this.#position.number}`;
           return this.#finish(new DamagedStoreError(JOURNAL_COUNT_PATH, 0, reason));
         }
         this.#files.push({ number: 0, sizeBytes: 0, isCounted: false, lastSequence: 0 });
@@ -159,7 +159,7 @@ class Recovery {
 
   /** Looks for the next write: directly after the last one, or at the beginning of another file. */
   #search(): void {
-    const { number, position } = this.#place;
+    const { number, position } = this.#position;
     this.#findWrite(number, position, (write) => {
       if (write !== null) return this.#take(write, number);
       this.#nextFile(0);
@@ -169,7 +169,7 @@ class Recovery {
   #nextFile(number: number): void {
     if (number === this.#files.length) return this.#ended(null);
     const goOn = (): void => this.#nextFile(number + 1);
-    if (number === this.#place.number && this.#place.position === 0) return goOn();
+    if (number === this.#position.number && this.#position.position === 0) return goOn();
     this.#findWrite(number, 0, (write) => (write === null ? goOn() : this.#take(write, number)));
   }
 
@@ -187,13 +187,15 @@ class Recovery {
   }
 
   #follows(header: JournalHeader, number: number, position: number): boolean {
-    const place = this.#place;
-    const isSameFile = number === place.number && position === place.position;
+    const journalPosition = this.#position;
+    const isSameFile = number === journalPosition.number && position === journalPosition.position;
     return (
-      header.sequence === place.sequence + 1 &&
-      header.previousGeneration === place.generation &&
-      header.previousEnd === place.position &&
-      (isSameFile ? header.fileGeneration === place.generation : header.fileGeneration > place.generation) &&
+      header.sequence === journalPosition.sequence + 1 &&
+      header.previousGeneration === journalPosition.generation &&
+      header.previousEnd === journalPosition.position &&
+      (isSameFile
+        ? header.fileGeneration === journalPosition.generation
+        : header.fileGeneration > journalPosition.generation) &&
       (header.boot === this.#boot || (header.boot > this.#boot && (header.flags & JournalFlag.boot) !== 0))
     );
   }
@@ -222,8 +224,8 @@ class Recovery {
     this.#last = write;
     this.#boot = header.boot;
     this.#nextGeneration = Math.max(this.#nextGeneration, header.fileGeneration + 1);
-    this.#beforeLast = this.#place;
-    this.#place = {
+    this.#beforeLast = this.#position;
+    this.#position = {
       number,
       generation: header.fileGeneration,
       position: write.position + header.sizeBytes,
@@ -258,12 +260,14 @@ class Recovery {
       return;
     }
     const missing = (): void => {
-      const file = journalPath(this.#place.number);
-      this.#finish(new DamagedStoreError(file, this.#place.position, 'a completed journal write is damaged'));
+      const file = journalPath(this.#position.number);
+      this.#finish(
+        new DamagedStoreError(file, this.#position.position, 'a completed journal write is damaged'),
+      );
     };
     // It was accepted because of a later write, but none follows it: old blocks have replaced both.
     if (this.#last !== null && this.#last.damaged.length > 0) return missing();
-    this.#findLater(this.#place.sequence + 2, (exists) => (exists ? missing() : this.#checkLast()));
+    this.#findLater(this.#position.sequence + 2, (exists) => (exists ? missing() : this.#checkLast()));
   }
 
   /** Applies the last write if it is complete, with its bypassed batches, and cuts it otherwise. */
@@ -292,10 +296,10 @@ class Recovery {
   }
 
   #cutLast(): void {
-    const { number } = this.#place;
+    const { number } = this.#position;
     this.#writeCount--;
-    this.#place = this.#beforeLast;
-    this.#files[number]!.lastSequence = this.#place.number === number ? this.#place.sequence : 0;
+    this.#position = this.#beforeLast;
+    this.#files[number]!.lastSequence = this.#position.number === number ? this.#position.sequence : 0;
   }
 
   /**
@@ -363,7 +367,7 @@ class Recovery {
    * before `sequence` was complete.
    */
   #findLater(sequence: number, done: (exists: boolean) => void): void {
-    const { number, position } = this.#place;
+    const { number, position } = this.#position;
     const align = this.#disk.alignmentBytes;
     const reach = JOURNAL_WRITE_SIZE_BYTES_MAX + align;
     // If the next write did not fit into this file, it and later ones are in another file.
@@ -413,7 +417,7 @@ class Recovery {
     }
     const left = this.#files[number]!.sizeBytes - position;
     if (left < sizeBytes) return done(-1);
-    const wanted = Math.max(sizeBytes, number === this.#place.number ? this.#chunkSizeBytes : 0);
+    const wanted = Math.max(sizeBytes, number === this.#position.number ? this.#chunkSizeBytes : 0);
     this.#chunkSizeBytes = Math.min(this.#chunkSizeBytes * 2, CHUNK_SIZE_BYTES_MAX);
     const memory = Buffer.allocUnsafeSlow(Math.min(left, wanted));
     this.#handles[number]!.read(position, memory, (error, count) => {
@@ -431,7 +435,7 @@ class Recovery {
       if (handle !== undefined) return handle.close(() => close(number + 1));
       this.#done(error, {
         replay: this.#replay,
-        place: this.#place,
+        place: this.#position,
         boot: this.#boot,
         nextGeneration: this.#nextGeneration,
         files: this.#files,

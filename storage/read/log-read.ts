@@ -287,7 +287,7 @@ export class LogFileReader implements LogReader {
       const isPart = sizeBytes < wantedSizeBytes;
       log.files.readMs = nowMs;
       const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
-      this.#answerWithRows(log, segment, read, request, done);
+      this.#respondWithRows(log, segment, read, request, done);
     });
   }
 
@@ -334,12 +334,12 @@ export class LogFileReader implements LogReader {
       if (!isFromMemory) log.files.readMs = nowMs;
       const isChecked = isFromMemory || segment.checked.has(from.position, from.position + sizeBytes, nowMs);
       const read = { from, end, buffer, sizeBytes, isPart, nowMs, isChecked, aheadSizeBytes };
-      this.#answerWithRows(log, segment, read, request, done);
+      this.#respondWithRows(log, segment, read, request, done);
     });
   }
 
   /** Where compaction left holes, only the rows can confirm the offsets of unchecked batches. */
-  #answerWithRows(
+  #respondWithRows(
     log: Log,
     segment: Segment,
     read: DataRead,
@@ -347,16 +347,16 @@ export class LogFileReader implements LogReader {
     done: LogDone<ReadResult>,
   ): void {
     const { from, buffer, sizeBytes, isChecked } = read;
-    if (isChecked || !segment.isCompacted) return this.#answer(log, segment, read, null, request, done);
+    if (isChecked || !segment.isCompacted) return this.#response(log, segment, read, null, request, done);
     this.rows.readOfBatches(segment, from, from.position + sizeBytes, (error, rows) => {
-      if (error === null) return this.#answer(log, segment, read, rows, request, done);
+      if (error === null) return this.#response(log, segment, read, rows, request, done);
       this.#buffers.give(buffer);
       this.#failed(log, segment, request, error, done);
     });
   }
 
   /** Returns the wanted batches of the bytes that were read. `rows`: compares them with their rows. */
-  #answer(
+  #response(
     log: Log,
     segment: Segment,
     read: DataRead,

@@ -161,24 +161,24 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   /** The journal is durable up to the snapshot, at `place`: now the segments get all bytes. */
-  idle(place: JournalPosition): void {
+  idle(position: JournalPosition): void {
     if (this.#phase !== 'captured') return;
     this.#phase = 'syncing';
     const logs = this.#owner
       .liveLogs()
       .filter((log) => log.tailCount > 0 || log.segments.some((segment) => segment.isUnsaved));
     this.#parts.lazyWriter.sync(logs, () => {
-      this.#syncedPosition = place;
+      this.#syncedPosition = position;
       this.#writeIfReady();
     });
   }
 
   #writeIfReady(): void {
-    const place = this.#syncedPosition;
-    if (place === null || !this.#capture!.snapshot.isWhole) return;
+    const position = this.#syncedPosition;
+    if (position === null || !this.#capture!.snapshot.isWhole) return;
     this.#syncedPosition = null;
     this.#phase = 'writing';
-    this.#writeManifest(place);
+    this.#writeManifest(position);
   }
 
   #writeManifest(place: JournalPosition): void {
@@ -204,12 +204,12 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     });
   }
 
-  #finish(sequence: number, place: JournalPosition): void {
+  #finish(sequence: number, position: JournalPosition): void {
     this.#manifestSequence = sequence;
     this.#capture = null;
     this.#phase = 'idle';
     this.#parts.space.healed();
-    this.#parts.journal.release(place.sequence);
+    this.#parts.journal.release(position.sequence);
     for (const log of this.#owner.liveLogs()) log.checkpoint.written();
     this.#owner.written();
   }

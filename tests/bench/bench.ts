@@ -24,6 +24,20 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { runOk } from '../../compat-tests/process';
 import { deleteTopics } from '../../src/client/topics';
 import { buildOf } from '../support/earlier-build';
+import {
+  type Brokers,
+  cache,
+  commandArgs,
+  folder,
+  restDisk,
+  runProgram,
+  startFloor,
+  startOurs,
+  startProcesses,
+  UsageError,
+  warmPageCache,
+  writeBetween,
+} from './brokers';
 import { renderChart } from './chart';
 import { loopDisk } from './disk-loop';
 import { paceDisk } from './disk-pace';
@@ -45,20 +59,6 @@ import {
   renderTables,
   thisMachine,
 } from './results';
-import {
-  type Brokers,
-  cache,
-  commandWords,
-  folder,
-  restDisk,
-  runProgram,
-  startFloor,
-  startOurs,
-  startProcesses,
-  UsageError,
-  warmPageCache,
-  writeBetween,
-} from './rivals';
 import { CACHING_SETTINGS, type Lifecycle, type Scenario, type Setup, scenarios } from './scenarios';
 import { withStolenTime } from './stolen-time';
 import { type Figures, inRotation, inTurns, type Side } from './turns';
@@ -69,7 +69,7 @@ const WARM_UP_S_MAX = 30;
 /** Length of the unmeasured turn, in which both engines compile their code. A new broker of ours needs that long. */
 const TRIAL_S = 10;
 /** A rival that runs through all scenarios has compiled most of its code before. */
-const RIVAL_TRIAL_S = 5;
+const BASELINE_TRIAL_S = 5;
 const COORDINATOR_MS = 3_000;
 
 const setups: readonly Setup[] = ['own', 'one', 'synced', 'three'];
@@ -80,7 +80,7 @@ interface Options {
   /** The program of that commit. */
   readonly otherBuild: string | null;
   /** What the tables call it. */
-  readonly rival: string | null;
+  readonly baseline: string | null;
   readonly hasCaching: boolean;
   readonly hasFloor: boolean;
   readonly rounds: number;
@@ -96,9 +96,12 @@ const suitsFloor = ({ load, setup }: Scenario): boolean =>
 /** Otherwise the delay before the first rebalance would dominate the results for groups. */
 const ofBoth = ['group.initial.rebalance.delay.ms=0'];
 /** Deletes the files of a topic before the next turn instead of during it. */
-const ofRival = ['log.segment.delete.delay.ms=0'];
+const ofBaseline = ['log.segment.delete.delay.ms=0'];
 
-async function startRival(setup: Setup, { against, otherBuild, seconds }: Options): Promise<Brokers | null> {
+async function startBaseline(
+  setup: Setup,
+  { against, otherBuild, seconds }: Options,
+): Promise<Brokers | null> {
   if (against === null || otherBuild !== null || setup === 'own') return null;
   if (against === 'processes') return null;
   if (against !== 'kafka') {
@@ -107,7 +110,7 @@ async function startRival(setup: Setup, { against, otherBuild, seconds }: Option
     return fits ? { addresses: against, pids: [], stop: leave, kill: leave } : null;
   }
   const syncs = setup === 'synced' ? ['log.flush.interval.messages=1'] : [];
-  const conf = [...ofBoth, ...ofRival, ...syncs];
+  const conf = [...ofBoth, ...ofBaseline, ...syncs];
   const kafka = await startKafka(`kafka-${setup}`, brokersOf(setup), conf);
   const warmUpS = Math.min(WARM_UP_S_MAX, 15 * seconds) / (setup === 'one' ? 1 : 3);
   const load = ['raw-produce', '--partitions', '6', '--conns', '3', '--duration', `${warmUpS}s`];
@@ -115,7 +118,10 @@ async function startRival(setup: Setup, { against, otherBuild, seconds }: Option
   return kafka;
 }
 
-function lifecycleSides(load: Lifecycle, { against, otherBuild, rival, seconds }: Options): readonly Side[] {
+function lifecycleSides(
+  load: Lifecycle,
+  { against, otherBuild, baseline, seconds }: Options,
+): readonly Side[] {
   const side = (name: string, measure: (seconds: number) => Promise<Figures>): Side => ({
     name,
     // Each start has its own process, so a trial would not warm up the next one.
@@ -123,7 +129,7 @@ function lifecycleSides(load: Lifecycle, { against, otherBuild, rival, seconds }
   });
   const ofOther: typeof ofKafka = otherBuild === null ? {} : ofBuild(otherBuild);
   const theirs = (against === 'kafka' ? ofKafka : ofOther)[load];
-  return [side(OURS, ofOurs[load]), ...(theirs === undefined ? [] : [side(rival!, theirs)])];
+  return [side(OURS, ofOurs[load]), ...(theirs === undefined ? [] : [side(baseline!, theirs)])];
 }
 
 async function measureDisk(load: NonNullable<Scenario['disk']>, seconds: number): Promise<Figures> {
@@ -135,7 +141,7 @@ async function measureDisk(load: NonNullable<Scenario['disk']>, seconds: number)
 /**
  * Starts new brokers of ours for each scenario, so that their memory and processor time belong to it alone.
  */
-async function measure(scenario: Scenario, rival: Brokers | null, options: Options): Promise<Measured> {
+async function measure(scenario: Scenario, baseline: Brokers | null, options: Options): Promise<Measured> {
   const { setup, load, disk, isOfClient, isOnce } = scenario;
   const { hasCaching } = options;
   const seconds = scenario.seconds ?? options.seconds;
@@ -143,7 +149,7 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
   const started: Brokers[] = [];
   const sides: Side[] = [];
   const sideOf = (name: string, brokers: Brokers): Side => {
-    const trial = () => turn(scenario, brokers, brokers === rival ? RIVAL_TRIAL_S : TRIAL_S);
+    const trial = () => turn(scenario, brokers, brokers === baseline ? BASELINE_TRIAL_S : TRIAL_S);
     // Coordinators are created on demand, and not every client waits for them.
     const patientTrial = () => trial().catch(() => pause(COORDINATOR_MS).then(trial));
     const measured = () => withStolenTime(() => turn(scenario, brokers, seconds));
@@ -163,16 +169,16 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
       };
       await ours(OURS, []);
       if (hasCaching) await ours(CACHING, CACHING_SETTINGS);
-      if (options.otherBuild !== null) await ours(options.rival!, [], options.otherBuild);
+      if (options.otherBuild !== null) await ours(options.baseline!, [], options.otherBuild);
       if (options.against === 'processes' && setup === 'one') {
         started.push(await startProcesses('processes', 2, ofBoth));
-        sides.push(sideOf(options.rival!, started.at(-1)!));
+        sides.push(sideOf(options.baseline!, started.at(-1)!));
       }
       if (options.hasFloor && suitsFloor(scenario)) {
         started.push(await startFloor());
         sides.push(sideOf(FLOOR, started.at(-1)!));
       }
-      if (rival !== null) sides.push(sideOf(options.rival!, rival));
+      if (baseline !== null) sides.push(sideOf(options.baseline!, baseline));
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
     const results = await inTurns(rounds, sides, restDisk);
@@ -189,7 +195,7 @@ async function measure(scenario: Scenario, rival: Brokers | null, options: Optio
     };
   } finally {
     await Promise.all(started.map((brokers) => brokers.stop()));
-    if (rival !== null) await removeTopic(scenario, rival).catch(console.error);
+    if (baseline !== null) await removeTopic(scenario, baseline).catch(console.error);
   }
 }
 
@@ -212,15 +218,15 @@ class Book {
 
   /**
    * Published rows stay until they are measured again, unless they come from another machine or rival.
-   * @param rival  null: no comparison. Published results are only rendered then.
+   * @param baseline  null: no comparison. Published results are only rendered then.
    */
-  constructor(rival: string | null, isPublished: boolean) {
+  constructor(baseline: string | null, isPublished: boolean) {
     this.#isPublished = isPublished;
-    this.#results = { machine: thisMachine(), rival, measured: {} };
-    if (!isPublished || (rival !== null && !existsSync(PUBLISHED))) return;
+    this.#results = { machine: thisMachine(), baseline, measured: {} };
+    if (!isPublished || (baseline !== null && !existsSync(PUBLISHED))) return;
     const earlier = JSON.parse(readFileSync(PUBLISHED, 'utf8')) as Results;
-    const isSame = earlier.machine === this.#results.machine && earlier.rival === rival;
-    if (isSame || rival === null) this.#results = earlier;
+    const isSame = earlier.machine === this.#results.machine && earlier.baseline === baseline;
+    if (isSame || baseline === null) this.#results = earlier;
   }
 
   add({ name }: Scenario, measured: Measured): void {
@@ -257,26 +263,26 @@ async function measureAll(chosen: readonly Scenario[], options: Options, book: B
   for (const setup of setups) {
     const ofSetup = chosen.filter((scenario) => scenario.setup === setup);
     if (ofSetup.length === 0) continue;
-    let rival: Brokers | null = null;
+    let baseline: Brokers | null = null;
     try {
-      rival = await startRival(setup, options);
+      baseline = await startBaseline(setup, options);
     } catch (error) {
-      failed(`the rival of ${ofSetup.length} scenarios`, error);
+      failed(`the baseline of ${ofSetup.length} scenarios`, error);
       continue;
     }
     for (const scenario of ofSetup) {
       try {
         const startedAtMs = performance.now();
-        const measured = await measure(scenario, rival, options);
+        const measured = await measure(scenario, baseline, options);
         book.add(scenario, measured);
         const tookS = ((performance.now() - startedAtMs) / 1000).toFixed(0);
-        console.log(renderMeasured(scenario, measured, options.rival));
+        console.log(renderMeasured(scenario, measured, options.baseline));
         console.log(`  ${chosen.indexOf(scenario) + 1} of ${chosen.length}, ${tookS} s`);
       } catch (error) {
         failed(scenario.name, error);
       }
     }
-    await rival?.stop().catch((error: unknown) => failed('the end of the rival', error));
+    await baseline?.stop().catch((error: unknown) => failed('the end of the baseline', error));
   }
   return failures;
 }
@@ -296,13 +302,13 @@ function onTwoConnections(scenario: Scenario): Scenario {
 }
 
 async function main(): Promise<number> {
-  const { after, has } = commandWords();
+  const { after, has } = commandArgs();
   const against = after('--against', '') || null;
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
     otherBuild: isCommit ? await buildOf(against, 'build') : null,
-    rival: against === 'kafka' ? await nameOfKafka() : against,
+    baseline: against === 'kafka' ? await nameOfKafka() : against,
     hasCaching: has('--caching'),
     hasFloor: has('--floor'),
     rounds: Number(after('--rounds', '3')),
@@ -317,7 +323,7 @@ async function main(): Promise<number> {
   }
   if (has('--write') && chosen.length > 0 && options.against === null)
     throw new UsageError('--write publishes a comparison: name the other side with --against');
-  const book = new Book(options.rival, has('--write') || has('--render'));
+  const book = new Book(options.baseline, has('--write') || has('--render'));
   let failures = 0;
   if (chosen.length > 0) {
     // Kafka is warmed up by the generator, whatever the scenario.

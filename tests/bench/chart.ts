@@ -38,7 +38,7 @@ export function renderChart(results: Results): string {
     '.better { fill: #2da44e; } .worse { fill: #cf5b2e; } line { stroke: #8c959f; }',
     '@media (prefers-color-scheme: dark) { text { fill: #d0d7de; } }',
     '</style>',
-    `<text x="${WIDTH - 10}" y="18" text-anchor="end" class="title">Pyralog ÷ ${escaped(results.rival ?? 'itself')}; a bar to the right means that Pyralog is better</text>`,
+    `<text x="${WIDTH - 10}" y="18" text-anchor="end" class="title">Pyralog ÷ ${escaped(results.baseline ?? 'itself')}; a bar to the right means that Pyralog is better</text>`,
     `<line x1="${middle}" y1="28" x2="${middle}" y2="${height - 8}"/>`,
     ...lines,
     '</svg>',

@@ -166,7 +166,7 @@ async function commitUntil(
   const connection = await cluster.coordinator(groupId);
   let count = 0;
   for (; performance.now() < endsAtMs; count++) {
-    const answer = await connection.send(
+    const response = await connection.send(
       // From version 10 on topics are named by id.
       { request: OffsetCommitRequest, response: OffsetCommitResponse, versionMax: 9 },
       {
@@ -181,7 +181,7 @@ async function commitUntil(
         ],
       },
     );
-    const errorCode = answer.topics[0]!.partitions[0]!.errorCode;
+    const errorCode = response.topics[0]!.partitions[0]!.errorCode;
     if (errorCode !== 0) throw new Error(`OffsetCommit of ${groupId}: error ${errorCode}`);
   }
   return count;

@@ -38,11 +38,11 @@ class Member {
     };
     let news: object | null = this.epoch === 0 ? joining : {};
     while (news !== null) {
-      const answer = await this.#send(this.epoch, news);
-      this.epoch = answer.memberEpoch;
-      news = answer.assignment;
+      const response = await this.#send(this.epoch, news);
+      this.epoch = response.memberEpoch;
+      news = response.assignment;
       this.partitions =
-        answer.assignment?.topicPartitions.flatMap(({ partitions }) => partitions) ?? this.partitions;
+        response.assignment?.topicPartitions.flatMap(({ partitions }) => partitions) ?? this.partitions;
     }
   }
 
@@ -53,9 +53,9 @@ class Member {
   }
 
   async #send(memberEpoch: number, news: object) {
-    const answer = await this.connection.send(exchange, { ...this.id, memberEpoch, ...news });
-    check(answer.errorCode, `Group ${this.id.groupId}`, answer.errorMessage);
-    return answer;
+    const response = await this.connection.send(exchange, { ...this.id, memberEpoch, ...news });
+    check(response.errorCode, `Group ${this.id.groupId}`, response.errorMessage);
+    return response;
   }
 }
 

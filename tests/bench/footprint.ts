@@ -2,20 +2,20 @@
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runOk } from '../../compat-tests/process';
-import { folder } from './rivals';
+import { folder } from './brokers';
 import type { Figures } from './turns';
 
 export async function installedSize(): Promise<Figures> {
-  const place = join(folder, 'install');
-  mkdirSync(place);
-  const packed = await runOk('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', place]);
+  const location = join(folder, 'install');
+  mkdirSync(location);
+  const packed = await runOk('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', location]);
   const [{ filename }] = JSON.parse(packed) as [{ filename: string }];
-  writeFileSync(join(place, 'package.json'), '{ "name": "empty", "private": true }');
+  writeFileSync(join(location, 'package.json'), '{ "name": "empty", "private": true }');
   const quiet = ['--omit=dev', '--no-audit', '--no-fund', '--prefer-offline'];
-  await runOk('npm', ['install', ...quiet, join(place, filename)], { cwd: place, timeoutMs: 300_000 });
+  await runOk('npm', ['install', ...quiet, join(location, filename)], { cwd: location, timeoutMs: 300_000 });
   return {
-    installed_mb: sizeOf(join(place, 'node_modules')) / 1e6,
-    own_mb: sizeOf(join(place, 'node_modules', 'pyralog')) / 1e6,
+    installed_mb: sizeOf(join(location, 'node_modules')) / 1e6,
+    own_mb: sizeOf(join(location, 'node_modules', 'pyralog')) / 1e6,
   };
 }
 

@@ -1,7 +1,7 @@
 /** Builds and runs the load generator, a Go program in tests/bench/load. */
 import { join } from 'node:path';
 import { isInstalled, runOk } from '../../compat-tests/process';
-import { type Brokers, cache, UsageError } from './rivals';
+import { type Brokers, cache, UsageError } from './brokers';
 import type { Scenario } from './scenarios';
 import type { Figures } from './turns';
 
@@ -37,8 +37,8 @@ export async function report(
   timeoutMs = TIMEOUT_MS,
 ): Promise<Readonly<Record<string, unknown>>> {
   const watched = pids.length === 0 ? [] : ['--broker-pid', pids.join()];
-  const words = [...command, '--brokers', addresses, '--json', ...CONNECT_TIMEOUT, ...watched];
-  return JSON.parse(await runOk(program, words, { timeoutMs })) as Record<string, unknown>;
+  const args = [...command, '--brokers', addresses, '--json', ...CONNECT_TIMEOUT, ...watched];
+  return JSON.parse(await runOk(program, args, { timeoutMs })) as Record<string, unknown>;
 }
 
 /** Like `report`, but returns numbers only. */

@@ -12,7 +12,7 @@ import {
   randomId,
 } from '../differential/peer';
 import { freePort, freePorts } from '../support/ports';
-import { type Brokers, folder } from './rivals';
+import { type Brokers, folder } from './brokers';
 
 /** The heap of `kafka-server-start.sh` and the performance flags of `kafka-run-class.sh`. */
 const JVM_FLAGS = [

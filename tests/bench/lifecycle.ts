@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePort } from '../support/ports';
+import { type Brokers, folder, PROGRAM, startCommand, startOurs } from './brokers';
 import { installedSize } from './footprint';
 import { generate } from './generator';
 import { KafkaCluster, startKafka } from './kafka';
-import { type Brokers, folder, PROGRAM, startCommand, startOurs } from './rivals';
 import type { Lifecycle } from './scenarios';
 import type { Figures } from './turns';
 

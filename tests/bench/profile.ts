@@ -12,8 +12,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isInstalled, runOk } from '../../compat-tests/process';
 import { startBrokerProcess } from '../support/broker-process';
 import { freePort } from '../support/ports';
+import { commandArgs, folder, restDisk, runProgram, startCommand, UsageError, writeBetween } from './brokers';
 import { buildGenerator, turn } from './generator';
-import { commandWords, folder, restDisk, runProgram, startCommand, UsageError, writeBetween } from './rivals';
 import { CACHING_SETTINGS, type Scenario, scenarios } from './scenarios';
 import { parts, sharesOf } from './shares';
 
@@ -54,9 +54,9 @@ async function sample(pid: number, warmUpS: number): Promise<string[]> {
 async function profile(scenario: Scenario, settings: readonly string[]): Promise<string[]> {
   const port = await freePort();
   const overrides = settings.flatMap((pair) => ['--override', pair]);
-  const [node = '', ...words] = startCommand(port, scenario.name, ['--admin-port', '0', ...overrides]);
+  const [node = '', ...args] = startCommand(port, scenario.name, ['--admin-port', '0', ...overrides]);
   const flags = ['--perf-basic-prof', '--no-logfile-per-isolate', '--logfile=/dev/null'];
-  const broker = await startBrokerProcess({ command: [node, ...flags], args: words, port });
+  const broker = await startBrokerProcess({ command: [node, ...flags], args: args, port });
   const brokers = { addresses: `127.0.0.1:${port}`, pids: [] };
   const warmUpS = Math.max(WARM_UP_S, scenario.seconds ?? 0);
   // The first turn fills the topic that the others read.
@@ -78,7 +78,7 @@ async function profile(scenario: Scenario, settings: readonly string[]): Promise
 }
 
 async function main(): Promise<number> {
-  const { after, has } = commandWords();
+  const { after, has } = commandArgs();
   if (!isInstalled('perf')) throw new UsageError('Profiling needs perf, which is not on the PATH');
   await buildGenerator();
   const head = ['scenario', 'cores: broker, others', ...parts, 'hottest function'];

@@ -18,7 +18,7 @@ const scenarioOf = (name: string) => scenarios.find((scenario) => scenario.name 
 const common = { at: '2026-01-31T10:00:00.000Z', commit: 'abc1234', rounds: 2, seconds: 1 };
 const results: Results = {
   machine: 'a machine',
-  rival: 'Kafka',
+  baseline: 'Kafka',
   measured: {
     'latency-1000': {
       ...common,
@@ -85,8 +85,8 @@ test('the headlines: the two figures and their ratio', () => {
   ]);
 });
 
-test('without a rival there is nothing to compare with', () => {
-  expect(renderHeadlines({ ...results, rival: null }).split('\n')).toEqual([
+test('without a baseline there is nothing to compare with', () => {
+  expect(renderHeadlines({ ...results, baseline: null }).split('\n')).toEqual([
     '| measurement | better | Pyralog |',
     '| --- | --- | --: |',
     '| produce, 4 partitions, 256 KiB batches | higher | 300 MB/s |',

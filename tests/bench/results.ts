@@ -23,7 +23,7 @@ export interface Measured {
 export interface Results {
   readonly machine: string;
   /** Name of the side that this broker is compared with. */
-  readonly rival: string | null;
+  readonly baseline: string | null;
   /** By name of the scenario. */
   readonly measured: Readonly<Record<string, Measured>>;
 }
@@ -53,11 +53,11 @@ export interface Comparison {
 }
 
 /** All measured rows, in the order of the scenarios. */
-export function comparisonsOf({ rival, measured }: Results): readonly Comparison[] {
+export function comparisonsOf({ baseline, measured }: Results): readonly Comparison[] {
   return scenarios.flatMap(({ name, rows, section }) => {
     const found = measured[name];
     if (found === undefined) return [];
-    const theirs = rival === null ? undefined : found.sides[rival];
+    const theirs = baseline === null ? undefined : found.sides[baseline];
     return rows.map((row) => ({
       row,
       section,
@@ -110,19 +110,19 @@ const TARGET: Column = {
 
 const sideColumn = (side: string, title = side): Column => ({ title, cell: (one) => medianCell(one, side) });
 
-const mainColumns = (rival: string | null): readonly Column[] => [
+const mainColumns = (baseline: string | null): readonly Column[] => [
   NAME,
   BETTER,
   sideColumn(OURS),
-  ...(rival === null
+  ...(baseline === null
     ? []
-    : [sideColumn(rival), { title: 'ratio', cell: (one: Comparison) => times(one.ratio) }]),
+    : [sideColumn(baseline), { title: 'ratio', cell: (one: Comparison) => times(one.ratio) }]),
 ];
 
 /** The rows for README.md. */
 export function renderHeadlines(results: Results): string {
   const rows = comparisonsOf(results).filter(({ row }) => row.isHeadline);
-  return table(mainColumns(results.rival), rows);
+  return table(mainColumns(results.baseline), rows);
 }
 
 /** The manual shows `write.caching` only where producers write to partitions with one replica. */
@@ -130,7 +130,7 @@ const CACHING_SECTIONS: readonly Section[] = ['Produce', 'Client libraries'];
 
 /** A table for each section, and one of latency, CPU time and memory. Only the terminal shows targets. */
 export function renderTables(results: Results, reader: 'manual' | 'terminal'): string {
-  const { rival } = results;
+  const { baseline } = results;
   const all = comparisonsOf(results);
   const isTerminal = reader === 'terminal';
   const tables = sections.flatMap((section) => {
@@ -139,15 +139,15 @@ export function renderTables(results: Results, reader: 'manual' | 'terminal'): s
     const has = (side: string): boolean => rows.some(({ measured }) => side in measured.sides);
     const hasCaching = has(CACHING) && (isTerminal || CACHING_SECTIONS.includes(section));
     const columns = [
-      ...mainColumns(rival),
-      ...(isTerminal && rival !== null ? [TARGET] : []),
+      ...mainColumns(baseline),
+      ...(isTerminal && baseline !== null ? [TARGET] : []),
       ...(hasCaching ? [sideColumn(CACHING, 'with `write.caching`')] : []),
       ...(has(FLOOR) ? [sideColumn(FLOOR)] : []),
       ...(has(DISK) ? [sideColumn(DISK, 'disk alone')] : []),
     ];
     return [`### ${section}`, table(columns, rows)];
   });
-  return [...tables, ...costTable(all, rival)].join('\n\n');
+  return [...tables, ...costTable(all, baseline)].join('\n\n');
 }
 
 const COSTS = [
@@ -158,8 +158,8 @@ const COSTS = [
 ] as const;
 
 /** One row for each scenario that recorded any of these figures. */
-function costTable(all: readonly Comparison[], rival: string | null): readonly string[] {
-  const sides = rival === null ? [OURS] : [OURS, rival];
+function costTable(all: readonly Comparison[], baseline: string | null): readonly string[] {
+  const sides = baseline === null ? [OURS] : [OURS, baseline];
   const rows = all.filter(
     ({ measured }, at) =>
       measured !== all[at - 1]?.measured &&
@@ -196,8 +196,8 @@ export function renderNotes(results: Results): string {
 const STOLEN_PERCENT_MIN = 3;
 
 /** Names the scenarios in which the host stopped the machine, if there are any. */
-function stolenNotes({ measured, rival }: Results): readonly string[] {
-  const sides = rival === null ? [OURS] : [OURS, rival];
+function stolenNotes({ measured, baseline }: Results): readonly string[] {
+  const sides = baseline === null ? [OURS] : [OURS, baseline];
   const stopped = scenarios.flatMap(({ name, rows }) => {
     const percents = sides.map((side) => medianOf(measured[name]?.sides[side], 'stolen_percent') ?? 0);
     if (Math.max(...percents) < STOLEN_PERCENT_MIN) return [];
@@ -211,7 +211,11 @@ function stolenNotes({ measured, rival }: Results): readonly string[] {
 }
 
 /** For the terminal: one scenario, with a line for each side. */
-export function renderMeasured({ name, rows }: Scenario, { sides }: Measured, rival: string | null): string {
+export function renderMeasured(
+  { name, rows }: Scenario,
+  { sides }: Measured,
+  baseline: string | null,
+): string {
   const lines = Object.entries(sides).map(([side, rounds]) => {
     const cell = (figureName: string, unit: string): string[] => {
       const value = medianOf(rounds, figureName);
@@ -228,7 +232,7 @@ export function renderMeasured({ name, rows }: Scenario, { sides }: Measured, ri
     return `  ${side.padEnd(20)}${cells.join('  ')}`;
   });
   const ratios = rows.flatMap((row) => {
-    const ratio = rival === null ? undefined : ratioOf(sides[OURS], sides[rival], row.figure);
+    const ratio = baseline === null ? undefined : ratioOf(sides[OURS], sides[baseline], row.figure);
     return ratio === undefined ? [] : [times(ratio)];
   });
   return [

@@ -18,8 +18,8 @@ import type { ClientConnection } from '../../src/client/connection';
 import { check } from '../../src/client/errors';
 import { AcknowledgeType } from '../../src/share/partition/types';
 import { textBatch } from '../support/fixtures';
+import { restDisk } from './brokers';
 import { clusterAt, setOfGroup, withTopic } from './group-load';
-import { restDisk } from './rivals';
 import type { Figures } from './turns';
 
 const PARTITIONS = [0, 1, 2, 3];
@@ -46,14 +46,14 @@ class Member {
   ) {}
 
   async beat(topic: string, memberEpoch = this.epoch): Promise<void> {
-    const answer = await this.connection.send(beating, {
+    const response = await this.connection.send(beating, {
       ...this.id,
       memberEpoch,
       subscribedTopicNames: [topic],
     });
-    check(answer.errorCode, 'ShareGroupHeartbeat', answer.errorMessage);
-    this.epoch = answer.memberEpoch;
-    this.assigned = answer.assignment?.topicPartitions ?? this.assigned;
+    check(response.errorCode, 'ShareGroupHeartbeat', response.errorMessage);
+    this.epoch = response.memberEpoch;
+    this.assigned = response.assignment?.topicPartitions ?? this.assigned;
   }
 
   /** @returns The number of records that it has accepted. */
@@ -81,12 +81,12 @@ class Member {
       },
     );
     if (count === 0) return 0;
-    const answer = await this.connection.send(acknowledging, {
+    const response = await this.connection.send(acknowledging, {
       ...this.#next(),
       topics: [{ topicId, partitions }],
     });
-    check(answer.errorCode, 'ShareAcknowledge', answer.errorMessage);
-    for (const { errorCode } of answer.responses[0]!.partitions) check(errorCode, 'ShareAcknowledge');
+    check(response.errorCode, 'ShareAcknowledge', response.errorMessage);
+    for (const { errorCode } of response.responses[0]!.partitions) check(errorCode, 'ShareAcknowledge');
     return count;
   }
 

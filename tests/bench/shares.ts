@@ -28,8 +28,8 @@ export function sharesOf(script: string): Shares {
   for (const sample of samples) {
     counts[rules.findIndex(([, pattern]) => pattern.test(sample))]!++;
     // The place tells functions of the same name apart; the mark before it only says how it was compiled.
-    const place = /^JS:[~^+*]?(\S+ \S+)/.exec(sample)?.[1];
-    if (place !== undefined) ofFunctions.set(place, (ofFunctions.get(place) ?? 0) + 1);
+    const location = /^JS:[~^+*]?(\S+ \S+)/.exec(sample)?.[1];
+    if (location !== undefined) ofFunctions.set(location, (ofFunctions.get(location) ?? 0) + 1);
   }
   const [top] = [...ofFunctions].sort((one, other) => other[1] - one[1]);
   return {

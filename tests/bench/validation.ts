@@ -22,7 +22,7 @@ import { SchemaValidationCounts } from '../../src/telemetry/schema-validation';
 import { Connection } from '../differential/client';
 import { TestRegistry } from '../src/registry/support/memory-store';
 import { startBrokerProcess } from '../support/broker-process';
-import { decodeAnswer } from '../support/memory-client';
+import { decodeReply } from '../support/memory-client';
 import { freePorts } from '../support/ports';
 import { type Figures, medianOf } from './turns';
 
@@ -149,7 +149,7 @@ async function load(connection: Connection, pid: number, topic: string, records:
     for (; sent < Math.min(REQUEST_COUNT, received + IN_FLIGHT); sent++) connection.send(request);
     const outcome = await connection.receive(TIMEOUT_MS);
     assert(outcome.kind === 'answer', 'no response');
-    const [result] = decodeAnswer(ProduceResponse, 12, outcome.payload).responses[0]!.partitionResponses;
+    const [result] = decodeReply(ProduceResponse, 12, outcome.payload).responses[0]!.partitionResponses;
     assert.equal(result!.errorCode, 0, result!.errorMessage ?? undefined);
   }
   const count = REQUEST_COUNT * RECORD_COUNT;

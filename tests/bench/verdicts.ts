@@ -1,7 +1,7 @@
 /** Figures with bounds, as a table; a broken bound gives exit code 1. */
 import { figure } from './figure';
 
-export interface Verdict {
+export interface CheckResult {
   readonly what: string;
   readonly value: string;
   readonly bound: string;
@@ -9,15 +9,15 @@ export interface Verdict {
   readonly isMet: boolean | null;
 }
 
-export const plain = (what: string, value: string): Verdict => ({ what, value, bound: '', isMet: null });
+export const plain = (what: string, value: string): CheckResult => ({ what, value, bound: '', isMet: null });
 
-/** @param canJudge  False: the run was too short. */
-export function atMost(what: string, value: number, unit: string, max: number, canJudge = true): Verdict {
-  const isMet = canJudge ? value <= max : null;
+/** @param canCheck  False: the run was too short. */
+export function atMost(what: string, value: number, unit: string, max: number, canCheck = true): CheckResult {
+  const isMet = canCheck ? value <= max : null;
   return { what, value: `${figure(value)} ${unit}`, bound: `≤ ${figure(max)} ${unit}`, isMet };
 }
 
-export function atLeast(what: string, value: number, unit: string, min: number): Verdict {
+export function atLeast(what: string, value: number, unit: string, min: number): CheckResult {
   return { what, value: `${figure(value)} ${unit}`, bound: `≥ ${figure(min)} ${unit}`, isMet: value >= min };
 }
 
@@ -29,10 +29,10 @@ export interface Rendered {
   readonly isMet: boolean;
 }
 
-export function renderVerdicts(rows: readonly Verdict[]): Rendered {
+export function renderResults(rows: readonly CheckResult[]): Rendered {
   const lines = rows.map(({ what, value, bound, isMet }) => {
-    const verdict = isMet !== null ? (isMet ? 'met' : 'missed') : bound === '' ? '' : 'too short to judge';
-    return `| ${what} | ${value} | ${bound} | ${verdict} |`;
+    const result = isMet !== null ? (isMet ? 'met' : 'missed') : bound === '' ? '' : 'too short to judge';
+    return `| ${what} | ${value} | ${bound} | ${result} |`;
   });
   const figures = rows.map(({ what, value }) => `| ${what} | ${value} |`);
   return {

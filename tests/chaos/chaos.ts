@@ -22,7 +22,7 @@ import { freePorts } from '../support/ports';
 import { clusterAt, type LoadOptions, persist, readBack, runMember, write } from './clients';
 import { changes, faults, type Scene } from './faults';
 import { Health } from './health';
-import { Ledger, type Verdict } from './ledger';
+import { type CheckResult, Ledger } from './ledger';
 
 const PARTITIONS = 8;
 const MEMBERS = 3;
@@ -40,10 +40,10 @@ interface Options {
   readonly rate: number;
 }
 
-function optionsOf(words: readonly string[]): Options {
+function optionsOf(args: readonly string[]): Options {
   const text = { type: 'string' } as const;
   const options = { nodes: text, seconds: text, seed: text, rate: text };
-  const { values } = parseArgs({ args: [...words], options });
+  const { values } = parseArgs({ args: [...args], options });
   const number = (name: keyof typeof options, otherwise: number): number => {
     const value = values[name] === undefined ? otherwise : Number(values[name]);
     if (!Number.isSafeInteger(value) || value < 1) throw new Error(`--${name} takes a whole number above 0`);
@@ -82,9 +82,9 @@ class Chaos implements Scene {
     this.#health = new Health(this.fleet);
   }
 
-  say(words: string): void {
+  say(args: string): void {
     const seconds = ((performance.now() - this.#startedMs) / 1000).toFixed(1);
-    console.log(`${seconds.padStart(7)} s  ${words}`);
+    console.log(`${seconds.padStart(7)} s  ${args}`);
   }
 
   async whole(): Promise<void> {
@@ -132,14 +132,14 @@ class Chaos implements Scene {
       }
       isOver = true;
       await writers;
-      const { acknowledged, lost } = load.ledger.judge(await readBack(load));
+      const { acknowledged, lost } = load.ledger.check(await readBack(load));
       this.say(`control: ${lost} of ${acknowledged} records sent with acks=0 are lost`);
       if (lost > 0) return lost;
     }
     return 0;
   }
 
-  async run(): Promise<{ verdict: Verdict; violations: readonly string[] }> {
+  async run(): Promise<{ verdict: CheckResult; violations: readonly string[] }> {
     let isWritten = false;
     let isOver = false;
     const load = await this.#load('stream', () => isWritten);
@@ -159,7 +159,7 @@ class Chaos implements Scene {
       ledger.violate(`acknowledged ${ledger.acknowledged}, the group has committed ${ledger.committed}`);
     isOver = true;
     await members;
-    return { verdict: ledger.judge(await readBack(load)), violations: ledger.violations };
+    return { verdict: ledger.check(await readBack(load)), violations: ledger.violations };
   }
 
   get summary(): string {
@@ -200,10 +200,10 @@ class Chaos implements Scene {
     const late = (): boolean => performance.now() - healedMs > LED_WITHIN_MS;
     while (silent().length > 0 && !late()) await delay(10);
     const lack = await this.#health.led(Math.max(0, LED_WITHIN_MS - (performance.now() - healedMs)));
-    const violate = (words: string): void => {
+    const violate = (args: string): void => {
       // The time leads to the place in the brokers' logs.
-      this.say(`${words} (${new Date().toISOString()})`);
-      ledger.violate(words);
+      this.say(`${args} (${new Date().toISOString()})`);
+      ledger.violate(args);
     };
     if (silent().length > 0) violate(`partitions ${silent()} take nothing 5 s after the last fault`);
     if (lack !== null) violate(`5 s after the last fault ${lack}`);

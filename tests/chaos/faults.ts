@@ -12,7 +12,7 @@ export interface Scene {
   /** Resolves when every replica is complete: only then a disk may be lost. */
   whole(): Promise<void>;
   /** Logs the fault. */
-  say(words: string): void;
+  say(message: string): void;
 }
 
 const REPAIRED_WITHIN_MS = 30_000;
@@ -138,10 +138,10 @@ export const faults: Readonly<Record<string, Fault>> = {
   },
 };
 
-const operate = ({ fleet }: Scene, ...words: readonly string[]): Promise<string> =>
+const operate = ({ fleet }: Scene, ...message: readonly string[]): Promise<string> =>
   runOk(
     process.execPath,
-    ['dist/pyralog.js', 'cluster', ...words, '-b', fleet.addresses, '--timeout', '30000'],
+    ['dist/pyralog.js', 'cluster', ...message, '-b', fleet.addresses, '--timeout', '30000'],
     { timeoutMs: 300_000 },
   );
 

@@ -11,7 +11,7 @@
  * that were read but not yet committed may come twice; their number is printed. Exit code: 0 all of this holds; 1 a
  * check failed, or there was no progress; 2 not run.
  */
-import { commandWords, runProgram } from '../bench/rivals';
+import { commandArgs, runProgram } from '../bench/brokers';
 import { clusterAt } from './clients';
 import { loads } from './groups/loads';
 import { makes } from './groups/makes';
@@ -24,7 +24,7 @@ function chosen<T>(flag: string, known: Readonly<Record<string, T>>, name: strin
 }
 
 async function main(): Promise<number> {
-  const { after } = commandWords();
+  const { after } = commandArgs();
   const kind = after('--kind', 'consumer');
   const load = chosen('--kind', loads, kind);
   const names = kind === 'consumer' ? after('--clients', Object.keys(makes).join()).split(',') : ['java'];

@@ -54,13 +54,13 @@ export class Health {
   }
 
   async #quorumLack(): Promise<string | null> {
-    const answer = await persist(async () =>
+    const response = await persist(async () =>
       (await this.#clusters[0]!.any()).send(
         { request: DescribeQuorumRequest, response: DescribeQuorumResponse },
         { topics: [{ topicName: METADATA, partitions: [{ partitionIndex: 0 }] }] },
       ),
     );
-    const quorum = answer.topics[0]?.partitions[0];
+    const quorum = response.topics[0]?.partitions[0];
     if (quorum === undefined || quorum.errorCode !== 0) return 'the metadata has no leader';
     const { currentVoters, highWatermark, observers } = quorum;
     const abreast = currentVoters.filter(({ logEndOffset }) => logEndOffset >= highWatermark);

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { brokerLogs } from '../support/broker-process';
 import { Fleet } from '../support/fleet';
 import { freePorts } from '../support/ports';
-import { Door } from './door';
+import { ClientProxy } from './client-proxy';
 
 /** How long a killed broker stays down. */
 const AWAY_MS = 2_000;
@@ -28,13 +28,13 @@ export async function whileKilling(
   load: (addresses: string) => Promise<string>,
 ): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-chaos-'));
-  const doorPorts = await freePorts(size);
-  const advertisedPort = (nodeId: number): number => doorPorts[nodeId - 1]!;
+  const proxyPorts = await freePorts(size);
+  const advertisedPort = (nodeId: number): number => proxyPorts[nodeId - 1]!;
   const fleet = await Fleet.create({ size, folder, overrides, advertisedPort });
-  const doors = fleet.nodeIds.map((nodeId) => new Door(fleet.port(nodeId)));
+  const proxies = fleet.nodeIds.map((nodeId) => new ClientProxy(fleet.port(nodeId)));
   try {
     await fleet.start(fleet.nodeIds);
-    await Promise.all(doors.map((door, at) => door.open(advertisedPort(fleet.nodeIds[at]!))));
+    await Promise.all(proxies.map((proxy, at) => proxy.open(advertisedPort(fleet.nodeIds[at]!))));
     const working = load(fleet.nodeIds.map((nodeId) => `127.0.0.1:${advertisedPort(nodeId)}`).join());
     const killed = await killInTurn(fleet, everyMs, working);
     console.log(await working);
@@ -47,7 +47,7 @@ export async function whileKilling(
     console.error(`Data and logs of the brokers: ${folder}`);
     return 1;
   } finally {
-    for (const door of doors) door.close();
+    for (const proxy of proxies) proxy.close();
     await fleet.end();
   }
 }

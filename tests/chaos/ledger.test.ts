@@ -12,7 +12,7 @@ test.each([
 ])('of four acknowledged records the log has %j', (numbers, expected) => {
   const ledger = new Ledger(1);
   ledger.acknowledge(0, 4);
-  expect(ledger.judge([numbers])).toEqual({ acknowledged: 4, ...expected });
+  expect(ledger.check([numbers])).toEqual({ acknowledged: 4, ...expected });
 });
 
 test('a committed offset must lie between the acknowledged commit and the end of what was read', () => {

@@ -2,7 +2,7 @@ import { Promises } from '../support/ledger';
 
 export const VALUE_SIZE_BYTES = 100;
 
-export interface Verdict {
+export interface CheckResult {
   readonly acknowledged: number;
   readonly lost: number;
   readonly duplicated: number;
@@ -24,7 +24,7 @@ export class Ledger extends Promises {
   }
 
   /** @param found  By partition: the numbers in the log, in its order. */
-  judge(found: readonly (readonly number[])[]): Verdict {
+  check(found: readonly (readonly number[])[]): CheckResult {
     let [lost, duplicated, reordered] = [0, 0, 0];
     for (const [partition, numbers] of found.entries()) {
       const seen = new Set<number>();

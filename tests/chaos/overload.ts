@@ -83,7 +83,7 @@ async function staysStable(fleet: Fleet, loops: number, minutes: number): Promis
   await Promise.all(writers);
   const after = await leadersAt(fleet.address(1));
   const changed = after.filter(({ leaderEpoch }, at) => leaderEpoch !== before[at]!.leaderEpoch).length;
-  const { acknowledged, lost } = load.ledger.judge(await readBack(load));
+  const { acknowledged, lost } = load.ledger.check(await readBack(load));
   console.log(
     `${loops} busy loops for ${minutes} min: ${changed} of ${PARTITIONS} partitions changed their leader, ` +
       `brokers gave each other up ${lostCount() - lostBefore} times, ${lost} of ${acknowledged} records lost`,

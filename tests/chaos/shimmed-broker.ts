@@ -24,26 +24,26 @@ const CONTROL_SIZE_BYTES = 4096;
 
 export class ShimmedBroker {
   readonly folder: string;
-  readonly #places: { readonly data: string; readonly notes: string; readonly backup: string };
+  readonly #locations: { readonly data: string; readonly notes: string; readonly backup: string };
   readonly #control: number;
-  readonly #words: readonly string[];
+  readonly #args: readonly string[];
   readonly #hasShim: boolean;
   #port = 0;
   #process: BrokerProcess | null = null;
 
   /** @param volume  Folder for the data, without the shim; null: the temporary folder, behind the shim. */
   constructor(
-    words: readonly string[],
+    args: readonly string[],
     volume: string | null,
     readonly random: SeededRandom,
   ) {
-    this.#words = words;
+    this.#args = args;
     this.#hasShim = volume === null;
     this.folder = realpathSync(mkdtempSync(join(tmpdir(), 'pyralog-chaos-')));
     const at = (name: string): string => join(this.folder, name);
-    this.#places = { data: volume ?? at('data'), notes: at('notes'), backup: at('backup') };
-    mkdirSync(this.#places.data, { recursive: true });
-    mkdirSync(this.#places.backup);
+    this.#locations = { data: volume ?? at('data'), notes: at('notes'), backup: at('backup') };
+    mkdirSync(this.#locations.data, { recursive: true });
+    mkdirSync(this.#locations.backup);
     this.#control = openSync(at('control'), 'w+');
     writeSync(this.#control, Buffer.alloc(CONTROL_SIZE_BYTES));
     const source = join(process.cwd(), 'tests/chaos/disk-shim.c');
@@ -56,8 +56,8 @@ export class ShimmedBroker {
 
   async start(): Promise<void> {
     if (this.#port === 0) this.#port = await freePort();
-    const { data, notes, backup } = this.#places;
-    const words = ['--port', String(this.#port), '--data-dir', data];
+    const { data, notes, backup } = this.#locations;
+    const args = ['--port', String(this.#port), '--data-dir', data];
     const shim = {
       // File operations through io_uring would bypass the shim.
       UV_USE_IO_URING: '0',
@@ -68,7 +68,7 @@ export class ShimmedBroker {
       SHIM_CONTROL: join(this.folder, 'control'),
     };
     this.#process = await startBrokerProcess({
-      args: [...words, '--admin-port', '-1', ...this.#words],
+      args: [...args, '--admin-port', '-1', ...this.#args],
       env: this.#hasShim ? shim : {},
       logFile: join(this.folder, 'log'),
       port: this.#port,
@@ -96,7 +96,7 @@ export class ShimmedBroker {
     // A generator of its own: the number of unsynced writes depends on timing, and must not shift later choices.
     const survival = new SeededRandom(this.random.below(2 ** 31));
     const survivalRate = this.random.chance(0.5) ? 0 : 0.5;
-    return cutPower(this.#places, () => survival.chance(survivalRate));
+    return cutPower(this.#locations, () => survival.chance(survivalRate));
   }
 
   async end(signal: NodeJS.Signals): Promise<void> {

@@ -139,9 +139,9 @@ const SCENARIOS: readonly Scenario[] = [
         broker.set('isFull', 0);
         recoveriesMs.push(await untilAcknowledged(load, freedMs, 10_000));
       }
-      const words = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
-      if (Math.max(...recoveriesMs) > HEALS_WITHIN_MS + median(writesMs)) load.ledger.violate(words);
-      return words;
+      const args = `full ${rounds} times, writes resumed after ${recoveriesMs.map(Math.round).join(', ')} ms`;
+      if (Math.max(...recoveriesMs) > HEALS_WITHIN_MS + median(writesMs)) load.ledger.violate(args);
+      return args;
     },
   },
   {
@@ -187,8 +187,8 @@ const SCENARIOS: readonly Scenario[] = [
 /** A file system in memory; null without the permission to mount one. */
 function mountVolume(sizeMiB: number): string | null {
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-volume-'));
-  const words = ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'tmpfs', folder];
-  if (spawnSync('mount', words, { stdio: 'ignore' }).status === 0) return folder;
+  const args = ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'tmpfs', folder];
+  if (spawnSync('mount', args, { stdio: 'ignore' }).status === 0) return folder;
   rmSync(folder, { recursive: true });
   return null;
 }
@@ -218,13 +218,13 @@ async function run(scenario: Scenario, rounds: number, seed: number): Promise<bo
 async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number): Promise<boolean> {
   const load = new LedgerLoad(broker);
   forgetExitedBrokers();
-  let words: string;
+  let args: string;
   let isAborted = false;
   try {
     await broker.start();
     await load.createTopic(scenario.topic);
     load.begin();
-    words = await scenario.play(broker, load, rounds);
+    args = await scenario.play(broker, load, rounds);
     await load.stop();
     await load.verify();
     // Checks once more what is on the disk alone.
@@ -232,7 +232,7 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
     await broker.start();
     await load.verify();
   } catch (error) {
-    words = `aborted by ${error}`;
+    args = `aborted by ${error}`;
     isAborted = true;
   } finally {
     await load.abandon();
@@ -242,12 +242,12 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
   // An error of the harness must not pass for the loss that the control run needs.
   const isGood = !isAborted && violations.length > 0 === (scenario.mustLose === true);
   const found = scenario.mustLose === true ? 'loss found' : '0 lost, doubled or reordered';
-  const verdict = isGood
+  const result = isGood
     ? found
     : scenario.mustLose && !isAborted
       ? 'NO LOSS FOUND: the run is void'
       : 'FAILED';
-  console.log(`${scenario.name}: ${words}; ${total} records acknowledged, ${verdict}`);
+  console.log(`${scenario.name}: ${args}; ${total} records acknowledged, ${result}`);
   if (!isGood || scenario.mustLose) {
     for (const each of violations.slice(0, 5)) console.log(`  ${each}`);
   }
@@ -256,9 +256,9 @@ async function runOn(scenario: Scenario, broker: ShimmedBroker, rounds: number):
 }
 
 async function main(): Promise<void> {
-  const words = process.argv.slice(2);
+  const args = process.argv.slice(2);
   const after = (flag: string): string | undefined =>
-    words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined;
+    args.includes(flag) ? args[args.indexOf(flag) + 1] : undefined;
   const rounds = Number(after('--rounds') ?? 5);
   const seed = Number(after('--seed') ?? 1);
   const chosen = SCENARIOS.filter(({ name }) => name.includes(after('--only') ?? ''));

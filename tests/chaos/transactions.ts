@@ -10,8 +10,8 @@
  * there was no progress; 2 not run.
  */
 import { runOk } from '../../compat-tests/process';
+import { commandArgs, runProgram, UsageError } from '../bench/brokers';
 import { buildGenerator, generate } from '../bench/generator';
-import { commandWords, runProgram, UsageError } from '../bench/rivals';
 import { whileKilling } from './killed-in-turn';
 
 const PARTITIONS = 4;
@@ -43,7 +43,7 @@ const loads: Readonly<Record<string, (surroundings: Surroundings) => Promise<str
 };
 
 async function main(): Promise<number> {
-  const { after } = commandWords();
+  const { after } = commandArgs();
   const clients = after('--clients', 'generator');
   const run = loads[clients];
   if (run === undefined) throw new UsageError(`--clients takes one of: ${Object.keys(loads).join(', ')}`);

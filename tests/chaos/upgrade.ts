@@ -98,7 +98,7 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     isOver = true;
   };
   await Promise.all([...writers, runMember(load, 'readers'), operate()]);
-  const { acknowledged, duplicated, lost, reordered } = ledger.judge(await readBack(load));
+  const { acknowledged, duplicated, lost, reordered } = ledger.check(await readBack(load));
   console.log(
     `  ${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated, ${reordered} reordered`,
   );

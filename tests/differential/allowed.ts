@@ -20,10 +20,10 @@ export interface Allowance {
   readonly text: string;
   readonly isSometimes: boolean;
   readonly scenarios: readonly string[];
-  matches(place: Place, difference: Difference): boolean;
+  matches(location: Location, difference: Difference): boolean;
 }
 
-export interface Place {
+export interface Location {
   readonly scenario: string;
   readonly api: string;
   readonly version: number;
@@ -58,11 +58,11 @@ function parseAllowance(text: string, line: number, row: string): Allowance {
     text,
     isSometimes: sometimes !== undefined,
     scenarios: only,
-    matches: (place, difference) =>
-      (api === '*' || place.api === api) &&
-      place.version >= low &&
-      place.version <= high &&
-      (only.length === 0 || only.includes(place.scenario)) &&
+    matches: (location, difference) =>
+      (api === '*' || location.api === api) &&
+      location.version >= low &&
+      location.version <= high &&
+      (only.length === 0 || only.includes(location.scenario)) &&
       (path !== '*' || difference.path !== OUTCOME) &&
       isPath.test(difference.path) &&
       isKafka.test(difference.kafka) &&

@@ -108,9 +108,9 @@ test.each([
 });
 
 describe('intended differences', () => {
-  const place = { scenario: 's', api: 'Metadata', version: 4 };
+  const location = { scenario: 's', api: 'Metadata', version: 4 };
   const difference = { path: 'topics[~a].errorCode', kafka: '3', ours: '17' };
-  const judge = (text: string): boolean => parseAllowed(`[row]\n${text}`)[0]!.matches(place, difference);
+  const check = (text: string): boolean => parseAllowed(`[row]\n${text}`)[0]!.matches(location, difference);
 
   test.each([
     ['Metadata v4 topics[].errorCode: 3 -> 17', true],
@@ -122,12 +122,12 @@ describe('intended differences', () => {
     ['Metadata v4 topics[].errorCode: 3 -> 17 in t', false],
     ['Fetch v4 topics[].errorCode: 3 -> 17', false],
   ])('%s: %s', (text, expected) => {
-    expect(judge(text)).toBe(expected);
+    expect(check(text)).toBe(expected);
   });
 
   test('a star does not match a missing answer', () => {
     const allowance = parseAllowed('[row]\n* * *: * -> *')[0]!;
-    expect(allowance.matches(place, { path: '(outcome)', kafka: 'answer', ours: 'closed' })).toBe(false);
+    expect(allowance.matches(location, { path: '(outcome)', kafka: 'answer', ours: 'closed' })).toBe(false);
   });
 
   test('each quotes docs/differences.md', () => {
@@ -145,7 +145,7 @@ describe('intended differences', () => {
   ])('%s decides how the run ends', (_, found, allowed, isWell) => {
     const log = jest.spyOn(console, 'log').mockImplementation(() => undefined);
     const report = new Report(parseAllowed(`[row]\n${allowed}`), false);
-    report.compared(place, 1, { outcome: 'answer', value: null, codes: new Set([3]) }, found);
+    report.compared(location, 1, { outcome: 'answer', value: null, codes: new Set([3]) }, found);
     expect(report.finish({ isWhole: true, triplesMin: 1, withTriples: false })).toBe(isWell);
     expect(report.coverage.lines()).toEqual(['Metadata 1: UNKNOWN_TOPIC_OR_PARTITION x1']);
     log.mockRestore();

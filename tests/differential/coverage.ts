@@ -38,10 +38,10 @@ function nameOf(code: number): string {
 }
 
 /** Every error code in a decoded answer; empty if it has no such field. */
-export function errorCodesIn(answer: unknown, codes: Set<number> = new Set()): ReadonlySet<number> {
-  if (Array.isArray(answer)) for (const item of answer) errorCodesIn(item, codes);
-  else if (answer !== null && typeof answer === 'object' && !Buffer.isBuffer(answer)) {
-    for (const [name, value] of Object.entries(answer)) {
+export function errorCodesIn(response: unknown, codes: Set<number> = new Set()): ReadonlySet<number> {
+  if (Array.isArray(response)) for (const item of response) errorCodesIn(item, codes);
+  else if (response !== null && typeof response === 'object' && !Buffer.isBuffer(response)) {
+    for (const [name, value] of Object.entries(response)) {
       if (/^error(Code)?$|ErrorCode$/.test(name) && typeof value === 'number') codes.add(value);
       else errorCodesIn(value, codes);
     }

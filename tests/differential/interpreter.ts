@@ -1,6 +1,6 @@
 /** Runs one scenario against both brokers, step by step, and compares the results. */
 import { ErrorCode } from '../../protocol';
-import type { Place } from './allowed';
+import type { Location } from './allowed';
 import { compare, type Difference, OUTCOME } from './compare';
 import { interpolate, listOf, type Moment } from './evaluate';
 import { apisOf, type RequestStep, type Scenario, type Step, versionsOf } from './language';
@@ -9,7 +9,7 @@ import { ScenarioSyntaxError } from './values';
 
 /** Gets the result of each comparison. */
 export interface Listener {
-  compared(place: Place, line: number, kafka: Result, differences: readonly Difference[]): void;
+  compared(location: Location, line: number, kafka: Result, differences: readonly Difference[]): void;
   /** The scenario is wrong: Kafka does not behave as it expects. */
   wrong(scenario: string, line: number, why: string): void;
 }
@@ -109,7 +109,7 @@ export class Run {
       if (step.isLater) await this.#both((side) => side.sendLater(step, version, moment));
       else {
         const results = await this.#both(async (side) => {
-          const result = await side.ask(step, version, moment);
+          const result = await side.request(step, version, moment);
           if (!isTryOut(step) && result.answer !== undefined) await settle(side, step.api, result.answer);
           return result;
         });
@@ -125,14 +125,14 @@ export class Run {
   }
 
   /** Our broker may fail where Kafka does not: that is a difference, and the run goes on. */
-  async #both<T>(ask: (side: Side) => Promise<T>): Promise<(T | Result)[]> {
+  async #both<T>(request: (side: Side) => Promise<T>): Promise<(T | Result)[]> {
     const { kafka, ours } = this.pair;
     const failed = (error: unknown): Result => ({
       outcome: `failed: ${error instanceof Error ? error.message : error}`,
       value: null,
       codes: new Set(),
     });
-    return Promise.all([ask(kafka), ...(ours === null ? [] : [ask(ours).catch(failed)])]);
+    return Promise.all([request(kafka), ...(ours === null ? [] : [request(ours).catch(failed)])]);
   }
 
   #compare(
@@ -142,7 +142,7 @@ export class Run {
     expect: readonly string[],
     [kafka, ours]: readonly Result[],
   ): void {
-    const place = { scenario: this.name, api, version };
+    const location = { scenario: this.name, api, version };
     for (const word of expect) {
       if (!isAsExpected(kafka!, word)) {
         const codes = [...kafka!.codes].join(' ');
@@ -157,7 +157,7 @@ export class Run {
     if (/^(timeout|never)/.test(kafka!.outcome) && !expect.includes(kafka!.outcome)) {
       this.listener.wrong(this.name, line, `${api} v${version}: Kafka: ${kafka!.outcome}`);
     }
-    this.listener.compared(place, line, kafka!, ours === undefined ? [] : differencesOf(kafka!, ours));
+    this.listener.compared(location, line, kafka!, ours === undefined ? [] : differencesOf(kafka!, ours));
   }
 }
 
@@ -167,11 +167,11 @@ function isTryOut({ body }: RequestStep): boolean {
 }
 
 /** After changes of topics or settings, waits until they are visible everywhere. */
-async function settle(side: Side, api: string, answer: unknown): Promise<void> {
+async function settle(side: Side, api: string, response: unknown): Promise<void> {
   if (/^(Incremental)?AlterConfigs$/.test(api)) await side.settleConfigs();
   if (api !== 'CreateTopics' && api !== 'DeleteTopics') return;
   const list = api === 'CreateTopics' ? 'topics' : 'responses';
-  const results = (valueAt(answer, list) ?? []) as readonly { name: string | null; errorCode: number }[];
+  const results = (valueAt(response, list) ?? []) as readonly { name: string | null; errorCode: number }[];
   const changed = results.filter(({ name, errorCode }) => name !== null && errorCode === 0);
   if (changed.length > 0)
     await side.settle(

@@ -1,5 +1,5 @@
 /** Collects and prints the results of a run. */
-import type { Allowance, Place } from './allowed';
+import type { Allowance, Location } from './allowed';
 import type { Difference } from './compare';
 import { Coverage } from './coverage';
 import type { Listener } from './interpreter';
@@ -36,14 +36,15 @@ export class Report implements Listener {
     readonly isShown: boolean,
   ) {}
 
-  compared(place: Place, line: number, kafka: Result, differences: readonly Difference[]): void {
-    const left = this.count(place, line, kafka, differences);
-    if (left.length > 0) this.differs(`${place.scenario}:${line} ${place.api} v${place.version}`, left);
+  compared(location: Location, line: number, kafka: Result, differences: readonly Difference[]): void {
+    const left = this.count(location, line, kafka, differences);
+    if (left.length > 0)
+      this.differs(`${location.scenario}:${line} ${location.api} v${location.version}`, left);
   }
 
   /** Returns the unintended differences, for `differs`. */
   count(
-    place: Place,
+    location: Location,
     line: number,
     kafka: Result,
     differences: readonly Difference[],
@@ -51,18 +52,18 @@ export class Report implements Listener {
     this.#comparisons++;
     if (this.isShown) {
       const text = `${kafka.outcome} ${JSON.stringify(kafka.value)}`;
-      console.log(`${place.scenario}:${line} ${place.api} v${place.version} ${text}`);
+      console.log(`${location.scenario}:${line} ${location.api} v${location.version} ${text}`);
     }
-    if (kafka.outcome === 'answer' && place.api !== 'raw') {
-      this.coverage.add(place.api, place.version, kafka.codes);
+    if (kafka.outcome === 'answer' && location.api !== 'raw') {
+      this.coverage.add(location.api, location.version, kafka.codes);
     } else this.#unanswered++;
-    const left = this.unintendedOf(place, differences);
+    const left = this.unintendedOf(location, differences);
     this.#intended += differences.length - left.length;
     return left;
   }
 
-  unintendedOf(place: Place, differences: readonly Difference[]): readonly Difference[] {
-    return differences.filter((difference) => !this.#isAllowed(place, difference));
+  unintendedOf(location: Location, differences: readonly Difference[]): readonly Difference[] {
+    return differences.filter((difference) => !this.#isAllowed(location, difference));
   }
 
   differs(where: string, left: readonly Difference[]): void {
@@ -75,11 +76,11 @@ export class Report implements Listener {
     if (left.length > SHOWN_PER_STEP) console.log(`  and ${left.length - SHOWN_PER_STEP} more`);
   }
 
-  #isAllowed(place: Place, difference: Difference): boolean {
+  #isAllowed(location: Location, difference: Difference): boolean {
     let isAllowed = false;
     // Marks all matching lines: of two equivalent ones, neither is stale.
     for (const allowance of this.allowed) {
-      if (!allowance.matches(place, difference)) continue;
+      if (!allowance.matches(location, difference)) continue;
       this.#needed.set(allowance, (this.#needed.get(allowance) ?? 0) + 1);
       isAllowed = true;
     }

@@ -74,22 +74,22 @@ interface Options {
   readonly isOfShares: boolean;
 }
 
-function parseArguments(words: readonly string[]): Options {
+function parseArguments(args: readonly string[]): Options {
   const after = (name: string): string | null => {
-    const at = words.indexOf(name);
-    return at < 0 ? null : (words[at + 1] ?? null);
+    const at = args.indexOf(name);
+    return at < 0 ? null : (args[at + 1] ?? null);
   };
   return {
     only: after('--only')?.split(',') ?? [],
     kafka: after('--kafka'),
     program: after('--program'),
-    isKept: words.includes('--keep'),
-    isKafkaOnly: words.includes('--kafka-only'),
-    withTriples: words.includes('--triples'),
-    isShown: words.includes('--show'),
+    isKept: args.includes('--keep'),
+    isKafkaOnly: args.includes('--kafka-only'),
+    withTriples: args.includes('--triples'),
+    isShown: args.includes('--show'),
     seed: Number(after('--seed') ?? DEFAULT_SEED),
     steps: Number(after('--steps') ?? WALK_STEPS),
-    isOfShares: words.includes('--shares'),
+    isOfShares: args.includes('--shares'),
     walk: after('--walk') === null ? null : Number(after('--walk')),
   };
 }
@@ -267,7 +267,7 @@ function open({ addresses: [first] }: Broker): Promise<Connection> {
 // The brokers are killed in an exit handler, which signals alone would skip.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 
-const words = process.argv.slice(2);
+const argv = process.argv.slice(2);
 const others = new Map([
   ['configs', compareConfigs],
   ['patterns', comparePatterns],
@@ -275,7 +275,7 @@ const others = new Map([
 ]);
 (
   others
-    .get(words[0] ?? '')?.(words)
+    .get(argv[0] ?? '')?.(argv)
     .catch(withoutPeer) ?? main()
 ).then(
   (code) => process.exit(code),

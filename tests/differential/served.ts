@@ -39,30 +39,30 @@ export async function servedBy(connection: Connection): Promise<ReadonlySet<stri
 const TRANSACTIONAL_IDS = Array.from({ length: 300 }, (_, at) => `any-${at}`);
 
 /** Repeats a request until the answer is as expected. */
-async function askUntil<Request extends Fields, Response extends Fields>(
+async function sendUntil<Request extends Fields, Response extends Fields>(
   connection: Connection,
   request: Message<Request>,
   response: Message<Response>,
   body: InputOf<Message<Request>>,
-  isReady: (answer: ValueOf<Message<Response>>) => boolean,
+  isReady: (response: ValueOf<Message<Response>>) => boolean,
 ): Promise<void> {
   const [version] = request.versions;
   const bodyOffset = responseHeaderVersion(response, version) === 0 ? 4 : 5;
   let last: ValueOf<Message<Response>> | undefined;
-  const ask = async (): Promise<boolean> => {
+  const send = async (): Promise<boolean> => {
     connection.send(Buffer.concat(encodeRequest(request, version, header, body)));
     const outcome = await connection.receive(WAIT_TIMEOUT_MS);
     if (outcome.kind !== 'answer') throw new Error(`${request.name} was answered by: ${outcome.kind}`);
     last = decode(response, version, outcome.payload, bodyOffset);
     return isReady(last);
   };
-  await waitUntil(`the expected response to ${request.name}`, ask, { intervalMs: 50, state: () => last });
+  await waitUntil(`the expected response to ${request.name}`, send, { intervalMs: 50, state: () => last });
 }
 
 /** Waits until a node knows all nodes of its cluster; closes the connection. */
 export async function untilTogether(connection: Connection, nodeCount: number): Promise<void> {
   const isWhole = ({ brokers }: ValueOf<typeof MetadataResponse>): boolean => brokers.length === nodeCount;
-  await askUntil(connection, MetadataRequest, MetadataResponse, { topics: [] }, isWhole);
+  await sendUntil(connection, MetadataRequest, MetadataResponse, { topics: [] }, isWhole);
   connection.close();
 }
 
@@ -72,10 +72,10 @@ export async function untilTogether(connection: Connection, nodeCount: number): 
  */
 export async function untilCoordinators(connection: Connection): Promise<void> {
   const isFound = ({ errorCode }: { readonly errorCode: number }): boolean => errorCode === ErrorCode.NONE;
-  await askUntil(connection, FindCoordinatorRequest, FindCoordinatorResponse, { key: 'any' }, isFound);
+  await sendUntil(connection, FindCoordinatorRequest, FindCoordinatorResponse, { key: 'any' }, isFound);
   const find = { ...FindCoordinatorRequest, versions: [1, 1] as const };
-  await askUntil(connection, find, FindCoordinatorResponse, { key: 'any', keyType: 1 }, isFound);
-  await askUntil(
+  await sendUntil(connection, find, FindCoordinatorResponse, { key: 'any', keyType: 1 }, isFound);
+  await sendUntil(
     connection,
     DescribeTransactionsRequest,
     DescribeTransactionsResponse,
@@ -84,7 +84,7 @@ export async function untilCoordinators(connection: Connection): Promise<void> {
       transactionStates.every(({ errorCode }) => errorCode === ErrorCode.TRANSACTIONAL_ID_NOT_FOUND),
   );
   // Kafka fetches its first block of producer ids on demand.
-  await askUntil(
+  await sendUntil(
     connection,
     InitProducerIdRequest,
     InitProducerIdResponse,

@@ -63,7 +63,7 @@ interface Sent {
   readonly correlationId: number;
 }
 
-const ANSWER_WITHIN_MS = 30_000;
+const RESPONSE_TIMEOUT_MS = 30_000;
 const UNTIL_PAUSE_MS = 50;
 /** How long a broker must stay silent after raw bytes, where the scenario expects silence. */
 const RAW_SILENCE_MS = 600;
@@ -99,7 +99,7 @@ export class Side implements Names {
     prefix: string,
     startMs: number,
     /** Limit for an answer, and for the wait until one is as expected. */
-    readonly maxWaitMs = ANSWER_WITHIN_MS,
+    readonly maxWaitMs = RESPONSE_TIMEOUT_MS,
   ) {
     this.prefix = prefix;
     this.#lens = new Lens(peer.dialect, prefix, startMs);
@@ -149,7 +149,7 @@ export class Side implements Names {
   }
 
   /** Sends a request and waits for the answer; with `until`, repeatedly. */
-  async ask(step: RequestStep, version: number, moment: Moment): Promise<Result> {
+  async request(step: RequestStep, version: number, moment: Moment): Promise<Result> {
     const untilMs = performance.now() + this.maxWaitMs;
     for (;;) {
       const sent = await this.#send(step, version, moment);
@@ -187,13 +187,13 @@ export class Side implements Names {
     const name = 'consumer.session.timeout.ms';
     // Within the allowed range, and different each time.
     const value = String(45_000 + (this.#correlationId % 10_000));
-    await this.#askPlainly(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
+    await this.#sendPlain(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
       resources: [{ ...resource, configs: [{ name, configOperation: 0, value }] }],
       validateOnly: false,
     });
     const untilMs = performance.now() + SETTLED_WITHIN_MS;
     for (;;) {
-      const { results } = await this.#askPlainly(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+      const { results } = await this.#sendPlain(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
         resources: [{ ...resource, configurationKeys: [name] }],
         includeSynonyms: false,
       });
@@ -207,7 +207,7 @@ export class Side implements Names {
     for (const [at] of this.peer.addresses.entries()) {
       const nodeId = at + 1;
       if (this.#gone.has(nodeId)) continue;
-      const metadata = await this.#askPlainly(
+      const metadata = await this.#sendPlain(
         MetadataRequest,
         MetadataResponse,
         9,
@@ -222,7 +222,7 @@ export class Side implements Names {
         await this.#electFirst();
         return false;
       }
-      const offsets = await this.#askPlainly(
+      const offsets = await this.#sendPlain(
         ListOffsetsRequest,
         ListOffsetsResponse,
         7,
@@ -249,10 +249,10 @@ export class Side implements Names {
   /** In scenarios the first replica leads, but a slow node may miss its election (docs/differences.md). */
   async #electFirst(): Promise<void> {
     const body = { electionType: 0, topicPartitions: null, timeoutMs: 5_000 };
-    await this.#askPlainly(ElectLeadersRequest, ElectLeadersResponse, 2, body);
+    await this.#sendPlain(ElectLeadersRequest, ElectLeadersResponse, 2, body);
   }
 
-  async #askPlainly<Q extends Fields, A extends Fields>(
+  async #sendPlain<Q extends Fields, A extends Fields>(
     request: Message<Q>,
     response: Message<A>,
     version: number,
@@ -264,7 +264,7 @@ export class Side implements Names {
     const connection = await this.#connection(client);
     const header = { correlationId: ++this.#correlationId, clientId: SETTLER };
     connection.send(Buffer.concat(encodeRequest(request, version, header, body)));
-    const outcome = await connection.receive(ANSWER_WITHIN_MS);
+    const outcome = await connection.receive(RESPONSE_TIMEOUT_MS);
     if (outcome.kind !== 'answer') throw new Error(`${request.name} was answered by: ${outcome.kind}`);
     const { bodyOffset } = decodeResponseHeader(outcome.payload, responseHeaderVersion(response, version));
     return decode(response, version, outcome.payload, bodyOffset);
@@ -328,10 +328,10 @@ export class Side implements Names {
     connection.send(
       Buffer.concat(encodeRequest(ApiVersionsRequest, 0, { correlationId, clientId: client }, {})),
     );
-    const next = await connection.receive(ANSWER_WITHIN_MS);
+    const next = await connection.receive(RESPONSE_TIMEOUT_MS);
     if (next.kind !== 'answer') return { outcome: next.kind, value: null, codes: new Set() };
     const isProbe = next.payload.readInt32BE(0) === correlationId;
-    if (!isProbe) await connection.receive(ANSWER_WITHIN_MS);
+    if (!isProbe) await connection.receive(RESPONSE_TIMEOUT_MS);
     return { outcome: isProbe ? 'silent' : 'answered', value: null, codes: new Set() };
   }
 
@@ -343,7 +343,7 @@ export class Side implements Names {
     if (outcome.kind !== 'answer') {
       return { result: { outcome: outcome.kind, value: null, codes: new Set() } };
     }
-    const answer = readAnswer(sent, outcome);
+    const answer = readReply(sent, outcome);
     this.#lens.learn(sent.step.api, answer);
     for (const { name, path } of sent.step.keep) this.variables.set(name, valueAt(answer, path));
     const normal = normalise(answer, this.#lens, sent.step.api);
@@ -358,7 +358,7 @@ function shortHex(payload: Buffer): string {
 }
 
 /** The decoded answer; errors in its form are in fields that no valid answer has. */
-function readAnswer(sent: Sent, { payload }: Extract<Outcome, { kind: 'answer' }>): unknown {
+function readReply(sent: Sent, { payload }: Extract<Outcome, { kind: 'answer' }>): unknown {
   const { response, key } = apiNamed(sent.step.api);
   // An unsupported version of ApiVersions is answered in version 0.
   const isRefusal = key === 18 && sent.version > (apiByKey(18)?.served[1] ?? 0);

@@ -32,9 +32,9 @@ test('they pass, leave no handle open, and jest ends by itself', () => {
   );
   for (const [name, text] of examples) folder.write(name, text);
   const jest = join(__dirname, '../../node_modules/jest/bin/jest.js');
-  const words = [jest, '--config', 'jest.config.json', '--runInBand', '--detectOpenHandles', '--json'];
+  const args = [jest, '--config', 'jest.config.json', '--runInBand', '--detectOpenHandles', '--json'];
   const options = ['--outputFile=result.json', '--testPathIgnorePatterns', '^$'];
-  runIn(folder, process.execPath, ...words, ...options);
+  runIn(folder, process.execPath, ...args, ...options);
   const result = JSON.parse(readFileSync(join(folder.path, 'result.json'), 'utf8')) as {
     readonly numPassedTests: number;
     readonly numTotalTests: number;
@@ -45,9 +45,9 @@ test('they pass, leave no handle open, and jest ends by itself', () => {
 
 test('their types hold', () => {
   const files = [...examples].map(([name, text]) => folder.write(name, text));
-  const words = ['--noEmit', '--strict', '--skipLibCheck', '--ignoreConfig', '--target', 'es2022'];
+  const args = ['--noEmit', '--strict', '--skipLibCheck', '--ignoreConfig', '--target', 'es2022'];
   const types = ['--module', 'preserve', '--types', 'node,jest'];
   const roots = ['--typeRoots', join(__dirname, '../../node_modules/@types')];
   const tsc = join(__dirname, '../../node_modules/.bin/tsc');
-  expect(runIn(folder, tsc, ...words, ...types, ...roots, ...files)).toBe('');
+  expect(runIn(folder, tsc, ...args, ...types, ...roots, ...files)).toBe('');
 });

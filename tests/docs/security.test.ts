@@ -34,13 +34,13 @@ function shell(lines: string): ChildProcess {
   return spawn('sh', ['-ec', lines], { cwd: folder.path, env, detached: true, stdio: 'pipe' });
 }
 
-/** What it prints, until that has `words` or it ends. */
-function printed(child: ChildProcess, words: string | null = null): Promise<string> {
+/** What it prints, until that has `message` or it ends. */
+function printed(child: ChildProcess, message: string | null = null): Promise<string> {
   return new Promise((resolve) => {
     let text = '';
     const take = (chunk: Buffer): void => {
       text += chunk.toString();
-      if (words !== null && text.includes(words)) resolve(text);
+      if (message !== null && text.includes(message)) resolve(text);
     };
     child.stdout!.on('data', take);
     child.stderr!.on('data', take);

@@ -68,18 +68,18 @@ function watch<Name extends string>(
 async function functionsRun(work: () => Promise<unknown>): Promise<ReadonlySet<string>> {
   const session = new Session();
   session.connect();
-  const ask = <T>(method: string, options?: object): T => {
-    let answer: unknown;
+  const request = <T>(method: string, options?: object): T => {
+    let response: unknown;
     session.post(method, options, (error, result) => {
       if (error !== null) throw error;
-      answer = result;
+      response = result;
     });
-    return answer as T;
+    return response as T;
   };
-  ask('Profiler.enable');
-  ask('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
+  request('Profiler.enable');
+  request('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
   await work();
-  const { result } = ask<Profiler.TakePreciseCoverageReturnType>('Profiler.takePreciseCoverage');
+  const { result } = request<Profiler.TakePreciseCoverageReturnType>('Profiler.takePreciseCoverage');
   session.disconnect();
   const run = new Set<string>();
   for (const { url, functions } of result) {

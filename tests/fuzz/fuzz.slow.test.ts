@@ -1,16 +1,16 @@
 /** A short run of `npm run fuzz`, and a check that it finds planted bugs. */
 import { spawnSync } from 'node:child_process';
 import { activeVectorSet } from '../oracle/vectors';
+import { valueSizeBytes } from './checker';
 import { loadCorpus } from './corpus';
-import { valueSizeBytes } from './judge';
-import { plantedFaults } from './planted';
+import { injectedFaults } from './injected-faults';
 import { allKinds, type FuzzOptions, runFuzz } from './run';
-import { judgedFrames } from './verdicts';
+import { checkedFrames } from './verdicts';
 
 const corpus = loadCorpus(activeVectorSet());
-const judged = judgedFrames(activeVectorSet());
+const checked = checkedFrames(activeVectorSet());
 const options: FuzzOptions = {
-  judged,
+  checked,
   seed: 1,
   first: 0,
   count: 10_000,
@@ -21,8 +21,8 @@ const options: FuzzOptions = {
 test('mutated frames, records, streams and batches are read or refused', () => {
   const report = runFuzz(corpus, options);
   expect(report.problems).toEqual([]);
-  expect(report.judged).toBe(judged.length);
-  expect(judged.length).toBeGreaterThan(500);
+  expect(report.checked).toBe(checked.length);
+  expect(checked.length).toBeGreaterThan(500);
   for (const kind of allKinds) {
     const { cases, refused } = report.kinds[kind]!;
     // Mutations that are always refused reach little code, and those that never are change little.
@@ -34,11 +34,11 @@ test('mutated frames, records, streams and batches are read or refused', () => {
 test('equal seeds make equal cases', () => {
   const run = (seed: number) => {
     const seen: string[] = [];
-    const plant = (read: (typeof corpus.request)[number]['read']) => (bytes: Buffer, chance: number) => {
+    const inject = (read: (typeof corpus.request)[number]['read']) => (bytes: Buffer, chance: number) => {
       seen.push(`${chance} ${bytes.toString('hex')}`);
       return read(bytes, chance);
     };
-    runFuzz(corpus, { ...options, seed, first: 5, count: 30, plant });
+    runFuzz(corpus, { ...options, seed, first: 5, count: 30, inject });
     return new Set(seen);
   };
   expect(run(7)).toEqual(run(7));
@@ -52,15 +52,15 @@ test.each([
   ['accepts', /Apache refuses it/],
   ['refuses', /Apache takes it|is refused as it is/],
   ['forgets', /does not come back: Error: another value/],
-] as const)('a planted fault is found: %s', (fault, words) => {
+] as const)('a planted fault is found: %s', (fault, message) => {
   const { problems } = runFuzz(corpus, {
     ...options,
     kinds: ['request'],
     problemsMax: 1,
-    plant: plantedFaults[fault],
+    inject: injectedFaults[fault],
   });
   expect(problems).toHaveLength(1);
-  expect(problems[0]!.problem).toMatch(words);
+  expect(problems[0]!.problem).toMatch(message);
 });
 
 test('a planted fault is found: hangs', () => {

@@ -1,7 +1,7 @@
 /**
  * `npm run fuzz -- --count 1200000 --seed 7`: reads mutations of everything that Apache Kafka's classes
  * wrote, as the broker does. `--first N --count 1` replays a case, `--kinds request,batch` selects
- * kinds, `--plant hangs` adds a bug that must be found; for `--write` and `--verdicts` see verdicts.ts.
+ * kinds, `--inject hangs` adds a bug that must be found; for `--write` and `--verdicts` see verdicts.ts.
  * The seeds are the committed sample, or with `--oracle` the complete set of vectors (needs Java and Maven).
  * Exits with 1 when a bug is found.
  *
@@ -14,13 +14,13 @@ import { apiByKey, peekApi } from '../../protocol';
 import { vectorSetOf } from '../oracle/generate';
 import type { VectorSet } from '../oracle/vectors';
 import { type Kind, loadCorpus } from './corpus';
-import { type PlantedFault, plantedFaults } from './planted';
+import { type InjectedFault, injectedFaults } from './injected-faults';
 import { allKinds, caseOf, type FuzzOptions, type FuzzReport, runFuzz } from './run';
-import { judgedFrames } from './verdicts';
+import { checkedFrames } from './verdicts';
 
-interface Arguments extends Omit<FuzzOptions, 'onCase' | 'plant' | 'judged'> {
+interface Arguments extends Omit<FuzzOptions, 'onCase' | 'inject' | 'checked'> {
   readonly vectors: VectorSet;
-  readonly planted: PlantedFault | null;
+  readonly injected: InjectedFault | null;
   readonly verdicts: string | undefined;
   readonly write: string | null;
   readonly hangMs: number;
@@ -34,14 +34,14 @@ interface Task {
 /** Large enough that garbage collections seldom fall into a measured read. */
 const YOUNG_GENERATION_MIB = 96;
 
-function parseArguments(words: readonly string[]): Arguments {
+function parseArguments(args: readonly string[]): Arguments {
   const value = (flag: string): string | null => {
-    const at = words.indexOf(flag);
-    return at < 0 ? null : (words[at + 1] ?? null);
+    const at = args.indexOf(flag);
+    return at < 0 ? null : (args[at + 1] ?? null);
   };
   const number = (flag: string, otherwise: number): number => Number(value(flag) ?? otherwise);
-  const planted = value('--plant');
-  if (planted !== null && !(planted in plantedFaults)) throw new Error(`no fault is called ${planted}`);
+  const injected = value('--plant');
+  if (injected !== null && !(injected in injectedFaults)) throw new Error(`no fault is called ${injected}`);
   const kinds = value('--kinds')?.split(',') ?? allKinds;
   for (const kind of kinds)
     if (!allKinds.includes(kind as Kind)) throw new Error(`no kind is called ${kind}`);
@@ -51,8 +51,8 @@ function parseArguments(words: readonly string[]): Arguments {
     count: number('--count', 1_200_000),
     kinds: kinds as readonly Kind[],
     problemsMax: number('--problems', 10),
-    vectors: vectorSetOf(words),
-    planted: planted as PlantedFault | null,
+    vectors: vectorSetOf(args),
+    injected: injected as InjectedFault | null,
     verdicts: value('--verdicts') ?? undefined,
     write: value('--write'),
     hangMs: number('--hang-ms', 10_000),
@@ -61,21 +61,21 @@ function parseArguments(words: readonly string[]): Arguments {
 
 function work({ options, progress }: Task): FuzzReport {
   const cases = new Float64Array(progress);
-  const plant = options.planted === null ? undefined : plantedFaults[options.planted];
+  const inject = options.injected === null ? undefined : injectedFaults[options.injected];
   return runFuzz(loadCorpus(options.vectors), {
     ...options,
-    judged: judgedFrames(options.vectors, options.verdicts),
+    checked: checkedFrames(options.vectors, options.verdicts),
     onCase: (index) => {
       cases[0] = index;
       cases[1]! += 1;
     },
-    ...(plant === undefined ? {} : { plant }),
+    ...(inject === undefined ? {} : { inject }),
   });
 }
 
 function print(options: Arguments, report: FuzzReport, elapsedMs: number): void {
   const lines = [`seed ${options.seed}, cases ${options.first} to ${options.first + options.count - 1}`];
-  lines.push(`${report.judged} frames with a verdict of Apache's`);
+  lines.push(`${report.checked} frames with a verdict of Apache's`);
   for (const [kind, row] of Object.entries(report.kinds)) {
     lines.push(
       `${kind.padEnd(9)} ${String(row.cases).padStart(8)} cases, ${row.refused} refused, ` +

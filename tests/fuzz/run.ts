@@ -3,11 +3,11 @@
  * seed always gives the same cases.
  */
 import { SeededRandom } from '../sim/random';
+import { check } from './checker';
 import type { Corpus, Kind, Read, Seed } from './corpus';
-import { judge } from './judge';
 import { mutate } from './mutate';
 import { readRequest } from './readers';
-import { isKnownDifference, type Judged } from './verdicts';
+import { type Checked, isKnownDifference } from './verdicts';
 
 export interface FuzzOptions {
   readonly seed: number;
@@ -15,12 +15,12 @@ export interface FuzzOptions {
   readonly first: number;
   readonly count: number;
   readonly kinds: readonly Kind[];
-  readonly judged: readonly Judged[];
+  readonly checked: readonly Checked[];
   readonly problemsMax: number;
   /** Called before each case, with -1 for unchanged bytes; shows an observer which case hangs. */
   readonly onCase?: (index: number) => void;
   /** Adds a bug to every reader, to check that it is found. */
-  readonly plant?: (read: Read) => Read;
+  readonly inject?: (read: Read) => Read;
 }
 
 export interface Problem {
@@ -41,7 +41,7 @@ export interface KindReport {
 
 export interface FuzzReport {
   readonly kinds: Partial<Record<Kind, KindReport>>;
-  readonly judged: number;
+  readonly checked: number;
   readonly problems: readonly Problem[];
 }
 
@@ -57,8 +57,12 @@ const WEIGHTS: Readonly<Record<Kind, number>> = {
 export const allKinds = Object.keys(WEIGHTS) as readonly Kind[];
 
 export function runFuzz(corpus: Corpus, options: FuzzOptions): FuzzReport {
-  const plant = options.plant ?? ((read: Read) => read);
-  const report: FuzzReport & { judged: number; problems: Problem[] } = { kinds: {}, judged: 0, problems: [] };
+  const inject = options.inject ?? ((read: Read) => read);
+  const report: FuzzReport & { checked: number; problems: Problem[] } = {
+    kinds: {},
+    checked: 0,
+    problems: [],
+  };
   const add = (index: number, name: string, problem: string, bytes: Buffer): void => {
     report.problems.push({ index, name, problem, hex: bytes.toString('hex') });
   };
@@ -66,12 +70,12 @@ export function runFuzz(corpus: Corpus, options: FuzzOptions): FuzzReport {
   const kinds = options.kinds.flatMap((kind) => new Array<Kind>(WEIGHTS[kind]).fill(kind));
 
   if (options.first === 0) {
-    for (const one of options.kinds.includes('request') ? options.judged : []) {
+    for (const one of options.kinds.includes('request') ? options.checked : []) {
       const { name, bytes, isTaken } = one;
       if (isFull()) return report;
       options.onCase?.(-1);
-      const { refusal, problem } = judge('request', plant(readRequest), bytes, 1);
-      report.judged += 1;
+      const { refusal, problem } = check('request', inject(readRequest), bytes, 1);
+      report.checked += 1;
       if (problem !== null) add(-1, name, problem, bytes);
       else if ((refusal === null) !== isTaken && !isKnownDifference(one, refusal)) {
         add(-1, name, isTaken ? `Apache takes it, here: ${refusal}` : 'Apache refuses it', bytes);
@@ -80,7 +84,7 @@ export function runFuzz(corpus: Corpus, options: FuzzOptions): FuzzReport {
     for (const { kind, name, bytes, read } of options.kinds.flatMap((one) => corpus[one])) {
       if (isFull()) return report;
       options.onCase?.(-1);
-      const { refusal, problem } = judge(kind, plant(read), bytes, 0);
+      const { refusal, problem } = check(kind, inject(read), bytes, 0);
       if (problem !== null) add(-1, name, problem, bytes);
       // The oracle's verdicts about batches are tested in storage.
       else if (refusal !== null && kind !== 'batch') add(-1, name, `is refused as it is: ${refusal}`, bytes);
@@ -90,9 +94,9 @@ export function runFuzz(corpus: Corpus, options: FuzzOptions): FuzzReport {
   for (let index = options.first; index < options.first + options.count && !isFull(); index += 1) {
     options.onCase?.(index);
     const { seed, bytes, chance } = caseOf(corpus, kinds, options.seed, index);
-    const judgement = judge(seed.kind, plant(seed.read), bytes, chance);
-    count(report.kinds, seed.kind, bytes.length, judgement);
-    if (judgement.problem !== null) add(index, seed.name, judgement.problem, bytes);
+    const assessment = check(seed.kind, inject(seed.read), bytes, chance);
+    count(report.kinds, seed.kind, bytes.length, assessment);
+    if (assessment.problem !== null) add(index, seed.name, assessment.problem, bytes);
   }
   return report;
 }
@@ -116,14 +120,17 @@ function count(
   kinds: Partial<Record<Kind, KindReport>>,
   kind: Kind,
   sizeBytes: number,
-  judgement: { refusal: string | null; allocatedSizeBytes: number; elapsedMs: number },
+  assessment: { refusal: string | null; allocatedSizeBytes: number; elapsedMs: number },
 ): void {
   kinds[kind] ??= { cases: 0, refused: 0, refusedSizeBytesMax: 0, elapsedMsMax: 0 };
   const row = kinds[kind];
   row.cases += 1;
-  if (judgement.refusal !== null) {
+  if (assessment.refusal !== null) {
     row.refused += 1;
-    row.refusedSizeBytesMax = Math.max(row.refusedSizeBytesMax, judgement.allocatedSizeBytes - 3 * sizeBytes);
+    row.refusedSizeBytesMax = Math.max(
+      row.refusedSizeBytesMax,
+      assessment.allocatedSizeBytes - 3 * sizeBytes,
+    );
   }
-  row.elapsedMsMax = Math.max(row.elapsedMsMax, judgement.elapsedMs);
+  row.elapsedMsMax = Math.max(row.elapsedMsMax, assessment.elapsedMs);
 }

@@ -11,7 +11,7 @@ import { apiByKey, peekApi } from '../../protocol';
 import type { VectorSet } from '../oracle/vectors';
 import { readLines } from '../protocol/support/oracle';
 
-export interface Judged {
+export interface Checked {
   readonly name: string;
   readonly bytes: Buffer;
   readonly isTaken: boolean;
@@ -21,7 +21,7 @@ const SAMPLE = 'tests/fuzz/testdata/verdicts.txt';
 
 const hasSchema = (bytes: Buffer): boolean => apiByKey(peekApi(bytes).apiKey) !== undefined;
 
-export function judgedFrames(set: VectorSet, file: string = SAMPLE): Judged[] {
+export function checkedFrames(set: VectorSet, file: string = SAMPLE): Checked[] {
   const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
   return [
     ...readLines(set, 'refusals.jsonl').map((line) => ({
@@ -47,7 +47,7 @@ const API_VERSIONS_KEY = 18;
  *
  * @param refusal  null: accepted here.
  */
-export function isKnownDifference({ bytes, isTaken }: Judged, refusal: string | null): boolean {
+export function isKnownDifference({ bytes, isTaken }: Checked, refusal: string | null): boolean {
   if (isTaken) return refusal?.includes('more than 100 tags') === true;
   const { apiKey, apiVersion } = peekApi(bytes);
   if (ACL_KEYS.includes(apiKey)) return true;

@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CANDIDATES } from './candidates';
-import type { Verdict } from './mutant';
+import type { CheckResult } from './mutant';
 
 export interface Kill {
   readonly rule: string;
@@ -31,9 +31,9 @@ export function readKills(): ReadonlyMap<string, Kill> {
 }
 
 /** Replaces the rows of the mutants that were tried. */
-export function writeKills(verdicts: readonly Verdict[]): void {
+export function writeKills(results: readonly CheckResult[]): void {
   const kills = new Map(readKills());
-  for (const { message, mutant, seconds, seedsNeeded } of verdicts) {
+  for (const { message, mutant, seconds, seedsNeeded } of results) {
     const text = message.split('\n')[0]!.slice(0, MESSAGE_LENGTH_MAX).trim();
     if (seedsNeeded === null) kills.delete(mutant.name);
     else {

@@ -60,7 +60,7 @@ export interface Mutant {
   readonly simulation: string;
 }
 
-export interface Verdict {
+export interface CheckResult {
   readonly mutant: Mutant;
   /** Seeds run until one failed; null when none did. */
   readonly seedsNeeded: number | null;

@@ -16,7 +16,7 @@ import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { CANDIDATES, type Candidate } from './candidates';
 import { readKills, writeKills } from './kills';
-import type { Mutant, Verdict } from './mutant';
+import type { CheckResult, Mutant } from './mutant';
 
 interface Outcome {
   readonly seedsNeeded: number | null;
@@ -80,12 +80,12 @@ async function bundle(mutant: Mutant | null, simulation: string, name: string): 
 
 /** Runs a program of Node's until it ends. `read` finds the outcome in a line that it printed, or returns null. */
 function outcomeOf(
-  words: readonly string[],
+  args: readonly string[],
   secondsMax: number,
   read: (line: string) => Outcome | null,
 ): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, words, { timeout: secondsMax * 1000 });
+    const child = spawn(process.execPath, args, { timeout: secondsMax * 1000 });
     let output = '';
     const collect = (chunk: Buffer): void => {
       output += chunk.toString();
@@ -103,8 +103,8 @@ function outcomeOf(
 
 /** Runs seeds until one fails. With `--until-failure` the simulation prints a line of JSON. */
 function hunt(outfile: string, seeds: number, secondsMax = SECONDS_MAX): Promise<Outcome> {
-  const words = ['--max-semi-space-size=32', outfile, '--until-failure', '--seeds', String(seeds)];
-  return outcomeOf(words, secondsMax, (line) =>
+  const args = ['--max-semi-space-size=32', outfile, '--until-failure', '--seeds', String(seeds)];
+  return outcomeOf(args, secondsMax, (line) =>
     line.startsWith('{"seedsNeeded"') ? (JSON.parse(line) as Outcome) : null,
   );
 }
@@ -115,7 +115,7 @@ const isTest = (simulation: string): boolean => simulation.endsWith('.test.ts');
 function runTests(mutant: Mutant | null, file: string, secondsMax = SECONDS_MAX): Promise<Outcome> {
   const jest = join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
   const globals = mutant === null ? {} : { mutant };
-  const words = [
+  const args = [
     jest,
     '--runTestsByPath',
     file,
@@ -126,7 +126,7 @@ function runTests(mutant: Mutant | null, file: string, secondsMax = SECONDS_MAX)
     '--globals',
     JSON.stringify(globals),
   ];
-  return outcomeOf(words, secondsMax, (line) => {
+  return outcomeOf(args, secondsMax, (line) => {
     if (!line.startsWith('{"num')) return null;
     const { testResults } = JSON.parse(line) as JestReport;
     const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
@@ -149,7 +149,7 @@ async function tryMutant(
   { mutant, seedsMax }: Candidate,
   number: number,
   secondsMax: number,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const startedMs = performance.now();
   let outcome: Outcome;
   try {
@@ -162,8 +162,8 @@ async function tryMutant(
   return { mutant, ...outcome, seconds: (performance.now() - startedMs) / 1000 };
 }
 
-function line(verdict: Verdict): string {
-  const { mutant, seedsNeeded, message, seconds } = verdict;
+function line(result: CheckResult): string {
+  const { mutant, seedsNeeded, message, seconds } = result;
   const needed = seedsNeeded === null ? 'SURVIVED' : `seed ${seedsNeeded}`;
   const columns = [
     needed.padEnd(12),
@@ -176,35 +176,35 @@ function line(verdict: Verdict): string {
 
 const isSample = (args: readonly string[]): boolean => args.includes('--seconds') || args.includes('--count');
 
-function chosen(words: readonly string[]): readonly Candidate[] {
+function chosen(args: readonly string[]): readonly Candidate[] {
   const after = (flag: string): string | undefined => {
-    const at = words.indexOf(flag);
-    return at < 0 ? undefined : words[at + 1];
+    const at = args.indexOf(flag);
+    return at < 0 ? undefined : args[at + 1];
   };
   const only = after('--only') ?? '';
   const matching = CANDIDATES.filter(({ mutant }) =>
     [mutant.name, mutant.file, mutant.simulation, mutant.rule].some((text) => text.includes(only)),
   );
   const rotate = Number(after('--rotate') ?? 0);
-  if (!isSample(words)) return matching;
+  if (!isSample(args)) return matching;
   const kills = readKills();
-  if (words.includes('--record')) return matching.filter(({ mutant }) => !kills.has(mutant.name));
+  if (args.includes('--record')) return matching.filter(({ mutant }) => !kills.has(mutant.name));
   const quick = matching.filter(
     ({ mutant }) => (kills.get(mutant.name)?.seconds ?? Number.POSITIVE_INFINITY) <= SAMPLED_SECONDS_MAX,
   );
-  const place = (at: number): number =>
+  const location = (at: number): number =>
     (((at * STRIDE - rotate) % quick.length) + quick.length) % quick.length;
   return quick
-    .map((candidate, at) => ({ candidate, place: place(at) }))
+    .map((candidate, at) => ({ candidate, place: location(at) }))
     .sort((left, right) => left.place - right.place)
     .map(({ candidate }) => candidate)
     .slice(0, Number(after('--count') ?? quick.length));
 }
 
 /** A simulation that fails without a mutant would find every mutant, which proves nothing. */
-async function runControls(verdicts: readonly Verdict[]): Promise<boolean> {
+async function runControls(results: readonly CheckResult[]): Promise<boolean> {
   const seedsBySimulation = new Map<string, number>();
-  for (const { mutant, seedsNeeded } of verdicts) {
+  for (const { mutant, seedsNeeded } of results) {
     const most = Math.max(seedsBySimulation.get(mutant.simulation) ?? 1, seedsNeeded ?? 1);
     seedsBySimulation.set(mutant.simulation, most);
   }
@@ -235,33 +235,33 @@ async function inParallel(work: () => Promise<boolean>): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const words = process.argv.slice(2);
+  const args = process.argv.slice(2);
   const numberAfter = (flag: string, otherwise: number): number =>
-    words.includes(flag) ? Number(words[words.indexOf(flag) + 1]) : otherwise;
+    args.includes(flag) ? Number(args[args.indexOf(flag) + 1]) : otherwise;
   const seconds = numberAfter('--seconds', Number.POSITIVE_INFINITY);
   const untilMs = performance.now() + seconds * 1000;
-  const secondsMax = seconds < SECONDS_MAX || words.includes('--count') ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
-  const queue = chosen(words).map(({ mutant, seedsMax }, number) => {
+  const secondsMax = seconds < SECONDS_MAX || args.includes('--count') ? SAMPLED_SECONDS_LIMIT : SECONDS_MAX;
+  const queue = chosen(args).map(({ mutant, seedsMax }, number) => {
     return { candidate: { mutant, seedsMax: numberAfter('--seeds', seedsMax) }, number };
   });
-  const verdicts: Verdict[] = [];
+  const results: CheckResult[] = [];
   await inParallel(async () => {
     const next = performance.now() < untilMs ? queue.shift() : undefined;
     if (next === undefined) return false;
-    const verdict = await tryMutant(next.candidate, next.number, secondsMax);
-    verdicts.push(verdict);
-    console.log(line(verdict));
+    const result = await tryMutant(next.candidate, next.number, secondsMax);
+    results.push(result);
+    console.log(line(result));
     return true;
   });
-  const isSound = await runControls(verdicts);
+  const isSound = await runControls(results);
   await rm(OUTPUT, { recursive: true, force: true });
-  if (words.includes('--record') && isSound) writeKills(verdicts);
-  const needed = verdicts.flatMap(({ seedsNeeded }) => seedsNeeded ?? []).sort((left, right) => left - right);
+  if (args.includes('--record') && isSound) writeKills(results);
+  const needed = results.flatMap(({ seedsNeeded }) => seedsNeeded ?? []).sort((left, right) => left - right);
   console.log(
-    `${needed.length} of ${verdicts.length} killed; seeds needed: ` +
+    `${needed.length} of ${results.length} killed; seeds needed: ` +
       `median ${needed[needed.length >> 1] ?? 0}, worst ${needed.at(-1) ?? 0}`,
   );
-  if (needed.length < verdicts.length || needed.length === 0 || !isSound) process.exitCode = 1;
+  if (needed.length < results.length || needed.length === 0 || !isSound) process.exitCode = 1;
 }
 
 void main();

@@ -370,9 +370,9 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'takes any header it finds for the next journal write',
     rule: 'only checked data is used',
     file: 'storage/open/recovery.ts',
-    find: '    const place = this.#place;\n    const isSameFile',
+    find: '    const journalPosition = this.#position;\n    const isSameFile',
     replace:
-      '    if (header.sequence > this.#place.sequence) return true;\n    const place = this.#place;\n    const isSameFile',
+      '    if (header.sequence > this.#position.sequence) return true;\n    const journalPosition = this.#position;\n    const isSameFile',
     simulation,
   },
   {
@@ -459,8 +459,8 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: 'reuses a journal file that is still needed',
     rule: 'files become durable in order',
     file: 'storage/store/checkpoint.ts',
-    find: 'this.#parts.journal.release(place.sequence);',
-    replace: 'this.#parts.journal.release(place.sequence + 20);',
+    find: 'this.#parts.journal.release(position.sequence);',
+    replace: 'this.#parts.journal.release(position.sequence + 20);',
     simulation,
   },
   {

@@ -125,7 +125,7 @@ const CASES_BY_CODEC: Readonly<Record<string, readonly string[]>> = {
   zstd: ['many', 'large'],
 };
 /** The sample keeps the Produce versions around 7, which introduced zstd, and the oldest and newest. */
-const OMITTED_VERDICTS = /^zstd-in-produce-v(?:4|5|8|9|10|11|12)$/;
+const OMITTED_RESULTS = /^zstd-in-produce-v(?:4|5|8|9|10|11|12)$/;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -155,13 +155,13 @@ function producerScenarios(): Fields[] {
 }
 
 function batchSamples(): ReadonlyMap<string, readonly string[]> {
-  const verdicts = oracleLines<OracleLine>('batches-bad.jsonl')
-    .filter((line) => line.hex !== undefined && !OMITTED_VERDICTS.test(line.case))
+  const results = oracleLines<OracleLine>('batches-bad.jsonl')
+    .filter((line) => line.hex !== undefined && !OMITTED_RESULTS.test(line.case))
     .map(bare);
   const toLines = (values: readonly object[]) => values.map((value) => JSON.stringify(value));
   return new Map([
     ['batches.jsonl', toLines(validBatches())],
-    ['batches-bad.jsonl', toLines(verdicts)],
+    ['batches-bad.jsonl', toLines(results)],
     ['producer-state.jsonl', toLines(producerScenarios())],
   ]);
 }

@@ -74,7 +74,7 @@ export class Checkers {
     this.#chains.set(replica, hashes);
   }
 
-  readAsked(context: number): void {
+  readRequested(context: number): void {
     this.#reads.set(context, this.committedIndex);
   }
 

@@ -292,7 +292,9 @@ test('a candidate whose log is below the floor gets no vote, though it has more 
   const isGranted = (lastIndex: number): boolean => {
     const node = new Node({ ...options(1, [0], 1), floor: { term: 1, index: 5 } });
     node.step({ kind: 'pre-vote', from: other, to: self, term: 2, lastIndex, lastTerm: 1 });
-    return node.ready()!.messages.some((answer) => answer.kind === 'pre-vote-response' && answer.granted);
+    return node
+      .ready()!
+      .messages.some((response) => response.kind === 'pre-vote-response' && response.granted);
   };
   expect([isGranted(4), isGranted(5)]).toEqual([false, true]);
 });

@@ -156,7 +156,7 @@ export class Simulation {
         return void this.#change(this.#someLeader());
       case 'disk':
         if (this.#random.below(100) < this.#faults.diskPercent) this.#complete(replica);
-        return void this.#answerHostWork();
+        return void this.#completeHostWork();
       case 'deliver':
         return void this.#deliver();
       case 'tick':
@@ -222,7 +222,7 @@ export class Simulation {
     } else if (what === 'transfer') {
       node.transferLeadership(this.#replicas[this.#random.below(this.#replicas.length)]!.id);
     } else if (what === 'read') {
-      this.#checkers.readAsked(++this.#contexts);
+      this.#checkers.readRequested(++this.#contexts);
       node.readIndex(this.#contexts);
     } else if (node.proposalRefusal(4) === null) {
       const bytes = Buffer.alloc(4);
@@ -275,7 +275,7 @@ export class Simulation {
     this.#drain(replica);
   }
 
-  #answerHostWork(): void {
+  #completeHostWork(): void {
     const snapshot = this.#snapshots.shift();
     if (snapshot !== undefined) this.#sendSnapshot(snapshot.leader, this.#replicas[snapshot.to.nodeId - 1]!);
     const pending = this.#reads.shift();
@@ -357,7 +357,7 @@ export class Simulation {
         if (round % 4 === 0) this.#act(replica, 'propose');
         this.#complete(replica);
       }
-      while (this.#reads.length + this.#snapshots.length > 0) this.#answerHostWork();
+      while (this.#reads.length + this.#snapshots.length > 0) this.#completeHostWork();
       for (const message of this.#wire.splice(0)) this.#arrive(message);
       if (this.#isHealed(goal)) return;
     }

@@ -110,7 +110,7 @@ export class Transcript {
         this.#refused(node.transferLeadership(parseReplica(command.words[1]!)) ? null : 'no');
       }),
     'answer-read': ({ options }) =>
-      this.#answerRead(Number(options.get('count') ?? Number.POSITIVE_INFINITY)),
+      this.#completeRead(Number(options.get('count') ?? Number.POSITIVE_INFINITY)),
     state: () => {
       for (const replica of this.#replicas.values()) this.#print(stateLine(replica));
     },
@@ -140,9 +140,9 @@ export class Transcript {
     if (reason !== null) this.#print(`refused: ${reason}`);
   }
 
-  #create(words: readonly string[], options: ReadonlyMap<string, string>): void {
-    const ids = words.map(parseReplica);
-    const voters = (options.get('voters') ?? words.join(',')).split(',').map(parseReplica);
+  #create(args: readonly string[], options: ReadonlyMap<string, string>): void {
+    const ids = args.map(parseReplica);
+    const voters = (options.get('voters') ?? args.join(',')).split(',').map(parseReplica);
     this.#config = { ...CONFIG };
     for (const [key, value] of options) {
       if (key in CONFIG) this.#config = { ...this.#config, [key]: Number(value) };
@@ -155,7 +155,7 @@ export class Transcript {
       replica.start(this.#firstMembership(replica));
       this.#drain(replica);
     }
-    if (options.has('down')) this.#print(`down: ${words.join(' ')}`);
+    if (options.has('down')) this.#print(`down: ${args.join(' ')}`);
   }
 
   /** Writes a log before the start: `log 2 1,1,3 term=4 vote=1` has terms 1, 1, 3 from index 2 on. */
@@ -224,7 +224,7 @@ export class Transcript {
   }
 
   /** The host reads the requested entries from the log: `count`, or as many as the size allows. */
-  #answerRead(count: number, isIn = (_name: string): boolean => true): void {
+  #completeRead(count: number, isIn = (_name: string): boolean => true): void {
     const due = this.#reads.filter(
       ({ replica, read }) => isIn(renderReplica(replica.id)) && isIn(renderReplica(read.to)),
     );
@@ -263,7 +263,7 @@ export class Transcript {
         this.#drain(replica);
         moved = true;
       }
-      this.#answerRead(Number.POSITIVE_INFINITY, isIn);
+      this.#completeRead(Number.POSITIVE_INFINITY, isIn);
       const arriving = this.#wire.filter((m) => isIn(renderReplica(m.from)) && isIn(renderReplica(m.to)));
       this.#wire = this.#wire.filter((message) => !arriving.includes(message));
       for (const message of arriving) this.#arrive(message);

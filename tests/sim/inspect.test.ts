@@ -72,16 +72,16 @@ function imageOf(world: StorageWorld): { disk: MemoryDisk; queue: Queue } {
 }
 
 /** All answers of a store over these files. */
-function answersOf({ disk, queue }: { disk: MemoryDisk; queue: Queue }): string {
+function responsesOf({ disk, queue }: { disk: MemoryDisk; queue: Queue }): string {
   try {
     const { store } = openStore(disk, queue);
-    return [...store.logs()].map((log) => answersOfLog(log, queue)).join('\n');
+    return [...store.logs()].map((log) => responsesOfLog(log, queue)).join('\n');
   } catch (error) {
     return `refused: ${(error as Error).message}`;
   }
 }
 
-function answersOfLog(log: StoredLog, queue: Queue): string {
+function responsesOfLog(log: StoredLog, queue: Queue): string {
   const { key, hardState, firstIndex, lastIndex, startOffset, endOffset, epochs, savedState } = log;
   const head = JSON.stringify({
     key,
@@ -106,13 +106,13 @@ function answersOfLog(log: StoredLog, queue: Queue): string {
 const checkedText = (kind: number, bytes: Buffer): string =>
   `${kind === EntryKind.batch ? 'batch' : 'payload'} ${bytes.toString('base64')}`;
 
-interface Judged {
+interface Checked {
   readonly kind: 'missed' | 'found' | 'harmless';
   readonly text: string;
 }
 
 /** Damages one file, and compares how the store's answers changed with the report of verify. */
-function judge(seed: number): Judged {
+function check(seed: number): Checked {
   const world = lived(seed);
   const whole = imageOf(world);
   const before = verifyDirectory(whole.disk, () => whole.queue.settle());
@@ -143,7 +143,7 @@ function judge(seed: number): Judged {
     text = (error as Error).message;
     files = [text.split(' ')[0]!];
   }
-  const isChanged = answersOf(imageOf(world)) !== answersOf(whole);
+  const isChanged = responsesOf(imageOf(world)) !== responsesOf(whole);
   if (isChanged && text === '') return { kind: 'missed', text: `seed ${seed}: ${world.lines.at(-1)}` };
   // No other file is reported. A journal write whose first bytes are damaged is missed at the end of the one
   // before it, which may be in another journal file.
@@ -156,7 +156,7 @@ test('verify finds every damage of the storage simulation that a store would ans
   const counts = { missed: 0, found: 0, harmless: 0 };
   const missed: string[] = [];
   for (let seed = 1; seed <= 60; seed++) {
-    const { kind, text } = judge(seed);
+    const { kind, text } = check(seed);
     counts[kind]++;
     if (kind === 'missed') missed.push(text);
   }

@@ -55,10 +55,10 @@ const REPEAT_EVERY = 100;
 /** Runs allocate much short-lived memory: a larger nursery halves the time spent on garbage collection. */
 const WORKER_FLAGS = ['--enable-source-maps', '--max-semi-space-size=32'];
 
-function parseArguments(words: readonly string[], seedsDefault: number): Arguments {
+function parseArguments(args: readonly string[], seedsDefault: number): Arguments {
   const number = (flag: string, otherwise: number): number => {
-    const at = words.indexOf(flag);
-    return at < 0 ? otherwise : Number(words[at + 1]);
+    const at = args.indexOf(flag);
+    return at < 0 ? otherwise : Number(args[at + 1]);
   };
   return {
     seeds: number('--seeds', seedsDefault),
@@ -67,10 +67,10 @@ function parseArguments(words: readonly string[], seedsDefault: number): Argumen
     seconds: number('--seconds', Number.POSITIVE_INFINITY),
     workers: number('--workers', availableParallelism()),
     failuresMax: number('--failures', 3),
-    seed: words.includes('--seed') ? number('--seed', 1) : null,
-    isTracing: words.includes('--trace'),
-    isWorker: words.includes('--worker'),
-    untilFailure: words.includes('--until-failure'),
+    seed: args.includes('--seed') ? number('--seed', 1) : null,
+    isTracing: args.includes('--trace'),
+    isWorker: args.includes('--worker'),
+    untilFailure: args.includes('--until-failure'),
   };
 }
 
@@ -127,7 +127,7 @@ function runWorkers({ file, flags = [] }: SeedProgram, options: Arguments): Prom
   let running = options.workers;
   return new Promise((done) => {
     for (let at = 0; at < options.workers; at++) {
-      const words = [
+      const args = [
         '--worker',
         '--first',
         options.first + at,
@@ -140,7 +140,7 @@ function runWorkers({ file, flags = [] }: SeedProgram, options: Arguments): Prom
         ...(Number.isFinite(options.seconds) ? ['--seconds', options.seconds] : []),
         ...flags.filter((flag) => process.argv.includes(flag)),
       ];
-      const worker: ChildProcess = fork(file, words.map(String), { execArgv: WORKER_FLAGS });
+      const worker: ChildProcess = fork(file, args.map(String), { execArgv: WORKER_FLAGS });
       let hasReported = false;
       worker.on('message', (message) => {
         hasReported = true;

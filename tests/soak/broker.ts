@@ -3,12 +3,12 @@ import type { ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { folder, startCommand } from '../bench/rivals';
+import { folder, startCommand } from '../bench/brokers';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { freePort } from '../support/ports';
 import type { ProbeReading, ProbeRequest } from './probe';
 
-const ANSWER_WITHIN_MS = 60_000;
+const RESPONSE_TIMEOUT_MS = 60_000;
 
 export class SoakBroker {
   private constructor(
@@ -41,7 +41,7 @@ export class SoakBroker {
       format: 'cjs',
       logLevel: 'warning',
     });
-    const [command = '', ...words] = startCommand(port, data, [
+    const [command = '', ...args] = startCommand(port, data, [
       '--admin-port',
       String(adminPort),
       ...overrides.flatMap((pair) => ['--override', pair]),
@@ -49,7 +49,7 @@ export class SoakBroker {
     const startedAtMs = performance.now();
     const broker = await startBrokerProcess({
       command: [command, '--expose-gc', '--require', probe],
-      args: words,
+      args: args,
       logFile: logFile(data),
       ipc: true,
       port,
@@ -63,17 +63,17 @@ export class SoakBroker {
 
   /** Reads the present values. */
   look(): Promise<ProbeReading> {
-    return this.#ask('look');
+    return this.#request('look');
   }
 
   /** Reads the values after a garbage collection. */
   settle(): Promise<ProbeReading> {
-    return this.#ask('settle');
+    return this.#request('settle');
   }
 
-  #ask(request: ProbeRequest): Promise<ProbeReading> {
+  #request(request: ProbeRequest): Promise<ProbeReading> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error('the probe is silent')), ANSWER_WITHIN_MS);
+      const timer = setTimeout(() => reject(new Error('the probe is silent')), RESPONSE_TIMEOUT_MS);
       const died = (): void => reject(new Error(`the broker has exited\n${this.broker.describe()}`));
       this.child.once('exit', died);
       this.child.once('message', (reading) => {

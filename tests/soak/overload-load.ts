@@ -51,12 +51,12 @@ export async function write(
     while (!isOver()) {
       const partition = partitionOf(request++);
       const sentAtMs = performance.now();
-      const answer = await connection.send(produceExchange, {
+      const response = await connection.send(produceExchange, {
         acks: -1,
         timeoutMs: TIMEOUT_MS,
         topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
       });
-      const { errorCode } = answer.responses[0]!.partitionResponses[0]!;
+      const { errorCode } = response.responses[0]!.partitionResponses[0]!;
       if (errorCode !== 0) throw new Error(`partition ${partition}: error ${errorCode}`);
       acknowledged(partition, performance.now() - sentAtMs);
     }
@@ -68,18 +68,18 @@ export async function write(
 export async function poll(
   connection: ClientConnection,
   { topic, waitMs, isOver }: { topic: string; waitMs: number; isOver: () => boolean },
-  answered: (lateMs: number) => void,
+  responded: (lateMs: number) => void,
 ): Promise<void> {
   while (!isOver()) {
     const sentAtMs = performance.now();
-    const answer = await connection.send(fetchExchange, {
+    const response = await connection.send(fetchExchange, {
       maxWaitMs: waitMs,
       minBytes: 1,
       topics: [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }],
     });
-    const errorCode = answer.errorCode || (answer.responses[0]?.partitions[0]?.errorCode ?? 0);
+    const errorCode = response.errorCode || (response.responses[0]?.partitions[0]?.errorCode ?? 0);
     if (errorCode !== 0) throw new Error(`a waiting consumer got error ${errorCode}`);
-    answered(performance.now() - sentAtMs - waitMs);
+    responded(performance.now() - sentAtMs - waitMs);
   }
 }
 
@@ -101,12 +101,12 @@ export async function readThrough(
   let fetchOffset = 0;
   let sizeBytes = 0;
   while (!isOver()) {
-    const answer = await connection.send(fetchExchange, {
+    const response = await connection.send(fetchExchange, {
       maxWaitMs: 0,
       minBytes: 1,
       topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: sizeBytesMax }] }],
     });
-    const { errorCode, records, highWatermark } = answer.responses[0]!.partitions[0]!;
+    const { errorCode, records, highWatermark } = response.responses[0]!.partitions[0]!;
     const count = Math.floor((records?.length ?? 0) / batchSizeBytes);
     if (errorCode !== 0 || count === 0)
       throw new Error(`offset ${fetchOffset}: error ${errorCode}, ${count} batches`);

@@ -10,9 +10,9 @@ import { runOk } from '../../compat-tests/process';
 import type { ClientConnection } from '../../src/client/connection';
 import { latestTimestamp, listOffsets } from '../../src/client/offsets';
 import { createTopics } from '../../src/client/topics';
+import { commandArgs, runProgram } from '../bench/brokers';
 import { figure } from '../bench/figure';
 import { clusterAt } from '../bench/group-load';
-import { commandWords, runProgram } from '../bench/rivals';
 import { freePort } from '../support/ports';
 import { SoakBroker } from './broker';
 import { batchOf, health, openConnections, poll, readThrough, write } from './overload-load';
@@ -149,7 +149,7 @@ async function overload(seconds: number): Promise<readonly Check[]> {
   waitsMs.sort((left, right) => left - right);
   const total = waitsMs.length;
   const sentMb = (total * WRITER_BATCH_SIZE_BYTES) / 1e6;
-  for (const words of new Set([...failures, ...bad])) console.log(`  ${words}`);
+  for (const message of new Set([...failures, ...bad])) console.log(`  ${message}`);
   return [
     {
       what: `${WRITERS} writers with ${WRITER_REQUESTS} batches of 256 KiB in flight each, ${figure(CONSUMERS)} waiting consumers, ${figure(CONNECTIONS)} connections`,
@@ -411,7 +411,7 @@ async function readers(seconds: number): Promise<readonly Check[]> {
 const parts = { overload, partitions, connections, stored, readers };
 
 async function main(): Promise<number> {
-  const { after } = commandWords();
+  const { after } = commandArgs();
   const only = after('--only', '');
   const seconds = Number(after('--seconds', '10'));
   await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });

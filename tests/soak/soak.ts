@@ -16,8 +16,8 @@ import { committedOffsets } from '../../src/client/groups';
 import { earliestTimestamp, latestTimestamp, listOffsets } from '../../src/client/offsets';
 import { Reader } from '../../src/client/reader';
 import { createTopics } from '../../src/client/topics';
+import { cache, commandArgs, runProgram, writeBetween } from '../bench/brokers';
 import { clusterAt } from '../bench/group-load';
-import { cache, commandWords, runProgram, writeBetween } from '../bench/rivals';
 import { logTail, SoakBroker } from './broker';
 import { Ledger } from './ledger';
 import {
@@ -217,7 +217,7 @@ async function run(broker: SoakBroker, minutes: number, recordsPerS: number): Pr
 }
 
 async function main(): Promise<number> {
-  const { after, has } = commandWords();
+  const { after, has } = commandArgs();
   const minutes = Number(after('--minutes', '60'));
   await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
   const broker = await SoakBroker.start(DATA);

@@ -24,7 +24,7 @@ function result(samples: readonly Sample[], violations: readonly string[] = []):
   return { ...counts, minutes: 10, records: 12e6, samples, violations, recheckedRecords: 9, members };
 }
 
-const verdicts = (soak: SoakResult): string[] =>
+const results = (soak: SoakResult): string[] =>
   renderSoak(soak)
     .text.split('\n')
     .filter((line) => /\| (met|missed|too short to judge) \|$/.test(line))
@@ -32,7 +32,7 @@ const verdicts = (soak: SoakResult): string[] =>
 
 test('bounds that hold', () => {
   const soak = result([sample(0, 100, 12), sample(10e6, 100.5, 12), sample(20e6, 101, 12)]);
-  expect(verdicts(soak)).toEqual([
+  expect(results(soak)).toEqual([
     '| growth of RSS without mapped files | 0.50 ± 0.00 MB | ≤ 1 MB',
     '| event loop delay, p99.9 | 12 ms | ≤ 30 ms',
     '| violated guarantees; records verified after `kill -9` | 0; 9 | 0',

@@ -1,6 +1,6 @@
 /** The results of a soak test as a table with verdicts. */
 import { figure } from '../bench/figure';
-import { plain, type Rendered, renderVerdicts, type Verdict } from '../bench/verdicts';
+import { type CheckResult, plain, type Rendered, renderResults } from '../bench/verdicts';
 import { fitLine } from './fit';
 import type { ProbeReading } from './probe';
 
@@ -32,10 +32,10 @@ const LOOP_DELAY_MS_MAX = 30;
 const LOOP_DELAY_COUNT_MIN = 10_000;
 
 export function renderSoak(result: SoakResult): Rendered {
-  return renderVerdicts([...loadRows(result), ...costRows(result.samples), promiseRow(result)]);
+  return renderResults([...loadRows(result), ...costRows(result.samples), promiseRow(result)]);
 }
 
-function loadRows(result: SoakResult): readonly Verdict[] {
+function loadRows(result: SoakResult): readonly CheckResult[] {
   const { minutes, records, members, topics, groups, commits, configs, trims } = result;
   return [
     plain(
@@ -54,7 +54,7 @@ function loadRows(result: SoakResult): readonly Verdict[] {
   ];
 }
 
-function costRows(samples: readonly Sample[]): readonly Verdict[] {
+function costRows(samples: readonly Sample[]): readonly CheckResult[] {
   const [first, last] = [samples[0], samples.at(-1)];
   if (first === undefined || last === undefined || samples.length < 3) return [];
   const slope = (value: (sample: Sample) => number): string => {
@@ -106,7 +106,7 @@ function slopeMb(samples: readonly Sample[], value: (sample: Sample) => number) 
   return fitLine(samples.map((sample) => [sample.records / RECORDS_PER_SLOPE, value(sample) / 1e6]));
 }
 
-function promiseRow({ violations, recheckedRecords }: SoakResult): Verdict {
+function promiseRow({ violations, recheckedRecords }: SoakResult): CheckResult {
   return {
     what: `violated guarantees; records verified after \`kill -9\``,
     value: `${violations.length}; ${figure(recheckedRecords)}`,

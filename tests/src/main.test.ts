@@ -140,9 +140,9 @@ test('a formatted directory belongs to its cluster from the first start on, with
   const broker = pyralog('kafka-server-start', file, '--override', 'num.partitions=2');
   await broker.serving();
   const server = broker.address;
-  const asked = pyralog('kafka-cluster', 'cluster-id', '--bootstrap-server', server, '--config', user);
-  expect(await asked.exit).toBe(0);
-  expect(asked.lines).toEqual([`Cluster ID: ${id}`]);
+  const requested = pyralog('kafka-cluster', 'cluster-id', '--bootstrap-server', server, '--config', user);
+  expect(await requested.exit).toBe(0);
+  expect(requested.lines).toEqual([`Cluster ID: ${id}`]);
   expect(broker.lines.join('\n')).not.toContain("Apache Kafka's data");
   broker.child.kill('SIGTERM');
   expect(await broker.exit).toBe(0);
@@ -256,7 +256,7 @@ describe('--processes', () => {
 
   test('options for the brokers of one process are refused', async () => {
     const others = [['--nodes', '2'], ['--test-controls']];
-    expect(await Promise.all(others.map((words) => failure('start', '--processes', '2', ...words)))).toEqual([
+    expect(await Promise.all(others.map((args) => failure('start', '--processes', '2', ...args)))).toEqual([
       'exit 1\n--processes and --nodes cannot be combined',
       'exit 1\n--processes --test-controls: test controls need all brokers in one process; use --nodes',
     ]);
@@ -327,7 +327,7 @@ test('a log that is not read keeps no client waiting, nor the end of the process
   execFileSync('mkfifo', [pipe]);
   const reader = openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK);
   const port = await freePort();
-  const words = ['start', '--port', String(port), '--data-dir', join(work, 'unread')];
+  const args = ['start', '--port', String(port), '--data-dir', join(work, 'unread')];
   const limit = ['--override', 'max.connections.per.ip=1', '--override', 'admin.port=-1'];
   const broker = run(
     {},
@@ -337,7 +337,7 @@ test('a log that is not read keeps no client waiting, nor the end of the process
     'sh',
     process.execPath,
     bundle,
-    ...words,
+    ...args,
     ...limit,
   );
   const dial = (): Promise<boolean> =>
@@ -354,10 +354,10 @@ test('a log that is not read keeps no client waiting, nor the end of the process
   });
   // Each refusal is a line; a pipe holds some hundred of them.
   for (let round = 0; round < 50; round++) await Promise.all(Array.from({ length: 40 }, dial));
-  const answered = new Promise<Buffer>((answer) => client.once('data', answer));
+  const responded = new Promise<Buffer>((response) => client.once('data', response));
   // ApiVersions, version 0.
   client.write(Buffer.from('0000000a00120000000000070000', 'hex'));
-  expect((await answered).readInt32BE(4)).toBe(7);
+  expect((await responded).readInt32BE(4)).toBe(7);
   await broker.stop();
   closeSync(reader);
 });
@@ -408,7 +408,7 @@ test('start --env takes the variables of a container, and names them in its mess
     /Kafka Server started/,
     /Transitioning from RECOVERY to RUNNING/,
   ];
-  for (const words of awaited) expect(broker.lines.join('\n')).toMatch(words);
+  for (const args of awaited) expect(broker.lines.join('\n')).toMatch(args);
   const other = run({ ...env, KAFKA_NODE_ID: '6' }, process.execPath, bundle, 'start', '--env');
   expect(await other.exit).toBe(1);
   expect(other.lines.at(-1)).toMatch(
@@ -483,8 +483,8 @@ test('an explicit admin port that is in use ends the start', async () => {
   const broker = pyralog('start', '--port', '0', '--admin-port', '0', '--data-dir', join(work, 'admin'));
   await broker.serving();
   const taken = String(await broker.adminPort());
-  const answer = await fetch(`http://localhost:${taken}/readyz`);
-  expect([answer.status, await answer.text()]).toEqual([200, 'ready\n']);
+  const response = await fetch(`http://localhost:${taken}/readyz`);
+  expect([response.status, await response.text()]).toEqual([200, 'ready\n']);
   const second = ['start', '--port', '0', '--data-dir', join(work, 'admin2'), '--admin-port', taken];
   expect(await failure(...second)).toContain(`Port in use: cannot listen on *:${taken} (admin)`);
   broker.child.kill('SIGTERM');

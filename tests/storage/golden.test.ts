@@ -120,9 +120,9 @@ function describeStore(store: LogStore, queue: Queue): string {
     for (const entry of entriesOf(log, queue)) {
       const payload =
         entry.kind === EntryKind.batch ? `${entry.bytes.length} bytes` : JSON.stringify(String(entry.bytes));
-      const place = `${entry.baseOffset}..${entry.nextOffset}`;
+      const position = `${entry.baseOffset}..${entry.nextOffset}`;
       lines.push(
-        `  ${entry.index} term ${entry.term} kind ${entry.kind} ${place} time ${entry.maxTimestamp} ${payload}`,
+        `  ${entry.index} term ${entry.term} kind ${entry.kind} ${position} time ${entry.maxTimestamp} ${payload}`,
       );
     }
     lines.push(`  read ${readAll(log, queue).length} bytes`);

@@ -14,17 +14,17 @@ export interface Verified {
 }
 
 /** @param run  Runs all operations in flight. */
-function answerOf<T>(run: () => void, ask: (done: (value: T) => void) => void): T {
-  const answers: T[] = [];
-  ask((value) => answers.push(value));
+function responseOf<T>(run: () => void, request: (done: (value: T) => void) => void): T {
+  const responses: T[] = [];
+  request((value) => responses.push(value));
   run();
-  if (answers.length !== 1) throw new Error(`${answers.length} answers`);
-  return answers[0]!;
+  if (responses.length !== 1) throw new Error(`${responses.length} answers`);
+  return responses[0]!;
 }
 
 /** Throws if the directory cannot be inspected. */
 export function inspect(disk: Disk, run: () => void): Inspection {
-  const { error, found } = answerOf<{ error: Error | null; found: Inspection }>(run, (done) =>
+  const { error, found } = responseOf<{ error: Error | null; found: Inspection }>(run, (done) =>
     inspectDirectory(disk, (error, found) => done({ error, found })),
   );
   if (error !== null) throw error;
@@ -38,9 +38,9 @@ export function verifyDirectory(
 ): Verified {
   const inspection = inspect(disk, run);
   const logs = inspection.logs.map((log) =>
-    answerOf<VerifiedLog>(run, (done) => verifyLog(inspection, log, { stateDamage }, done)),
+    responseOf<VerifiedLog>(run, (done) => verifyLog(inspection, log, { stateDamage }, done)),
   );
-  const stray = answerOf<StrayFiles>(run, (done) => strayFiles(inspection, done));
+  const stray = responseOf<StrayFiles>(run, (done) => strayFiles(inspection, done));
   return {
     inspection,
     logs,
@@ -51,11 +51,11 @@ export function verifyDirectory(
 
 /** All entries and damage that a walk finds. */
 export function walkAll(inspection: Inspection, log: Log, run: () => void, fromOffset?: number): Walked[] {
-  const { disk, placeOf } = inspection;
-  const walk = new LogWalk(disk, log, { placeOf, ...(fromOffset === undefined ? {} : { fromOffset }) });
+  const { disk, positionOf } = inspection;
+  const walk = new LogWalk(disk, log, { positionOf, ...(fromOffset === undefined ? {} : { fromOffset }) });
   const all: Walked[] = [];
   for (;;) {
-    const items = answerOf<readonly Walked[] | null>(run, (done) => walk.next(done));
+    const items = responseOf<readonly Walked[] | null>(run, (done) => walk.next(done));
     if (items === null) return all;
     all.push(...items);
   }

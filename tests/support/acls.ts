@@ -1,6 +1,6 @@
 /** Brokers with an authorizer, whose super user is bob, and clients that have logged in. */
 import { apiByKey } from '../../protocol';
-import { decodeAnswer } from './memory-client';
+import { decodeReply } from './memory-client';
 import { logIn, nextFrame, plainListener } from './sasl';
 import { type SimulatedBroker, startSimulatedBroker } from './simulated-broker';
 
@@ -23,7 +23,7 @@ export async function askerOn({ connect, world }: SimulatedBroker, login: typeof
     const { request, response } = apiByKey(apiKey)!;
     client.send(request, version, body);
     const frame = await nextFrame(world, client);
-    return frame === null ? 'closed' : decodeAnswer(response, version, frame);
+    return frame === null ? 'closed' : decodeReply(response, version, frame);
   };
 }
 

@@ -121,13 +121,13 @@ export class BrokerWorld {
   }
 
   /** Submits an append and returns at once. */
-  ask(name: string, records: Buffer, index: number, done: (outcome: AppendOutcome) => void): void {
+  request(name: string, records: Buffer, index: number, done: (outcome: AppendOutcome) => void): void {
     const promise = { acks: -1, timeoutMs: 30_000, apiVersion: 9, origin: 'client' } as const;
     this.partition(name, index).append({ records, lease: ownedMemory, ...promise }, { ordered() {}, done });
   }
 
   append(name: string, records: Buffer, index = 0): Promise<AppendOutcome> {
-    return this.until(new Promise((resolve) => this.ask(name, records, index, resolve)));
+    return this.until(new Promise((resolve) => this.request(name, records, index, resolve)));
   }
 
   fetch(name: string, offset: number, index = 0): Promise<FetchOutcome> {

@@ -7,7 +7,7 @@ import { type BrokerOptions, type RunningBroker, startBroker } from '../../src/b
 import { defaultBrokerConfig } from '../../src/config/broker-config';
 import { createWorld, SimulatedMachine } from '../sim/host';
 import { lineLogger, replicasPerTurn } from './fixtures';
-import { decodeAnswer, elapse, elapseUntil, MemoryClient } from './memory-client';
+import { decodeReply, elapse, elapseUntil, MemoryClient } from './memory-client';
 
 const CLIENT_PORT = 9092;
 const PEER_PORT = 9093;
@@ -139,7 +139,7 @@ export class ClusterWorld {
   /**
    * Sends a request to one broker on a permanent connection, and lets time pass until the answer is there.
    */
-  async ask<Request extends Fields, Response extends Fields>(
+  async request<Request extends Fields, Response extends Fields>(
     nodeId: number,
     request: Message<Request>,
     response: Message<Response>,
@@ -154,6 +154,6 @@ export class ClusterWorld {
     client.send(request, version, body);
     await elapseUntil(this.world, () => client.frames.length > at || client.isClosed, 60_000);
     if (client.frames.length <= at) throw new Error(`${request.name}: the connection was closed`);
-    return decodeAnswer(response, version, client.frames[at]!);
+    return decodeReply(response, version, client.frames[at]!);
   }
 }

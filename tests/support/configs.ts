@@ -21,10 +21,15 @@ export async function alterConfigs(
     configOperation: value === null ? 1 : 0,
     value,
   }));
-  const { responses } = await broker.ask(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
-    resources: [{ resourceType, resourceName, configs }],
-    validateOnly: false,
-  });
+  const { responses } = await broker.request(
+    IncrementalAlterConfigsRequest,
+    IncrementalAlterConfigsResponse,
+    1,
+    {
+      resources: [{ resourceType, resourceName, configs }],
+      validateOnly: false,
+    },
+  );
   return responses[0]!.errorCode;
 }
 
@@ -37,7 +42,7 @@ export async function configTexts(
   resourceName: string,
   configurationKeys: readonly string[] | null,
 ): Promise<Record<string, string>> {
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType, resourceName, configurationKeys }],
   });
   return Object.fromEntries(

@@ -163,9 +163,9 @@ export class Fleet {
     return { name, allSizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) };
   }
 
-  /** How often the log of a broker has contained `words` since its first start. */
-  countOf(words: string, nodeId: number): number {
-    return readFileSync(this.#logFile(nodeId), 'utf8').split(words).length - 1;
+  /** How often the log of a broker has contained `message` since its first start. */
+  countOf(message: string, nodeId: number): number {
+    return readFileSync(this.#logFile(nodeId), 'utf8').split(message).length - 1;
   }
 
   logTail(nodeId: number, lines: number): string {

@@ -18,7 +18,7 @@ import {
   SyncGroupResponse,
   type ValueOf,
 } from '../../protocol';
-import { decodeAnswer, elapseUntil, type MemoryClient } from './memory-client';
+import { decodeReply, elapseUntil, type MemoryClient } from './memory-client';
 import { type SimulatedBroker, startSimulatedBroker } from './simulated-broker';
 
 /** A broker with few group partitions, whose coordinators are loaded. */
@@ -31,7 +31,7 @@ export async function startGroupBroker(
 }
 
 export async function findCoordinator(broker: SimulatedBroker, key: string): Promise<void> {
-  const found = await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key });
+  const found = await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key });
   if (found.errorCode !== 0) throw new Error(`${key}: ${found.errorCode} ${found.errorMessage}`);
 }
 
@@ -99,7 +99,7 @@ export class Member {
       async value(withinMs = 60_000) {
         await elapseUntil(world, () => client.frames.length > at || client.isClosed, withinMs);
         if (client.frames.length <= at) throw new Error(`${request.name}: the connection was closed`);
-        return decodeAnswer(response, version, client.frames[at]!);
+        return decodeReply(response, version, client.frames[at]!);
       },
     };
   }
@@ -128,10 +128,10 @@ export class Member {
   }
 
   /** Stores member id and generation from the answer. */
-  joined(answer: Joined): Joined {
-    this.memberId = answer.memberId;
-    this.generationId = answer.generationId;
-    return answer;
+  joined(response: Joined): Joined {
+    this.memberId = response.memberId;
+    this.generationId = response.generationId;
+    return response;
   }
 
   beginSync(assignments: Readonly<Record<string, string>> = {}, version = 5): Awaited<Synced> {
@@ -184,7 +184,7 @@ export async function commitOffsets(
     committedOffset,
     committedMetadata: '',
   }));
-  const { topics } = await broker.ask(OffsetCommitRequest, OffsetCommitResponse, 9, {
+  const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, 9, {
     groupId,
     memberId: '',
     topics: [{ name, partitions }],
@@ -194,7 +194,7 @@ export async function commitOffsets(
 
 /** All committed offsets of a group, as `topic-partition: offset`. */
 export async function committedOffsets(broker: SimulatedBroker, groupId: string): Promise<string[]> {
-  const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, {
+  const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 8, {
     groups: [{ groupId, topics: null }],
   });
   const [group] = groups;

@@ -119,7 +119,7 @@ export function correlationIdOf(frame: Buffer): number {
   return frame.readInt32BE(0);
 }
 
-export function decodeAnswer<F extends Fields>(
+export function decodeReply<F extends Fields>(
   message: Message<F>,
   version: number,
   frame: Buffer,

@@ -35,7 +35,7 @@ export class MovingCluster extends ClusterWorld {
     await cluster.start();
     const placed = assignments.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }));
     const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments: placed, configs: [] };
-    const { topics } = await cluster.ask(cluster.via, CreateTopicsRequest, CreateTopicsResponse, 7, {
+    const { topics } = await cluster.request(cluster.via, CreateTopicsRequest, CreateTopicsResponse, 7, {
       topics: [topic],
       timeoutMs: 30_000,
     });
@@ -114,7 +114,7 @@ export class MovingCluster extends ClusterWorld {
       timeoutMs: 10_000,
       topics: [{ name: 't', partitions: [{ partitionIndex, replicas }] }],
     };
-    const { responses } = await this.ask(
+    const { responses } = await this.request(
       this.via,
       AlterPartitionReassignmentsRequest,
       AlterPartitionReassignmentsResponse,
@@ -129,7 +129,7 @@ export class MovingCluster extends ClusterWorld {
     const resource =
       of === 'topic' ? { resourceType: 2, resourceName: 't' } : { resourceType: 4, resourceName: '' };
     const request = { resources: [{ ...resource, configs }], validateOnly: false };
-    const { responses } = await this.ask(
+    const { responses } = await this.request(
       this.via,
       IncrementalAlterConfigsRequest,
       IncrementalAlterConfigsResponse,
@@ -147,7 +147,13 @@ export class MovingCluster extends ClusterWorld {
   async write(text: string): Promise<string> {
     const topicData = [{ name: 't', partitionData: [{ index: 0, records: textBatch(text) }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: 5_000, topicData };
-    const { responses } = await this.ask(await this.#leader(), ProduceRequest, ProduceResponse, 9, request);
+    const { responses } = await this.request(
+      await this.#leader(),
+      ProduceRequest,
+      ProduceResponse,
+      9,
+      request,
+    );
     return errorName(responses[0]!.partitionResponses[0]!.errorCode);
   }
 
@@ -155,7 +161,7 @@ export class MovingCluster extends ClusterWorld {
     const topics = [
       { topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] },
     ];
-    const { responses } = await this.ask(await this.#leader(), FetchRequest, FetchResponse, 11, {
+    const { responses } = await this.request(await this.#leader(), FetchRequest, FetchResponse, 11, {
       maxWaitMs: 0,
       minBytes: 0,
       topics,

@@ -27,8 +27,8 @@ async function install(version: string): Promise<string> {
   const bin = join(folder, 'node_modules', name, 'bin');
   if (existsSync(bin)) return bin;
   mkdirSync(folder, { recursive: true });
-  const words = ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', `${name}@${version}`];
-  await runOk('npm', words, { timeoutMs: WITHIN_MS });
+  const args = ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', `${name}@${version}`];
+  await runOk('npm', args, { timeoutMs: WITHIN_MS });
   return bin;
 }
 
@@ -36,11 +36,11 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
   const bin = await install(version);
   const report = join(bin, 'jest.json');
   const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
-  const words = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];
+  const args = ['node_modules/jest/bin/jest.js', '--json', `--outputFile=${report}`];
   // This replaces the configured patterns, so the slow tests run too.
-  for (const pattern of ['/node_modules/', ...skipped]) words.push(`--testPathIgnorePatterns=${pattern}`);
+  for (const pattern of ['/node_modules/', ...skipped]) args.push(`--testPathIgnorePatterns=${pattern}`);
   rmSync(report, { force: true });
-  const { code, stderr } = await run(join(bin, 'node'), words, { env, timeoutMs: WITHIN_MS });
+  const { code, stderr } = await run(join(bin, 'node'), args, { env, timeoutMs: WITHIN_MS });
   if (!existsSync(report)) throw new Error(`jest wrote no report on Node ${version}:\n${stderr}`);
   const result = JSON.parse(readFileSync(report, 'utf8')) as JestResult;
   const failed = result.numFailedTests + result.numRuntimeErrorTestSuites;
@@ -50,9 +50,9 @@ async function test(version: string, skipped: readonly string[]): Promise<boolea
 }
 
 async function main(): Promise<void> {
-  const words = process.argv.slice(2);
-  const named = words.filter((word) => word !== '--of-node');
-  const skipped = named.length < words.length ? COMPUTING : [];
+  const args = process.argv.slice(2);
+  const named = args.filter((word) => word !== '--of-node');
+  const skipped = named.length < args.length ? COMPUTING : [];
   for (const version of named.length > 0 ? named : VERSIONS)
     if (!(await test(version, skipped))) process.exitCode = 1;
 }

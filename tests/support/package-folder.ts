@@ -70,9 +70,9 @@ export function makePackageFolder(options: { readonly types: boolean }): Package
 }
 
 /** Runs a program in `folder`; throws with its output when it exits with an error. */
-export function runIn(folder: PackageFolder, command: string, ...words: readonly string[]): string {
+export function runIn(folder: PackageFolder, command: string, ...args: readonly string[]): string {
   try {
-    return execFileSync(command, words, {
+    return execFileSync(command, args, {
       cwd: folder.path,
       encoding: 'utf8',
       stdio: 'pipe',
@@ -80,6 +80,6 @@ export function runIn(folder: PackageFolder, command: string, ...words: readonly
     });
   } catch (error) {
     const { stdout, stderr } = error as { readonly stdout: string; readonly stderr: string };
-    throw new Error(`${command} ${words.join(' ')}\n${stdout}\n${stderr}`);
+    throw new Error(`${command} ${args.join(' ')}\n${stdout}\n${stderr}`);
   }
 }

@@ -27,7 +27,7 @@ export const TOPIC_ID = '11111111-1111-4111-8111-111111111111';
 export const OTHER_TOPIC_ID = '22222222-2222-4222-8222-222222222222';
 
 /** An answer that may not have arrived yet. */
-export class Answer<T> {
+export class Reply<T> {
   value: T | null = null;
   readonly take = (value: T): void => {
     assert(this.value === null, 'answered twice');
@@ -44,28 +44,28 @@ export abstract class PartitionClient {
   abstract until(isDone: () => boolean): void;
 
   /** Submits an append and returns at once. A large batch is not in the log yet then. */
-  ask(
+  request(
     partition: PartitionReplica,
     records: Buffer,
     request: Partial<AppendRequest> = {},
-  ): Answer<AppendOutcome> {
-    const answer = new Answer<AppendOutcome>();
-    partition.append({ ...defaultAppend, records, ...request }, { ordered() {}, done: answer.take });
-    return answer;
+  ): Reply<AppendOutcome> {
+    const response = new Reply<AppendOutcome>();
+    partition.append({ ...defaultAppend, records, ...request }, { ordered() {}, done: response.take });
+    return response;
   }
 
   /** Appends and runs events until the answer has arrived. */
   append(partition: PartitionReplica, records: Buffer, request: Partial<AppendRequest> = {}): AppendOutcome {
-    const answer = this.ask(partition, records, request);
-    this.until(() => answer.isThere);
-    return answer.value!;
+    const response = this.request(partition, records, request);
+    this.until(() => response.isThere);
+    return response.value!;
   }
 
   fetch(partition: PartitionReplica, offset: number, request: Partial<FetchRequest> = {}): FetchOutcome {
-    const answer = new Answer<FetchOutcome>();
-    partition.fetch({ ...defaultFetch, offset, ...request }, answer.take);
-    this.until(() => answer.isThere);
-    return answer.value!;
+    const response = new Reply<FetchOutcome>();
+    partition.fetch({ ...defaultFetch, offset, ...request }, response.take);
+    this.until(() => response.isThere);
+    return response.value!;
   }
 }
 
@@ -139,7 +139,7 @@ export class PartitionWorld extends PartitionClient {
   }
 
   create(index = 0, config: TopicConfig = topicConfig(), topicId = TOPIC_ID): PartitionReplica {
-    const created = new Answer<{ error: Error | null }>();
+    const created = new Reply<{ error: Error | null }>();
     const spec = { topicId, topicName: 't', index, replicas: [1], config };
     this.partitions.create(spec, (error) => created.take({ error }));
     this.until(() => created.isThere);
@@ -185,10 +185,10 @@ export class PartitionWorld extends PartitionClient {
     isolation: Isolation = 'read_uncommitted',
     currentLeaderEpoch = -1,
   ): OffsetOutcome {
-    const answer = new Answer<OffsetOutcome>();
-    partition.listOffset({ timestamp, isolation, currentLeaderEpoch }, answer.take);
-    this.until(() => answer.isThere);
-    return answer.value!;
+    const response = new Reply<OffsetOutcome>();
+    partition.listOffset({ timestamp, isolation, currentLeaderEpoch }, response.take);
+    this.until(() => response.isThere);
+    return response.value!;
   }
 }
 

@@ -52,13 +52,13 @@ test('one process never gets a port twice', async () => {
 
 test('processes that compete for a range get different ports, which a kill releases', async () => {
   const range = privateRange(40);
-  const rivals = await Promise.all([drain(range), drain(range), drain(range)]);
-  const taken = rivals.flatMap(({ ports }) => ports);
+  const baselines = await Promise.all([drain(range), drain(range), drain(range)]);
+  const taken = baselines.flatMap(({ ports }) => ports);
   expect(taken.length).toBeGreaterThan(0);
   expect(new Set(taken).size).toBe(taken.length);
   await expect(freePorts(1, range)).rejects.toThrow('no 1 consecutive ports are free');
 
-  await Promise.all(rivals.map(({ child }) => child.kill('SIGKILL')));
+  await Promise.all(baselines.map(({ child }) => child.kill('SIGKILL')));
   expect((await drain(range)).ports).toEqual(expect.arrayContaining(taken));
 });
 

@@ -314,12 +314,12 @@ class ProtoWriter {
     };
   }
 
-  #field(scope: readonly string[], number: number, place: 'message' | 'oneof' | 'extend'): string {
+  #field(scope: readonly string[], number: number, location: 'message' | 'oneof' | 'extend'): string {
     const { random } = this;
     const labels = this.#isProto3
       ? ['', '', 'optional', 'repeated']
-      : ['optional', 'repeated', place === 'extend' ? 'optional' : 'required'];
-    const label = this.#or(place === 'oneof' ? '' : random.pick(labels), [
+      : ['optional', 'repeated', location === 'extend' ? 'optional' : 'required'];
+    const label = this.#or(location === 'oneof' ? '' : random.pick(labels), [
       '',
       'optional',
       'required',
@@ -332,7 +332,7 @@ class ProtoWriter {
     }
     const name = this.#name(random.pick(['f', 'f', 'some_field_', '_f', 'camelCase']));
     const type = this.#type(scope);
-    if (this.#isOdd() || (place === 'message' && random.chance(0.12))) {
+    if (this.#isOdd() || (location === 'message' && random.chance(0.12))) {
       const key = this.#or(random.pick([...INTEGERS, 'bool', 'string']), ['float', 'bytes', type.name]);
       return `map<${key}, ${type.name}> ${name} ${assignment}${this.#brackets('Field')};`;
     }
@@ -340,7 +340,7 @@ class ProtoWriter {
     if (this.#isOdd()) special.push(`default = ${random.pick(ODD_VALUES)}`);
     else if (!this.#isProto3 && label !== 'repeated' && type.defaults.length > 0 && random.chance(0.4))
       special.push(`default = ${random.pick(type.defaults)}`);
-    if (place !== 'extend' && random.chance(0.1)) special.push(`json_name = "${this.#name('j')}"`);
+    if (location !== 'extend' && random.chance(0.1)) special.push(`json_name = "${this.#name('j')}"`);
     return `${label} ${type.name} ${name} ${assignment}${this.#brackets('Field', special)};`;
   }
 

@@ -17,33 +17,33 @@ export interface SetQuotas {
 
 /** Returns the code and the text of each result. */
 export async function setQuotas(
-  { ask }: Pick<SimulatedBroker, 'ask'>,
+  { request }: Pick<SimulatedBroker, 'request'>,
   entries: readonly SetQuotas[],
   { validateOnly = false, version = 1 } = {},
 ): Promise<string[]> {
-  const answer = await ask(AlterClientQuotasRequest, AlterClientQuotasResponse, version, {
+  const response = await request(AlterClientQuotasRequest, AlterClientQuotasResponse, version, {
     entries: entries.map(({ entity, values }) => ({
       entity: namesOf(entity),
       ops: Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
     })),
     validateOnly,
   });
-  return answer.entries.map(({ errorCode, errorMessage }) => `${errorCode} ${errorMessage}`);
+  return response.entries.map(({ errorCode, errorMessage }) => `${errorCode} ${errorMessage}`);
 }
 
 type Components = readonly (readonly [type: string, matchType: number, match: string | null])[];
 
 export async function describeQuotas(
-  { ask }: Pick<SimulatedBroker, 'ask'>,
+  { request }: Pick<SimulatedBroker, 'request'>,
   components: Components = [],
   { strict = false, version = 1 } = {},
 ) {
-  const answer = await ask(DescribeClientQuotasRequest, DescribeClientQuotasResponse, version, {
+  const response = await request(DescribeClientQuotasRequest, DescribeClientQuotasResponse, version, {
     components: components.map(([entityType, matchType, match]) => ({ entityType, matchType, match })),
     strict,
   });
-  if (answer.errorCode !== 0) return `${answer.errorCode} ${answer.errorMessage}`;
-  return answer.entries!.map(({ entity, values }) => ({
+  if (response.errorCode !== 0) return `${response.errorCode} ${response.errorMessage}`;
+  return response.entries!.map(({ entity, values }) => ({
     entity: entityOf(entity),
     values: Object.fromEntries(values.map(({ key, value }) => [key, value])),
   }));

@@ -10,7 +10,7 @@ import {
 } from '../../protocol';
 import { clientExchange, type SaslLogin } from '../../src/security/sasl/client';
 import type { World } from '../sim/host';
-import { decodeAnswer, elapseUntil, type MemoryClient } from './memory-client';
+import { decodeReply, elapseUntil, type MemoryClient } from './memory-client';
 
 /** The next answer; null if the connection closes without one. */
 export async function nextFrame(world: World, client: MemoryClient): Promise<Buffer | null> {
@@ -27,7 +27,7 @@ export async function exchange<Q extends Fields, S extends Fields>(
 ): Promise<ValueOf<Message<S>> | null> {
   client.send(request, version, body);
   const frame = await nextFrame(world, client);
-  return frame === null ? null : decodeAnswer(response, version, frame);
+  return frame === null ? null : decodeReply(response, version, frame);
 }
 
 export const handshakeApi = [SaslHandshakeRequest, SaslHandshakeResponse] as const;
@@ -45,10 +45,10 @@ export async function logIn(
   if (shaken?.errorCode !== 0) return null;
   const { answer, first } = clientExchange(login, 'nonce-of-the-test');
   for (let authBytes: Buffer | null = first; ; ) {
-    const answered = await exchange(world, client, authenticateApi, version, { authBytes });
-    if (answered === null || answered.errorCode !== 0) return answered;
-    authBytes = answer(answered.authBytes);
-    if (authBytes === null) return answered;
+    const responded = await exchange(world, client, authenticateApi, version, { authBytes });
+    if (responded === null || responded.errorCode !== 0) return responded;
+    authBytes = answer(responded.authBytes);
+    if (authBytes === null) return responded;
   }
 }
 

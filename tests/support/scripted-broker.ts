@@ -45,16 +45,17 @@ export async function scriptedBroker(scripts: Readonly<Record<number, Script>>):
     const body = decode(api.request, apiVersion, frame, header.bodyOffset);
     requests.push(`${apiKey} ${apiVersion}`);
     const script = scripts[apiKey] ?? (apiKey === API_VERSIONS_KEY ? () => served : () => 'close');
-    const answer = script(body as never, apiVersion);
-    if (answer === null) return;
-    if (answer === 'close') {
+    const response = script(body as never, apiVersion);
+    if (response === null) return;
+    if (response === 'close') {
       socket.destroy();
       return;
     }
     // An unsupported version of ApiVersions is answered in version 0.
-    const isOld = apiKey === API_VERSIONS_KEY && (answer as { readonly errorCode?: number }).errorCode === 35;
+    const isOld =
+      apiKey === API_VERSIONS_KEY && (response as { readonly errorCode?: number }).errorCode === 35;
     const version = isOld ? 0 : apiVersion;
-    const parts = encodeResponse(api.response, version, header.correlationId, answer as InputOf<Message>);
+    const parts = encodeResponse(api.response, version, header.correlationId, response as InputOf<Message>);
     // Byte by byte at first: a reader must not depend on the sizes of reads.
     const bytes = Buffer.concat(parts);
     for (let at = 0; at < Math.min(6, bytes.length); at++) socket.write(bytes.subarray(at, at + 1));

@@ -10,7 +10,7 @@ import {
   type ValueOf,
 } from '../../protocol';
 import { startGroupBroker } from './groups';
-import { decodeAnswer, elapse, elapseUntil, type MemoryClient } from './memory-client';
+import { decodeReply, elapse, elapseUntil, type MemoryClient } from './memory-client';
 import type { SimulatedBroker } from './simulated-broker';
 import { texts } from './topics';
 
@@ -68,10 +68,15 @@ export class ShareMember {
     body: Partial<InputOf<typeof ShareGroupHeartbeatRequest>>,
   ): Promise<ValueOf<typeof ShareGroupHeartbeatResponse>> {
     const { groupId, memberEpoch, memberId } = this;
-    const asked = { groupId, memberId, memberEpoch, ...body };
-    const answer = await this.broker.ask(ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse, 1, asked);
-    if (answer.errorCode === 0) this.memberEpoch = answer.memberEpoch;
-    return answer;
+    const requested = { groupId, memberId, memberEpoch, ...body };
+    const response = await this.broker.request(
+      ShareGroupHeartbeatRequest,
+      ShareGroupHeartbeatResponse,
+      1,
+      requested,
+    );
+    if (response.errorCode === 0) this.memberEpoch = response.memberEpoch;
+    return response;
   }
 
   /** Sends a ShareFetch for partition 0 and returns how to await its answer. */
@@ -100,16 +105,17 @@ export class ShareMember {
     });
     return async () => {
       await elapseUntil(this.broker.world, () => this.client.frames.length > expected, 20_000);
-      const answer = decodeAnswer(ShareFetchResponse, version, this.client.frames[expected]!);
-      if (answer.errorCode === 0) this.sessionEpoch++;
-      return answer;
+      const response = decodeReply(ShareFetchResponse, version, this.client.frames[expected]!);
+      if (response.errorCode === 0) this.sessionEpoch++;
+      return response;
     };
   }
 
   async fetch(...sent: Parameters<ShareMember['send']>): Promise<FetchedPartition> {
-    const answer = await this.send(...sent)();
-    if (answer.errorCode !== 0) throw new Error(`ShareFetch: ${answer.errorCode} ${answer.errorMessage}`);
-    return answer.responses[0]?.partitions[0] ?? nothing;
+    const response = await this.send(...sent)();
+    if (response.errorCode !== 0)
+      throw new Error(`ShareFetch: ${response.errorCode} ${response.errorMessage}`);
+    return response.responses[0]?.partitions[0] ?? nothing;
   }
 
   async acknowledge(
@@ -128,9 +134,9 @@ export class ShareMember {
       ...body,
     });
     await elapseUntil(this.broker.world, () => this.client.frames.length > expected, 20_000);
-    const answer = decodeAnswer(ShareAcknowledgeResponse, version, this.client.frames[expected]!);
-    if (answer.errorCode === 0) this.sessionEpoch++;
-    return answer;
+    const response = decodeReply(ShareAcknowledgeResponse, version, this.client.frames[expected]!);
+    if (response.errorCode === 0) this.sessionEpoch++;
+    return response;
   }
 }
 

@@ -29,9 +29,9 @@ export class StateClient {
   static async start(): Promise<StateClient> {
     const broker = await startShareBroker();
     const client = new StateClient(broker, await createTopic(broker, 't'));
-    const asked = { keyType: 2, coordinatorKeys: [`g:${uuidToBase64(client.topicId)}:0`] };
+    const requested = { keyType: 2, coordinatorKeys: [`g:${uuidToBase64(client.topicId)}:0`] };
     for (let tries = 0; tries < 20; tries++) {
-      const found = await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 6, asked);
+      const found = await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 6, requested);
       if (found.coordinators[0]!.errorCode === 0) return client;
       await elapse(broker.world, 100);
     }
@@ -44,15 +44,22 @@ export class StateClient {
   }
 
   async initialize(stateEpoch: number, startOffset: number) {
-    const asked = this.#topics({ stateEpoch, startOffset });
+    const requested = this.#topics({ stateEpoch, startOffset });
     return only(
-      await this.broker.ask(InitializeShareGroupStateRequest, InitializeShareGroupStateResponse, 0, asked),
+      await this.broker.request(
+        InitializeShareGroupStateRequest,
+        InitializeShareGroupStateResponse,
+        0,
+        requested,
+      ),
     );
   }
 
   async read(leaderEpoch: number) {
-    const asked = this.#topics({ leaderEpoch });
-    return only(await this.broker.ask(ReadShareGroupStateRequest, ReadShareGroupStateResponse, 0, asked));
+    const requested = this.#topics({ leaderEpoch });
+    return only(
+      await this.broker.request(ReadShareGroupStateRequest, ReadShareGroupStateResponse, 0, requested),
+    );
   }
 
   async write(
@@ -63,26 +70,36 @@ export class StateClient {
     version = 1,
   ) {
     const change = { stateEpoch, leaderEpoch, startOffset, stateBatches };
-    const asked = this.#topics({ ...change, ...(version > 0 && { deliveryCompleteCount: 0 }) });
+    const requested = this.#topics({ ...change, ...(version > 0 && { deliveryCompleteCount: 0 }) });
     return only(
-      await this.broker.ask(WriteShareGroupStateRequest, WriteShareGroupStateResponse, version, asked),
+      await this.broker.request(
+        WriteShareGroupStateRequest,
+        WriteShareGroupStateResponse,
+        version,
+        requested,
+      ),
     );
   }
 
   async delete() {
     return only(
-      await this.broker.ask(DeleteShareGroupStateRequest, DeleteShareGroupStateResponse, 0, this.#topics({})),
+      await this.broker.request(
+        DeleteShareGroupStateRequest,
+        DeleteShareGroupStateResponse,
+        0,
+        this.#topics({}),
+      ),
     );
   }
 
   async summarize(version = 1) {
-    const asked = this.#topics({ leaderEpoch: 0 });
+    const requested = this.#topics({ leaderEpoch: 0 });
     return only(
-      await this.broker.ask(
+      await this.broker.request(
         ReadShareGroupStateSummaryRequest,
         ReadShareGroupStateSummaryResponse,
         version,
-        asked,
+        requested,
       ),
     );
   }

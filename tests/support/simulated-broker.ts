@@ -5,7 +5,7 @@ import { defaultBrokerConfig } from '../../src/config/broker-config';
 import type { Logger } from '../../src/telemetry/logger';
 import { createWorld, SimulatedMachine, type World } from '../sim/host';
 import { replicasPerTurn } from './fixtures';
-import { decodeAnswer, elapseUntil, MemoryClient } from './memory-client';
+import { decodeReply, elapseUntil, MemoryClient } from './memory-client';
 
 export interface SimulatedBroker {
   readonly world: World;
@@ -15,7 +15,7 @@ export interface SimulatedBroker {
   readonly lines: string[];
   connect(from?: string): Promise<MemoryClient>;
   /** Sends a request on a permanent connection, and waits for the answer. */
-  ask<Request extends Fields, Response extends Fields>(
+  request<Request extends Fields, Response extends Fields>(
     request: Message<Request>,
     response: Message<Response>,
     version: number,
@@ -77,14 +77,14 @@ export async function startOn(
     broker: running,
     lines,
     connect,
-    async ask(request, response, version, body) {
+    async request(request, response, version, body) {
       if (client === null || client.isClosed) client = await connect();
       const { frames } = client;
       const before = frames.length;
       client.send(request, version, body);
       await elapseUntil(world, () => frames.length > before || client!.isClosed, 60_000);
       if (frames.length === before) throw new Error(`${request.name} v${version}: the connection was closed`);
-      return decodeAnswer(response, version, frames[before]!);
+      return decodeReply(response, version, frames[before]!);
     },
     restart(kind, next = overrides) {
       machine.crash(kind);

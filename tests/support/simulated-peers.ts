@@ -33,7 +33,7 @@ interface Known {
   readonly unanswered: Set<() => void>;
 }
 
-type Take = (from: PeerIdentity, body: Buffer, answer: (body: Buffer) => void) => void;
+type Take = (from: PeerIdentity, body: Buffer, response: (body: Buffer) => void) => void;
 
 export class PeerNetwork {
   /** Mean travel time of a message. Milliseconds. */
@@ -201,19 +201,19 @@ export class SimulatedPeers implements Peers {
     this.#network.carry(this, nodeId, () => (target) => target.take(this.self, topic, body, () => {}));
   }
 
-  ask(
+  request(
     nodeId: number,
     topic: string,
     body: Buffer,
     timeoutMs: number,
-    done: (error: PeerRequestError | null, answer: Buffer | null) => void,
+    done: (error: PeerRequestError | null, response: Buffer | null) => void,
   ): void {
     let isDone = false;
-    const finish = (error: PeerRequestError | null, answer: Buffer | null): void => {
+    const finish = (error: PeerRequestError | null, response: Buffer | null): void => {
       if (isDone || !this.#lifetime.alive) return;
       isDone = true;
       known?.unanswered.delete(lose);
-      done(error, answer);
+      done(error, response);
     };
     const lose = (): void =>
       finish(new PeerRequestError('LOST', `the contact with node ${nodeId} broke before the answer`), null);
@@ -229,8 +229,8 @@ export class SimulatedPeers implements Peers {
       finish(new PeerRequestError('TIMED_OUT', `node ${nodeId} has not answered in ${timeoutMs} ms`), null),
     );
     this.#network.carry(this, nodeId, () => (target) => {
-      target.take(this.self, topic, body, (answer) => {
-        this.#network.carry(target, this.self.nodeId, () => () => finish(null, answer));
+      target.take(this.self, topic, body, (response) => {
+        this.#network.carry(target, this.self.nodeId, () => () => finish(null, response));
       });
     });
   }
@@ -249,8 +249,8 @@ export class SimulatedPeers implements Peers {
     return this.#known.get(nodeId)?.contact ?? null;
   }
 
-  take(from: PeerIdentity, topic: string, body: Buffer, answer: (body: Buffer) => void): void {
-    this.#topics.get(topic)?.(from, body, answer);
+  take(from: PeerIdentity, topic: string, body: Buffer, response: (body: Buffer) => void): void {
+    this.#topics.get(topic)?.(from, body, response);
   }
 
   begin(peer: PeerIdentity, contact: PeerConnection): void {

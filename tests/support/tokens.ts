@@ -49,17 +49,17 @@ const user = (name: string) => ({ principalType: 'User', principalName: name });
 export async function createToken(
   { world }: SimulatedBroker,
   client: MemoryClient,
-  asked: { owner?: string; renewers?: readonly string[]; maxLifetimeMs?: number; version?: number } = {},
+  requested: { owner?: string; renewers?: readonly string[]; maxLifetimeMs?: number; version?: number } = {},
 ): Promise<CreateDelegationTokenResponse> {
-  const { maxLifetimeMs = -1, owner, renewers = [], version = 3 } = asked;
+  const { maxLifetimeMs = -1, owner, renewers = [], version = 3 } = requested;
   const api = [CreateDelegationTokenRequest, CreateDelegationTokenResponse] as const;
-  const answer = await exchange(world, client, api, version, {
+  const response = await exchange(world, client, api, version, {
     ownerPrincipalType: owner === undefined ? null : 'User',
     ownerPrincipalName: owner ?? null,
     renewers: renewers.map(user),
     maxLifetimeMs,
   });
-  return answer!;
+  return response!;
 }
 
 export async function renewToken(

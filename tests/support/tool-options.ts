@@ -16,9 +16,9 @@ export interface ToolOptions {
 export function readToolOptions(): readonly ToolOptions[] {
   const lines = readFileSync('tests/src/cli/kafka-tools/kafka-options.txt', 'utf8').trimEnd().split('\n');
   return lines.map((line) => {
-    const words = line.split(' ');
-    const called = words.filter((word) => !word.startsWith('-')).join(' ');
-    const ofKafka = words.filter((word) => word.startsWith('-'));
+    const args = line.split(' ');
+    const called = args.filter((word) => !word.startsWith('-')).join(' ');
+    const ofKafka = args.filter((word) => word.startsWith('-'));
     return { called, ofKafka, ours: optionTables.get(called) ?? null };
   });
 }

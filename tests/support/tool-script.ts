@@ -29,7 +29,7 @@ export interface ToolOutcome {
   readonly stderr: string;
 }
 
-export type RunTool = (name: string, words: readonly string[], input: string) => Promise<ToolOutcome>;
+export type RunTool = (name: string, args: readonly string[], input: string) => Promise<ToolOutcome>;
 
 export interface ScriptWorld {
   readonly bootstrap: string;
@@ -41,7 +41,7 @@ export interface ScriptWorld {
 }
 
 /** Runs a tool of this project in this process. */
-export const runOwn: RunTool = async (name, words, input) => {
+export const runOwn: RunTool = async (name, args, input) => {
   const [out, err]: [Buffer[], Buffer[]] = [[], []];
   const terminal: Terminal = {
     print: async (text) => {
@@ -52,7 +52,7 @@ export const runOwn: RunTool = async (name, words, input) => {
     input: chunksOf(input),
     isTyped: false,
   };
-  const code = await runNamed(name, words, terminal);
+  const code = await runNamed(name, args, terminal);
   return { code, stdout: Buffer.concat(out).toString(), stderr: Buffer.concat(err).toString() };
 };
 
@@ -98,7 +98,7 @@ async function play(
       .replaceAll('BROKER', world.bootstrap)
       .replaceAll('CERTIFICATES', resolve('tests/support/certificates'))
       .replace('LAST_HMAC', state.hmac);
-  const [name, ...words] = command!
+  const [name, ...args] = command!
     .match(/(?:'[^']*'|[^\s'])+/g)!
     .map((word) => named(word.replaceAll("'", '')));
   const text = named(input).replaceAll('\\n', '\n').replaceAll('\\t', '\t');
@@ -107,7 +107,7 @@ async function play(
     return `${line}\n\n`;
   }
   const address = sigil === '$' ? ['--bootstrap-server', world.bootstrap] : [];
-  const outcome = await world.run(name!, [...words, ...address], text);
+  const outcome = await world.run(name!, [...args, ...address], text);
   if (file !== undefined) writeFileSync(join(folder, file), outcome.stdout);
   state.hmac = outcome.stdout.match(HMAC)?.at(-1) ?? state.hmac;
   const stdout = mask === undefined ? outcome.stdout : masked(outcome.stdout);
@@ -216,8 +216,8 @@ function withoutLogs(text: string): readonly string[] {
         .trimEnd()
         .replace(/^Exception in thread "main" /, '')
         .replace(/ In version 5\.0, .*/, '');
-      const words = inOrder(own.replace(/^(?:(?:\w+\.)+\w+(?:Exception|Error): )+/, ''));
-      if (words !== lines.at(-1)) lines.push(words);
+      const args = inOrder(own.replace(/^(?:(?:\w+\.)+\w+(?:Exception|Error): )+/, ''));
+      if (args !== lines.at(-1)) lines.push(args);
     }
   }
   return lines;

@@ -50,7 +50,7 @@ export async function createTopic(
     assignments: [],
     configs,
   };
-  const { topics } = await broker.ask(CreateTopicsRequest, CreateTopicsResponse, 7, { topics: [topic] });
+  const { topics } = await broker.request(CreateTopicsRequest, CreateTopicsResponse, 7, { topics: [topic] });
   const created = topics[0]!;
   if (created.errorCode !== 0) throw new Error(`${name}: ${created.errorCode} ${created.errorMessage}`);
   return created.topicId;
@@ -64,12 +64,12 @@ export async function produceTo(
   records: Buffer | null,
   options: { readonly version?: number; readonly acks?: number; readonly partition?: number } = {},
 ): Promise<Produced> {
-  const answer = await broker.ask(ProduceRequest, ProduceResponse, options.version ?? 12, {
+  const response = await broker.request(ProduceRequest, ProduceResponse, options.version ?? 12, {
     acks: options.acks ?? -1,
     timeoutMs: 10_000,
     topicData: [{ name: topic, partitionData: [{ index: options.partition ?? 0, records }] }],
   });
-  return answer.responses[0]!.partitionResponses[0]!;
+  return response.responses[0]!.partitionResponses[0]!;
 }
 
 export type Fetched = ValueOf<typeof FetchResponse>['responses'][number]['partitions'][number];
@@ -91,7 +91,7 @@ export async function fetchFrom(
   } = {},
 ): Promise<Fetched> {
   const { version = 12, partition = 0, partitionMaxBytes = 1_000_000 } = options;
-  const answer = await broker.ask(FetchRequest, FetchResponse, version, {
+  const response = await broker.request(FetchRequest, FetchResponse, version, {
     maxWaitMs: options.maxWaitMs ?? 0,
     minBytes: options.minBytes ?? 1,
     maxBytes: options.maxBytes ?? 10_000_000,
@@ -111,5 +111,5 @@ export async function fetchFrom(
       },
     ],
   });
-  return answer.responses[0]!.partitions[0]!;
+  return response.responses[0]!.partitions[0]!;
 }

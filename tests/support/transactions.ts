@@ -30,8 +30,8 @@ export async function startTransactionBroker(
   overrides: Readonly<Record<string, string>> = {},
 ): Promise<SimulatedBroker> {
   const broker = await startSimulatedBroker({ ...smallTopics, ...overrides });
-  await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'any', keyType: 0 });
-  await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'any', keyType: 1 });
+  await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'any', keyType: 0 });
+  await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'any', keyType: 1 });
   return broker;
 }
 
@@ -70,14 +70,14 @@ export class TransactionalWriter {
   }
 
   async initOnce(): Promise<string> {
-    const answer = await this.broker.ask(InitProducerIdRequest, InitProducerIdResponse, 5, {
+    const response = await this.broker.request(InitProducerIdRequest, InitProducerIdResponse, 5, {
       transactionalId: this.transactionalId,
       transactionTimeoutMs: this.#timeoutMs,
       producerId: -1,
       producerEpoch: -1,
     });
-    if (answer.errorCode === 0) this.#goOn(answer);
-    return errorName(answer.errorCode);
+    if (response.errorCode === 0) this.#goOn(response);
+    return errorName(response.errorCode);
   }
 
   #goOn({ producerEpoch, producerId }: { producerId: number; producerEpoch: number }): void {
@@ -87,13 +87,13 @@ export class TransactionalWriter {
   }
 
   async add(topic: string, partition = 0): Promise<string> {
-    const answer = await this.broker.ask(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, 3, {
+    const response = await this.broker.request(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, 3, {
       v3AndBelowTransactionalId: this.transactionalId,
       v3AndBelowProducerId: this.producerId,
       v3AndBelowProducerEpoch: this.producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     });
-    return errorName(answer.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode);
+    return errorName(response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode);
   }
 
   /** Writes each word as a record. */
@@ -106,20 +106,25 @@ export class TransactionalWriter {
   }
 
   async produce(topic: string, text: string, partition = 0): Promise<string> {
-    const place = `${topic}-${partition}`;
-    const sequence = this.#sequences.get(place) ?? 0;
+    const topicPartition = `${topic}-${partition}`;
+    const sequence = this.#sequences.get(topicPartition) ?? 0;
     const records = textBatch(text, {
       producer: `${this.producerId}/${this.producerEpoch}/${sequence}`,
       isTransactional: true,
     });
-    const answer = await this.broker.ask(ProduceRequest, ProduceResponse, this.version === 1 ? 11 : 12, {
-      transactionalId: this.transactionalId,
-      acks: -1,
-      timeoutMs: 30_000,
-      topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
-    });
-    const { errorCode } = answer.responses[0]!.partitionResponses[0]!;
-    if (errorCode === 0) this.#sequences.set(place, sequence + text.split(' ').length);
+    const response = await this.broker.request(
+      ProduceRequest,
+      ProduceResponse,
+      this.version === 1 ? 11 : 12,
+      {
+        transactionalId: this.transactionalId,
+        acks: -1,
+        timeoutMs: 30_000,
+        topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
+      },
+    );
+    const { errorCode } = response.responses[0]!.partitionResponses[0]!;
+    if (errorCode === 0) this.#sequences.set(topicPartition, sequence + text.split(' ').length);
     return errorName(errorCode);
   }
 
@@ -133,10 +138,10 @@ export class TransactionalWriter {
     const { producerEpoch, producerId, transactionalId } = this;
     if (this.version === 1) {
       const body = { transactionalId, producerId, producerEpoch, groupId };
-      const added = await this.broker.ask(AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, 4, body);
+      const added = await this.broker.request(AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, 4, body);
       if (added.errorCode !== 0) return errorName(added.errorCode);
     }
-    const answer = await this.broker.ask(
+    const response = await this.broker.request(
       TxnOffsetCommitRequest,
       TxnOffsetCommitResponse,
       this.version === 1 ? 4 : 5,
@@ -156,7 +161,7 @@ export class TransactionalWriter {
         ],
       },
     );
-    return errorName(answer.topics[0]!.partitions[0]!.errorCode);
+    return errorName(response.topics[0]!.partitions[0]!.errorCode);
   }
 
   commit(): Promise<string> {
@@ -171,9 +176,9 @@ export class TransactionalWriter {
     const { producerEpoch, producerId, transactionalId } = this;
     const version = this.version === 1 ? 4 : 5;
     const body = { transactionalId, producerId, producerEpoch, committed };
-    const answer = await this.broker.ask(EndTxnRequest, EndTxnResponse, version, body);
-    if (answer.errorCode === 0 && this.version === 2) this.#goOn(answer);
-    return errorName(answer.errorCode);
+    const response = await this.broker.request(EndTxnRequest, EndTxnResponse, version, body);
+    if (response.errorCode === 0 && this.version === 2) this.#goOn(response);
+    return errorName(response.errorCode);
   }
 }
 
@@ -181,7 +186,11 @@ export class TransactionalWriter {
  * The records that a reader of committed data shows, computed as clients do: `value` words without
  * those of aborted transactions.
  */
-export async function committedWords(broker: SimulatedBroker, topic: string, partition = 0): Promise<string> {
+export async function committedValues(
+  broker: SimulatedBroker,
+  topic: string,
+  partition = 0,
+): Promise<string> {
   const { words, lastStableOffset } = await readCommitted(broker, topic, partition);
   return `${words.join(' ')} | ${lastStableOffset}`;
 }
@@ -191,13 +200,13 @@ async function readCommitted(
   topic: string,
   partition: number,
 ): Promise<{ words: string[]; lastStableOffset: number }> {
-  const answer = await broker.ask(FetchRequest, FetchResponse, 12, {
+  const response = await broker.request(FetchRequest, FetchResponse, 12, {
     maxWaitMs: 0,
     minBytes: 0,
     isolationLevel: 1,
     topics: [{ topic, partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }],
   });
-  const { abortedTransactions, errorCode, lastStableOffset, records } = answer.responses[0]!.partitions[0]!;
+  const { abortedTransactions, errorCode, lastStableOffset, records } = response.responses[0]!.partitions[0]!;
   if (errorCode !== 0) throw new Error(errorName(errorCode));
   const begins = [...(abortedTransactions ?? [])];
   const aborted = new Set<number>();

@@ -72,29 +72,29 @@ export function proveSync(trace: string, marker: string, dataDirectory: string):
   const socket = subject(received.args);
   const lines = [`${received.time} received: ${received.name} of ${received.result} bytes from ${socket}`];
 
-  const answered = calls.find(
+  const responded = calls.find(
     (call) => isWrite(call.name) && call.startLine > received.endLine && subject(call.args) === socket,
   );
-  if (answered === undefined) return { lines, problem: 'no answer was written to the socket' };
+  if (responded === undefined) return { lines, problem: 'no answer was written to the socket' };
 
-  const durable = durableBefore(calls, received, answered, marker, dataDirectory);
+  const durable = durableBefore(calls, received, responded, marker, dataDirectory);
   if (durable !== null) lines.push(durable);
-  lines.push(`${answered.time} answered: ${answered.name} of ${answered.result} bytes to ${socket}`);
+  lines.push(`${responded.time} answered: ${responded.name} of ${responded.result} bytes to ${socket}`);
   const problem =
     durable === null ? 'the answer left before a write of the record was on stable storage' : null;
   return { lines, problem };
 }
 
-/** The line of the first write of the record that was durable before `answered` started, or null. */
+/** The line of the first write of the record that was durable before `responded` started, or null. */
 function durableBefore(
   calls: readonly Call[],
   received: Call,
-  answered: Call,
+  responded: Call,
   marker: string,
   dataDirectory: string,
 ): string | null {
   const between = calls.filter(
-    (call) => call.startLine > received.endLine && call.endLine < answered.startLine && call.result >= 0,
+    (call) => call.startLine > received.endLine && call.endLine < responded.startLine && call.result >= 0,
   );
   for (const write of between) {
     const file = subject(write.args);

@@ -2,7 +2,7 @@
  * Words that a file may not contain, each with a sample that must be caught and one that must not: a rule that cannot
  * fail protects nothing.
  */
-import { doors, isWithin, worldFiles } from './layers';
+import { isWithin, libraries, worldFiles } from './layers';
 import { lineAt, type Problem, type Source } from './source';
 
 export interface Ban {
@@ -164,7 +164,7 @@ export const bans: readonly Ban[] = [
     instead: 'import from the file that declares it; the doors alone export for others',
     pattern: /^export (?:type )?(?:\*|\{[^}]*\}) *(?:as \w+ )?from\b/gm,
     where: all,
-    except: doors.map((door) => `${door}/index.ts`),
+    except: libraries.map((entryPoint) => `${entryPoint}/index.ts`),
     bad: [
       "export * from './types';",
       "export { a } from './a';",
@@ -300,9 +300,9 @@ const registryHost = new RegExp(
 /** Any text file of the project. */
 export function checkWords(path: string, text: string): readonly Problem[] {
   const problems: Problem[] = [];
-  text.split('\n').forEach((words, index) => {
-    if (machinePath.test(words)) problems.push({ path, line: index + 1, words: 'a path of one machine' });
-    if (registryHost.test(words))
+  text.split('\n').forEach((message, index) => {
+    if (machinePath.test(message)) problems.push({ path, line: index + 1, words: 'a path of one machine' });
+    if (registryHost.test(message))
       problems.push({ path, line: index + 1, words: 'the host of a package registry' });
   });
   return problems;

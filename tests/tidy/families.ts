@@ -1,5 +1,5 @@
 /** Rules about whole files: numbered families, tests beside their code, unused files. */
-import { doors, roomOf } from './layers';
+import { libraries, roomOf } from './layers';
 import type { Problem, Source } from './source';
 
 const problem = (path: string, words: string): Problem => ({ path, line: 1, words });
@@ -62,14 +62,14 @@ export function handlerHeader(
       .trim();
     const found = /^([A-Z]\w+)(?: \(key \d+\))?: v(\d+)(?:-(\d+))?\b[.:,;]?\s*([\s\S]*)$/.exec(plain);
     if (found === null) continue;
-    const [, name, low, high, words] = found as unknown as [
+    const [, name, low, high, message] = found as unknown as [
       string,
       string,
       string,
       string | undefined,
       string,
     ];
-    return { name, low: Number(low), high: Number(high ?? low), words: words.trim() };
+    return { name, low: Number(low), high: Number(high ?? low), words: message.trim() };
   }
   return null;
 }
@@ -82,16 +82,17 @@ export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): 
   const problems: Problem[] = [];
   for (const path of sources.keys()) {
     if (!/^tests\/(?:protocol|storage|raft|src)\/.*\.test\.ts$/.test(path)) continue;
-    const room = roomOf(path.replace(/^tests\//, '').replace(/\.test\.ts$/, '.ts')) ?? '';
+    const module = roomOf(path.replace(/^tests\//, '').replace(/\.test\.ts$/, '.ts')) ?? '';
     const isOfRoom = (file: string): boolean => {
       const other = roomOf(file);
       return (
-        other !== null && (other === room || room.startsWith(`${other}-`) || room.startsWith(`${other}.`))
+        other !== null &&
+        (other === module || module.startsWith(`${other}-`) || module.startsWith(`${other}.`))
       );
     };
     const found = reachable(sources, [path]);
-    if (!processRooms.includes(room) && ![...found].some(isOfRoom))
-      problems.push(problem(path, `reaches nothing of ${room}`));
+    if (!processRooms.includes(module) && ![...found].some(isOfRoom))
+      problems.push(problem(path, `reaches nothing of ${module}`));
   }
   return problems;
 }
@@ -101,21 +102,21 @@ export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): 
  */
 export function checkReachedByTests(sources: ReadonlyMap<string, Source>): readonly Problem[] {
   const reachedByRoom = new Map<string, ReadonlySet<string>>();
-  const reached = (room: string): ReadonlySet<string> => {
-    const known = reachedByRoom.get(room);
+  const reached = (module: string): ReadonlySet<string> => {
+    const known = reachedByRoom.get(module);
     if (known !== undefined) return known;
-    const folder = doors.includes(room) ? `tests/${room}/` : `tests/src/${room}`;
+    const folder = libraries.includes(module) ? `tests/${module}/` : `tests/src/${module}`;
     const tests = [...sources.keys()].filter((path) => path.startsWith(folder) && path.endsWith('.ts'));
     const found = reachable(sources, tests);
-    reachedByRoom.set(room, found);
+    reachedByRoom.set(module, found);
     return found;
   };
   const problems: Problem[] = [];
   for (const [path, source] of sources) {
-    const room = roomOf(path);
-    if (room === null || processRooms.includes(room) || !/\bfunction\b|\bclass\b|=>/.test(source.code))
+    const module = roomOf(path);
+    if (module === null || processRooms.includes(module) || !/\bfunction\b|\bclass\b|=>/.test(source.code))
       continue;
-    if (!reached(room).has(path)) problems.push(problem(path, `no test of ${room} reaches it`));
+    if (!reached(module).has(path)) problems.push(problem(path, `no test of ${module} reaches it`));
   }
   return problems;
 }

@@ -16,8 +16,8 @@ const ground: readonly string[] = [
   'version',
 ];
 
-/** Each room, lowest first, with the rooms that it may import from. Inside a room, `floors` applies. */
-export const rooms: Readonly<Record<string, readonly string[]>> = {
+/** Each room, lowest first, with the rooms that it may import from. Inside a room, `layers` applies. */
+export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // The check of invariants. Every room may import it.
   assert: [],
   // Record batches: the bytes that clients, brokers and disks share. Knows no message and no broker.
@@ -213,7 +213,7 @@ export const rooms: Readonly<Record<string, readonly string[]>> = {
  * The folders of a room, lowest first: a folder may import from those before it and from itself. `.` stands
  * for the files that lie in the room without a folder. The door of a library is above them all.
  */
-export const floors: Readonly<Record<string, readonly string[]>> = {
+export const layers: Readonly<Record<string, readonly string[]>> = {
   'protocol/batch': ['compression', '.'],
   protocol: ['.', 'messages', 'records'],
   storage: [
@@ -269,7 +269,7 @@ export const floors: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The libraries, each with one door: other folders import its index and nothing behind it. */
-export const doors: readonly string[] = ['protocol/batch', 'protocol', 'storage', 'raft'];
+export const libraries: readonly string[] = ['protocol/batch', 'protocol', 'storage', 'raft'];
 
 /** The files that touch the world outside the process. */
 export const worldFiles = {
@@ -408,42 +408,42 @@ export function roomOf(path: string): string | null {
   const [first, second, third] = path.split('/');
   if (first === 'src' && second !== undefined) {
     const nested = `${second}/${third}`;
-    return nested in rooms ? nested : second.replace(/\.ts$/, '');
+    return nested in allowedImports ? nested : second.replace(/\.ts$/, '');
   }
-  return doors.find((door) => path.startsWith(`${door}/`)) ?? null;
+  return libraries.find((entryPoint) => path.startsWith(`${entryPoint}/`)) ?? null;
 }
 
-export const isWithin = (path: string, places: readonly string[]): boolean =>
-  places.some((place) => (place.endsWith('/') ? path.startsWith(place) : path === place));
+export const isWithin = (path: string, locations: readonly string[]): boolean =>
+  locations.some((place) => (place.endsWith('/') ? path.startsWith(place) : path === place));
 
 export function checkLayers(source: Source): readonly Problem[] {
   const problems: Problem[] = [];
-  const room = roomOf(source.path);
-  if (room === null) return problems;
+  const module = roomOf(source.path);
+  if (module === null) return problems;
   const report = (line: number, words: string) => problems.push({ path: source.path, line, words });
 
-  const allowed = rooms[room];
+  const allowed = allowedImports[module];
   if (allowed === undefined) {
-    report(1, `the room ${room} has no line in tests/tidy/layers.ts`);
+    report(1, `the room ${module} has no line in tests/tidy/layers.ts`);
     return problems;
   }
   for (const { specifier, target, line } of source.imports) {
     if (target === null) {
-      const places = modules[specifier];
-      if (places === undefined) report(line, `the module ${specifier} is not in the table of modules`);
-      else if (!isWithin(source.path, places))
-        report(line, `${specifier} may only be imported in ${places.join(', ')}`);
+      const locations = modules[specifier];
+      if (locations === undefined) report(line, `the module ${specifier} is not in the table of modules`);
+      else if (!isWithin(source.path, locations))
+        report(line, `${specifier} may only be imported in ${locations.join(', ')}`);
       continue;
     }
-    if (target === 'package.json' && room === 'version') continue;
-    const other = doors.includes(target) ? target : roomOf(`${target}.ts`);
+    if (target === 'package.json' && module === 'version') continue;
+    const other = libraries.includes(target) ? target : roomOf(`${target}.ts`);
     if (other === null) report(line, `${specifier} leads out of the product`);
-    else if (other === room) {
-      if (doors.includes(room) && target === room)
-        report(line, `inside ${room}, import the file and not the door`);
+    else if (other === module) {
+      if (libraries.includes(module) && target === module)
+        report(line, `inside ${module}, import the file and not the door`);
     } else if (other !== 'assert' && !allowed.includes(other))
-      report(line, `${room} may not import from ${other}`);
-    else if (doors.includes(other) && target !== other && target !== `${other}/index`) {
+      report(line, `${module} may not import from ${other}`);
+    else if (libraries.includes(other) && target !== other && target !== `${other}/index`) {
       report(
         line,
         `${other} is entered by its door: import '${specifier.slice(0, specifier.indexOf(other) + other.length)}'`,

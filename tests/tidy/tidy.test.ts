@@ -20,8 +20,8 @@ import {
   checkReachedByTests,
   checkTestsReachTheirRoom,
 } from './families';
-import { checkLayers, roomOf, rooms } from './layers';
-import { checkCircles, checkFloors } from './rooms';
+import { allowedImports, checkLayers, roomOf } from './layers';
+import { checkCircles, checkFloors } from './modules';
 import {
   listAllFiles,
   listFiles,
@@ -120,8 +120,8 @@ describe('layers', () => {
       'node:net may only be imported in',
     ],
     ['src/telemetry/logger.ts', "import left from 'left-pad';", 'left-pad is not in the table'],
-  ])('%s: %s', (path, text, words) => {
-    expect(layers(path, text)).toContain(words);
+  ])('%s: %s', (path, text, message) => {
+    expect(layers(path, text)).toContain(message);
   });
 
   test('what is allowed passes', () => {
@@ -135,11 +135,11 @@ describe('layers', () => {
 
   test('the table has no circle', () => {
     const withoutCircle = new Set<string>();
-    const visit = (room: string, above: readonly string[]): void => {
-      expect(above).not.toContain(room);
-      if (withoutCircle.has(room)) return;
-      for (const below of rooms[room] ?? []) visit(below, [...above, room]);
-      withoutCircle.add(room);
+    const visit = (module: string, above: readonly string[]): void => {
+      expect(above).not.toContain(module);
+      if (withoutCircle.has(module)) return;
+      for (const below of allowedImports[module] ?? []) visit(below, [...above, module]);
+      withoutCircle.add(module);
     };
     visit('main', []);
     visit('broker', []);
@@ -161,14 +161,14 @@ describe('folders', () => {
     ],
     ['storage/types.ts', "import type { Log } from './log/log';", 'storage/ is below storage/log'],
     ['storage/attic/x.ts', '', 'storage/attic has no place in the floors of storage'],
-  ])('%s: %s', (path, text, words) => {
-    expect(renderProblems(checkFloors(sourceOf(path, text)))).toContain(words);
+  ])('%s: %s', (path, text, message) => {
+    expect(renderProblems(checkFloors(sourceOf(path, text)))).toContain(message);
   });
 
   test('a folder may import from those below it, and a door from all', () => {
-    const floors = (path: string, text: string) => checkFloors(sourceOf(path, text));
-    expect(floors('storage/open/log-store.ts', "import type { Log } from '../log/log';")).toEqual([]);
-    expect(floors('storage/index.ts', "export { openLogStore } from './open/log-store';")).toEqual([]);
+    const layers = (path: string, text: string) => checkFloors(sourceOf(path, text));
+    expect(layers('storage/open/log-store.ts', "import type { Log } from '../log/log';")).toEqual([]);
+    expect(layers('storage/index.ts', "export { openLogStore } from './open/log-store';")).toEqual([]);
   });
 
   test('a circle of files or of folders is found, types included', () => {
@@ -305,8 +305,8 @@ describe('comments and words', () => {
       'CHANGELOG.md',
       'package.json',
     ]);
-    const words = texts.flatMap((path) => checkWords(path, readFileSync(path, 'utf8')));
-    expect(renderProblems([...words, ...[...sources.values()].flatMap(checkComments)])).toBe('');
+    const message = texts.flatMap((path) => checkWords(path, readFileSync(path, 'utf8')));
+    expect(renderProblems([...message, ...[...sources.values()].flatMap(checkComments)])).toBe('');
   });
 });
 
@@ -365,9 +365,9 @@ describe('families', () => {
 
   test('a number stands for one name, and the file declares its number', () => {
     const files = { 'protocol/messages/01-fetch.ts': message, 'src/handlers/01-fetching.ts': '' };
-    const words = renderProblems(checkNumberedFamilies(map(files)));
-    expect(words).toContain('declares api keys 0, the name says 1');
-    expect(words).toContain('key 01 is already named 01-fetch');
+    const text = renderProblems(checkNumberedFamilies(map(files)));
+    expect(text).toContain('declares api keys 0, the name says 1');
+    expect(text).toContain('key 01 is already named 01-fetch');
   });
 
   test('a handler says what it serves', () => {

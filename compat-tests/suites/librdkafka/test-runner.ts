@@ -65,11 +65,11 @@ export async function runTests(testRun: TestRun, report: Report): Promise<void> 
       return;
     }
     for (const test of selected) {
-      const verdict = checkResultOf(test, output);
+      const result = checkResultOf(test, output);
       const skips = skipReasons(output);
       // An upstream test that skips itself checked nothing, so it is reported as skipped, not as passed.
-      if (verdict === 'FAILED') report.fail(test.title, `see ${log}\n${failureOf(output)}`);
-      else if (verdict === 'SKIPPED') report.skip(test.title, skips[0] ?? '');
+      if (result === 'FAILED') report.fail(test.title, `see ${log}\n${failureOf(output)}`);
+      else if (result === 'SKIPPED') report.skip(test.title, skips[0] ?? '');
       else {
         report.pass(test.title, performance.now() - startMs);
         for (const reason of skips) console.log(`      except ${reason}`);
@@ -112,10 +112,10 @@ function outputOf({ name, subtest }: Test, env: TestRun['env']): Promise<string>
 }
 
 function checkResultOf({ name, subtest }: Test, output: string): 'PASSED' | 'SKIPPED' | 'FAILED' {
-  const verdict = output.match(new RegExp(`^\\| ${name} *\\| +(\\w+) \\|`, 'm'))?.[1];
-  if (verdict === 'SKIPPED') return 'SKIPPED';
+  const result = output.match(new RegExp(`^\\| ${name} *\\| +(\\w+) \\|`, 'm'))?.[1];
+  if (result === 'SKIPPED') return 'SKIPPED';
   // The runner also reports a pass if no subtest has the name, or if all subtests skipped themselves.
-  if (verdict !== 'PASSED' || (subtest !== undefined && !output.includes(`[ ${subtest}:`))) return 'FAILED';
+  if (result !== 'PASSED' || (subtest !== undefined && !output.includes(`[ ${subtest}:`))) return 'FAILED';
   return output.includes(': SKIP: ') && !output.includes(': PASS (') ? 'SKIPPED' : 'PASSED';
 }
 

@@ -98,7 +98,7 @@ export class Balancer {
       if (!isWanted || this.#isClosed) return this.#wait(false);
       this.#electLeaders();
       this.#measureSpace(() =>
-        this.#survey.ask((usageOf) => {
+        this.#survey.request((usageOf) => {
           if (this.#isClosed || !isController()) this.#wait(false);
           else this.#begin(usageOf, factors);
         }),

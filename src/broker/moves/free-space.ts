@@ -19,7 +19,7 @@ const UNKNOWN: DiskSpace = { totalBytes: -1, usableBytes: -1 };
 
 export interface FreeSpaceOptions {
   readonly host: Pick<Host, 'disk' | 'monotonic'>;
-  readonly peers: Pick<Peers, 'ask' | 'onRequest' | 'self'>;
+  readonly peers: Pick<Peers, 'request' | 'onRequest' | 'self'>;
   readonly logger: Logger;
   readonly registry: Pick<PartitionRegistry, 'get'>;
   readonly metadata: () => Metadata;
@@ -62,7 +62,7 @@ export class FreeSpace {
     if (nodeId === peers.self.nodeId)
       host.disk.space((error, space) => done(error === null ? space : UNKNOWN));
     else
-      peers.ask(nodeId, SPACE, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
+      peers.request(nodeId, SPACE, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
         done(error === null ? JSON.parse(response!.toString()) : UNKNOWN),
       );
   }

@@ -8,7 +8,7 @@ import type { Metadata } from '../../metadata/types';
 
 export interface InternalReplicasOptions {
   readonly config: BrokerConfig;
-  readonly peers: Pick<Peers, 'ask' | 'onRequest'>;
+  readonly peers: Pick<Peers, 'request' | 'onRequest'>;
   readonly metadata: () => Pick<Metadata, 'image'>;
 }
 
@@ -42,7 +42,7 @@ export class InternalReplicas {
     if (![...internalFactors(config).keys()].some((name) => this.#hasFewer(name, brokerIds.length)))
       return done(new Map());
     // These are settings of brokers, which the file of a dedicated controller rarely repeats.
-    peers.ask(Math.min(...brokerIds), FACTORS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
+    peers.request(Math.min(...brokerIds), FACTORS, Buffer.alloc(0), REQUEST_TIMEOUT_MS, (error, response) =>
       done(short(new Map(error === null ? JSON.parse(response!.toString()) : []))),
     );
   }

@@ -42,7 +42,7 @@ export class UsageSurvey {
   }
 
   /** `usageOf` has nothing for a partition whose leader has not responded. */
-  ask(done: (usageOf: (topicId: string, index: number) => Usage | undefined) => void): void {
+  request(done: (usageOf: (topicId: string, index: number) => Usage | undefined) => void): void {
     const { clock, peers } = this.#options;
     const requestedMs = clock.nowMs();
     for (const [name, { atMs }] of this.#samples)
@@ -58,7 +58,7 @@ export class UsageSurvey {
       });
     };
     for (const { identity } of others) {
-      peers.ask(identity.nodeId, USAGE, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
+      peers.request(identity.nodeId, USAGE, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
         take(error === null ? JSON.parse(response!.toString()) : []),
       );
     }

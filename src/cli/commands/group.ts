@@ -96,15 +96,15 @@ async function describe(session: Session, names: readonly string[]): Promise<voi
       if (places.length === 0) continue;
       await session.table(
         ['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER', 'CLIENT', 'HOST'],
-        places.map((place) => [
-          place.topic,
-          place.partition,
-          place.committed,
-          place.end,
-          place.lag,
-          place.member,
-          place.clientId,
-          place.host,
+        places.map((topicPartition) => [
+          topicPartition.topic,
+          topicPartition.partition,
+          topicPartition.committed,
+          topicPartition.end,
+          topicPartition.lag,
+          topicPartition.member,
+          topicPartition.clientId,
+          topicPartition.host,
         ]),
       );
     }

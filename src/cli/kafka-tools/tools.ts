@@ -102,11 +102,11 @@ export async function runNamed(
 }
 
 function runClass(
-  [className = '', ...words]: readonly string[],
+  [className = '', ...args]: readonly string[],
   terminal: Terminal,
 ): Promise<number> | number {
   const name = toolOfClass(className);
-  if (name !== null) return runNamed(name, words, terminal);
+  if (name !== null) return runNamed(name, args, terminal);
   terminal.tell(
     `Error: Could not find or load main class ${className}. Available classes: ${runnableClasses.join(', ')}\n`,
   );

@@ -13,14 +13,14 @@ interface CommandPath {
   readonly command: Outline;
 }
 
-function placesOf(command: Outline, path = ''): readonly CommandPath[] {
-  const below = [...command.commands].flatMap(([name, own]) => placesOf(own, `${path}/${name}`));
+function commandPathsOf(command: Outline, path = ''): readonly CommandPath[] {
+  const below = [...command.commands].flatMap(([name, own]) => commandPathsOf(own, `${path}/${name}`));
   return [{ path, command }, ...below];
 }
 
 export function completionScript(shell: Shell, outline: Outline): string {
-  const places = placesOf(outline);
-  return { bash, zsh, fish }[shell](places);
+  const commandPaths = commandPathsOf(outline);
+  return { bash, zsh, fish }[shell](commandPaths);
 }
 
 const spellings = ({ aliases, name }: OptionOutline): readonly string[] =>
@@ -29,15 +29,18 @@ const spellings = ({ aliases, name }: OptionOutline): readonly string[] =>
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Cases of a shell's `case` that find the path of the command in the words before the cursor. */
-const known = (places: readonly CommandPath[]): string =>
-  places
+const known = (commandPaths: readonly CommandPath[]): string =>
+  commandPaths
     .slice(1)
     .map(({ path }) => path)
     .join('|');
 
 /** For each command and option with fixed values a case `PATH OPTION` with these values. */
-function choiceCases(places: readonly CommandPath[], line: (choices: readonly string[]) => string): string {
-  return places
+function choiceCases(
+  commandPaths: readonly CommandPath[],
+  line: (choices: readonly string[]) => string,
+): string {
+  return commandPaths
     .flatMap(({ command, path }) =>
       command.options
         .filter(({ choices }) => choices.length > 0)
@@ -49,8 +52,8 @@ function choiceCases(places: readonly CommandPath[], line: (choices: readonly st
     .join('');
 }
 
-function bash(places: readonly CommandPath[]): string {
-  const cases = places.map(({ command, path }) => {
+function bash(commandPaths: readonly CommandPath[]): string {
+  const cases = commandPaths.map(({ command, path }) => {
     const options = command.options.map(({ name }) => `--${name}`).join(' ');
     return `    ${quoted(path)}) names=${quoted([...command.commands.keys()].join(' '))}; options=${quoted(`${options} --help`)};;\n`;
   });
@@ -58,10 +61,10 @@ function bash(places: readonly CommandPath[]): string {
 _pyralog() {
   local at= word names= options= current=\${COMP_WORDS[COMP_CWORD]}
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    case "$at/$word" in ${known(places)}) at="$at/$word";; esac
+    case "$at/$word" in ${known(commandPaths)}) at="$at/$word";; esac
   done
   case "$at \${COMP_WORDS[COMP_CWORD-1]}" in
-${choiceCases(places, (choices) => `COMPREPLY=($(compgen -W ${quoted(choices.join(' '))} -- "$current"))`)}  esac
+${choiceCases(commandPaths, (choices) => `COMPREPLY=($(compgen -W ${quoted(choices.join(' '))} -- "$current"))`)}  esac
   case "$at" in
 ${cases.join('')}  esac
   case "$current" in -*) names=$options;; esac
@@ -71,9 +74,9 @@ complete -o default -F _pyralog pyralog
 `;
 }
 
-function zsh(places: readonly CommandPath[]): string {
+function zsh(commandPaths: readonly CommandPath[]): string {
   const described = (word: string, text: string): string => quoted(`${word}:${text.replaceAll(':', '\\:')}`);
-  const cases = places.map(({ command, path }) => {
+  const cases = commandPaths.map(({ command, path }) => {
     const names = [...command.commands].map(([name, own]) => described(name, own.describe));
     const options = command.options.map(({ describe, name }) => described(`--${name}`, describe));
     return `    ${quoted(path)}) names=(${names.join(' ')}); options=(${options.join(' ')});;\n`;
@@ -84,10 +87,10 @@ _pyralog() {
   local at= word
   local -a names options
   for word in \${words[2,CURRENT-1]}; do
-    case "$at/$word" in ${known(places)}) at="$at/$word";; esac
+    case "$at/$word" in ${known(commandPaths)}) at="$at/$word";; esac
   done
   case "$at \${words[CURRENT-1]}" in
-${choiceCases(places, (choices) => `compadd -- ${choices.join(' ')}`)}  esac
+${choiceCases(commandPaths, (choices) => `compadd -- ${choices.join(' ')}`)}  esac
   case "$at" in
 ${cases.join('')}  esac
   if [[ \${words[CURRENT]} == -* ]]; then _describe option options
@@ -98,8 +101,8 @@ compdef _pyralog pyralog
 `;
 }
 
-function fish(places: readonly CommandPath[]): string {
-  const lines = places.flatMap(({ command, path }) => {
+function fish(commandPaths: readonly CommandPath[]): string {
+  const lines = commandPaths.flatMap(({ command, path }) => {
     const here = `complete -c pyralog -n ${quoted(`__pyralog_at "${path}"`)}`;
     const names = [...command.commands].map(
       ([name, own]) => `${here} -f -a ${name} -d ${quoted(own.describe)}`,
@@ -117,7 +120,7 @@ function __pyralog_at
   set -l at ''
   for word in (commandline -opc)[2..]
     switch "$at/$word"
-      case ${places
+      case ${commandPaths
         .slice(1)
         .map(({ path }) => path)
         .join(' ')}

@@ -51,13 +51,13 @@ function correctedStart(
     nodes: options.processes === undefined ? count : undefined,
     processes: options.processes === undefined ? undefined : count,
   };
-  const words = Object.keys(startOptions).flatMap((name) => {
+  const args = Object.keys(startOptions).flatMap((name) => {
     const property = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
     const values = [corrected[property as keyof StartArguments] ?? []].flat();
     return values.flatMap((value) => (value === '' ? [`--${name}`] : [`--${name}`, String(value)]));
   });
   const file = options.config === undefined ? [] : [options.config];
-  return ['pyralog', 'start', ...file, ...words].map(shellWord).join(' ');
+  return ['pyralog', 'start', ...file, ...args].map(shellWord).join(' ');
 }
 
 function variableOf({ dialect, variableOf }: Environment, key: string): string {

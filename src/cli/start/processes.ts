@@ -107,8 +107,8 @@ export class OtherProcesses {
  * `ownProgram`, this keeps the name of a link, since `kafka-server-start` implies the `start` command.
  */
 function ownArguments(): readonly string[] {
-  const [node, script, ...words] = process.argv as [string, string];
-  return isSameFile(node, script) ? words : [...process.execArgv, script, ...words];
+  const [node, script, ...args] = process.argv as [string, string];
+  return isSameFile(node, script) ? args : [...process.execArgv, script, ...args];
 }
 
 function isSameFile(node: string, script: string): boolean {

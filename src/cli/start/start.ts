@@ -125,7 +125,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       get brokers() {
         return brokers;
       },
-      places: configs.map(({ config }) => new DirectoryStorage(config.logDir)),
+      storages: configs.map(({ config }) => new DirectoryStorage(config.logDir)),
       async restart(change, needsSeeds) {
         // Clients remember the cluster id, even if the directory is now empty.
         const { clusterId } = brokers[0]!;

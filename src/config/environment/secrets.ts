@@ -89,9 +89,9 @@ export function addMountedCertificates(
   const add = (setting: string, value: string, variable: string): void => {
     if (!found.settings.has(setting)) addSetting(found, setting, value, variable);
   };
-  const placesOf = (name: string) => [mounted, IMAGE_FOLDER].map((folder) => `${folder}/certs/${name}`);
+  const pathsOf = (name: string) => [mounted, IMAGE_FOLDER].map((folder) => `${folder}/certs/${name}`);
   const pathOf = (name: string): string => {
-    const paths = placesOf(name);
+    const paths = pathsOf(name);
     const path = paths.find((one) => file(one) !== null);
     if (path === undefined)
       problems.push(
@@ -117,7 +117,7 @@ export function addMountedCertificates(
     // Without client certificates it is optional, but brokers still verify each other with it.
     const trusted =
       found.settings.get('ssl.client.auth') === 'none'
-        ? [named, ...placesOf(name)].find((path) => path !== '' && file(path) !== null)
+        ? [named, ...pathsOf(name)].find((path) => path !== '' && file(path) !== null)
         : named || pathOf(name);
     add('ssl.truststore.location', trusted ?? '', 'KAFKA_TLS_TRUSTSTORE_FILE');
   }

@@ -26,9 +26,9 @@ export interface Step {
 }
 
 /** Result of an operation that changes nothing itself: its records do. */
-export interface Change<Answer> {
+export interface Change<Reply> {
   readonly records: readonly MachineRecord[];
-  readonly response: Answer;
+  readonly response: Reply;
   /** Called after the records have been replayed, to start member timeouts. */
   readonly replayed: () => void;
 }

@@ -323,10 +323,10 @@ export class GroupOperations implements CommonGroups {
    * Runs an operation on the shard of a group. `done` gets the response once its records are committed;
    * `refuse` gets the error if the operation did not run or its records were not committed.
    */
-  operate<Answer>(
+  operate<Reply>(
     groupId: string,
-    operation: (shard: GroupShard, nowMs: number) => Outcome<Answer>,
-    done: (response: Answer) => void,
+    operation: (shard: GroupShard, nowMs: number) => Outcome<Reply>,
+    done: (response: Reply) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     const runtime = this.runtimeOf(groupId);
@@ -341,10 +341,10 @@ export class GroupOperations implements CommonGroups {
   }
 
   /** Like `operate`, for an operation whose changes are all applied by replaying its records. */
-  change<Answer>(
+  change<Reply>(
     groupId: string,
-    operation: (shard: GroupShard, nowMs: number) => Change<Answer>,
-    done: (response: Answer) => void,
+    operation: (shard: GroupShard, nowMs: number) => Change<Reply>,
+    done: (response: Reply) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     this.operate(

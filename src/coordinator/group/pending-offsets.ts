@@ -35,13 +35,13 @@ export class PendingOffsets {
 
   put(producerId: number, pending: Pending): void {
     const key = keyOf(pending);
-    let places = this.#byProducer.get(producerId);
-    if (places === undefined) {
-      places = new Map();
-      this.#byProducer.set(producerId, places);
+    let topicPartitions = this.#byProducer.get(producerId);
+    if (topicPartitions === undefined) {
+      topicPartitions = new Map();
+      this.#byProducer.set(producerId, topicPartitions);
     }
-    this.#sizeBytes += bytesOf(pending) - bytesOf(places.get(key));
-    places.set(key, pending);
+    this.#sizeBytes += bytesOf(pending) - bytesOf(topicPartitions.get(key));
+    topicPartitions.set(key, pending);
     let group = this.#byGroup.get(pending.groupId);
     if (group === undefined) {
       group = new Map();
@@ -54,23 +54,23 @@ export class PendingOffsets {
 
   /** Removes and returns the offsets of a producer whose transaction has ended. */
   take(producerId: number): Iterable<Pending> {
-    const places = this.#byProducer.get(producerId);
-    if (places === undefined) return [];
+    const topicPartitions = this.#byProducer.get(producerId);
+    if (topicPartitions === undefined) return [];
     this.#byProducer.delete(producerId);
-    for (const [key, { groupId }] of places) this.#forget(groupId, key, producerId);
-    for (const pending of places.values()) this.#sizeBytes -= bytesOf(pending);
-    return places.values();
+    for (const [key, { groupId }] of topicPartitions) this.#forget(groupId, key, producerId);
+    for (const pending of topicPartitions.values()) this.#sizeBytes -= bytesOf(pending);
+    return topicPartitions.values();
   }
 
   /** The committed offset was deleted, so the pending ones are deleted too. */
-  remove(place: PartitionKey): void {
-    const key = keyOf(place);
-    for (const producerId of [...(this.#byGroup.get(place.groupId)?.get(key) ?? [])]) {
-      const places = this.#byProducer.get(producerId)!;
-      this.#sizeBytes -= bytesOf(places.get(key));
-      places.delete(key);
-      if (places.size === 0) this.#byProducer.delete(producerId);
-      this.#forget(place.groupId, key, producerId);
+  remove(topicPartition: PartitionKey): void {
+    const key = keyOf(topicPartition);
+    for (const producerId of [...(this.#byGroup.get(topicPartition.groupId)?.get(key) ?? [])]) {
+      const topicPartitions = this.#byProducer.get(producerId)!;
+      this.#sizeBytes -= bytesOf(topicPartitions.get(key));
+      topicPartitions.delete(key);
+      if (topicPartitions.size === 0) this.#byProducer.delete(producerId);
+      this.#forget(topicPartition.groupId, key, producerId);
     }
   }
 
@@ -78,15 +78,15 @@ export class PendingOffsets {
     return this.#byGroup.has(groupId);
   }
 
-  has(place: PartitionKey): boolean {
-    const group = this.#byGroup.get(place.groupId);
-    return group?.has(keyOf(place)) === true;
+  has(topicPartition: PartitionKey): boolean {
+    const group = this.#byGroup.get(topicPartition.groupId);
+    return group?.has(keyOf(topicPartition)) === true;
   }
 
   /** An offset occurs once for each transaction that contains it. */
   *all(groupId?: string): Generator<Pending> {
-    for (const places of this.#byProducer.values()) {
-      for (const pending of places.values()) {
+    for (const topicPartitions of this.#byProducer.values()) {
+      for (const pending of topicPartitions.values()) {
         if (groupId === undefined || pending.groupId === groupId) yield pending;
       }
     }

@@ -49,8 +49,8 @@ export class ShareStateShard implements Machine {
     return this.#sizeBytes;
   }
 
-  get(place: SharePartitionId): KeptState | undefined {
-    return this.#states.get(keyOf(place));
+  get(sharePartition: SharePartitionId): KeptState | undefined {
+    return this.#states.get(keyOf(sharePartition));
   }
 
   all(): Iterable<KeptState> {
@@ -138,8 +138,8 @@ export function snapshotRecord(state: Snapshot): MachineRecord {
   });
 }
 
-export const tombstone = (place: SharePartitionId): MachineRecord =>
-  encodeShareStateRecord('ShareSnapshot', place, null);
+export const tombstone = (sharePartition: SharePartitionId): MachineRecord =>
+  encodeShareStateRecord('ShareSnapshot', sharePartition, null);
 
 /** The record for a state change: an update, or a snapshot after enough updates since the last one. */
 export function changeRecord(

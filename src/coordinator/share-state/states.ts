@@ -41,7 +41,7 @@ const loading: Rejection = {
 type Steps = {
   readonly [Call in StateCall]: (
     shard: ShareStateShard,
-    place: SharePartitionId,
+    sharePartition: SharePartitionId,
     requested: StateCalls[Call]['asked'],
     nowMs: number,
   ) => Outcome<StateResult<Call>>;
@@ -128,27 +128,30 @@ export class LocalShareStates implements ShareStates {
     this.detach();
   }
 
-  ask<Call extends StateCall>(
+  request<Call extends StateCall>(
     call: Call,
-    place: SharePartitionId,
+    sharePartition: SharePartitionId,
     requested: StateCalls[Call]['asked'],
     done: (response: StateResult<Call>) => void,
   ): void {
     const refuse = (errorCode: ErrorCode, errorMessage: string | null = null): void =>
       done({ errorCode, errorMessage: errorMessage ?? errorOf(errorCode)?.description ?? null, found: null });
-    const wrong = whatIsWrong(place, requested);
-    const runtime = this.#shards.shardOf(stateId(place))?.runtime;
+    const wrong = whatIsWrong(sharePartition, requested);
+    const runtime = this.#shards.shardOf(stateId(sharePartition))?.runtime;
     if (wrong !== null) refuse(ErrorCode.INVALID_REQUEST, wrong);
     else if (this.#isStopping) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     else if (runtime === undefined) refuse(ErrorCode.NOT_COORDINATOR);
-    else if (this.#options.image().topicsById.get(place.topicId)?.partitions[place.partition] === undefined)
+    else if (
+      this.#options.image().topicsById.get(sharePartition.topicId)?.partitions[sharePartition.partition] ===
+      undefined
+    )
       refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     else {
       runtime.operate(
         (shard, nowMs): Outcome<StateResult<Call>> => {
-          const full = this.#checkMemory(shard, call, place, requested);
+          const full = this.#checkMemory(shard, call, sharePartition, requested);
           if (full !== null) return refusal(ErrorCode.POLICY_VIOLATION, full);
-          return this.#steps[call](shard, place, requested, nowMs);
+          return this.#steps[call](shard, sharePartition, requested, nowMs);
         },
         ({ refused, response }) => {
           if (refused === null) done(response);
@@ -161,12 +164,12 @@ export class LocalShareStates implements ShareStates {
   #checkMemory(
     shard: ShareStateShard,
     call: StateCall,
-    place: SharePartitionId,
+    sharePartition: SharePartitionId,
     requested: StateCalls[StateCall]['asked'],
   ): string | null {
-    const isNew = call === 'initialize' && shard.get(place) === undefined;
+    const isNew = call === 'initialize' && shard.get(sharePartition) === undefined;
     const batchCount = requested !== null && 'batches' in requested ? requested.batches.length : 0;
-    const addedBytes = isNew ? stateBytes(place) : BATCH_BYTES * batchCount;
+    const addedBytes = isNew ? stateBytes(sharePartition) : BATCH_BYTES * batchCount;
     return this.#memory.check(
       this.#shards.sum(({ sizeBytes }) => sizeBytes),
       addedBytes,
@@ -217,8 +220,8 @@ const stepsWith = (updatesMax: number): Steps => ({
     return done([snapshotRecord(state)]);
   },
 
-  read(shard, place, { leaderEpoch }, nowMs) {
-    const state = shard.get(place);
+  read(shard, sharePartition, { leaderEpoch }, nowMs) {
+    const state = shard.get(sharePartition);
     if (state === undefined) {
       return refusal(
         ErrorCode.INVALID_REQUEST,
@@ -248,8 +251,8 @@ const stepsWith = (updatesMax: number): Steps => ({
     };
   },
 
-  write(shard, place, { stateEpoch, ...change }, nowMs) {
-    const state = shard.get(place);
+  write(shard, sharePartition, { stateEpoch, ...change }, nowMs) {
+    const state = shard.get(sharePartition);
     if (state === undefined) {
       return refusal(
         ErrorCode.INVALID_REQUEST,
@@ -261,10 +264,11 @@ const stepsWith = (updatesMax: number): Steps => ({
     return done([changeRecord(state, { ...change, leaderEpoch: state.leaderEpoch }, updatesMax, nowMs)]);
   },
 
-  delete: (shard, place) => done(shard.get(place) === undefined ? [] : [tombstone(place)]),
+  delete: (shard, sharePartition) =>
+    done(shard.get(sharePartition) === undefined ? [] : [tombstone(sharePartition)]),
 
-  summarize(shard, place) {
-    const state = shard.get(place);
+  summarize(shard, sharePartition) {
+    const state = shard.get(sharePartition);
     const found =
       state === undefined
         ? { stateEpoch: 0, leaderEpoch: 0, startOffset: NO_START, deliveryCompleteCount: -1 }

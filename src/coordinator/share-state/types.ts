@@ -85,9 +85,9 @@ export interface StateResult<Call extends StateCall> {
 
 export interface ShareStates {
   /** `done` is called once, when the change is committed. */
-  ask<Call extends StateCall>(
+  request<Call extends StateCall>(
     call: Call,
-    place: SharePartitionId,
+    sharePartition: SharePartitionId,
     requested: StateCalls[Call]['asked'],
     done: (response: StateResult<Call>) => void,
   ): void;

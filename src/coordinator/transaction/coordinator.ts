@@ -220,17 +220,17 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
     });
   }
 
-  #read<Answer>(
+  #read<Reply>(
     transactionalId: string,
-    read: (shard: TransactionShard) => Answer,
-    done: (response: Answer) => void,
+    read: (shard: TransactionShard) => Reply,
+    done: (response: Reply) => void,
     refuse: (errorCode: ErrorCode) => void,
   ): void {
     const led = this.#shards.shardOf(transactionalId);
     if (this.#isStopping) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     if (led === undefined) return refuse(ErrorCode.NOT_COORDINATOR);
     led.runtime.operate(
-      (shard): Outcome<Answer> => ({ records: [], response: read(shard) }),
+      (shard): Outcome<Reply> => ({ records: [], response: read(shard) }),
       ({ refused, response }) => {
         if (refused === null) done(response);
         else refuse(coordinatorErrorOf(refused.errorCode as ErrorCode));

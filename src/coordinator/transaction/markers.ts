@@ -74,8 +74,8 @@ export class Markers {
       else if (leaderId >= 0) byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), partition]);
     }
     this.#underWay = byLeader.size + 1;
-    for (const [leaderId, partitions] of byLeader) this.#ask(leaderId, partitions);
-    this.#answered();
+    for (const [leaderId, partitions] of byLeader) this.#request(leaderId, partitions);
+    this.#responded();
   }
 
   /** Another coordinator continues, or this one starts again. */
@@ -84,7 +84,7 @@ export class Markers {
     this.#timer?.cancel();
   }
 
-  #ask(leaderId: number, partitions: readonly TopicPartition[]): void {
+  #request(leaderId: number, partitions: readonly TopicPartition[]): void {
     const { producerEpoch, producerId, state, transactionVersion } = this.#transaction;
     const topics = new Map<string, number[]>();
     for (const { topic, partition } of partitions)
@@ -110,7 +110,7 @@ export class Markers {
           else if (errorCode === ErrorCode.TRANSACTION_COORDINATOR_FENCED) this.#fenced(topic, partition);
         }
       }
-      this.#answered();
+      this.#responded();
     });
   }
 
@@ -130,7 +130,7 @@ export class Markers {
     if (indexes?.size === 0) this.#missing.delete(topic);
   }
 
-  #answered(): void {
+  #responded(): void {
     this.#underWay--;
     if (this.#underWay > 0 || this.#isOver) return;
     if (this.#missing.size === 0) {

@@ -79,11 +79,11 @@ const ofTopics: Guard<OffsetFetchRequest, Response> = (handler) => ({
       const topics = request.topics?.map((topic) => ({ ...topic, topicId: '' })) ?? null;
       const parts = split(topics, context);
       return changed(handler.handle({ ...request, topics: parts.allowed }, context), (response) => {
-        const { errorCode, topics: answered } = joined(
+        const { errorCode, topics: responded } = joined(
           { errorCode: response.errorCode, topics: response.topics ?? [] },
           parts,
         );
-        return { errorCode, topics: answered.map((topic) => ({ ...topic, name: topic.name ?? '' })) };
+        return { errorCode, topics: responded.map((topic) => ({ ...topic, name: topic.name ?? '' })) };
       });
     }
     const parts = request.groups.map(({ topics }) => split(topics, context));

@@ -42,7 +42,7 @@ export class SessionPartition {
     this.#topic = topic;
   }
 
-  ask(requested: RequestedPartition, offset: number): void {
+  request(requested: RequestedPartition, offset: number): void {
     this.offset = offset;
     this.partitionMaxBytes = requested.partitionMaxBytes;
     this.currentLeaderEpoch = requested.currentLeaderEpoch;
@@ -54,7 +54,7 @@ export class SessionPartition {
 export interface PartitionResult {
   readonly topic: string;
   readonly topicId: string;
-  readonly asked: RequestedPartition;
+  readonly requested: RequestedPartition;
   readonly offset: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
@@ -160,13 +160,13 @@ export class FetchSession {
       this.#append(partition);
       this.#partitionCount++;
     }
-    partition.ask(requested, offset);
+    partition.request(requested, offset);
     return partition;
   }
 
   /** Adds a partition of a full fetch, with its response. */
   note(response: PartitionResult): void {
-    const partition = this.put(response.topic, response.topicId, response.asked, response.offset);
+    const partition = this.put(response.topic, response.topicId, response.requested, response.offset);
     partition.highWatermark = response.highWatermark;
     partition.logStartOffset = response.logStartOffset;
   }

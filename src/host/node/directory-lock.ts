@@ -35,14 +35,14 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
     const server = await listen(path, owner);
     if (server !== null) {
       // Two brokers may both have replaced a stale socket; the one that responds at the path is the owner.
-      if ((await ask(path))?.equals(owner) === true) {
+      if ((await request(path))?.equals(owner) === true) {
         server.unref();
         return { release: () => void server.close() };
       }
       server.close();
       throw new DirectoryLockedError(directory);
     }
-    if ((await ask(path)) !== null || attempt === 2) throw new DirectoryLockedError(directory);
+    if ((await request(path)) !== null || attempt === 2) throw new DirectoryLockedError(directory);
     unlinkIfThere(path);
   }
 }
@@ -75,17 +75,17 @@ function listen(path: string, owner: Buffer): Promise<Server | null> {
  * An owner that accepts the connection but does not respond within this many ticks is alive: busy or
  * suspended. A pause of this process counts as one tick, because it also probes its own socket.
  */
-const answerTicksMax = 10;
+const responseTicksMax = 10;
 const tickMs = 100;
 
 /** The response of the owner at `path`, empty on timeout; null if there is no owner. */
-function ask(path: string): Promise<Buffer | null> {
+function request(path: string): Promise<Buffer | null> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     const socket = connect(path);
     socket.on('data', (chunk) => chunks.push(chunk));
     let ticks = 0;
-    const timer = setInterval(() => ++ticks === answerTicksMax && socket.destroy(), tickMs);
+    const timer = setInterval(() => ++ticks === responseTicksMax && socket.destroy(), tickMs);
     socket.on('close', () => {
       clearInterval(timer);
       resolve(Buffer.concat(chunks));

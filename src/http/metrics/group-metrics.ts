@@ -24,27 +24,35 @@ export function* groupFamilies(brokers: readonly RunningBroker[]): Generator<Fam
     }),
   };
   yield* stateFamilies(byState);
-  const byPlace = (value: (place: PartitionKey) => number): Iterable<Sample> =>
+  const byPartition = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
     each(brokers, function* (group, broker) {
-      for (const place of placesOf(broker, group)) {
-        const { topic, partition } = place;
-        yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(place) };
+      for (const topicPartition of placesOf(broker, group)) {
+        const { topic, partition } = topicPartition;
+        yield { labels: { consumergroup: group.groupId, topic, partition }, value: value(topicPartition) };
       }
     });
-  const byTopic = (value: (place: PartitionKey) => number): Iterable<Sample> =>
+  const byTopic = (value: (topicPartition: PartitionKey) => number): Iterable<Sample> =>
     each(brokers, function* (group, broker) {
       const sums = new Map<string, number>();
-      for (const place of placesOf(broker, group))
-        sums.set(place.topic, (sums.get(place.topic) ?? 0) + value(place));
+      for (const topicPartition of placesOf(broker, group))
+        sums.set(topicPartition.topic, (sums.get(topicPartition.topic) ?? 0) + value(topicPartition));
       for (const [topic, sum] of sums) yield { labels: { consumergroup: group.groupId, topic }, value: sum };
     });
-  const offset = (place: PartitionKey): number => place.offset;
-  const lag = (place: PartitionKey): number => place.lag;
-  const knownLag = (place: PartitionKey): number => Math.max(0, place.lag);
-  yield gauge('kafka_consumergroup_current_offset', 'Committed offset', byPlace(offset));
+  const offset = (topicPartition: PartitionKey): number => topicPartition.offset;
+  const lag = (topicPartition: PartitionKey): number => topicPartition.lag;
+  const knownLag = (topicPartition: PartitionKey): number => Math.max(0, topicPartition.lag);
+  yield gauge('kafka_consumergroup_current_offset', 'Committed offset', byPartition(offset));
   yield gauge('kafka_consumergroup_current_offset_sum', 'Committed offsets of a topic', byTopic(offset));
-  yield gauge('kafka_consumergroup_lag', 'Records between the committed offset and the end', byPlace(lag));
-  yield gauge('kafka_consumergroup_uncommitted_offsets', 'The lag, as Grafana Cloud names it', byPlace(lag));
+  yield gauge(
+    'kafka_consumergroup_lag',
+    'Records between the committed offset and the end',
+    byPartition(lag),
+  );
+  yield gauge(
+    'kafka_consumergroup_uncommitted_offsets',
+    'The lag, as Grafana Cloud names it',
+    byPartition(lag),
+  );
   yield gauge('kafka_consumergroup_lag_sum', 'Lag of a topic', byTopic(knownLag));
 }
 

@@ -39,7 +39,7 @@ export function* requestFamilies(counters: BrokerCounters): Generator<Family> {
     name: `${PREFIX}totaltimems_count`,
     help: 'Requests completed, by API',
     type: 'counter',
-    samples: answeredSamples(counters),
+    samples: responseSamples(counters),
   };
   const channel = 'kafka_network_requestchannel_';
   const { responsesWaiting, requestsWaiting } = counters;
@@ -90,7 +90,7 @@ function* quantileSamples(
   }
 }
 
-function* answeredSamples({ durations }: BrokerCounters): Generator<Sample> {
+function* responseSamples({ durations }: BrokerCounters): Generator<Sample> {
   for (const [key, ofApi] of durations.entries()) {
     if (ofApi === undefined) continue;
     for (const request of namesOf(key)) yield { labels: { request }, value: ofApi.total.count };

@@ -42,7 +42,7 @@ export function deleteTopics(
     const result =
       count > 1
         ? failed(
-            askedTwice(state, one, doomed),
+            requestedTwice(state, one, doomed),
             ErrorCode.INVALID_REQUEST,
             'The request names this topic more than once.',
           )
@@ -90,7 +90,7 @@ function find(state: ControllerState, { name, topicId }: DoomedTopic) {
 }
 
 /** The result for a topic that was requested both by name and by id contains both. */
-function askedTwice(state: ControllerState, one: DoomedTopic, all: readonly DoomedTopic[]): DoomedTopic {
+function requestedTwice(state: ControllerState, one: DoomedTopic, all: readonly DoomedTopic[]): DoomedTopic {
   const topic = find(state, one);
   if (topic === undefined) return one;
   const isMixed = all.some(

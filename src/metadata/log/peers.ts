@@ -131,7 +131,7 @@ export class MetadataLink implements MetadataPeers {
     }
     const levels = { level: METADATA_VERSION_LEVEL, shareLevel: SHARE_VERSION_LEVEL };
     const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
-    this.#peers.ask(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
+    this.#peers.request(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
       if (error !== null) {
         done(error.code === 'NOT_SENT' ? null : 'lost');
         return;
@@ -144,13 +144,13 @@ export class MetadataLink implements MetadataPeers {
 
   transfer(leaderId: number, request: Transfer, done: (isMoved: boolean) => void): void {
     const maxWaitMs = request.timeoutMs + RESPONSE_GRACE_MS;
-    this.#peers.ask(leaderId, TRANSFER, encode(request), maxWaitMs, (error, response) =>
+    this.#peers.request(leaderId, TRANSFER, encode(request), maxWaitMs, (error, response) =>
       done(error === null && (decode(response!) as boolean)),
     );
   }
 
   epochIfLost(nodeId: number, partition: PartitionName, done: (epoch: number | null) => void): void {
-    this.#peers.ask(nodeId, LOST, encode(partition), RESPONSE_MS, (error, response) =>
+    this.#peers.request(nodeId, LOST, encode(partition), RESPONSE_MS, (error, response) =>
       done(error === null ? (decode(response!) as number | null) : null),
     );
   }
@@ -159,7 +159,7 @@ export class MetadataLink implements MetadataPeers {
     const nodeId = this.#controllerOrNextPeer();
     if (nodeId < 0) done(null);
     else
-      this.#peers.ask(nodeId, QUORUM, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
+      this.#peers.request(nodeId, QUORUM, Buffer.alloc(0), RESPONSE_MS, (error, response) =>
         done(error === null ? (decode(response!) as QuorumImage | null) : null),
       );
   }
@@ -185,7 +185,7 @@ export class MetadataLink implements MetadataPeers {
     for (const { identity, isHeard } of this.#peers.peers()) {
       if (!isHeard) continue;
       missing++;
-      this.#peers.ask(identity.nodeId, HAS, body, timeoutMs, onResponse);
+      this.#peers.request(identity.nodeId, HAS, body, timeoutMs, onResponse);
     }
     onResponse();
   }

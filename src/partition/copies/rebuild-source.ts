@@ -54,14 +54,14 @@ interface Plan {
 
 export class RebuildSource {
   readonly #host: Pick<Host, 'monotonic'>;
-  readonly #peers: Pick<Peers, 'ask'>;
+  readonly #peers: Pick<Peers, 'request'>;
   readonly #logger: Logger;
   readonly #pace: Pace;
   readonly #waiting: Copy[] = [];
   readonly #running: Copy[] = [];
   #copyLast = 0;
 
-  constructor(host: Pick<Host, 'monotonic'>, peers: Pick<Peers, 'ask'>, logger: Logger, pace: Pace) {
+  constructor(host: Pick<Host, 'monotonic'>, peers: Pick<Peers, 'request'>, logger: Logger, pace: Pace) {
     this.#pace = pace;
     this.#host = host;
     this.#peers = peers;
@@ -104,14 +104,14 @@ export class RebuildSource {
     const plan = isWhole ? wholePlanOf(replica, member) : planOf(replica, member);
     if (plan === null) return this.#end(copy, null);
     const { beginning, edge } = plan;
-    const ask = (
+    const request = (
       step: RebuildStep,
       state: Buffer | undefined,
       entries: readonly LogEntry[],
       next: () => void,
     ): void => {
       const body = encodeRebuildStep(step, state, entries);
-      this.#peers.ask(to.nodeId, rebuildTopic, body, RESPONSE_TIMEOUT_MS, (error, response) => {
+      this.#peers.request(to.nodeId, rebuildTopic, body, RESPONSE_TIMEOUT_MS, (error, response) => {
         const isLeader =
           membership.member === member && member.node.term === term && member.node.role === 'leader';
         if (error !== null || response?.[0] !== RebuildResponse.done || !isLeader)
@@ -121,7 +121,7 @@ export class RebuildSource {
     };
     const finish = (): void => {
       const { state, ...rest } = edge;
-      ask({ ...head, step: 'finish', edge: rest }, state, [], () => this.#end(copy, edge.index));
+      request({ ...head, step: 'finish', edge: rest }, state, [], () => this.#end(copy, edge.index));
     };
     const add = (index: number): void => {
       if (index > edge.index) return finish();
@@ -143,13 +143,13 @@ export class RebuildSource {
         // The leader's disk has rejected some of the entries, perhaps permanently.
         if (last === undefined && edge.index > log.lastIndex) return this.#end(copy, null);
         if (last === undefined) return finish();
-        ask({ ...head, step: 'add' }, undefined, within, () => add(last.index + 1));
+        request({ ...head, step: 'add' }, undefined, within, () => add(last.index + 1));
       });
     };
     this.#logger.info(
       `${replica.name} is rebuilt on node ${to.nodeId}, from offset ${beginning.offset} to ${edge.nextOffset}`,
     );
-    ask({ ...head, step: 'begin', beginning }, undefined, [], () => add(beginning.index));
+    request({ ...head, step: 'begin', beginning }, undefined, [], () => add(beginning.index));
   }
 
   #end(copy: Copy, index: number | null): void {

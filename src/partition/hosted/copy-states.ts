@@ -43,13 +43,13 @@ export function serveCopyStates(
 
 /** Calls `done` with one state for each replica, or with null if the node does not respond. */
 export function requestCopyStates(
-  peers: Pick<Peers, 'ask'>,
+  peers: Pick<Peers, 'request'>,
   nodeId: number,
   replicas: readonly PartitionReplica[],
   done: (states: readonly CopyState[] | null) => void,
 ): void {
   const body = Buffer.from(JSON.stringify(replicas.map(({ log }) => log.key)));
-  peers.ask(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) =>
+  peers.request(nodeId, POSITIONS, body, REQUEST_TIMEOUT_MS, (error, response) =>
     done(error === null ? JSON.parse(response!.toString()) : null),
   );
 }

@@ -19,7 +19,7 @@ const INTERVAL_MS = 1_000;
 
 export interface RecoveryElectionsOptions {
   readonly clock: MonotonicClock;
-  readonly peers: Pick<Peers, 'ask' | 'peers' | 'self'>;
+  readonly peers: Pick<Peers, 'request' | 'peers' | 'self'>;
   readonly logger: Logger;
   find(key: LogKey): PartitionReplica | undefined;
 }

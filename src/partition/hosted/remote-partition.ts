@@ -44,14 +44,14 @@ export class RemotePartition implements Partition {
   readonly caughtUpReplicas: readonly number[] = [];
   readonly traffic = new PartitionTraffic();
 
-  constructor(place: PartitionLocation) {
-    this.topicId = place.topicId;
-    this.topicName = place.topicName;
-    this.index = place.index;
-    this.replicas = place.replicas;
-    this.leaderId = place.leaderId;
-    this.leaderEpoch = place.leaderEpoch;
-    this.inSyncReplicas = place.inSyncReplicas;
+  constructor(topicPartition: PartitionLocation) {
+    this.topicId = topicPartition.topicId;
+    this.topicName = topicPartition.topicName;
+    this.index = topicPartition.index;
+    this.replicas = topicPartition.replicas;
+    this.leaderId = topicPartition.leaderId;
+    this.leaderEpoch = topicPartition.leaderEpoch;
+    this.inSyncReplicas = topicPartition.inSyncReplicas;
   }
 
   append(_request: AppendRequest, listener: AppendListener): void {

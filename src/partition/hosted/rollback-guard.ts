@@ -18,7 +18,7 @@ const NAMES_MAX = 10;
 
 export interface RollbackGuardOptions {
   readonly clock: MonotonicClock;
-  readonly peers: Pick<Peers, 'ask' | 'peers' | 'self'>;
+  readonly peers: Pick<Peers, 'request' | 'peers' | 'self'>;
   readonly logger: Logger;
   find(key: LogKey): PartitionReplica | undefined;
   all(): Iterable<PartitionReplica>;
@@ -31,7 +31,7 @@ export class RollbackGuard {
   /** Replicas that have not stored their floor yet. */
   readonly #behind = new Map<PartitionReplica, LogPosition>();
   /** Nodes with a request in flight. */
-  readonly #asked = new Set<number>();
+  readonly #requested = new Set<number>();
   /** null: the directory is not known to be rolled back. */
   #onCaughtUp: (() => void) | null = null;
   /** Topics that may have had replicas here before the rollback; null: any. */
@@ -100,7 +100,7 @@ export class RollbackGuard {
       if (find(log.key) !== replica || !isBefore(stored, floor)) this.#behind.delete(replica);
     }
     if (this.#knowsTopics && this.#suspended.size + this.#behind.size === 0) return this.#end();
-    for (const { identity, isHeard } of peers.peers()) if (isHeard) this.#ask(identity.nodeId);
+    for (const { identity, isHeard } of peers.peers()) if (isHeard) this.#request(identity.nodeId);
     if (clock.nowMs() >= this.#noticeAtMs) this.#reportWaiting();
     this.#timer = clock.after(INTERVAL_MS, this.#poll);
   };
@@ -112,8 +112,8 @@ export class RollbackGuard {
   }
 
   /** A node that has responded is queried again only for replicas that are still waiting: it may lead them by now. */
-  #ask(nodeId: number): void {
-    if (this.#asked.has(nodeId) || this.#suspended.size === 0) return;
+  #request(nodeId: number): void {
+    if (this.#requested.has(nodeId) || this.#suspended.size === 0) return;
     const all = [...this.#suspended];
     const unanswered = all.filter(([, responses]) => !responses.has(nodeId));
     const some = (unanswered.length > 0 ? unanswered : all).slice(0, KEYS_PER_REQUEST);
@@ -121,9 +121,9 @@ export class RollbackGuard {
     for (const [replica, responses] of some)
       if (this.#suspended.delete(replica)) this.#suspended.set(replica, responses);
     const replicas = some.map(([replica]) => replica);
-    this.#asked.add(nodeId);
+    this.#requested.add(nodeId);
     requestCopyStates(this.#options.peers, nodeId, replicas, (states) => {
-      this.#asked.delete(nodeId);
+      this.#requested.delete(nodeId);
       if (states === null) return;
       for (const [at, [replica, responses]] of some.entries()) {
         responses.set(nodeId, states[at]!);

@@ -120,7 +120,7 @@ export class Acks {
   }
 
   onAppendTimeout(entry: PendingEntry): void {
-    this.#answer(entry, this.#refusal(ErrorCode.REQUEST_TIMED_OUT));
+    this.#response(entry, this.#refusal(ErrorCode.REQUEST_TIMED_OUT));
   }
 
   /**
@@ -157,12 +157,12 @@ export class Acks {
   committed(index: number): void {
     for (let at = this.#reachedIndex(Awaiting.majority) + 1; at <= index; at++) {
       const entry = this.#entries.get(at);
-      if (entry !== undefined) this.#answerMajority(entry);
+      if (entry !== undefined) this.#majorityResponded(entry);
     }
     this.#committedIndex = Math.max(this.#committedIndex, index);
   }
 
-  #answerMajority(entry: PendingEntry): void {
+  #majorityResponded(entry: PendingEntry): void {
     if (entry.awaiting === Awaiting.majority) this.#succeed(entry, Awaiting.majority);
     if (entry.duplicates?.some(({ awaiting }) => awaiting === Awaiting.majority))
       this.#respondToDuplicates(entry, Awaiting.majority, ErrorCode.NONE);
@@ -173,10 +173,10 @@ export class Acks {
     for (let at = this.#ackedIndex + 1; at <= index; at++) {
       const entry = this.#entries.get(at);
       if (entry === undefined) continue;
-      this.#answerMajority(entry);
+      this.#majorityResponded(entry);
       if (entry.awaiting === Awaiting.committed) {
         if (errorCode === ErrorCode.NONE) this.#succeed(entry, Awaiting.committed);
-        else this.#answer(entry, this.#refusal(errorCode));
+        else this.#response(entry, this.#refusal(errorCode));
       }
       if (entry.duplicates !== null) this.#respondToDuplicates(entry, Awaiting.committed, errorCode);
     }
@@ -272,17 +272,17 @@ export class Acks {
 
   #succeed(entry: PendingEntry, promise: Awaiting): void {
     this.#assertCovered(entry, promise);
-    this.#answer(entry, this.#success(entry.baseOffset, entry.logAppendTimeMs));
+    this.#response(entry, this.#success(entry.baseOffset, entry.logAppendTimeMs));
   }
 
   #fail(entry: PendingEntry, errorCode: ErrorCode): void {
-    if (entry.listener !== null) this.#answer(entry, this.#refusal(errorCode));
+    if (entry.listener !== null) this.#response(entry, this.#refusal(errorCode));
     const { duplicates } = entry;
     entry.duplicates = null;
     for (const waiter of duplicates ?? []) this.#respondToDuplicate(waiter, this.#refusal(errorCode));
   }
 
-  #answer(entry: PendingEntry, outcome: AppendOutcome): void {
+  #response(entry: PendingEntry, outcome: AppendOutcome): void {
     const { listener } = entry;
     if (listener === null) return;
     entry.awaiting = Awaiting.nothing;

@@ -429,7 +429,7 @@ export class RaftMembership implements MemberOwner {
   takeReady(): void {
     const member = this.#member;
     if (member === null || member.isPaused) return;
-    this.#confirmations?.ask(member.node);
+    this.#confirmations?.request(member.node);
     member.takeReady();
   }
 

@@ -9,9 +9,9 @@ interface ReadIndexSource {
  */
 export class ReadConfirmations {
   #waiting: ((isConfirmed: boolean) => void)[] = [];
-  #asked: ((isConfirmed: boolean) => void)[] = [];
+  #requested: ((isConfirmed: boolean) => void)[] = [];
   /**
-   * Index that must be applied before `#asked` completes; -1 if leadership was lost; undefined while the
+   * Index that must be applied before `#requested` completes; -1 if leadership was lost; undefined while the
    * round is open.
    */
   #index: number | undefined;
@@ -21,9 +21,9 @@ export class ReadConfirmations {
   }
 
   /** Starts a round if reads are waiting and none is in progress. */
-  ask(node: ReadIndexSource): void {
-    if (this.#waiting.length === 0 || this.#asked.length > 0) return;
-    this.#asked = this.#waiting;
+  request(node: ReadIndexSource): void {
+    if (this.#waiting.length === 0 || this.#requested.length > 0) return;
+    this.#requested = this.#waiting;
     this.#waiting = [];
     this.#index = node.readIndex(0) ? undefined : -1;
   }
@@ -37,16 +37,16 @@ export class ReadConfirmations {
   answer(appliedIndex: number): boolean {
     const index = this.#index;
     if (index === undefined || index > appliedIndex) return false;
-    const requested = this.#asked;
-    this.#asked = [];
+    const requested = this.#requested;
+    this.#requested = [];
     this.#index = undefined;
     for (const done of requested) done(index >= 0);
     return this.#waiting.length > 0;
   }
 
   failAll(): void {
-    const all = [...this.#asked, ...this.#waiting];
-    this.#asked = [];
+    const all = [...this.#requested, ...this.#waiting];
+    this.#requested = [];
     this.#waiting = [];
     this.#index = undefined;
     for (const done of all) done(false);

@@ -81,7 +81,7 @@ const ROUND_MS = 100;
 export class Approach {
   readonly target: MembershipTarget;
   readonly #confirm: (done: (isConfirmed: boolean) => void) => void;
-  #isAsking = false;
+  #isRequesting = false;
   #awaitsConfirmation = false;
   #confirmedTerm = -1;
   #reached: Membership | null = null;
@@ -111,10 +111,10 @@ export class Approach {
     const change = nextChange(leader, this.target, this.#roundIndex);
     this.#awaitsConfirmation = change !== null && this.#confirmedTerm !== term;
     if (change === null) return;
-    if (this.#awaitsConfirmation && !this.#isAsking) {
-      this.#isAsking = true;
+    if (this.#awaitsConfirmation && !this.#isRequesting) {
+      this.#isRequesting = true;
       this.#confirm((isConfirmed) => {
-        this.#isAsking = false;
+        this.#isRequesting = false;
         if (isConfirmed) this.#confirmedTerm = term;
       });
     }

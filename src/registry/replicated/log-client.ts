@@ -51,7 +51,7 @@ export class LogClient {
     if (leaderId < 0) throw noLeader();
     const response = await this.wait<LogResponse>(timeoutMs, (resolve, reject) => {
       if (leaderId === nodeId) return schemaLog.serve(nodeId, request, resolve);
-      schemaLog.peers!.ask(leaderId, LOG_REQUEST, encodeMessage(request), timeoutMs, (error, bytes) => {
+      schemaLog.peers!.request(leaderId, LOG_REQUEST, encodeMessage(request), timeoutMs, (error, bytes) => {
         if (error === null) return resolve(decodeMessage(bytes!));
         const message = `Broker ${leaderId} leads ${PARTITION}, and ${error.isUnsupported ? 'must be upgraded to store schemas' : 'is out of reach'}`;
         reject(

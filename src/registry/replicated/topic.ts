@@ -98,7 +98,7 @@ export class SchemasTopic {
       this.#client
         .wait<readonly string[] | null>(GROUPS_TIMEOUT_MS, (resolve, reject) => {
           if (id === nodeId) return schemaLog.otherRegistries(resolve);
-          schemaLog.peers!.ask(
+          schemaLog.peers!.request(
             id,
             OTHER_REGISTRIES_REQUEST,
             Buffer.alloc(0),

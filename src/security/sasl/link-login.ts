@@ -98,15 +98,15 @@ function loginAt({ name, securityProtocol }: Listener, options: Options): SaslLo
     throw new RefusedSettingError(
       `Listener ${name}: sasl.enabled.mechanisms lacks ${mechanism}, which ${key} names`,
     );
-  const place = listenerKey(name, `${mechanism.toLowerCase()}.sasl.jaas.config`);
+  const settingKey = listenerKey(name, `${mechanism.toLowerCase()}.sasl.jaas.config`);
   const hasJaas =
-    config.value(place) !== null || Boolean(config.value('java.security.auth.login.config')?.trim());
+    config.value(settingKey) !== null || Boolean(config.value('java.security.auth.login.config')?.trim());
   const modules = hasJaas ? loginModules({ listenerName: name, name: mechanism }, options) : [];
   const own = optionsOf(modules, isScram(mechanism) ? SCRAM_MODULE : PLAIN_MODULE);
   const [user, password] = [own.get('username'), own.get('password')];
   if (user === undefined || password === undefined) {
     throw new RefusedSettingError(
-      `${place} needs username and password: this broker logs in to the others with them`,
+      `${settingKey} needs username and password: this broker logs in to the others with them`,
     );
   }
   return { mechanism, user, password, iterationsMax: ITERATIONS_MAX };

@@ -104,12 +104,12 @@ interface MechanismContext {
   readonly validators: OAuthValidator[];
 }
 
-function beginnerOf(place: MechanismContext, options: MechanismOptions): () => Exchange {
-  const { listenerName, name, value } = place;
+function beginnerOf(context: MechanismContext, options: MechanismOptions): () => Exchange {
+  const { listenerName, name, value } = context;
   if (name === OAUTHBEARER) {
-    const jaasOptions = oauthJaasOptions(place, options);
+    const jaasOptions = oauthJaasOptions(context, options);
     const validator = oauthValidator({ ...options, listenerName, value, jaasOptions });
-    place.validators.push(validator);
+    context.validators.push(validator);
     return () => new OAuthBearerExchange(validator.validate);
   }
   const handler = value('sasl.server.callback.handler.class')?.trim() ?? '';
@@ -122,14 +122,14 @@ function beginnerOf(place: MechanismContext, options: MechanismOptions): () => E
     const scram = {
       mechanism: name,
       random: host.random,
-      decoys: place.decoys,
+      decoys: context.decoys,
       credentialOf: (user: string) => credentialOf(name, user),
       tokenOf: (id: string) => tokenOf?.(name, id),
     };
     return () => new ScramExchange(scram);
   }
-  const passwords = passwordsIn(optionsOf(loginModules(place, options), PLAIN_MODULE));
-  if (passwords.size === 0) options.logger.warn(`Listener ${place.listenerName}: PLAIN has no users`);
+  const passwords = passwordsIn(optionsOf(loginModules(context, options), PLAIN_MODULE));
+  if (passwords.size === 0) options.logger.warn(`Listener ${context.listenerName}: PLAIN has no users`);
   return () => plainExchange(passwords);
 }
 
@@ -172,13 +172,13 @@ function sectionOfFile(
 }
 
 /** OAUTHBEARER needs no login module. If the listener has one, its options configure the validator. */
-function oauthJaasOptions(place: MechanismContext, options: MechanismOptions): ReadonlyMap<string, string> {
+function oauthJaasOptions(context: MechanismContext, options: MechanismOptions): ReadonlyMap<string, string> {
   const { config } = options;
   const isSet = (key: string): boolean => (config.value(key)?.trim() ?? '') !== '';
-  if (isSet(listenerKey(place.listenerName, 'oauthbearer.sasl.jaas.config')))
-    return loginModules(place, options)[0]!.options;
+  if (isSet(listenerKey(context.listenerName, 'oauthbearer.sasl.jaas.config')))
+    return loginModules(context, options)[0]!.options;
   if (!isSet('java.security.auth.login.config')) return new Map();
-  return optionsOf(sectionOfFile(place.listenerName, options) ?? [], OAUTH_MODULE);
+  return optionsOf(sectionOfFile(context.listenerName, options) ?? [], OAUTH_MODULE);
 }
 
 function explained<T>(what: string, read: () => T): T {

@@ -98,11 +98,11 @@ const versions: readonly TlsVersion[] = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3
 
 export function versionsOf(text: string): TlsSettings['versions'] {
   const named = listElements(text);
-  const places = named.map((name) => versions.indexOf(name as TlsVersion)).sort();
-  if (named.length === 0 || places.includes(-1)) {
+  const indexes = named.map((name) => versions.indexOf(name as TlsVersion)).sort();
+  if (named.length === 0 || indexes.includes(-1)) {
     throw new RefusedSettingError(`ssl.enabled.protocols=${text}: expected some of ${versions.join(', ')}`);
   }
-  return [versions[places[0]!]!, versions[places.at(-1)!]!];
+  return [versions[indexes[0]!]!, versions[indexes.at(-1)!]!];
 }
 
 export function suitesOf(text: string): readonly string[] | null {

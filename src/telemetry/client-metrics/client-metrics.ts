@@ -105,10 +105,10 @@ export class ClientMetrics {
     const instance = this.#instance(client, wanted, nowMs);
     const latestMs = Math.max(instance.requestedAtMs, instance.reportedAtMs);
     const isInTime = nowMs - latestMs >= wanted.intervalMs;
-    const mayAskAgain =
+    const mayRequestAgain =
       instance.lastError === ErrorCode.UNKNOWN_SUBSCRIPTION_ID ||
       instance.lastError === ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
-    if (!isInTime && !mayAskAgain) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+    if (!isInTime && !mayRequestAgain) return ErrorCode.THROTTLING_QUOTA_EXCEEDED;
     if (isInTime) instance.requestedAtMs = nowMs;
     instance.lastError = ErrorCode.NONE;
     return { subscriptionId: instance.subscriptionId };

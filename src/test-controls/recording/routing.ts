@@ -8,7 +8,7 @@ import type { MonotonicClock } from '../../host/host';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import type { TopicImage } from '../../metadata/types';
 import { isRunning, runningOf } from '../common/control-client';
-import { factsOf } from '../common/request-facts';
+import { infoOf } from '../common/request-info';
 import type { RequestLine } from './lines';
 
 export type Body = Readonly<Record<string, unknown>>;
@@ -63,7 +63,7 @@ export class Router {
     );
     if (Object.hasOwn(partitionLists, line.api)) return this.#split(line, body, recorded, misrouted);
     if (line.api === 'FindCoordinator') return [{ node: recorded, body }];
-    const { groups, topics, transactions } = factsOf(apiKey, body, (id) => this.#topic(id)?.name);
+    const { groups, topics, transactions } = infoOf(apiKey, body, (id) => this.#topic(id)?.name);
     if (shareApis.includes(line.api)) {
       const session = JSON.stringify([line.node, body.groupId, body.memberId]);
       const [topic = '', [partition = -1] = []] = [...topics][0] ?? [];

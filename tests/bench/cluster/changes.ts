@@ -5,9 +5,9 @@ import type { Cluster } from '../../../src/client/cluster';
 import { describeLayout, electPreferredLeaders } from '../../../src/client/membership';
 import { median } from '../../support/statistics';
 import { waitUntil } from '../../support/wait';
+import { restDisk } from '../brokers';
 import { generate } from '../generator';
 import { clusterAt } from '../group-load';
-import { restDisk } from '../rivals';
 import type { StartCluster } from './changing-clusters';
 import { type Bound, busiest, Gaps, gapsAround, makeTopic, untilWhole } from './failover';
 

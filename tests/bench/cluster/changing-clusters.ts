@@ -2,9 +2,9 @@
 import { runOk } from '../../../compat-tests/process';
 import { describeLayout, electPreferredLeaders, reassign } from '../../../src/client/membership';
 import { waitUntil } from '../../support/wait';
+import { Nodes, PROGRAM } from '../brokers';
 import { clusterAt } from '../group-load';
 import { startKafka } from '../kafka';
-import { Nodes, PROGRAM } from '../rivals';
 
 /** Three brokers that vote, and room for a fourth. */
 export interface ChangingCluster {

@@ -8,10 +8,10 @@
  * `--write` each table of docs/performance.md whose parts all ran is replaced.
  */
 import { runOk } from '../../../compat-tests/process';
+import { commandArgs, runProgram, UsageError, writeBetween } from '../brokers';
 import { figure } from '../figure';
 import { buildGenerator } from '../generator';
 import { nameOfKafka } from '../kafka';
-import { commandWords, runProgram, UsageError, writeBetween } from '../rivals';
 import { drain, growth, pairs } from './changes';
 import { ofKafka, ofOurs, type StartCluster } from './changing-clusters';
 import { type Bound, coordinators, failover } from './failover';
@@ -20,7 +20,7 @@ import { recovery, rest } from './rest';
 interface Table {
   /** Its marks in docs/performance.md. */
   readonly mark: string;
-  readonly hasRival: boolean;
+  readonly hasBaseline: boolean;
   readonly parts: Readonly<Record<string, (start: StartCluster) => Promise<readonly Bound[]>>>;
 }
 
@@ -35,23 +35,23 @@ function rowWithBound(bound: Bound): string {
   const { what, unit, max, min } = bound;
   const limit =
     min === undefined ? (max === null ? '' : `≤ ${figure(max)} ${unit}`) : `≥ ${figure(min)} ${unit}`;
-  const verdict = limit === '' ? '' : isMet(bound) ? 'met' : 'missed';
-  return `| ${[what, cell(bound), limit, verdict].join(' | ')} |`;
+  const result = limit === '' ? '' : isMet(bound) ? 'met' : 'missed';
+  return `| ${[what, cell(bound), limit, result].join(' | ')} |`;
 }
 
-/** @param rival  The same figure of Kafka, in tables that have it. */
-const publishedRow = (bound: Bound, rival?: Bound): string =>
-  `| ${[bound.what, cell(bound), ...(rival === undefined ? [] : [cell(rival)])].join(' | ')} |`;
+/** @param baseline  The same figure of Kafka, in tables that have it. */
+const publishedRow = (bound: Bound, baseline?: Bound): string =>
+  `| ${[bound.what, cell(bound), ...(baseline === undefined ? [] : [cell(baseline)])].join(' | ')} |`;
 
 async function main(): Promise<number> {
-  const { after, has } = commandWords();
+  const { after, has } = commandArgs();
   const rounds = Number(after('--rounds', '3'));
   const seconds = Number(after('--seconds', '5'));
   const gigabytes = Number(after('--gigabytes', '1'));
   const tables: readonly Table[] = [
     {
       mark: 'cluster',
-      hasRival: false,
+      hasBaseline: false,
       parts: {
         failover: () => failover(rounds),
         coordinators,
@@ -61,7 +61,7 @@ async function main(): Promise<number> {
     },
     {
       mark: 'cluster-changes',
-      hasRival: has('--kafka'),
+      hasBaseline: has('--kafka'),
       parts: {
         pairs: (start) => pairs(start, rounds),
         drain: (start) => drain(start, rounds),
@@ -77,19 +77,19 @@ async function main(): Promise<number> {
   await buildGenerator();
   await runOk('npm', ['run', '--silent', 'build:code'], { timeoutMs: 300_000 });
   const bounds: Bound[] = [];
-  for (const { mark, hasRival, parts } of tables) {
+  for (const { mark, hasBaseline, parts } of tables) {
     const chosen = Object.entries(parts).filter(([name]) => only.some((word) => name.includes(word)));
     const rows: string[] = [];
     for (const [name, measure] of chosen) {
       const found = await measure(ofOurs);
       console.log(`${name}\n${found.map(rowWithBound).join('\n')}`);
-      const ofRival = hasRival ? await measure(ofKafka) : [];
-      for (const { what, value, unit } of ofRival) console.log(`Kafka: ${what}: ${figure(value)} ${unit}`);
+      const ofBaseline = hasBaseline ? await measure(ofKafka) : [];
+      for (const { what, value, unit } of ofBaseline) console.log(`Kafka: ${what}: ${figure(value)} ${unit}`);
       bounds.push(...found);
-      rows.push(...found.map((bound, at) => publishedRow(bound, ofRival[at])));
+      rows.push(...found.map((bound, at) => publishedRow(bound, ofBaseline[at])));
     }
     if (!has('--write') || chosen.length < Object.keys(parts).length) continue;
-    const columns = ['Pyralog', ...(hasRival ? [kafkaName] : [])];
+    const columns = ['Pyralog', ...(hasBaseline ? [kafkaName] : [])];
     const head = [`| measurement | ${columns.join(' | ')} |`, `| --- |${' --: |'.repeat(columns.length)}`];
     writeBetween('docs/performance.md', mark, [...head, ...rows].join('\n'));
   }

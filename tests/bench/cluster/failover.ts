@@ -14,9 +14,9 @@ import { commitOffsets, committedOffsets, type GroupMembership } from '../../../
 import { createTopics } from '../../../src/client/topics';
 import { median } from '../../support/statistics';
 import { waitUntil } from '../../support/wait';
+import { Nodes } from '../brokers';
 import { report } from '../generator';
 import { clusterAt } from '../group-load';
-import { Nodes } from '../rivals';
 
 export interface Bound {
   readonly what: string;
@@ -73,8 +73,8 @@ export async function gapsAround(
   seconds = 4,
 ): Promise<{ readonly gaps: readonly Gap[]; readonly calmMs: number }> {
   const load = ['failover', '--client', 'raw', '--topic', 'written', '--rate', '2000'];
-  const words = [...load, '--duration', `${seconds}s`, '--at', '2s', `--kill-cmd=${command}`];
-  const found = await report(words, { addresses: nodes.addresses, pids: [] });
+  const args = [...load, '--duration', `${seconds}s`, '--at', '2s', `--kill-cmd=${command}`];
+  const found = await report(args, { addresses: nodes.addresses, pids: [] });
   return { gaps: found.partitions as readonly Gap[], calmMs: found.longest_gap_before_kill_ms as number };
 }
 

@@ -3,9 +3,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../../../src/client/cluster';
 import { batchOf, openConnections, write } from '../../soak/overload-load';
+import { Nodes } from '../brokers';
 import { generate } from '../generator';
 import { clusterAt } from '../group-load';
-import { Nodes } from '../rivals';
 import { type Bound, makeTopic, untilWhole } from './failover';
 
 const NODES = 5;

@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { encodeRequest } from '../../../protocol';
 import { Connection } from '../../differential/client';
 import { type BrokerProcess, startBrokerProcess } from '../../support/broker-process';
-import { decodeAnswer } from '../../support/memory-client';
+import { decodeReply } from '../../support/memory-client';
 import { apiNamed, outcomeOf } from '../scaling/target';
 
 const RESPONSE_TIMEOUT_MS = 60_000;
@@ -97,7 +97,7 @@ export class CountedBroker {
     for (const [at, { api, version }] of requests.entries()) {
       const outcome = await connections[at]!.receive(RESPONSE_TIMEOUT_MS);
       if (outcome.kind !== 'answer') throw new Error(`${api}: ${outcome.kind}\n${this.broker.describe()}`);
-      responses.push(decodeAnswer(apiNamed(api).response, version, outcome.payload));
+      responses.push(decodeReply(apiNamed(api).response, version, outcome.payload));
     }
     return responses;
   }

@@ -9,7 +9,7 @@ import { SoakBroker } from '../../soak/broker';
 import { waitUntil } from '../../support/wait';
 import { figure } from '../figure';
 import { clusterAt } from '../group-load';
-import { atMost, plain, type Verdict } from '../verdicts';
+import { atMost, type CheckResult, plain } from '../verdicts';
 import { createTopic, forgetPeak, type Part, pause, peakBytes, produce, sizeOf } from './load';
 
 const PLAIN_SIZE_BYTES = 100e6;
@@ -40,7 +40,7 @@ async function untilSmaller(cluster: Cluster, topic: string, sizeBytes: number):
   await waitUntil(`${topic} to be compacted`, isSmaller, { timeoutMs: COMPACTED_WITHIN_MS, intervalMs: 100 });
 }
 
-async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Promise<readonly Verdict[]> {
+async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Promise<readonly CheckResult[]> {
   const cluster = clusterAt(broker.address);
   const pid = broker.child.pid!;
   const topic = `large-${codec}`;
@@ -86,7 +86,7 @@ async function measure(broker: SoakBroker, codec: (typeof codecs)[number]): Prom
 
 export const largeBatches: Part = async () => {
   const broker = await SoakBroker.start('log-batch', 0, ['log.cleaner.backoff.ms=200']);
-  const rows: Verdict[] = [];
+  const rows: CheckResult[] = [];
   for (const codec of codecs) rows.push(...(await measure(broker, codec)));
   await broker.end('SIGTERM');
   return rows;

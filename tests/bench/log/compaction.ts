@@ -2,11 +2,11 @@
 import { buildBatch } from '../../../protocol/batch';
 import { alterTopic } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
+import { restDisk } from '../brokers';
 import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
 import { startKafka } from '../kafka';
-import { restDisk } from '../rivals';
-import { atLeast, atMost, plain, type Verdict } from '../verdicts';
+import { atLeast, atMost, type CheckResult, plain } from '../verdicts';
 import { createTopic, forgetPeak, type Part, pause, peakBytes, produce, sizeOf } from './load';
 
 const TOPIC = 'compacted';
@@ -93,7 +93,7 @@ export const compaction: Part = async ({ withKafka }) => {
   const ours = await clean(broker.address);
   const peakMb = peakBytes(pid) / 1e6 - restingMb;
   await broker.end('SIGTERM');
-  const rows: Verdict[] = [
+  const rows: CheckResult[] = [
     plain(`${figure(SIZE_BYTES / 1e6)} MB with ${figure(KEYS)} keys compacted`, told(ours)),
     atMost('peak memory above idle, including the load', peakMb, 'MB', MEMORY_MB_MAX),
   ];

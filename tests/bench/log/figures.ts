@@ -8,8 +8,8 @@
 import { runOk } from '../../../compat-tests/process';
 import { fetchKafka } from '../../differential/peer';
 import { logTail } from '../../soak/broker';
-import { commandWords, restDisk, runProgram, writeBetween } from '../rivals';
-import { renderVerdicts } from '../verdicts';
+import { commandArgs, restDisk, runProgram, writeBetween } from '../brokers';
+import { renderResults } from '../verdicts';
 import { largeBatches } from './batch';
 import { compaction } from './compaction';
 import type { Part } from './load';
@@ -26,7 +26,7 @@ const parts: Readonly<Record<string, Part>> = {
 };
 
 async function main(): Promise<number> {
-  const { after, has } = commandWords();
+  const { after, has } = commandArgs();
   const only = after('--only', Object.keys(parts).join()).split(',');
   const unknown = only.find((name) => parts[name] === undefined);
   if (unknown !== undefined)
@@ -45,7 +45,7 @@ async function main(): Promise<number> {
       console.error(logTail(`log-${name}`));
       throw error;
     });
-    const { text, published, isMet } = renderVerdicts(rows);
+    const { text, published, isMet } = renderResults(rows);
     console.log(`${name}\n${text}\n`);
     if (has('--write')) writeBetween('docs/performance.md', `log-${name}`, published);
     isAllMet &&= isMet;

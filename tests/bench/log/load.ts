@@ -10,7 +10,7 @@ import {
 import type { Cluster } from '../../../src/client/cluster';
 import type { ClientConnection } from '../../../src/client/connection';
 import { createTopics } from '../../../src/client/topics';
-import type { Verdict } from '../verdicts';
+import type { CheckResult } from '../verdicts';
 
 const produceExchange = { request: ProduceRequest, response: ProduceResponse, versionMax: 12 };
 const sizesExchange = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
@@ -28,7 +28,7 @@ export interface PartOptions {
 }
 
 /** One part of the program; returns the rows of its table. */
-export type Part = (options: PartOptions) => Promise<readonly Verdict[]>;
+export type Part = (options: PartOptions) => Promise<readonly CheckResult[]>;
 
 export const pause = (durationMs: number): Promise<void> =>
   new Promise((over) => setTimeout(over, durationMs));
@@ -59,7 +59,7 @@ async function offer(
   topic: string,
   portions: readonly Portion[],
 ): Promise<readonly Portion[]> {
-  const answer = await connection.send(produceExchange, {
+  const response = await connection.send(produceExchange, {
     acks: -1,
     timeoutMs: TIMEOUT_MS,
     topicData: [
@@ -70,7 +70,7 @@ async function offer(
     ],
   });
   const refused = new Set<number>();
-  for (const { index, errorCode, errorMessage } of answer.responses[0]!.partitionResponses) {
+  for (const { index, errorCode, errorMessage } of response.responses[0]!.partitionResponses) {
     if (retriable.has(errorCode)) refused.add(index);
     else if (errorCode !== 0) throw new Error(`partition ${index}: error ${errorCode} ${errorMessage ?? ''}`);
   }

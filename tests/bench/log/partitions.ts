@@ -6,10 +6,10 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildBatch } from '../../../protocol/batch';
 import { SoakBroker } from '../../soak/broker';
+import { folder } from '../brokers';
 import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
-import { folder } from '../rivals';
-import { atMost, plain, type Verdict } from '../verdicts';
+import { atMost, type CheckResult, plain } from '../verdicts';
 import { createTopic, type Part, pause, produce } from './load';
 
 const DATA = 'log-partitions';
@@ -116,7 +116,7 @@ export const manyPartitions: Part = async ({ seconds }) => {
   const again = await SoakBroker.start(DATA, 0, settings);
   await again.end('SIGTERM');
   const ratio = printedRatio(p99(during), p99(others));
-  const rows: Verdict[] = [
+  const rows: CheckResult[] = [
     plain(
       `acknowledgement p99 in ${during.length} s with checkpoints, in ${others.length} s right after one`,
       `${figure(p99(during))} ms, ${figure(p99(others))} ms`,

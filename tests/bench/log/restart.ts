@@ -9,10 +9,10 @@ import type { Cluster } from '../../../src/client/cluster';
 import { deleteTopics } from '../../../src/client/topics';
 import { SoakBroker } from '../../soak/broker';
 import { waitUntil } from '../../support/wait';
+import { folder } from '../brokers';
 import { figure } from '../figure';
 import { clusterAt } from '../group-load';
-import { folder } from '../rivals';
-import { atMost, plain, type Verdict } from '../verdicts';
+import { atMost, type CheckResult, plain } from '../verdicts';
 import { createTopic, type Part, type PartOptions, produce, sizeOf } from './load';
 
 const DATA = 'log-restart';
@@ -59,7 +59,7 @@ async function restart(
   broker: SoakBroker,
   signal: NodeJS.Signals,
   what: string,
-): Promise<readonly [SoakBroker, Verdict]> {
+): Promise<readonly [SoakBroker, CheckResult]> {
   await broker.end(signal);
   const next = await SoakBroker.start(DATA, 0, settings);
   const connectedAtMs = performance.now();
@@ -92,7 +92,7 @@ async function untilGone(): Promise<void> {
   });
 }
 
-async function deleted(broker: SoakBroker): Promise<Verdict> {
+async function deleted(broker: SoakBroker): Promise<CheckResult> {
   const cluster = clusterAt(broker.address);
   await broker.settle();
   broker.reset();
@@ -124,11 +124,11 @@ export const restarts: Part = async ({ gigabytes }: PartOptions) => {
   await cluster.close();
 
   const size = `${PLAIN_PARTITIONS + KEYED_PARTITIONS} partitions with ${figure(sizeGb)} GB`;
-  const rows: Verdict[] = [
+  const rows: CheckResult[] = [
     plain('time to write the data', `${figure(filledMs / 1000)} s`),
     atMost('longest stall while segments roll and are compacted', filling.ownDelayMaxMs, 'ms', STALL_MS_MAX),
   ];
-  let row: Verdict;
+  let row: CheckResult;
   [broker, row] = await restart(broker, 'SIGTERM', `${size}: startup after a graceful shutdown`);
   rows.push(row);
   const again = clusterAt(broker.address);

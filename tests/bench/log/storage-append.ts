@@ -15,12 +15,12 @@ import { nodeDisk } from '../../../storage/disk/disk-node';
 import { openLogStore } from '../../../storage/open/log-store';
 import { EntryKind, type LogStore, type StoredLog } from '../../../storage/types';
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 const option = (name: string, otherwise: number): number => {
-  const at = words.indexOf(`--${name}`);
-  return at < 0 ? otherwise : Number(words[at + 1]);
+  const at = args.indexOf(`--${name}`);
+  return at < 0 ? otherwise : Number(args[at + 1]);
 };
-const directory = words[0];
+const directory = args[0];
 if (directory === undefined || directory.startsWith('--')) {
   process.stderr.write('which directory?\n');
   // Nothing is open yet, so the process can end here.

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { runOk } from '../../../compat-tests/process';
 import { SoakBroker } from '../../soak/broker';
 import { batchOf } from '../../soak/overload-load';
+import { folder, restDisk } from '../brokers';
 import { figure, printedRatio } from '../figure';
 import { clusterAt } from '../group-load';
-import { folder, restDisk } from '../rivals';
-import { atLeast, plain, type Verdict } from '../verdicts';
+import { atLeast, type CheckResult, plain } from '../verdicts';
 import { createTopic, type Part, produce } from './load';
 
 const IN_FLIGHT = 64;
@@ -27,7 +27,7 @@ async function amplification(
   partitions: number,
   sizeBytes: number,
   max: number,
-): Promise<Verdict> {
+): Promise<CheckResult> {
   const broker = await SoakBroker.start('log-writes');
   const cluster = clusterAt(broker.address);
   const topic = `of-${partitions}`;
@@ -63,10 +63,10 @@ async function amplification(
 /** Synced batches of 4 KiB per second. */
 async function storageAlone(logs: number, inFlight: number, seconds: number): Promise<number> {
   const directory = join(folder, `storage-${logs}-${inFlight}`);
-  const words = ['--logs', String(logs), '--in-flight', String(inFlight), '--seconds', String(seconds)];
+  const args = ['--logs', String(logs), '--in-flight', String(inFlight), '--seconds', String(seconds)];
   const told = await runOk(
     'node',
-    ['tests/support/run.cjs', 'tests/bench/log/storage-append.ts', directory, ...words],
+    ['tests/support/run.cjs', 'tests/bench/log/storage-append.ts', directory, ...args],
     { timeoutMs: 300_000 },
   );
   return Number(/^(\d+) appends\/s/m.exec(told)![1]);

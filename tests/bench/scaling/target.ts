@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { type Api, apis, encodeRequest, errorName } from '../../../protocol';
 import { Connection } from '../../differential/client';
 import { type BrokerProcess, startBrokerProcess } from '../../support/broker-process';
-import { decodeAnswer } from '../../support/memory-client';
+import { decodeReply } from '../../support/memory-client';
 import { freePorts } from '../../support/ports';
 
 const RESPONSE_TIMEOUT_MS = 120_000;
@@ -115,7 +115,7 @@ export class Target {
       if (outcome.kind === 'timeout')
         throw new Error(`${name} got no response within ${RESPONSE_TIMEOUT_MS} ms`);
       responses.push(
-        outcome.kind === 'closed' ? null : (decodeAnswer(api.response, version, outcome.payload) as Response),
+        outcome.kind === 'closed' ? null : (decodeReply(api.response, version, outcome.payload) as Response),
       );
     }
     return responses;

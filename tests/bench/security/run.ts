@@ -15,16 +15,16 @@ import {
 import { startBrokerProcess } from '../../support/broker-process';
 import { certificatePath } from '../../support/certificates';
 import { freePorts } from '../../support/ports';
+import { cache, commandArgs, folder, restDisk, runProgram, warmPageCache } from '../brokers';
 import { buildGo } from '../generator';
 import { nameOfKafka, startKafka } from '../kafka';
-import { cache, commandWords, folder, restDisk, runProgram, warmPageCache } from '../rivals';
 import { type Figures, inTurns, medianOf, ratioOf } from '../turns';
 import { decisionCostNs, RULE_COUNT } from './decisions';
 
 const program = join(cache, 'security-load');
 const OURS = 'Pyralog';
 
-interface Rival {
+interface Baseline {
   readonly name: string;
   readonly pid: number;
   readonly ports: Ports;
@@ -71,7 +71,7 @@ const portsFrom = (first: number): Ports => ({
 });
 const settingsFrom = (first: number) => protectedSettings(String(first), String(first + 1), portsFrom(first));
 
-async function ours(): Promise<Rival> {
+async function ours(): Promise<Baseline> {
   const port = await firstPort();
   const settings = [...settingsFrom(port), 'controller.listener.names=CONTROLLER', 'admin.port=-1'];
   const args = ['--data-dir', join(folder, 'ours'), ...settings.flatMap((pair) => ['--override', pair])];
@@ -91,7 +91,7 @@ async function ours(): Promise<Rival> {
   return { name: OURS, pid: child.pid!, ports: portsFrom(port) };
 }
 
-async function kafka(): Promise<Rival> {
+async function kafka(): Promise<Baseline> {
   const port = await firstPort();
   const name = await nameOfKafka();
   const { addresses, pids } = await startKafka('kafka', 1, settingsFrom(port), [port, port + 1]);
@@ -100,7 +100,7 @@ async function kafka(): Promise<Rival> {
 }
 
 /** @param isTrial  Three times as long, for the compilers of both brokers. */
-async function measure(load: Load, { pid, ports }: Rival, isTrial: boolean): Promise<Figures> {
+async function measure(load: Load, { pid, ports }: Baseline, isTrial: boolean): Promise<Figures> {
   const { batchSizeBytes = 0, command, count, listener, topic = '' } = load;
   const flags = {
     address: `127.0.0.1:${ports[listener]}`,
@@ -111,31 +111,31 @@ async function measure(load: Load, { pid, ports }: Rival, isTrial: boolean): Pro
     topic,
     pid,
   };
-  const words = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-  return JSON.parse(await runOk(program, [...words, command], { timeoutMs: 300_000 })) as Figures;
+  const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
+  return JSON.parse(await runOk(program, [...args, command], { timeoutMs: 300_000 })) as Figures;
 }
 
 const shown = (value: number | undefined): string =>
   value?.toLocaleString('en', { maximumSignificantDigits: 3 }) ?? '';
 
 runProgram(async () => {
-  const words = commandWords();
+  const args = commandArgs();
   await buildGo('tests/bench/security/load', program);
   const decisionNs = decisionCostNs();
-  const rivals = [await ours()];
-  if (!words.has('--alone')) rivals.push(await kafka());
+  const baselines = [await ours()];
+  if (!args.has('--alone')) baselines.push(await kafka());
 
-  const other = rivals[1]?.name ?? '';
+  const other = baselines[1]?.name ?? '';
   const shares: string[] = [];
   console.log(`| load | figure | ${OURS} | ${other} | ratio |\n| --- | --- | --: | --: | --: |`);
-  for (const load of loads.filter(({ name }) => name.includes(words.after('--only', '')))) {
+  for (const load of loads.filter(({ name }) => name.includes(args.after('--only', '')))) {
     if (load.batchSizeBytes === bulk.batchSizeBytes) await warmPageCache(5_000);
-    const sides = rivals.map((rival) => ({
-      name: rival.name,
-      measure: (isTrial: boolean) => measure(load, rival, isTrial),
+    const sides = baselines.map((baseline) => ({
+      name: baseline.name,
+      measure: (isTrial: boolean) => measure(load, baseline, isTrial),
     }));
     const { [OURS]: own, [other]: theirs } = await inTurns(
-      Number(words.after('--rounds', '5')),
+      Number(args.after('--rounds', '5')),
       sides,
       restDisk,
     );

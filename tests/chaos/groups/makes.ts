@@ -21,9 +21,9 @@ export interface Make {
   words(bootstrap: string): readonly [command: string, ...words: readonly string[]];
 }
 
-const java = (...[name, words]: Parameters<typeof javaArguments>): Make => ({
+const java = (...[name, args]: Parameters<typeof javaArguments>): Make => ({
   prepare: () => fetchJars('java'),
-  words: (bootstrap) => ['java', ...javaArguments(name, [...words, '--bootstrap-server', bootstrap])],
+  words: (bootstrap) => ['java', ...javaArguments(name, [...args, '--bootstrap-server', bootstrap])],
 });
 
 export const javaConsumer = (protocol: 'classic' | 'consumer'): Make =>

@@ -44,8 +44,8 @@ export class Reading {
   }
 
   start(name: string, make: Make): Member {
-    const [command, ...words] = make.words(this.bootstrap);
-    const child = spawn(command, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const [command, ...args] = make.words(this.bootstrap);
+    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     const member = { name, child, records: 0 };
     this.members.push(member);
     createInterface({ input: child.stdout }).on('line', (line) => {

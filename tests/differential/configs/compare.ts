@@ -8,10 +8,10 @@
  * In `allowed.txt` a line stands below its reason, and `*` stands for anything. A long run fails if nothing
  * needs a line, unless the line ends with `sometimes`.
  */
-import type { OurVerdict } from './ours';
+import type { OurResult } from './ours';
 
 /** What became of a file: refused with a reason, or taken with these values. */
-export type Verdict =
+export type CheckResult =
   | { readonly refused: string; readonly values?: undefined }
   | { readonly refused?: undefined; readonly values: Values };
 
@@ -19,7 +19,7 @@ export type Verdict =
 export type Values = Readonly<Record<string, string | null>>;
 
 /** @param defaults  Of all keys that Kafka knows. `theirs` has only values that differ from them. */
-export function differencesOf(theirs: Verdict, ours: OurVerdict, defaults: Values): readonly string[] {
+export function differencesOf(theirs: CheckResult, ours: OurResult, defaults: Values): readonly string[] {
   if (theirs.refused !== undefined) {
     return ours.values === undefined ? [] : [`refused there: ${theirs.refused.replaceAll('\n', ' ')}`];
   }

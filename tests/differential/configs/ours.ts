@@ -7,11 +7,11 @@ import { describeTopicConfigs } from '../../../src/config/topic-config';
 import type { Values } from './compare';
 import { environment } from './faults';
 
-export type OurVerdict =
+export type OurResult =
   | { readonly refused: readonly string[]; readonly values?: undefined }
   | { readonly refused?: undefined; readonly values: Values };
 
-export function ourVerdict(file: Buffer): OurVerdict {
+export function ourResult(file: Buffer): OurResult {
   try {
     const { values } = readProperties(file);
     const sources = { variable: (name: string) => environment[name], file: () => '' };

@@ -9,10 +9,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Allowance, differencesOf, parseAllowed, type Verdict } from './compare';
+import { type Checker, startChecker } from './checker';
+import { type Allowance, type CheckResult, differencesOf, parseAllowed } from './compare';
 import { generateFile, singleKeys } from './generate';
-import { type Judge, startJudge } from './judge';
-import { ourVerdict } from './ours';
+import { ourResult } from './ours';
 import { Sample } from './sample';
 
 const COUNT = 3_000;
@@ -22,22 +22,22 @@ const AT_ONCE = 100;
 const SHOWN_MAX = 30;
 const HERE = 'tests/differential/configs';
 
-export async function compareConfigs(words: readonly string[]): Promise<number> {
+export async function compareConfigs(args: readonly string[]): Promise<number> {
   const after = (name: string): number | null => {
-    const at = words.indexOf(name);
-    return at < 0 ? null : Number(words[at + 1]);
+    const at = args.indexOf(name);
+    return at < 0 ? null : Number(args[at + 1]);
   };
   const first = after('--seed') ?? 1;
   const count = after('--count') ?? COUNT;
   const allowed = parseAllowed(readFileSync(join(process.cwd(), HERE, 'allowed.txt'), 'utf8'));
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-configs-'));
-  const judge = await startJudge(folder);
+  const check = await startChecker(folder);
   try {
-    const comparison = new Comparison(judge, allowed);
+    const comparison = new Comparison(check, allowed);
     for (let seed = first; seed < first + count; seed += AT_ONCE) {
       await comparison.compare(seed, Math.min(AT_ONCE, first + count - seed));
     }
-    if (words.includes('--sample')) {
+    if (args.includes('--sample')) {
       writeFileSync(
         join(process.cwd(), 'tests/src/config/testdata/judged-by-kafka.jsonl'),
         comparison.sample.text,
@@ -45,14 +45,14 @@ export async function compareConfigs(words: readonly string[]): Promise<number> 
     }
     return comparison.finish(first, count >= COUNT);
   } finally {
-    judge.close();
+    check.close();
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 class Comparison {
   readonly sample: Sample;
-  readonly #judge: Judge;
+  readonly #check: Checker;
   readonly #allowed: readonly Allowance[];
   readonly #needed = new Set<Allowance>();
   readonly #keys: ReturnType<typeof singleKeys>;
@@ -60,26 +60,26 @@ class Comparison {
   #compared = 0;
   #different = 0;
 
-  constructor(judge: Judge, allowed: readonly Allowance[]) {
-    this.#judge = judge;
+  constructor(check: Checker, allowed: readonly Allowance[]) {
+    this.#check = check;
     this.#allowed = allowed;
-    this.#keys = singleKeys((name) => name in judge.defaults);
-    this.sample = new Sample(judge.defaults);
+    this.#keys = singleKeys((name) => name in check.defaults);
+    this.sample = new Sample(check.defaults);
   }
 
   async compare(first: number, count: number): Promise<void> {
     const files = Array.from({ length: count }, (_, at) =>
       Buffer.from(generateFile(first + at, this.#keys), 'latin1'),
     );
-    const verdicts = await Promise.all(files.map((file) => this.#judge.judge(file)));
-    for (const [at, file] of files.entries()) this.#compareOne(first + at, file, verdicts[at]!);
+    const results = await Promise.all(files.map((file) => this.#check.check(file)));
+    for (const [at, file] of files.entries()) this.#compareOne(first + at, file, results[at]!);
   }
 
-  #compareOne(seed: number, file: Buffer, theirs: Verdict): void {
-    const ours = ourVerdict(file);
+  #compareOne(seed: number, file: Buffer, theirs: CheckResult): void {
+    const ours = ourResult(file);
     this.#compared++;
     if (theirs.values !== undefined && ours.values !== undefined) this.#taken++;
-    const differences = differencesOf(theirs, ours, this.#judge.defaults);
+    const differences = differencesOf(theirs, ours, this.#check.defaults);
     this.sample.add(file, theirs, differences);
     const left = differences.filter((difference) => {
       const allowance = this.#allowed.find(({ pattern }) => pattern.test(difference));

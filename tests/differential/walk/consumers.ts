@@ -4,7 +4,7 @@
  * which stays as it is: Kafka would notice a change some time later. No member joins without topics: Kafka may assign
  * partitions to it.
  */
-import type { Answer, ConsumerGroup, ConsumerMember, Move, World } from './world';
+import type { ConsumerGroup, ConsumerMember, Move, Reply, World } from './world';
 
 const GROUPS_MAX = 3;
 const MEMBERS_MAX = 4;
@@ -19,16 +19,16 @@ async function found(world: World): Promise<void> {
   const topic = world.fresh('c');
   const name = `~${world.fresh('cg')}`;
   const partitionCount = random.between(1, 7);
-  await world.ask(
+  await world.request(
     `a CreateTopics v7 { topics: [{ name: ~${topic}, numPartitions: ${partitionCount} }] } keep ${topic} = topics[0].topicId`,
   );
   // Without a pause between two assignments, and with sessions that outlast the walk.
   const settings =
     '{ name: consumer.assignment.interval.ms, value: 0 }, { name: consumer.session.timeout.ms, value: 60000 }';
-  await world.ask(
+  await world.request(
     `a IncrementalAlterConfigs v1 { resources: [{ resourceType: 32, resourceName: ${name}, configs: [${settings}] }] }`,
   );
-  await world.ask(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
+  await world.request(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
   // With a tie of votes, Kafka begins a new epoch with each heartbeat.
   const assignor = random.pick(['range', 'uniform']);
   const group: ConsumerGroup = { name, topic, partitionCount, assignor, members: [] };
@@ -51,14 +51,14 @@ async function join(world: World, group: ConsumerGroup): Promise<void> {
     '',
   ]);
   const member: ConsumerMember = { id, instance, epoch: 0, owned: [] };
-  const answer = await beat(world, group, member, [
+  const response = await beat(world, group, member, [
     'rebalanceTimeoutMs: 60000',
     subscription,
     random.pick([`serverAssignor: ${group.assignor}`, '', world.mostly('', ['serverAssignor: sticky'])]),
     random.pick(['rackId: r', '', '']),
     world.mostly('topicPartitions: []', ['']),
   ]);
-  if (!answer.isWell) return;
+  if (!response.isWell) return;
   // A static member takes the place of the one before.
   const replaced = group.members.findIndex((other) => instance !== null && other.instance === instance);
   if (replaced >= 0) group.members.splice(replaced, 1);
@@ -72,7 +72,7 @@ async function beat(
   member: ConsumerMember,
   fields: readonly string[],
   epoch: number = member.epoch,
-): Promise<Answer> {
+): Promise<Reply> {
   const instance = member.instance === null ? '' : `instanceId: ${member.instance}`;
   const all = [
     `groupId: ${group.name}`,
@@ -81,16 +81,16 @@ async function beat(
     instance,
     ...fields,
   ];
-  const answer = await world.ask(
+  const response = await world.request(
     `a ConsumerGroupHeartbeat v1 { ${all.filter((field) => field !== '').join(', ')} }`,
   );
-  if (!answer.isWell) return answer;
-  const memberEpoch = answer.at('memberEpoch') as number;
+  if (!response.isWell) return response;
+  const memberEpoch = response.at('memberEpoch') as number;
   if (memberEpoch >= 0) member.epoch = memberEpoch;
-  if (answer.at('assignment') !== null) {
-    member.owned = (answer.at('assignment.topicPartitions[0].partitions') as number[] | undefined) ?? [];
+  if (response.at('assignment') !== null) {
+    member.owned = (response.at('assignment.topicPartitions[0].partitions') as number[] | undefined) ?? [];
   }
-  return answer;
+  return response;
 }
 
 const ownedField = ({ topic }: ConsumerGroup, partitions: readonly number[]): string =>
@@ -112,8 +112,8 @@ async function stay(world: World): Promise<void> {
   }
   if (random.chance(0.1)) fields.push(`rebalanceTimeoutMs: ${random.pick([50_000, 60_000])}`);
   const epoch = world.mostly(member.epoch, [member.epoch + 1, member.epoch - 1, 1], 0.08);
-  const answer = await beat(world, group, member, fields, epoch);
-  const isOut = [22, 25, 82, 110].includes(answer.at('errorCode') as number);
+  const response = await beat(world, group, member, fields, epoch);
+  const isOut = [22, 25, 82, 110].includes(response.at('errorCode') as number);
   if (isOut) Object.assign(member, { epoch: 0, owned: [] });
 }
 
@@ -132,8 +132,8 @@ async function leave(world: World): Promise<void> {
   if (group === null) return;
   const member = world.random.pick(group.members);
   const isForAWhile = member.instance !== null && world.random.chance(0.6);
-  const answer = await beat(world, group, member, [], isForAWhile ? LEFT_FOR_A_WHILE : LEAVES);
-  if (answer.isWell && !isForAWhile) group.members.splice(group.members.indexOf(member), 1);
+  const response = await beat(world, group, member, [], isForAWhile ? LEFT_FOR_A_WHILE : LEAVES);
+  if (response.isWell && !isForAWhile) group.members.splice(group.members.indexOf(member), 1);
 }
 
 async function commit(world: World): Promise<void> {
@@ -145,7 +145,7 @@ async function commit(world: World): Promise<void> {
   const index = world.random.below(group.partitionCount);
   const partition = `{ partitionIndex: ${index}, committedOffset: ${world.random.below(50)} }`;
   const version = world.version('OffsetCommit', world.random.pick([9, 9, 7]), 9);
-  await world.ask(
+  await world.request(
     `a OffsetCommit ${version} { groupId: ${group.name}, memberId: ${id}, generationIdOrMemberEpoch: ${epoch}, topics: [{ name: ~${group.topic}, partitions: [${partition}] }] }`,
   );
 }
@@ -169,7 +169,7 @@ async function look(world: World): Promise<void> {
     `OffsetFetch v9 { groups: [{ groupId: ${name}, ${who}, topics: null }] }`,
     `OffsetDelete v0 { groupId: ${name}, topics: [{ name: ~${topic}, partitions: [{ partitionIndex: 0 }] }] }`,
   ]);
-  await world.ask(`a ${step}`);
+  await world.request(`a ${step}`);
 }
 
 async function joinMore(world: World): Promise<void> {
@@ -180,10 +180,10 @@ async function joinMore(world: World): Promise<void> {
 async function remove(world: World): Promise<void> {
   const group = world.pick(world.consumerGroups);
   if (group === null) return;
-  const answer = await world.ask(
+  const response = await world.request(
     `a DeleteGroups ${world.version('DeleteGroups')} { groupsNames: [${group.name}] }`,
   );
-  if (answer.isWell) world.consumerGroups.splice(world.consumerGroups.indexOf(group), 1);
+  if (response.isWell) world.consumerGroups.splice(world.consumerGroups.indexOf(group), 1);
 }
 
 export const consumerMoves: readonly Move[] = [

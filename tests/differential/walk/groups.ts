@@ -23,7 +23,7 @@ async function found(world: World): Promise<void> {
   if (topic === null) return;
   if (world.groups.length >= GROUPS_MAX) return removeGroup(world);
   const name = `~${world.fresh('g')}`;
-  await world.ask(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
+  await world.request(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
   const group: Group = { name, topic, members: [], generation: '', committed: new Set() };
   world.groups.push(group);
   await join(world, group);
@@ -34,11 +34,11 @@ async function newMember(world: World, group: Group): Promise<Member | null> {
   const instance = world.random.chance(0.3) ? `i-${name}` : null;
   const member: Member = { client: name, id: '""', instance };
   if (instance !== null) return member;
-  const answer = await world.ask(
+  const response = await world.request(
     `${name} JoinGroup ${world.version('JoinGroup', 4)} { groupId: ${group.name}, memberId: "", ${PATIENCE}, ${protocolsOf(group)} } keep ${name} = memberId`,
   );
   member.id = `$${name}`;
-  return answer.at('errorCode') === 79 ? member : null;
+  return response.at('errorCode') === 79 ? member : null;
 }
 
 async function join(world: World, group: Group): Promise<void> {
@@ -53,17 +53,17 @@ async function rebalance(world: World, group: Group, first: Member): Promise<voi
   group.generation = world.fresh('n');
   for (const [at, member] of joining.entries()) {
     const keepId = member.id === '""' ? `; keep ${member.client} = memberId` : '';
-    await world.ask(
+    await world.request(
       `${member.client} JoinGroup ${versionFor(world, 'JoinGroup', member, 5)} { groupId: ${group.name}, memberId: ${member.id}${instanceOf(member)}, ${PATIENCE}, ${protocolsOf(group)} } later; keep ${group.generation} = generationId${keepId}`,
     );
     if (at === 0 && joining.length > 1) {
-      await world.ask(
+      await world.request(
         `a DescribeGroups v5 { groups: [${group.name}] } until groups[0].groupState = PreparingRebalance`,
       );
     }
   }
   for (const member of joining) {
-    await world.ask(`${member.client} receive`);
+    await world.request(`${member.client} receive`);
     if (member.id === '""') member.id = `$${member.client}`;
   }
   await divide(world, group);
@@ -72,7 +72,7 @@ async function rebalance(world: World, group: Group, first: Member): Promise<voi
 async function divide(world: World, group: Group): Promise<void> {
   const [leader, ...others] = group.members;
   const sync = (member: Member, rest: string): Promise<unknown> =>
-    world.ask(
+    world.request(
       `${member.client} SyncGroup ${versionFor(world, 'SyncGroup', member, 3)} { groupId: ${group.name}, generationId: $${group.generation}, memberId: ${member.id}${instanceOf(member)}, protocolType: consumer, protocolName: range${rest}`,
     );
   for (const member of others) await sync(member, ' } later');
@@ -80,7 +80,7 @@ async function divide(world: World, group: Group): Promise<void> {
     ({ id }, at) => `{ memberId: ${id}, assignment: assignment(${group.topic.name}/${at}) }`,
   );
   await sync(leader!, `, assignments: [${parts.slice(0, world.mostly(9, [0])).join(', ')}] }`);
-  for (const { client } of others) await world.ask(`${client} receive`);
+  for (const { client } of others) await world.request(`${client} receive`);
 }
 
 const withMembers = (world: World): Group | null =>
@@ -102,7 +102,7 @@ async function comeBack(world: World): Promise<void> {
   if (group === null) return;
   const member = world.random.pick(group.members.filter(({ instance }) => instance));
   const [old, id] = [member.id, world.fresh('m')];
-  await world.ask(
+  await world.request(
     `${member.client} JoinGroup ${world.version('JoinGroup', 5)} { groupId: ${group.name}, memberId: ""${instanceOf(member)}, ${PATIENCE}, ${protocolsOf(group)} } keep ${id} = memberId; keep ${group.generation} = generationId`,
   );
   member.id = `$${id}`;
@@ -116,7 +116,7 @@ async function leave(world: World): Promise<void> {
   const member = members.length <= 2 ? world.random.pick(members) : members[members.length - 1]!;
   // A static member can be identified by its instance id alone.
   const id = member.instance !== null && world.random.chance(0.5) ? '""' : member.id;
-  await world.ask(
+  await world.request(
     `${member.client} LeaveGroup ${versionFor(world, 'LeaveGroup', member, 3)} { groupId: ${group.name}, memberId: ${member.id}, members: [{ memberId: ${id}${instanceOf(member)} }] }`,
   );
   members.splice(members.indexOf(member), 1);
@@ -134,7 +134,7 @@ async function beat(world: World, known: Group | null = null): Promise<void> {
 
 async function beatAs(world: World, group: Group, member: Member, id: string): Promise<void> {
   const generation = world.mostly(`$${group.generation}`, ['99', '-1']);
-  await world.ask(
+  await world.request(
     `${member.client} Heartbeat ${versionFor(world, 'Heartbeat', member, 3)} { groupId: ${group.name}, generationId: ${generation}, memberId: ${id}${instanceOf(member)} }`,
   );
 }
@@ -157,7 +157,7 @@ async function commit(world: World): Promise<void> {
   const version =
     member === null ? world.version('OffsetCommit') : versionFor(world, 'OffsetCommit', member, 7);
   group.committed.add(topic);
-  await world.ask(
+  await world.request(
     `a OffsetCommit ${version} { groupId: ${group.name}, ${who}, topics: [{ name: ${topic.name}, partitions: [${partitions.join(', ')}] }] }`,
   );
 }
@@ -178,7 +178,7 @@ async function look(world: World): Promise<void> {
     `ListGroups ${world.version('ListGroups', 4)} { statesFilter: [${world.random.pick(['Stable', 'Empty', 'Dead'])}] } mine`,
     `FindCoordinator ${world.version('FindCoordinator')} { key: ${name}, coordinatorKeys: [${name}] }`,
   ]);
-  await world.ask(`a ${step}`);
+  await world.request(`a ${step}`);
 }
 
 async function forgetOffsets(world: World): Promise<void> {
@@ -186,7 +186,7 @@ async function forgetOffsets(world: World): Promise<void> {
   const topic = world.pick(world.topics);
   if (group === null || topic === null) return;
   const { index } = world.random.pick(topic.partitions);
-  await world.ask(
+  await world.request(
     `a OffsetDelete v0 { groupId: ${group.name}, topics: [{ name: ${topic.name}, partitions: [{ partitionIndex: ${index} }] }] }`,
   );
 }
@@ -194,10 +194,10 @@ async function forgetOffsets(world: World): Promise<void> {
 async function removeGroup(world: World): Promise<void> {
   const group = world.pick(world.groups);
   if (group === null) return;
-  const answer = await world.ask(
+  const response = await world.request(
     `a DeleteGroups ${world.version('DeleteGroups')} { groupsNames: [${group.name}] }`,
   );
-  if (answer.isWell) world.groups.splice(world.groups.indexOf(group), 1);
+  if (response.isWell) world.groups.splice(world.groups.indexOf(group), 1);
 }
 
 export const groupMoves: readonly Move[] = [

@@ -34,10 +34,10 @@ async function produce(world: World): Promise<void> {
     return `{ index: ${world.mostly(partition.index, [9, -1], 0.04)}, records: batch(${text} | ${options}) }`;
   });
   const acks = random.pick([-1, -1, 1]);
-  const answer = await world.ask(
+  const response = await world.request(
     `a Produce ${world.version('Produce')} { acks: ${acks}, topicData: [{ name: ${topic.name}, partitionData: [${data.join(', ')}] }] }`,
   );
-  appended(answer.at('responses[0].partitionResponses'), counts);
+  appended(response.at('responses[0].partitionResponses'), counts);
 }
 
 interface PartitionResponse {
@@ -69,18 +69,18 @@ async function fetch(world: World): Promise<void> {
   const topic = world.pick(world.topics);
   if (topic === null) return;
   const { random } = world;
-  const asked = world.pickSome(topic.partitions);
+  const requested = world.pickSome(topic.partitions);
   const isCommitted = random.chance(0.5);
   const limits = [1_000_000, 1_000_000, 500, 1];
   // Codecs may compress the same records to different sizes.
   if (topic.isRecompressed) limits.length = 1;
   // For the second partition, Kafka subtracts the incomplete batch of the first one from the limit.
-  const limit = asked.length > 1 ? random.pick([1_000_000, 1]) : random.pick(limits);
-  const partitions = asked.map(
+  const limit = requested.length > 1 ? random.pick([1_000_000, 1]) : random.pick(limits);
+  const partitions = requested.map(
     (one) =>
       `{ partition: ${one.index}, fetchOffset: ${someOffset(world, one)}, partitionMaxBytes: ${random.pick(limits)}, currentLeaderEpoch: ${someEpoch(world)}, lastFetchedEpoch: ${someEpoch(world)} }`,
   );
-  await world.ask(
+  await world.request(
     `a Fetch ${world.version('Fetch')} { isolationLevel: ${isCommitted ? 1 : 0}, maxBytes: ${topic.isRecompressed ? 1_000_000 : limit}, topics: [{ topic: ${topic.name}, partitions: [${partitions.join(', ')}] }] }`,
   );
 }
@@ -89,15 +89,15 @@ async function find(world: World): Promise<void> {
   const topic = world.pick(world.topics);
   if (topic === null) return;
   const { random } = world;
-  const asked = world.pickSome(topic.partitions).map((partition) => {
+  const requested = world.pickSome(topic.partitions).map((partition) => {
     // Kafka may still find deleted records by timestamp (docs/differences.md).
     const isWhole = partition.startOffset === 0 && topic.isDated;
     const byTime = isWhole ? [-3, LONG_AGO_MS + random.below(HOUR_MS), 0, LONG_AGO_MS * 2] : [-1];
     const timestamp = random.pick([-1, -2, -4, -5, -6, ...byTime]);
     return `{ partitionIndex: ${partition.index}, timestamp: ${timestamp}, currentLeaderEpoch: ${someEpoch(world)} }`;
   });
-  await world.ask(
-    `a ListOffsets ${world.version('ListOffsets', 1)} { isolationLevel: ${random.below(2)}, topics: [{ name: ${topic.name}, partitions: [${asked.join(', ')}] }] }`,
+  await world.request(
+    `a ListOffsets ${world.version('ListOffsets', 1)} { isolationLevel: ${random.below(2)}, topics: [{ name: ${topic.name}, partitions: [${requested.join(', ')}] }] }`,
   );
 }
 
@@ -110,19 +110,19 @@ async function deleteRecords(world: World): Promise<void> {
     world.random.between(partition.startOffset, partition.endOffset),
     [-1, -2, 999],
   );
-  const answer = await world.ask(
+  const response = await world.request(
     `a DeleteRecords ${world.version('DeleteRecords')} { topics: [{ name: ${topic.name}, partitions: [{ partitionIndex: ${partition.index}, offset: ${offset} }] }] }`,
   );
-  if (answer.isWell) partition.startOffset = Number(answer.at('topics[0].partitions[0].lowWatermark'));
+  if (response.isWell) partition.startOffset = Number(response.at('topics[0].partitions[0].lowWatermark'));
 }
 
-async function askForEpoch(world: World): Promise<void> {
+async function requestEpoch(world: World): Promise<void> {
   const topic = world.pick(world.topics);
   if (topic === null) return;
   const { index } = world.random.pick(topic.partitions);
   const epoch = world.random.pick(['epoch(0)', '0', 'epoch(1)', '-1']);
   const current = world.random.pick(['-1', '0', 'epoch(0)', 'epoch(3)']);
-  await world.ask(
+  await world.request(
     `a OffsetForLeaderEpoch ${world.version('OffsetForLeaderEpoch')} { topics: [{ topic: ${topic.name}, partitions: [{ partition: ${index}, leaderEpoch: ${epoch}, currentLeaderEpoch: ${current} }] }] }`,
   );
 }
@@ -140,10 +140,10 @@ async function openSession(world: World): Promise<void> {
   if (topic === null) return;
   const held = new Set(world.pickSome(topic.partitions).slice(0, 1));
   const [version, id] = [world.version('Fetch', 7), world.fresh('s')];
-  const answer = await world.ask(
+  const response = await world.request(
     `a Fetch ${version} { sessionId: 0, sessionEpoch: 0, topics: [${listOf([...held], ({ startOffset }) => startOffset)}] } keep ${id} = sessionId`,
   );
-  if (answer.isWell) world.sessions.push({ id, version, epoch: 1, held });
+  if (response.isWell) world.sessions.push({ id, version, epoch: 1, held });
 }
 
 /** Continues a session, with other partitions, or with a wrong epoch. */
@@ -158,10 +158,10 @@ async function useSession(world: World): Promise<void> {
     ({ topic: { name }, index }) => `{ topic: ${name}, topicId: id(${name}), partitions: [${index}] }`,
   );
   const epoch = world.mostly(session.epoch, [session.epoch + 1, -1], 0.05);
-  const answer = await world.ask(
+  const response = await world.request(
     `a Fetch ${session.version} { sessionId: $${session.id}, sessionEpoch: ${epoch}, topics: [${listOf(added, (one) => someOffset(world, one))}], forgottenTopicsData: [${forgotten}] }`,
   );
-  if (answer.at('errorCode') !== 0 || epoch < 0) world.sessions.splice(world.sessions.indexOf(session), 1);
+  if (response.at('errorCode') !== 0 || epoch < 0) world.sessions.splice(world.sessions.indexOf(session), 1);
   else {
     session.epoch++;
     for (const one of gone) session.held.delete(one);
@@ -174,6 +174,6 @@ export const recordMoves: readonly Move[] = [
   { weight: 16, go: fetch },
   { weight: 8, go: find },
   { weight: 2, go: deleteRecords },
-  { weight: 2, go: askForEpoch },
+  { weight: 2, go: requestEpoch },
   { weight: 8, go: useSession },
 ];

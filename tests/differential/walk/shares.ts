@@ -8,7 +8,7 @@ const RENEW = 4;
 
 async function groupOf(world: World): Promise<ShareGroup> {
   if (world.shareGroup !== null) return world.shareGroup;
-  await world.ask(
+  await world.request(
     'x CreateTopics v7 { topics: [{ name: ~q1, numPartitions: 1 }] } keep q1 = topics[0].topicId',
   );
   const settings = [
@@ -19,12 +19,12 @@ async function groupOf(world: World): Promise<ShareGroup> {
     '{ name: share.partition.max.record.locks, value: 100 }',
     `{ name: share.delivery.count.limit, value: ${world.random.between(2, 6)} }`,
   ];
-  await world.ask(
+  await world.request(
     `x IncrementalAlterConfigs v1 { resources: [{ resourceType: 32, resourceName: ~g, configs: [${settings.join(', ')}] }] }`,
   );
   const members = ['a', 'b', 'c'].map((id) => ({ id, sessionEpoch: 0, held: [] }));
   for (const { id } of members) {
-    await world.ask(
+    await world.request(
       `${id} ShareGroupHeartbeat v1 { groupId: ~g, memberId: ${id}, subscribedTopicNames: [~q1] } until assignment.topicPartitions[0].partitions[0] = 0`,
     );
   }
@@ -41,7 +41,7 @@ const sessionOf = (member: ShareMember): string =>
 async function produce(world: World): Promise<void> {
   await groupOf(world);
   const values = Array.from({ length: world.random.between(1, 8) }, () => world.fresh('v'));
-  await world.ask(
+  await world.request(
     `x Produce v9 { acks: -1, timeoutMs: 10000, topicData: [{ name: ~q1, partitionData: [{ index: 0, records: batch(${values.join(' ')}) }] }] }`,
   );
 }
@@ -57,9 +57,9 @@ async function fetch(world: World, waitMs = 50): Promise<void> {
     ...(version === 'v1' ? [] : [`shareAcquireMode: ${random.below(2)}`]),
     'topics: [{ topicId: $q1, partitions: [{ partitionIndex: 0 }] }]',
   ];
-  const answer = await world.ask(`${member.id} ShareFetch ${version} { ${fields.join(', ')} }`);
+  const response = await world.request(`${member.id} ShareFetch ${version} { ${fields.join(', ')} }`);
   member.held.push(
-    ...((answer.at('responses[0].partitions[0].acquiredRecords') ?? []) as ShareMember['held']),
+    ...((response.at('responses[0].partitions[0].acquiredRecords') ?? []) as ShareMember['held']),
   );
 }
 
@@ -83,8 +83,8 @@ async function acknowledge(world: World): Promise<void> {
     `topics: [{ topicId: $q1, partitions: [{ partitionIndex: 0, acknowledgementBatches: [${batch}] }] }]`,
   ];
   const version = world.version('ShareAcknowledge', isRenewal ? 2 : 1);
-  const answer = await world.ask(`${member.id} ShareAcknowledge ${version} { ${fields.join(', ')} }`);
-  if (!answer.isWell || isRenewal) return;
+  const response = await world.request(`${member.id} ShareAcknowledge ${version} { ${fields.join(', ')} }`);
+  if (!response.isWell || isRenewal) return;
   const rest = lastOffset < lastHeld ? [{ firstOffset: lastOffset + 1, lastOffset: lastHeld }] : [];
   holder.held.splice(at, 1, ...rest);
 }
@@ -92,7 +92,7 @@ async function acknowledge(world: World): Promise<void> {
 async function look(world: World): Promise<void> {
   await groupOf(world);
   const version = world.version('DescribeShareGroupOffsets');
-  await world.ask(`x DescribeShareGroupOffsets ${version} { groups: [{ groupId: ~g, topics: null }] }`);
+  await world.request(`x DescribeShareGroupOffsets ${version} { groups: [{ groupId: ~g, topics: null }] }`);
 }
 
 export const shareMoves: readonly Move[] = [

@@ -60,9 +60,9 @@ export async function shrink(
   const attempt = async (candidates: readonly (readonly Part[])[]): Promise<boolean> => {
     if (isLate()) return false;
     const shorter = candidates.filter(({ length }) => length < best.length);
-    const verdicts = await Promise.all(shorter.map(shows));
+    const results = await Promise.all(shorter.map(shows));
     const [shortest] = shorter
-      .filter((_, at) => verdicts[at])
+      .filter((_, at) => results[at])
       .sort((left, right) => left.length - right.length);
     best = shortest ?? best;
     return shortest !== undefined;

@@ -3,7 +3,7 @@
  * for another. The topics of an application exist before it starts, and stay as they are: Kafka would notice a change
  * some time later. No member asks for the instance id of one that is there: Kafka then takes the tasks of that one.
  */
-import type { Answer, Move, StreamsGroup, StreamsMember, World } from './world';
+import type { Move, Reply, StreamsGroup, StreamsMember, World } from './world';
 
 const GROUPS_MAX = 2;
 const MEMBERS_MAX = 5;
@@ -21,17 +21,17 @@ async function found(world: World): Promise<void> {
   const hasState = random.chance(0.7);
   const own = [`~${topic}-words`, ...(hasState ? [`~${topic}-counts`] : [])];
   const topics = [`~${topic}`, ...own].map((one) => `{ name: ${one}, numPartitions: ${taskCount} }`);
-  await world.ask(`a CreateTopics v7 { topics: [${topics.join(', ')}] }`);
+  await world.request(`a CreateTopics v7 { topics: [${topics.join(', ')}] }`);
   const settings = [
     '{ name: streams.assignment.interval.ms, value: 0 }',
     '{ name: streams.session.timeout.ms, value: 60000 }',
     '{ name: streams.initial.rebalance.delay.ms, value: 0 }',
     `{ name: streams.num.standby.replicas, value: ${random.below(3)} }`,
   ];
-  await world.ask(
+  await world.request(
     `a IncrementalAlterConfigs v1 { resources: [{ resourceType: 32, resourceName: ${name}, configs: [${settings.join(', ')}] }] }`,
   );
-  await world.ask(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
+  await world.request(`a DescribeGroups v5 { groups: [${name}] } until groups[0].errorCode = 0`);
   const counts = hasState ? `, stateChangelogTopics: [{ name: ~${topic}-counts }]` : '';
   const parts = [
     `{ subtopologyId: "0", sourceTopics: [~${topic}], repartitionSinkTopics: [~${topic}-words] }`,
@@ -66,7 +66,7 @@ async function join(world: World, group: StreamsGroup): Promise<void> {
     tasks: nothing,
     isAway: false,
   };
-  const answer = await beat(world, group, member, [
+  const response = await beat(world, group, member, [
     'rebalanceTimeoutMs: 60000',
     `processId: ${process}`,
     nothing,
@@ -74,7 +74,7 @@ async function join(world: World, group: StreamsGroup): Promise<void> {
     random.pick(['rackId: r', '', '']),
     random.pick([`userEndpoint: { host: h, port: ${random.between(1, 9)} }`, '']),
   ]);
-  if (!answer.isWell) return;
+  if (!response.isWell) return;
   // A static member takes the place of the one before.
   const replaced = group.members.findIndex((other) => instance !== null && other.instance === instance);
   if (replaced >= 0) group.members.splice(replaced, 1);
@@ -88,7 +88,7 @@ async function beat(
   member: StreamsMember,
   fields: readonly string[],
   epoch: number = member.epoch,
-): Promise<Answer> {
+): Promise<Reply> {
   const all = [
     `groupId: ${group.name}`,
     `memberId: ${member.id}`,
@@ -97,17 +97,17 @@ async function beat(
     member.instance === null ? '' : `instanceId: ${member.instance}`,
     ...fields,
   ];
-  const answer = await world.ask(
+  const response = await world.request(
     `a StreamsGroupHeartbeat v1 { ${all.filter((field) => field !== '').join(', ')} }`,
   );
-  if (!answer.isWell) return answer;
-  const memberEpoch = answer.at('memberEpoch') as number;
+  if (!response.isWell) return response;
+  const memberEpoch = response.at('memberEpoch') as number;
   if (memberEpoch >= 0) member.epoch = memberEpoch;
   member.isAway = memberEpoch === LEFT_FOR_A_WHILE;
-  member.endpointsEpoch = answer.at('endpointInformationEpoch') as number;
-  if (answer.at('activeTasks') !== null) {
+  member.endpointsEpoch = response.at('endpointInformationEpoch') as number;
+  if (response.at('activeTasks') !== null) {
     const listed = (role: string): string => {
-      const tasks = answer.at(role) as readonly { subtopologyId: string; partitions: readonly number[] }[];
+      const tasks = response.at(role) as readonly { subtopologyId: string; partitions: readonly number[] }[];
       const each = tasks.map(
         ({ partitions, subtopologyId }) =>
           `{ subtopologyId: "${subtopologyId}", partitions: [${partitions.join(' ')}] }`,
@@ -116,7 +116,7 @@ async function beat(
     };
     member.tasks = ['activeTasks', 'standbyTasks', 'warmupTasks'].map(listed).join(', ');
   }
-  return answer;
+  return response;
 }
 
 async function stay(world: World): Promise<void> {
@@ -132,8 +132,8 @@ async function stay(world: World): Promise<void> {
     fields.push(`taskOffsets: [{ subtopologyId: "1", partition: ${partition}, offset: ${random.below(9)} }]`);
   }
   const epoch = world.mostly(member.epoch, [member.epoch + 1, member.epoch - 1, 1], 0.08);
-  const answer = await beat(world, group, member, fields, epoch);
-  const isOut = [22, 25, 82, 110].includes(answer.at('errorCode') as number);
+  const response = await beat(world, group, member, fields, epoch);
+  const isOut = [22, 25, 82, 110].includes(response.at('errorCode') as number);
   if (isOut) Object.assign(member, { epoch: 0, tasks: nothing });
 }
 
@@ -152,8 +152,8 @@ async function leave(world: World): Promise<void> {
   if (group === null) return;
   const member = world.random.pick(group.members);
   const isForAWhile = member.instance !== null && world.random.chance(0.6);
-  const answer = await beat(world, group, member, [], isForAWhile ? LEFT_FOR_A_WHILE : LEAVES);
-  if (answer.isWell && !isForAWhile) group.members.splice(group.members.indexOf(member), 1);
+  const response = await beat(world, group, member, [], isForAWhile ? LEFT_FOR_A_WHILE : LEAVES);
+  if (response.isWell && !isForAWhile) group.members.splice(group.members.indexOf(member), 1);
 }
 
 async function commit(world: World): Promise<void> {
@@ -164,7 +164,7 @@ async function commit(world: World): Promise<void> {
   const id = member === null ? '""' : world.mostly(member.id, ['nobody', '""'], 0.05);
   const partition = `{ partitionIndex: ${world.random.below(group.taskCount)}, committedOffset: ${world.random.below(50)} }`;
   const topic = world.mostly(`~${group.topic}`, [`~${group.topic}-words`]);
-  await world.ask(
+  await world.request(
     `a OffsetCommit v9 { groupId: ${group.name}, memberId: ${id}, generationIdOrMemberEpoch: ${epoch}, topics: [{ name: ${topic}, partitions: [${partition}] }] }`,
   );
 }
@@ -182,7 +182,7 @@ async function look(world: World): Promise<void> {
     `OffsetFetch v9 { groups: [{ groupId: ${name}, memberId: null, memberEpoch: -1, topics: null }] }`,
     `OffsetDelete v0 { groupId: ${name}, topics: [{ name: ~${topic}, partitions: [{ partitionIndex: 0 }] }] }`,
   ]);
-  await world.ask(`a ${step}`);
+  await world.request(`a ${step}`);
 }
 
 async function joinMore(world: World): Promise<void> {
@@ -193,8 +193,8 @@ async function joinMore(world: World): Promise<void> {
 async function remove(world: World): Promise<void> {
   const group = world.pick(world.streamsGroups);
   if (group === null) return;
-  const answer = await world.ask(`a DeleteGroups v2 { groupsNames: [${group.name}] }`);
-  if (answer.isWell) world.streamsGroups.splice(world.streamsGroups.indexOf(group), 1);
+  const response = await world.request(`a DeleteGroups v2 { groupsNames: [${group.name}] }`);
+  if (response.isWell) world.streamsGroups.splice(world.streamsGroups.indexOf(group), 1);
 }
 
 export const streamsMoves: readonly Move[] = [

@@ -51,10 +51,10 @@ async function create(world: World): Promise<void> {
   const codec = isRecompressed ? [pairOf('compression.type', random.pick(['gzip', 'lz4', 'zstd']))] : [];
   const configs = [...policy, ...codec, ...someSettings(world)].join(', ');
   const numbers = `numPartitions: ${count}, replicationFactor: ${random.pick([1, -1])}`;
-  const answer = await world.ask(
+  const response = await world.request(
     `a CreateTopics v7 { topics: [{ name: ${name}, ${numbers}, configs: [${configs}] }] }`,
   );
-  if (!answer.isWell) return;
+  if (!response.isWell) return;
   const partitions: Partition[] = [];
   const isDated = random.chance(0.5);
   const topic: Topic = { name, partitions, isCompacted, isRecompressed, isDated, openBy: new Set() };
@@ -81,7 +81,7 @@ async function createInVain(world: World): Promise<void> {
     '{ name: ~x, numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds: [7] }] }',
     `{ name: ~x, numPartitions: ${world.random.between(1, 9)}, configs: [${someSettings(world).join(', ')}] }`,
   ]);
-  await world.ask(`a CreateTopics ${version} { topics: [${topic}], validateOnly: true }`);
+  await world.request(`a CreateTopics ${version} { topics: [${topic}], validateOnly: true }`);
 }
 
 async function remove(world: World): Promise<void> {
@@ -91,8 +91,10 @@ async function remove(world: World): Promise<void> {
   const body = isById
     ? `{ topics: [{ name: null, topicId: id(${topic.name}) }] }`
     : `{ topics: [{ name: ${topic.name} }], topicNames: [${topic.name}] }`;
-  const answer = await world.ask(`a DeleteTopics ${isById ? 'v6' : world.version('DeleteTopics')} ${body}`);
-  if (!answer.isWell) return;
+  const response = await world.request(
+    `a DeleteTopics ${isById ? 'v6' : world.version('DeleteTopics')} ${body}`,
+  );
+  if (!response.isWell) return;
   world.topics.splice(world.topics.indexOf(topic), 1);
   for (const session of world.sessions.splice(0)) {
     if (![...session.held].some((partition) => partition.topic === topic)) world.sessions.push(session);
@@ -100,7 +102,7 @@ async function remove(world: World): Promise<void> {
   // Its committed offsets are deleted a moment later.
   for (const group of world.groups.filter(({ committed }) => committed.delete(topic))) {
     for (const { index } of topic.partitions) {
-      await world.ask(
+      await world.request(
         `a OffsetFetch v7 { groupId: ${group.name}, topics: [{ name: ${topic.name}, partitionIndexes: [${index}] }] } until topics[0].partitions[0].committedOffset = -1`,
       );
     }
@@ -114,15 +116,15 @@ async function addPartitions(world: World): Promise<void> {
   const count = world.mostly(now + 1, [now, 0, -1, now - 1], 0.4);
   if (count > 8) return;
   const version = world.version('CreatePartitions');
-  const answer = await world.ask(
+  const response = await world.request(
     `a CreatePartitions ${version} { topics: [{ name: ${topic.name}, count: ${count} }] }`,
   );
-  if (!answer.isWell) return;
+  if (!response.isWell) return;
   grow(topic, count);
-  await world.ask(
+  await world.request(
     `a Metadata v12 { topics: [{ name: ${topic.name} }] } until topics[0].partitions.length = ${count}`,
   );
-  await world.ask(
+  await world.request(
     `a ListOffsets v7 { topics: [{ name: ${topic.name}, partitions: [{ partitionIndex: ${now}, timestamp: -1 }] }] } until topics[0].partitions[0].errorCode = 0`,
   );
 }
@@ -145,7 +147,7 @@ async function alter(world: World): Promise<void> {
   ]);
   const version = world.version('IncrementalAlterConfigs');
   const isTrial = random.chance(0.2) ? ', validateOnly: true' : '';
-  await world.ask(
+  await world.request(
     `a IncrementalAlterConfigs ${version} { resources: [{ ${resource}, configs: [${config}] }]${isTrial} }`,
   );
 }
@@ -170,7 +172,7 @@ async function describe(world: World): Promise<void> {
           `DescribeLogDirs ${world.version('DescribeLogDirs')} { topics: [{ topic: ${topic.name}, partitions: [0] }] }`,
         ]),
   ]);
-  await world.ask(`a ${step}`);
+  await world.request(`a ${step}`);
 }
 
 export const topicMoves: readonly Move[] = [

@@ -42,10 +42,10 @@ function producersOf(world: World): { plain: Producer[]; transactional: Transact
 async function begin(world: World): Promise<void> {
   const { plain } = producersOf(world);
   const [id, epoch] = [world.fresh('p'), world.fresh('e')];
-  const answer = await world.ask(
+  const response = await world.request(
     `a InitProducerId ${world.version('InitProducerId')} { transactionalId: null, producerId: -1, producerEpoch: -1 } keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
-  if (answer.isWell) plain.push({ id, epoch, sequences: new Map(), sent: [] });
+  if (response.isWell) plain.push({ id, epoch, sequences: new Map(), sent: [] });
 }
 
 /** The next batch of a producer; sometimes a repeated one, or one with a wrong sequence. */
@@ -66,11 +66,11 @@ async function write(world: World, producer: Producer, batch: Sent, version: str
   // In a transaction, a future epoch has lasting effects in Kafka (docs/differences.md).
   const epoch = world.mostly(`$${producer.epoch}`, ['7'], name === '' ? 0.03 : 0);
   const options = `pid=$${producer.id} epoch=${epoch} seq=${sequence}${name === '' ? '' : ' transactional'}`;
-  const answer = await world.ask(
+  const response = await world.request(
     `a Produce ${version} { ${name}topicData: [{ name: ${partition.topic.name}, partitionData: [{ index: ${partition.index}, records: batch(${records} | ${options} ${timeOf(world, partition.topic)}) }] }] }`,
   );
-  if (!answer.isWell) return false;
-  appended(answer.at('responses[0].partitionResponses'), new Map([[partition, count]]));
+  if (!response.isWell) return false;
+  appended(response.at('responses[0].partitionResponses'), new Map([[partition, count]]));
   if (!producer.sent.includes(batch)) {
     producer.sent.push(batch);
     producer.sequences.set(partition, (sequence + count) % SEQUENCE_END);
@@ -95,7 +95,7 @@ async function writeOnce(world: World): Promise<void> {
 async function beginTransactional(world: World): Promise<void> {
   const { transactional } = producersOf(world);
   const [name, id, epoch] = [`~${world.fresh('x')}`, world.fresh('p'), world.fresh('e')];
-  await world.ask(
+  await world.request(
     `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${name}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
   transactional.push({
@@ -128,10 +128,10 @@ async function writeInTransaction(world: World): Promise<void> {
   }
   if (!producer.open.has(partition)) {
     const version = world.version('AddPartitionsToTxn', 0, 3);
-    const answer = await world.ask(
+    const response = await world.request(
       `a AddPartitionsToTxn ${version} { v3AndBelowTransactionalId: ${producer.name}, v3AndBelowProducerId: $${producer.id}, v3AndBelowProducerEpoch: $${producer.epoch}, v3AndBelowTopics: [{ name: ${partition.topic.name}, partitions: [${partition.index}] }] }`,
     );
-    if (!answer.isWell) return;
+    if (!response.isWell) return;
     join(producer, partition);
   }
   await write(world, producer, nextOf(world, producer, partition), world.version('Produce', 3, 11));
@@ -154,17 +154,17 @@ async function commitInTransaction(world: World): Promise<void> {
       : `memberId: ${member.id}, generationIdOrMemberEpoch: ${world.mostly(`$${group.generation}`, ['99'])}`;
   if (!producer.isSecond && !producer.groups.has(group.name)) {
     const version = world.version('AddOffsetsToTxn', 0, 3);
-    const added = await world.ask(
+    const added = await world.request(
       `a AddOffsetsToTxn ${version} { ${headOf(producer)}, groupId: ${group.name} }`,
     );
     if (!added.isWell) return;
     producer.groups.add(group.name);
   }
   const version = producer.isSecond ? 'v5' : world.version('TxnOffsetCommit', 0, 4);
-  const answer = await world.ask(
+  const response = await world.request(
     `a TxnOffsetCommit ${version} { ${headOf(producer)}, groupId: ${group.name}, ${who}, topics: [{ name: ${partition.topic.name}, partitions: [{ partitionIndex: ${partition.index}, committedOffset: ${world.random.below(50)} }] }] }`,
   );
-  if (!answer.isWell) return;
+  if (!response.isWell) return;
   group.committed.add(partition.topic);
   partition.topic.openBy.add(producer);
 }
@@ -177,22 +177,22 @@ async function end(world: World): Promise<void> {
   const old = headOf(producer);
   const epoch = producer.isSecond ? world.fresh('e') : producer.epoch;
   const keep = producer.isSecond ? ` keep ${epoch} = producerEpoch` : '';
-  const answer = await world.ask(`a EndTxn ${version} { ${old}, committed: ${isCommitted} }${keep}`);
-  if (!answer.isWell) return;
+  const response = await world.request(`a EndTxn ${version} { ${old}, committed: ${isCommitted} }${keep}`);
+  if (!response.isWell) return;
   await ended(world, producer, isCommitted ? 'CompleteCommit' : 'CompleteAbort');
   producer.epoch = epoch;
   if (producer.isSecond) producer.sequences.clear();
   if (producer.isSecond) producer.sent.length = 0;
   // As after a lost answer.
   if (world.random.chance(0.1)) {
-    await world.ask(
+    await world.request(
       `a EndTxn ${version} { ${old}, committed: ${world.mostly(isCommitted, [!isCommitted])} }`,
     );
   }
 }
 
 async function ended(world: World, producer: Transactional, state: string): Promise<void> {
-  await world.ask(
+  await world.request(
     `a DescribeTransactions v0 { transactionalIds: [${producer.name}] } until transactionStates[0].transactionState = ${state}`,
   );
   for (const topic of world.topics) topic.openBy.delete(producer);
@@ -207,7 +207,7 @@ async function fence(world: World): Promise<void> {
   const producer = world.pick(transactional);
   if (producer === null) return;
   const [id, epoch] = [world.fresh('p'), world.fresh('e')];
-  await world.ask(
+  await world.request(
     `a InitProducerId ${world.version('InitProducerId', 3)} { transactionalId: ${producer.name}, producerId: -1, producerEpoch: -1 } until errorCode = 0; keep ${id} = producerId; keep ${epoch} = producerEpoch`,
   );
   const partition = somewhere(world, ({ isDated }) => !isDated);
@@ -215,7 +215,7 @@ async function fence(world: World): Promise<void> {
     const version = producer.isSecond ? 'v12' : world.version('Produce', 3, 11);
     await write(world, producer, nextOf(world, producer, partition), version);
   }
-  await world.ask(`a EndTxn ${world.version('EndTxn')} { ${headOf(producer)}, committed: true }`);
+  await world.request(`a EndTxn ${world.version('EndTxn')} { ${headOf(producer)}, committed: true }`);
   for (const topic of world.topics) topic.openBy.delete(producer);
   for (const one of producer.open) one.endOffset++;
   transactional.splice(transactional.indexOf(producer), 1, {
@@ -241,7 +241,7 @@ async function look(world: World): Promise<void> {
     `ListTransactions ${world.version('ListTransactions')} { stateFilters: [${random.pick(['Ongoing', 'Empty', 'CompleteCommit'])}] } mine`,
     `DescribeProducers v0 { topics: [{ name: ${partition.topic.name}, partitionIndexes: [${partition.index}] }] }`,
   ]);
-  await world.ask(`a ${step}`);
+  await world.request(`a ${step}`);
 }
 
 export const transactionMoves: readonly Move[] = [

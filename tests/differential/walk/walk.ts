@@ -4,7 +4,7 @@
  * steps as possible and printed as a scenario.
  */
 import { SeededRandom } from '../../sim/random';
-import type { Place } from '../allowed';
+import type { Location } from '../allowed';
 import type { Difference } from '../compare';
 import { type Listener, type Pair, Run } from '../interpreter';
 import { parseScenario } from '../language';
@@ -47,7 +47,7 @@ const REPLAY_PATIENCE_MS = 1_500;
 const NAME = 'walk';
 
 interface Finding {
-  readonly place: Place;
+  readonly place: Location;
   readonly differences: readonly Difference[];
 }
 
@@ -86,8 +86,8 @@ class Path implements Listener {
 
   constructor(
     readonly pair: Pair,
-    readonly judge: (
-      place: Place,
+    readonly check: (
+      location: Location,
       kafka: Result,
       differences: readonly Difference[],
     ) => readonly Difference[],
@@ -105,11 +105,11 @@ class Path implements Listener {
     return this.#last;
   }
 
-  compared(place: Place, _line: number, kafka: Result, differences: readonly Difference[]): void {
+  compared(place: Location, _line: number, kafka: Result, differences: readonly Difference[]): void {
     this.#last = kafka;
     this.steps++;
     if (kafka.outcome === 'answer' && [...kafka.codes].every((code) => code === 0)) this.successes++;
-    const left = this.judge(place, kafka, differences);
+    const left = this.check(place, kafka, differences);
     if (left.length > 0) this.finding ??= { place, differences: left };
   }
 
@@ -163,8 +163,8 @@ export class Walks {
     const random = new SeededRandom(this.options.seed * 10_000 + number);
     const moves = this.options.isOfShares ? shareMoves : movesOf(number);
     const { report } = this;
-    const path = new Path(this.pairOf(`${NAME}-${number}`), (place, kafka, differences) =>
-      report.count(place, path.steps, kafka, differences),
+    const path = new Path(this.pairOf(`${NAME}-${number}`), (location, kafka, differences) =>
+      report.count(location, path.steps, kafka, differences),
     );
     const parts: string[][] = [];
     const world = new World(random, (line) => {
@@ -202,7 +202,9 @@ export class Walks {
     let ending = '';
     const shows = async (candidate: readonly Part[]): Promise<boolean> => {
       const pair = this.pairOf(`${NAME}-${number}-${++replays}`, REPLAY_PATIENCE_MS);
-      const path = new Path(pair, (place, _, differences) => this.report.unintendedOf(place, differences));
+      const path = new Path(pair, (location, _, differences) =>
+        this.report.unintendedOf(location, differences),
+      );
       try {
         for (const line of candidate.flat()) await path.line(line);
         ending = path.problem ?? 'nothing differed';

@@ -103,7 +103,7 @@ export interface FetchSession {
 }
 
 /** Kafka's answer to one step. */
-export interface Answer {
+export interface Reply {
   /** There is an answer, without an error in it. */
   readonly isWell: boolean;
   at(path: string): unknown;
@@ -124,7 +124,7 @@ export class World {
     readonly run: (line: string) => Promise<Result | null>,
   ) {}
 
-  async ask(line: string): Promise<Answer> {
+  async request(line: string): Promise<Reply> {
     const result = await this.run(line);
     return {
       isWell: result !== null && result.outcome === 'answer' && [...result.codes].every((code) => code === 0),

@@ -19,7 +19,7 @@ function frames(random: SeededRandom): Buffer {
   writer.number(0);
   writer.end();
   writeMessage(writer, 0, raftMessage(random, poser));
-  writer.begin(random.pick([FrameKind.told, FrameKind.question, FrameKind.answer, FrameKind.hello]));
+  writer.begin(random.pick([FrameKind.told, FrameKind.request, FrameKind.response, FrameKind.hello]));
   writer.number(1);
   writer.name('topic');
   writer.bytes(Buffer.from(JSON.stringify(hello)));

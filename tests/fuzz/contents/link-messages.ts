@@ -153,7 +153,7 @@ type Input = { readonly nodeId: number } & (
 async function startCluster() {
   const cluster = new ClusterWorld();
   await cluster.start();
-  const created = await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const created = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name: 't', numPartitions: 1, replicationFactor: 3, assignments: [], configs: [] }],
   });
   const alone = { world: cluster.world, nodeIds: [] } as unknown as Cluster;
@@ -187,14 +187,14 @@ export function createTarget(): FuzzTarget<Input> {
       } else {
         const body = Buffer.from(input.body.replaceAll(TOPIC_ID, topicId));
         links.tell(nodeId, input.topic, body);
-        links.ask(nodeId, input.topic, body, 1_000, () => {});
+        links.request(nodeId, input.topic, body, 1_000, () => {});
       }
-      links.ask(nodeId, 'metadata.quorum', Buffer.alloc(0), 1_000, (error) => {
+      links.request(nodeId, 'metadata.quorum', Buffer.alloc(0), 1_000, (error) => {
         isClosed = error !== null;
       });
       await cluster.pass(10);
       // What the message left behind must not break the requests of clients.
-      await cluster.ask(nodeId, MetadataRequest, MetadataResponse, 12, { topics: null });
+      await cluster.request(nodeId, MetadataRequest, MetadataResponse, 12, { topics: null });
       return isClosed ? 'rejected' : 'accepted';
     },
   };

@@ -174,7 +174,7 @@ function compareCase(test: Case, java: Result, compare: Compare): void {
   comparePayloads(test, schema, java, compare);
 }
 
-function judge(cases: readonly Case[]): readonly Result[] {
+function check(cases: readonly Case[]): readonly Result[] {
   const directory = mkdtempSync(join(tmpdir(), 'pyralog-avro-'));
   try {
     const [input, output] = [join(directory, 'cases'), join(directory, 'results')];
@@ -205,7 +205,7 @@ function main(): void {
     const cases = Array.from({ length: Math.min(CASES_PER_RUN, count - done) }, (_, at) =>
       generateCase(first + done + at),
     );
-    for (const [at, java] of judge(cases).entries()) {
+    for (const [at, java] of check(cases).entries()) {
       const test = cases[at]!;
       const compare: Compare = (what, ours, theirs) => {
         const own = counts.get(what) ?? { compared: 0, differences: 0 };

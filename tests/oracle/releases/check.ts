@@ -54,9 +54,9 @@ function downloadJars(): void {
 }
 
 /** The APIs and features that this broker knows too, as `KEY:LOWEST-HIGHEST` and `NAME=LEVEL`. */
-function fromJars(facts: readonly string[], version: string): readonly string[] {
+function fromJars(info: readonly string[], version: string): readonly string[] {
   const listeners = hasKraft(version) ? ['ZK_BROKER', 'BROKER'] : ['ZK_BROKER'];
-  return facts.flatMap((line) => {
+  return info.flatMap((line) => {
     const [release, kind, name = '', ...values] = line.split(' ');
     if (release !== version) return [];
     if (kind === 'feature')
@@ -86,12 +86,14 @@ function fromTable(name: string): readonly string[] {
 downloadJars();
 const classPaths = VERSIONS.map((version) => `${version}=${artifactsOf(version).map(jarOf).join(delimiter)}`);
 const source = 'tests/oracle/releases/ReleaseFacts.java';
-const facts = run('java', ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', source, ...classPaths]).split('\n');
+const details = run('java', ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', source, ...classPaths]).split(
+  '\n',
+);
 const problems = releaseNames
   .filter((name) => !VERSIONS.some((version) => nameOf(version) === name))
   .map((name) => `${name}: this program knows no jar of the release`);
 for (const version of VERSIONS) {
-  const expected = fromJars(facts, version);
+  const expected = fromJars(details, version);
   const actual = fromTable(nameOf(version));
   const missing = expected.filter((fact) => !actual.includes(fact));
   const extra = actual.filter((fact) => !expected.includes(fact));

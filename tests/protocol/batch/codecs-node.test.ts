@@ -61,7 +61,7 @@ const checkResultOf = (codecs: Codecs, batch: ProducedBatch): Promise<BatchResul
 type Work = (codecs: Codecs, done: (error: Error | null, bytes: Buffer) => void) => void;
 
 /** Also checks that `done` is not called before the call has returned, which the steps rely on. */
-function answerOf(codecs: Codecs, work: Work): Promise<Buffer> {
+function responseOf(codecs: Codecs, work: Work): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let hasReturned = false;
     work(codecs, (error, bytes) => {
@@ -81,11 +81,11 @@ describe.each([
   test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('compresses and decompresses %s', async (name) => {
     const codecs = create();
     const code = CompressionCode[name];
-    const there = await answerOf(codecs, ({ compress: pack }, done) =>
+    const there = await responseOf(codecs, ({ compress: pack }, done) =>
       pack.call(codecs, code, null, Buffer.from(text), done),
     );
     expect(there.equals(compress(code, null, text))).toBe(true);
-    const back = await answerOf(codecs, (each, done) => each.decompress(code, there, text.length, done));
+    const back = await responseOf(codecs, (each, done) => each.decompress(code, there, text.length, done));
     expect(back.equals(text)).toBe(true);
   });
 
@@ -98,10 +98,10 @@ describe.each([
       bytes.copy(own);
       return own;
     };
-    const tooMuch = answerOf(codecs, (each, done) =>
+    const tooMuch = responseOf(codecs, (each, done) =>
       each.decompress(CompressionCode.gzip, packed(), 1000, done),
     );
-    const enough = answerOf(codecs, (each, done) =>
+    const enough = responseOf(codecs, (each, done) =>
       each.decompress(CompressionCode.gzip, packed(), text.length, done),
     );
     await expect(tooMuch).rejects.toMatchObject({ name: 'CompressionError', code: 'TOO_LARGE' });
@@ -113,16 +113,16 @@ describe.each([
     const records = [{ timestamp, key: null, value: text }];
     const batch = buildBatch({ records, compression });
     const expected = validateBatch(Buffer.from(batch), config, NOW_MS, 13);
-    const verdict = await checkResultOf(create(), { records: batch, config, nowMs: NOW_MS, apiVersion: 13 });
-    expect(verdict).toEqual(expected);
-    const isInPlace = verdict.errorCode === 0 && verdict.batch.buffer === batch.buffer;
+    const result = await checkResultOf(create(), { records: batch, config, nowMs: NOW_MS, apiVersion: 13 });
+    expect(result).toEqual(expected);
+    const isInPlace = result.errorCode === 0 && result.batch.buffer === batch.buffer;
     expect(isInPlace).toBe(expected.errorCode === 0 && config.compression === 'producer');
   });
 });
 
 test('if the thread cannot start, waiting tasks fail', async () => {
   const codecs = nodeCodecs(resolve('package.json'));
-  const work = answerOf(codecs, (each, done) =>
+  const work = responseOf(codecs, (each, done) =>
     each.compress(CompressionCode.lz4, null, Buffer.from(text), done),
   );
   await expect(work).rejects.toThrow();
@@ -134,8 +134,8 @@ test('if the thread cannot start, batches are validated on this thread', async (
   const batches = ['a', 'b'].map((value) =>
     buildBatch({ records: [{ timestamp: NOW_MS, key: null, value: Buffer.from(value) }] }),
   );
-  const verdicts = batches.map((records) =>
+  const results = batches.map((records) =>
     checkResultOf(codecs, { records, config, nowMs: NOW_MS, apiVersion: 13 }),
   );
-  expect(await Promise.all(verdicts)).toMatchObject(batches.map((batch) => ({ errorCode: 0, batch })));
+  expect(await Promise.all(results)).toMatchObject(batches.map((batch) => ({ errorCode: 0, batch })));
 });

@@ -14,7 +14,7 @@ export const sampleLines = <T>(name: string): T[] =>
   parseLines<T>(readFileSync(`tests/protocol/batch/testdata/${name}`, 'utf8'));
 
 /** A line of the sample. `bare` turns a line of the oracle into one. */
-export interface Verdict {
+export interface CheckResult {
   case: string;
   apiVersion?: number;
   topicConfig?: Record<string, string>;
@@ -42,7 +42,7 @@ export interface OracleLine {
   verdicts: { produceRequest: OracleOutcome; leaderAppend?: OracleOutcome };
 }
 
-export function bare(line: OracleLine): Verdict {
+export function bare(line: OracleLine): CheckResult {
   const { produceRequest, leaderAppend } = line.verdicts;
   const outcome = produceRequest.ok && leaderAppend !== undefined ? leaderAppend : produceRequest;
   const version = /-in-produce-v(\d+)$/.exec(line.case)?.[1];

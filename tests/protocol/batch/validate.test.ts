@@ -26,7 +26,7 @@ import { RECORD_ERRORS_MAX, validateBatch, validateSmallBatch } from '../../../p
 import { AppendErrorCode } from '../../../protocol/batch/validate-errors';
 import type { ValidateConfig } from '../../../protocol/batch/verdict';
 import { describeOracle } from '../../oracle/vectors';
-import { bare, type OracleLine, oracleLines, sampleLines, type Verdict } from './oracle';
+import { bare, type CheckResult, type OracleLine, oracleLines, sampleLines } from './oracle';
 
 /** The clock, the leader epoch and the end offset that the oracle used. */
 const NOW_MS = 1_700_000_100_000;
@@ -73,7 +73,7 @@ function describeBatch(batch: Buffer): string {
   return `${header.toString('hex')} ${plain}`;
 }
 
-function expectVerdict(line: Verdict): void {
+function expectResult(line: CheckResult): void {
   const valid = validateBatch(
     Buffer.from(line.hex, 'hex'),
     configOf(line.topicConfig),
@@ -98,14 +98,14 @@ function expectVerdict(line: Verdict): void {
 // Batches with the number of another codec, for re-compression, with fields that only a broker may set, and
 // mutated ones.
 describe('verdicts are those of Kafka (odd ones)', () => {
-  test.each(sampleLines<Verdict>('batches-odd.jsonl').map((line) => [line.case, line]))('%s', (_, line) =>
-    expectVerdict(line as Verdict),
+  test.each(sampleLines<CheckResult>('batches-odd.jsonl').map((line) => [line.case, line]))('%s', (_, line) =>
+    expectResult(line as CheckResult),
   );
 });
 
 describe('verdicts are those of Kafka (sample)', () => {
-  test.each(sampleLines<Verdict>('batches-bad.jsonl').map((line) => [line.case, line]))('%s', (_, line) =>
-    expectVerdict(line as Verdict),
+  test.each(sampleLines<CheckResult>('batches-bad.jsonl').map((line) => [line.case, line]))('%s', (_, line) =>
+    expectResult(line as CheckResult),
   );
 });
 
@@ -113,13 +113,13 @@ describeOracle('verdicts are those of Kafka (all)', () => {
   const lines = oracleLines<OracleLine>('batches-bad.jsonl');
   test.each(lines.filter((line) => line.hex !== undefined).map((line) => [line.case, line]))(
     '%s',
-    (_, line) => expectVerdict(bare(line as OracleLine)),
+    (_, line) => expectResult(bare(line as OracleLine)),
   );
 
   test('the message sets of old Kafkas are refused', () => {
     const old = oracleLines<OracleLine>('batches.jsonl').filter((line) => line.case.startsWith('magic-'));
     expect(old.length).toBe(8);
-    for (const line of old) expectVerdict(bare(line));
+    for (const line of old) expectResult(bare(line));
   });
 });
 

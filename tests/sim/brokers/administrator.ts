@@ -38,7 +38,7 @@ export class Administrator extends SimulatedClient {
       const wasUnsure = isUnsure;
       isUnsure = true;
       const body = { topics: [topic], timeoutMs: TIMEOUT_MS };
-      const { topics } = await this.ask(this.anyNode(), exchange, body, { waitMs: TIMEOUT_MS });
+      const { topics } = await this.request(this.anyNode(), exchange, body, { waitMs: TIMEOUT_MS });
       const { errorCode } = topics[0]!;
       if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) {
         check(wasUnsure, () => `topics: ${name} exists, and nobody created it`);
@@ -56,7 +56,7 @@ export class Administrator extends SimulatedClient {
       const wasUnsure = isUnsure;
       isUnsure = true;
       const body = { topics: [{ name, topicId: zero }], topicNames: [name], timeoutMs: TIMEOUT_MS };
-      const { responses } = await this.ask(this.anyNode(), exchange, body, { waitMs: TIMEOUT_MS });
+      const { responses } = await this.request(this.anyNode(), exchange, body, { waitMs: TIMEOUT_MS });
       const { errorCode } = responses[0]!;
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         check(wasUnsure, () => `topics: ${name} is gone, and nobody deleted it`);
@@ -100,10 +100,10 @@ export class Administrator extends SimulatedClient {
       await this.scene.rest(60);
       const timeoutMs = this.random.between(1, 200);
       const node = this.anyNode();
-      const asked = this.random.chance(0.6)
-        ? this.ask(node, creation, { topics: [topic], timeoutMs })
-        : this.ask(node, deletion, { ...doomed, timeoutMs });
-      asked.catch((error: unknown) => {
+      const requested = this.random.chance(0.6)
+        ? this.request(node, creation, { topics: [topic], timeoutMs })
+        : this.request(node, deletion, { ...doomed, timeoutMs });
+      requested.catch((error: unknown) => {
         if (!(error instanceof LostError)) throw error;
       });
       await this.scene.rest(20);
@@ -128,13 +128,13 @@ export class Administrator extends SimulatedClient {
     const ledger = this.scene.ledger.partition(name, { topicId: view.topicId, index });
     const known = Math.max(0, ...[...ledger.batches.values()].map(({ nextOffset }) => nextOffset));
     const offset = this.random.below(known + 1);
-    ledger.startOffsetAsked = Math.max(ledger.startOffsetAsked, offset);
+    ledger.startOffsetRequested = Math.max(ledger.startOffsetRequested, offset);
     const exchange = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
     const topics = [{ name, partitions: [{ partitionIndex: index, offset }] }];
     try {
       const body = { topics, timeoutMs: TIMEOUT_MS };
-      const answer = await this.ask(leader, exchange, body, { waitMs: TIMEOUT_MS });
-      const { errorCode, lowWatermark } = answer.topics[0]!.partitions[0]!;
+      const response = await this.request(leader, exchange, body, { waitMs: TIMEOUT_MS });
+      const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
       if (errorCode !== ErrorCode.NONE) return;
       check(lowWatermark >= offset, () => `${ledger.name}: deleted to ${offset}, begins at ${lowWatermark}`);
       ledger.startOffsetPromised = Math.max(ledger.startOffsetPromised, offset);
@@ -149,8 +149,8 @@ export class Administrator extends SimulatedClient {
     const value = String(this.random.between(20, 3000));
     const configs = [{ name: 'segment.ms', configOperation: SET, value }];
     const resources = [{ resourceType: TOPIC, resourceName, configs }];
-    const answer = await this.ask(this.anyNode(), exchange, { resources, validateOnly: false });
-    accept(answer.responses[0]!.errorCode, `IncrementalAlterConfigs of ${resourceName}`);
+    const response = await this.request(this.anyNode(), exchange, { resources, validateOnly: false });
+    accept(response.responses[0]!.errorCode, `IncrementalAlterConfigs of ${resourceName}`);
   }
 }
 

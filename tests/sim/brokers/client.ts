@@ -66,19 +66,19 @@ export class SimulatedClient {
    *
    * @throws LostError  The outcome is unknown.
    */
-  async ask<Request extends Fields, Response extends Fields>(
+  async request<Request extends Fields, Response extends Fields>(
     nodeId: number,
     exchange: Exchange<Request, Response>,
     body: InputOf<Message<Request>>,
-    asking: Asking = {},
+    requesting: Asking = {},
   ): Promise<ValueOf<Message<Response>>> {
-    return this.askOn(await this.connect(nodeId), exchange, body, asking);
+    return this.sendOn(await this.connect(nodeId), exchange, body, requesting);
   }
 
   /**
    * For requests that must arrive in order, or not at all after a lost one: all go through one connection.
    */
-  askOn<Request extends Fields, Response extends Fields>(
+  sendOn<Request extends Fields, Response extends Fields>(
     connection: SimulatedConnection,
     exchange: Exchange<Request, Response>,
     body: InputOf<Message<Request>>,
@@ -86,7 +86,7 @@ export class SimulatedClient {
   ): Promise<ValueOf<Message<Response>>> {
     this.scene.operations++;
     const version = this.versionOf(exchange.request, versionMin, versionMax);
-    return connection.ask(exchange, version, body, this.scene.plan.answerMs + waitMs);
+    return connection.request(exchange, version, body, this.scene.plan.answerMs + waitMs);
   }
 
   /** @throws LostError */
@@ -144,8 +144,8 @@ export class SimulatedClient {
     const topics = [{ name: topicName, topicId: zeroUuid }];
     const exchange = { request: MetadataRequest, response: MetadataResponse };
     const body = { topics, allowAutoTopicCreation: false };
-    const answer = await this.ask(nodeId, exchange, body, { versionMin: 10 });
-    const topic = answer.topics[0]!;
+    const response = await this.request(nodeId, exchange, body, { versionMin: 10 });
+    const topic = response.topics[0]!;
     if (topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null;
     accept(topic.errorCode, `Metadata of ${topicName}`);
     const leaders: number[] = [];
@@ -169,8 +169,8 @@ export class SimulatedClient {
   async coordinatorOf(key: string, keyType: 0 | 1 = GROUP): Promise<number> {
     const exchange = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
     const body = { key, keyType, coordinatorKeys: [key] };
-    const answer = await this.ask(this.anyNode(), exchange, body, { versionMin: keyType });
-    const { errorCode, nodeId } = answer.coordinators[0] ?? answer;
+    const response = await this.request(this.anyNode(), exchange, body, { versionMin: keyType });
+    const { errorCode, nodeId } = response.coordinators[0] ?? response;
     accept(errorCode, `FindCoordinator of ${key}`);
     check(
       this.scene.plan.nodes.some((node) => node.nodeId === nodeId),

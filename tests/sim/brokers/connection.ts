@@ -27,7 +27,7 @@ export interface Exchange<Request extends Fields, Response extends Fields> {
   readonly response: Message<Response>;
 }
 
-interface Question {
+interface Query {
   readonly correlationId: number;
   readonly take: (frame: Buffer) => void;
   readonly lose: () => void;
@@ -41,7 +41,7 @@ export class SimulatedConnection implements StreamHandler {
   readonly #lifetime = new Lifetime();
   readonly #clientId: string;
   readonly #memory = Buffer.allocUnsafe(READ_MEMORY_BYTES);
-  readonly #questions: Question[] = [];
+  readonly #requests: Query[] = [];
   #stream: Stream | null = null;
   #received = NO_BYTES;
   #correlationId = 0;
@@ -88,7 +88,7 @@ export class SimulatedConnection implements StreamHandler {
    *
    * @throws LostError
    */
-  ask<Request extends Fields, Response extends Fields>(
+  request<Request extends Fields, Response extends Fields>(
     { request, response }: Exchange<Request, Response>,
     version: number,
     body: InputOf<Message<Request>>,
@@ -100,7 +100,7 @@ export class SimulatedConnection implements StreamHandler {
         return;
       }
       let timeout: Timer | null = null;
-      const question: Question = {
+      const query: Query = {
         correlationId: this.#send(request, version, body),
         take: (frame) => {
           timeout?.cancel();
@@ -112,7 +112,7 @@ export class SimulatedConnection implements StreamHandler {
           reject(new LostError(`${request.name}: no answer`));
         },
       };
-      this.#questions.push(question);
+      this.#requests.push(query);
       timeout = this.#world.scheduler.after(timeoutMs, this.#lifetime, () => this.close());
     });
   }
@@ -149,13 +149,13 @@ export class SimulatedConnection implements StreamHandler {
       if (this.#received.length < end) return;
       const frame = this.#received.subarray(4, end);
       this.#received = end === this.#received.length ? NO_BYTES : this.#received.subarray(end);
-      const question = this.#questions.shift();
+      const request = this.#requests.shift();
       const correlationId = frame.readInt32BE(0);
       check(
-        question?.correlationId === correlationId,
-        () => `answer ${correlationId} came where ${question?.correlationId ?? 'none'} was due`,
+        request?.correlationId === correlationId,
+        () => `answer ${correlationId} came where ${request?.correlationId ?? 'none'} was due`,
       );
-      question!.take(frame);
+      request!.take(frame);
     }
   }
 
@@ -176,7 +176,7 @@ export class SimulatedConnection implements StreamHandler {
   #end(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    for (const question of this.#questions.splice(0)) question.lose();
+    for (const request of this.#requests.splice(0)) request.lose();
     this.#lifetime.end();
   }
 }

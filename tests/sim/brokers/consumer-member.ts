@@ -92,13 +92,13 @@ export class ConsumerMember extends Reader {
     // If the answer is lost, the next heartbeat says everything, and learns what was in it.
     this.#isFull = true;
     const sentMs = scene.world.scheduler.nowMs;
-    const answer = await this.ask(node, exchange, {
+    const response = await this.request(node, exchange, {
       groupId,
       memberId: this.#memberId,
       memberEpoch: this.#epoch,
       ...(isFull ? this.#everything() : {}),
     });
-    const { assignment, errorCode, memberEpoch } = answer;
+    const { assignment, errorCode, memberEpoch } = response;
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH) {
       check(
         errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || this.mayBeOut,
@@ -107,9 +107,9 @@ export class ConsumerMember extends Reader {
       this.#forget();
       return;
     }
-    accept(errorCode, `ConsumerGroupHeartbeat of ${groupId}: ${answer.errorMessage}`);
+    accept(errorCode, `ConsumerGroupHeartbeat of ${groupId}: ${response.errorMessage}`);
     this.#heardMs = sentMs;
-    this.#memberId = answer.memberId!;
+    this.#memberId = response.memberId!;
     this.#epoch = memberEpoch;
     this.#isFull = false;
     if (assignment !== null) this.#wanted = this.#sharesIn(assignment.topicPartitions);
@@ -193,8 +193,8 @@ export class ConsumerMember extends Reader {
     ];
     const topics = [{ name: share.topicName, topicId, partitions }];
     const body = { groupId, generationIdOrMemberEpoch: this.#epoch, memberId: this.#memberId, topics };
-    const answer = await this.ask(node, exchange, body, { versionMin: EPOCH_VERSION });
-    const { errorCode } = answer.topics[0]!.partitions[0]!;
+    const response = await this.request(node, exchange, body, { versionMin: EPOCH_VERSION });
+    const { errorCode } = response.topics[0]!.partitions[0]!;
     this.note(() => `commits ${offset} of ${key} as ${metadata}: ${errorName(errorCode)}`);
     if (errorCode === ErrorCode.NONE) commit.endedMs = scene.world.scheduler.nowMs;
     else if (errorCode === ErrorCode.STALE_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
@@ -213,7 +213,7 @@ export class ConsumerMember extends Reader {
     try {
       const exchange = { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse };
       const node = await this.coordinatorOf(groupId);
-      await this.ask(node, exchange, { groupId, memberId, memberEpoch: LEAVES });
+      await this.request(node, exchange, { groupId, memberId, memberEpoch: LEAVES });
     } catch (error) {
       if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }

@@ -44,7 +44,7 @@ export class DeadLetters {
       if (leaderId < 0) throw new LostError(`${name}-${partition} has no leader`);
       const position = { partition, fetchOffset: this.#nextOffsets[partition]!, partitionMaxBytes: 1 << 20 };
       const topics = [{ topic: name, topicId, partitions: [position] }];
-      const { errorCode, responses } = await client.ask(
+      const { errorCode, responses } = await client.request(
         leaderId,
         { request: FetchRequest, response: FetchResponse },
         { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, topics, forgottenTopicsData: [] },
@@ -74,7 +74,7 @@ export class DeadLetters {
     const expected = this.copiesRecords ? (ledger.values.get(offset) ?? '') : '';
     const value = nameIn(letter.value);
     check(
-      value === expected || offset < ledger.startOffsetAsked,
+      value === expected || offset < ledger.startOffsetRequested,
       () => `${what} with "${value}" instead of "${expected}"`,
     );
     this.#found.add(`${index}/${offset}`);

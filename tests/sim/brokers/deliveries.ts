@@ -29,7 +29,7 @@ interface Confirmation {
   readonly atMs: number;
 }
 
-interface Fate {
+interface Outcome {
   readonly deliveries: Delivery[];
   readonly confirmations: Confirmation[];
   /** A member has asked to accept or reject it. */
@@ -39,8 +39,8 @@ interface Fate {
 
 export class Deliveries {
   /** Each of them may have used up a delivery of any record. */
-  lostAnswers = 0;
-  readonly #fates = new Map<number, Fate>();
+  lostResponses = 0;
+  readonly #outcomes = new Map<number, Outcome>();
 
   constructor(
     readonly name: string,
@@ -51,52 +51,52 @@ export class Deliveries {
     const { requestedMs, count, isEpochSure, leaderEpoch, offset, to } = delivery;
     const what = `${this.name}: ${to} gets ${offset} as delivery ${count}`;
     check(count >= 1 && count <= this.countMax, () => `deliveries: ${what} of ${this.countMax}`);
-    const fate = this.#fates.get(offset) ?? {
+    const outcome = this.#outcomes.get(offset) ?? {
       deliveries: [],
       confirmations: [],
       mayBeFinal: false,
       mayBeAccepted: false,
     };
-    this.#fates.set(offset, fate);
-    for (const { atMs, delivery: before, isFinal } of fate.confirmations) {
+    this.#outcomes.set(offset, outcome);
+    for (const { atMs, delivery: before, isFinal } of outcome.confirmations) {
       if (atMs > requestedMs || before.leaderEpoch > leaderEpoch) continue;
       check(!isFinal, () => `settled: ${what}, after ${before.to} settled it at ${atMs}`);
       check(count > before.count, () => `deliveries: ${what}, after delivery ${before.count} was released`);
     }
-    for (const before of fate.deliveries) {
+    for (const before of outcome.deliveries) {
       if (!isEpochSure || !before.isEpochSure || before.leaderEpoch !== leaderEpoch) continue;
       check(count !== before.count, () => `deliveries: ${what}, as ${before.to} did from the same leader`);
       if (count > before.count && nowMs < before.lockedUntilMs) before.takenBy = to;
     }
-    fate.deliveries.push(delivery);
+    outcome.deliveries.push(delivery);
   }
 
   /** An acknowledgement is about to be sent. */
   settling({ offset }: Delivery, type: number): void {
-    if (type !== AcknowledgeType.release) this.#fates.get(offset)!.mayBeFinal = true;
-    if (type === AcknowledgeType.accept) this.#fates.get(offset)!.mayBeAccepted = true;
+    if (type !== AcknowledgeType.release) this.#outcomes.get(offset)!.mayBeFinal = true;
+    if (type === AcknowledgeType.accept) this.#outcomes.get(offset)!.mayBeAccepted = true;
   }
 
   /** The leader that delivered the record has taken the acknowledgement before the lock ended. */
   settled(delivery: Delivery, type: number, atMs: number): void {
     const isFinal = type !== AcknowledgeType.release;
     const isRejection = type === AcknowledgeType.reject;
-    this.#fates.get(delivery.offset)!.confirmations.push({ delivery, isFinal, isRejection, atMs });
+    this.#outcomes.get(delivery.offset)!.confirmations.push({ delivery, isFinal, isRejection, atMs });
   }
 
   mayBeAccepted(offset: number): boolean {
-    return this.#fates.get(offset)?.mayBeAccepted === true;
+    return this.#outcomes.get(offset)?.mayBeAccepted === true;
   }
 
   /** The broker has confirmed that a member rejected the record. */
   isRejected(offset: number): boolean {
-    return this.#fates.get(offset)?.confirmations.some(({ isRejection }) => isRejection) === true;
+    return this.#outcomes.get(offset)?.confirmations.some(({ isRejection }) => isRejection) === true;
   }
 
   /** Whether the group must still get this record. */
   isOwed(offset: number): boolean {
-    const fate = this.#fates.get(offset);
-    const count = Math.max(0, ...(fate?.deliveries.map(({ count }) => count) ?? []));
-    return fate?.mayBeFinal !== true && count + this.lostAnswers < this.countMax;
+    const outcome = this.#outcomes.get(offset);
+    const count = Math.max(0, ...(outcome?.deliveries.map(({ count }) => count) ?? []));
+    return outcome?.mayBeFinal !== true && count + this.lostResponses < this.countMax;
   }
 }

@@ -23,11 +23,11 @@ export class InsideCheck {
   look(nodes: readonly SimulatedNode[]): void {
     for (const { broker, plan } of nodes) {
       if (broker === null) continue;
-      for (const partition of broker.services.partitions.all()) this.#judge(plan.nodeId, partition);
+      for (const partition of broker.services.partitions.all()) this.#check(plan.nodeId, partition);
     }
   }
 
-  #judge(nodeId: number, partition: Partition): void {
+  #check(nodeId: number, partition: Partition): void {
     // Its log is being exchanged, and no client is served from it.
     if ((partition as PartitionReplica).membership.member?.isPaused && partition.checkReplica(-1) !== 0)
       return;

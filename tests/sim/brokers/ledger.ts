@@ -18,7 +18,7 @@ import {
 import { check } from '../violation';
 
 /** The partition that a record was sent to. */
-export interface Place {
+export interface Location {
   readonly topicId: string;
   readonly index: number;
 }
@@ -52,13 +52,13 @@ export class PartitionLedger {
   readonly batches = new Map<number, Batch>();
   readonly promised = new Map<number, Promised>();
   /** Highest offset of a DeleteRecords request. */
-  startOffsetAsked = 0;
+  startOffsetRequested = 0;
   /** Highest offset of an answered DeleteRecords: nothing below may come back. */
   startOffsetPromised = 0;
 
   constructor(
     name: string,
-    readonly place: Place,
+    readonly place: Location,
   ) {
     this.name = name;
   }
@@ -73,9 +73,9 @@ export class PartitionLedger {
       () => `bounds: ${name}: start ${startOffset}, stable ${stableOffset}, high watermark ${highWatermark}`,
     );
     check(
-      startOffset >= reading.startOffsetMin && startOffset <= this.startOffsetAsked,
+      startOffset >= reading.startOffsetMin && startOffset <= this.startOffsetRequested,
       () =>
-        `log-start: ${name} begins at ${startOffset}, deleted was up to ${reading.startOffsetMin}, asked up to ${this.startOffsetAsked}`,
+        `log-start: ${name} begins at ${startOffset}, deleted was up to ${reading.startOffsetMin}, asked up to ${this.startOffsetRequested}`,
     );
     let due = fromOffset;
     for (const at of batchPositions(records)) {
@@ -205,14 +205,14 @@ export class SequenceCheck {
 export class Ledger {
   readonly #partitions = new Map<string, PartitionLedger>();
   /** The partition each value was sent to, and the offset where it was found. */
-  readonly #values = new Map<string, { readonly place: Place; foundAt: number }>();
+  readonly #values = new Map<string, { readonly place: Location; foundAt: number }>();
   acknowledged = 0;
 
-  partition(topicName: string, place: Place): PartitionLedger {
-    const key = `${place.topicId}/${place.index}`;
+  partition(topicName: string, location: Location): PartitionLedger {
+    const key = `${location.topicId}/${location.index}`;
     const known = this.#partitions.get(key);
     if (known !== undefined) return known;
-    const ledger = new PartitionLedger(`${topicName}-${place.index}`, place);
+    const ledger = new PartitionLedger(`${topicName}-${location.index}`, location);
     this.#partitions.set(key, ledger);
     return ledger;
   }
@@ -222,7 +222,7 @@ export class Ledger {
   }
 
   /** A value is about to be sent. */
-  written(value: string, place: Place): void {
+  written(value: string, place: Location): void {
     this.#values.set(value, { place, foundAt: -1 });
   }
 

@@ -89,9 +89,9 @@ export class Member extends Reader {
         protocolType: 'consumer',
         protocols: [{ name: 'range', metadata: Buffer.from(this.name) }],
       };
-      const asking = { versionMin: MEMBER_ID_VERSION, waitMs: REBALANCE_TIMEOUT_MS };
+      const requesting = { versionMin: MEMBER_ID_VERSION, waitMs: REBALANCE_TIMEOUT_MS };
       const sentMs = this.scene.world.scheduler.nowMs;
-      const joined = await this.ask(node, exchange, body, asking);
+      const joined = await this.request(node, exchange, body, requesting);
       const { errorCode } = joined;
       if (errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId;
       else if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = '';
@@ -121,7 +121,9 @@ export class Member extends Reader {
       protocolName: 'range',
       assignments,
     };
-    const { errorCode, assignment } = await this.ask(node, exchange, body, { waitMs: REBALANCE_TIMEOUT_MS });
+    const { errorCode, assignment } = await this.request(node, exchange, body, {
+      waitMs: REBALANCE_TIMEOUT_MS,
+    });
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID) this.#memberId = '';
     if (rejoinCodes.has(errorCode)) return null;
     accept(errorCode, `SyncGroup ${this.groupId}`);
@@ -181,13 +183,13 @@ export class Member extends Reader {
     const partitions = [
       { partitionIndex: share.index, committedOffset: offset, committedMetadata: metadata },
     ];
-    const answer = await this.ask(node, exchange, {
+    const response = await this.request(node, exchange, {
       groupId,
       generationIdOrMemberEpoch: this.#generationId,
       memberId: this.#memberId,
       topics: [{ name: share.topicName, topicId: view.topicId, partitions }],
     });
-    const { errorCode } = answer.topics[0]!.partitions[0]!;
+    const { errorCode } = response.topics[0]!.partitions[0]!;
     this.note(() => `commits ${offset} of ${key} as ${metadata}: ${errorName(errorCode)}`);
     if (errorCode === ErrorCode.NONE) commit.endedMs = scene.world.scheduler.nowMs;
     else if (rejoinCodes.has(errorCode)) {
@@ -204,7 +206,7 @@ export class Member extends Reader {
     const body = { groupId: this.groupId, generationId: this.#generationId, memberId: this.#memberId };
     const { scheduler } = this.scene.world;
     const sentMs = scheduler.nowMs;
-    const { errorCode } = await this.ask(node, exchange, body);
+    const { errorCode } = await this.request(node, exchange, body);
     const maxWaitMs = Math.min(this.scene.plan.sessionMs, REBALANCE_TIMEOUT_MS);
     check(
       errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || scheduler.nowMs - this.#heardMs >= maxWaitMs,
@@ -224,7 +226,7 @@ export class Member extends Reader {
     try {
       const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
       const node = await this.coordinatorOf(groupId);
-      await this.ask(node, exchange, { groupId, memberId, members: [{ memberId }] });
+      await this.request(node, exchange, { groupId, memberId, members: [{ memberId }] });
     } catch (error) {
       if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }

@@ -52,7 +52,7 @@ export class Mover extends SimulatedClient {
     };
     for (const replicas of random.chance(0.25) ? [drawn, null] : [drawn]) {
       this.note(() => `${name}-${partitionIndex} is to be on ${replicas ?? 'its old brokers'}`);
-      await this.ask(this.anyNode(), exchange, {
+      await this.request(this.anyNode(), exchange, {
         timeoutMs,
         topics: [{ name, partitions: [{ partitionIndex, replicas }] }],
       });
@@ -64,7 +64,7 @@ export class Mover extends SimulatedClient {
     const value = String(this.anyNode());
     this.note(() => `drains ${value}`);
     const configs = [{ name: 'cluster.drained.brokers', configOperation: SET, value }];
-    await this.ask(
+    await this.request(
       this.anyNode(),
       { request: IncrementalAlterConfigsRequest, response: IncrementalAlterConfigsResponse },
       { resources: [{ resourceType: BROKER, resourceName: '', configs }], validateOnly: false },
@@ -72,7 +72,7 @@ export class Mover extends SimulatedClient {
   }
 
   async #changeVoter(): Promise<void> {
-    const { topics } = await this.ask(
+    const { topics } = await this.request(
       this.anyNode(),
       { request: DescribeQuorumRequest, response: DescribeQuorumResponse },
       { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
@@ -85,9 +85,9 @@ export class Mover extends SimulatedClient {
     this.note(() => `changes the vote of ${node.replicaId}`);
     if (observers.includes(node)) {
       const exchange = { request: AddRaftVoterRequest, response: AddRaftVoterResponse };
-      await this.ask(this.anyNode(), exchange, { ...voter, timeoutMs, listeners: [] });
+      await this.request(this.anyNode(), exchange, { ...voter, timeoutMs, listeners: [] });
     } else
-      await this.ask(
+      await this.request(
         this.anyNode(),
         { request: RemoveRaftVoterRequest, response: RemoveRaftVoterResponse },
         voter,

@@ -45,7 +45,7 @@ export class SimulatedNode {
     this.#hasMetDiskFault = true;
   }
 
-  diskMended(): void {
+  diskRepaired(): void {
     this.#diskFaults--;
   }
 

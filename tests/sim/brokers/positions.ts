@@ -38,8 +38,8 @@ export async function committedPosition(
   const groups = [{ groupId, topics: requireStable ? topics : null }];
   const body = { groupId, topics, groups, requireStable };
   const versionMin = requireStable ? STABLE_VERSION : WHOLE_GROUP_VERSION;
-  const answer = await client.ask(node, exchange, body, { versionMin });
-  const group = answer.groups[0] ?? answer;
+  const response = await client.request(node, exchange, body, { versionMin });
+  const group = response.groups[0] ?? response;
   accept(group.errorCode, `OffsetFetch of ${groupId}`);
   const topic = group.topics.find(
     (each) => each.name === topicName || ('topicId' in each && each.topicId === topicId),

@@ -126,8 +126,8 @@ export abstract class Producer extends SimulatedClient {
         connection.tell(ProduceRequest, this.versionOf(ProduceRequest, TOPIC_ID_VERSION), body);
         return LOST;
       }
-      const asking = { ...versions, waitMs: PRODUCE_TIMEOUT_MS };
-      const { responses } = await this.askOn(connection, exchange, body, asking);
+      const requesting = { ...versions, waitMs: PRODUCE_TIMEOUT_MS };
+      const { responses } = await this.sendOn(connection, exchange, body, requesting);
       return responses[0]!.partitionResponses[0]!;
     } catch (error) {
       if (error instanceof LostError) return LOST;
@@ -199,10 +199,10 @@ export class IdempotentProducer extends Producer {
   async #introduce(): Promise<true> {
     const init = { request: InitProducerIdRequest, response: InitProducerIdResponse };
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-    const answer = await this.ask(this.anyNode(), init, body);
-    accept(answer.errorCode, 'InitProducerId');
-    this.#id = answer.producerId;
-    this.#epoch = answer.producerEpoch;
+    const response = await this.request(this.anyNode(), init, body);
+    accept(response.errorCode, 'InitProducerId');
+    this.#id = response.producerId;
+    this.#epoch = response.producerEpoch;
     this.#sequences.clear();
     return true;
   }

@@ -94,7 +94,7 @@ export class Reader extends SimulatedClient {
       replicaId: -1,
       topics: [{ name: topicName, partitions: [{ partitionIndex: index, timestamp }] }],
     };
-    const { topics } = await this.ask(node, exchange, body);
+    const { topics } = await this.request(node, exchange, body);
     const { errorCode, offset } = topics[0]!.partitions[0]!;
     accept(errorCode, `ListOffsets of ${topicName}-${index}`);
     return offset;
@@ -124,10 +124,10 @@ export class Reader extends SimulatedClient {
       forgottenTopicsData: [],
     };
     const startOffsetMin = ledger.startOffsetPromised;
-    const answer = await this.ask(at.node, exchange, body, { versionMin: TOPIC_ID_VERSION, waitMs });
-    accept(answer.errorCode, 'Fetch');
-    const answered = answer.responses[0]!.partitions[0]!;
-    const { errorCode, highWatermark, lastStableOffset, logStartOffset } = answered;
+    const response = await this.request(at.node, exchange, body, { versionMin: TOPIC_ID_VERSION, waitMs });
+    accept(response.errorCode, 'Fetch');
+    const responded = response.responses[0]!.partitions[0]!;
+    const { errorCode, highWatermark, lastStableOffset, logStartOffset } = responded;
     if (errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
     accept(errorCode, `Fetch of ${ledger.name}`);
     if (at.mayLag === true && logStartOffset < startOffsetMin)
@@ -135,7 +135,7 @@ export class Reader extends SimulatedClient {
         ErrorCode.LEADER_NOT_AVAILABLE,
         `${ledger.name} at node ${at.node} begins at ${logStartOffset}`,
       );
-    const records = answered.records ?? Buffer.alloc(0);
+    const records = responded.records ?? Buffer.alloc(0);
     const nextOffset = ledger.read({
       fromOffset: offset,
       records,
@@ -145,7 +145,7 @@ export class Reader extends SimulatedClient {
       highWatermark,
       isCommittedOnly,
     });
-    if (isCommittedOnly) this.scene.transactions.read(ledger, records, answered.abortedTransactions ?? []);
+    if (isCommittedOnly) this.scene.transactions.read(ledger, records, responded.abortedTransactions ?? []);
     this.#neverLess(at, logStartOffset, highWatermark);
     return { nextOffset, startOffset: logStartOffset, highWatermark, records };
   }

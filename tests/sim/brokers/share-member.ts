@@ -46,7 +46,7 @@ export class ShareMember extends SimulatedClient {
     }));
     const resources = [{ resourceType: ResourceType.group, resourceName, configs }];
     await this.insist(async () => {
-      const { responses } = await this.ask(this.anyNode(), exchange, { resources, validateOnly: false });
+      const { responses } = await this.request(this.anyNode(), exchange, { resources, validateOnly: false });
       accept(responses[0]!.errorCode, `the settings of ${resourceName}: ${responses[0]!.errorMessage}`);
     });
   }
@@ -93,7 +93,7 @@ export class ShareMember extends SimulatedClient {
       memberEpoch: this.#epoch,
       subscribedTopicNames: [topic.name],
     };
-    const { assignment, errorCode, memberEpoch } = await this.ask(
+    const { assignment, errorCode, memberEpoch } = await this.request(
       await this.coordinatorOf(groupId),
       heartbeat,
       body,
@@ -116,7 +116,7 @@ export class ShareMember extends SimulatedClient {
       const body = { groupId, memberId: this.#memberId, memberEpoch: LEAVES };
       await this.insist(async () => {
         for (const session of this.#sessions.values()) if (session.isOpen) await session.close();
-        await this.ask(await this.coordinatorOf(groupId), heartbeat, body);
+        await this.request(await this.coordinatorOf(groupId), heartbeat, body);
       });
     }
     this.note(() => 'has gone');

@@ -26,14 +26,14 @@ const { accept: ACCEPT, reject: REJECT, release: RELEASE, renew: RENEW } = Ackno
 
 type Fetched = ValueOf<typeof ShareFetchResponse>['responses'][number]['partitions'][number];
 
-interface Place {
+interface Location {
   readonly nodeId: number;
   readonly topicId: string;
   readonly memberId: string;
   readonly connection: SimulatedConnection;
 }
 
-interface Verdict {
+interface CheckResult {
   readonly delivery: Delivery;
   readonly type: number;
   /** Of the delivery, when the verdict was sent. */
@@ -42,11 +42,11 @@ interface Verdict {
 }
 
 /** The part of a request that is about one partition. */
-interface Asked {
+interface Requested {
   readonly index: number;
   readonly atMs: number;
   readonly leaderEpoch: number;
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly CheckResult[];
 }
 
 export class ShareSession {
@@ -57,7 +57,7 @@ export class ShareSession {
   constructor(
     readonly client: SimulatedClient,
     readonly group: ShareGroup,
-    readonly at: Place,
+    readonly at: Location,
   ) {}
 
   get isOpen(): boolean {
@@ -86,11 +86,11 @@ export class ShareSession {
     const forgotten = [...this.#held.keys()].filter((index) => !indexes.includes(index));
     for (const index of forgotten) this.#held.delete(index);
     for (const index of indexes) if (!this.#held.has(index)) this.#held.set(index, new Map());
-    const asked = indexes.map((index) => this.#decide(index, false));
+    const requested = indexes.map((index) => this.#decide(index, false));
     const waitMs = random.below(WAIT_MS_MAX);
     const canBeStrict = client.versionOf(ShareFetchRequest) >= RENEWAL_VERSION;
     const body = {
-      ...this.#body(asked, this.#epoch++),
+      ...this.#body(requested, this.#epoch++),
       maxWaitMs: waitMs,
       minBytes: 1,
       maxBytes: random.pick([2_000, 1 << 20, 1 << 20]),
@@ -99,14 +99,16 @@ export class ShareSession {
       shareAcquireMode: canBeStrict ? random.below(2) : 0,
       forgottenTopicsData: [{ topicId: at.topicId, partitions: forgotten }],
     };
-    const answer = await client.askOn(at.connection, fetching, body, { waitMs }).catch((error: unknown) => {
-      for (const index of indexes) group.deliveries[index]!.lostAnswers++;
-      throw error;
-    });
-    this.#goOn(answer.errorCode);
-    for (const fetched of answer.responses.flatMap(({ partitions }) => partitions)) {
-      const own = asked.find(({ index }) => index === fetched.partitionIndex)!;
-      this.#answered(own, fetched.acknowledgeErrorCode);
+    const response = await client
+      .sendOn(at.connection, fetching, body, { waitMs })
+      .catch((error: unknown) => {
+        for (const index of indexes) group.deliveries[index]!.lostResponses++;
+        throw error;
+      });
+    this.#goOn(response.errorCode);
+    for (const fetched of response.responses.flatMap(({ partitions }) => partitions)) {
+      const own = requested.find(({ index }) => index === fetched.partitionIndex)!;
+      this.#responded(own, fetched.acknowledgeErrorCode);
       this.#take(own, fetched);
     }
   }
@@ -114,11 +116,11 @@ export class ShareSession {
   async #acknowledge(epoch: number): Promise<void> {
     const { at, client } = this;
     const canRenew = epoch !== CLOSES && client.versionOf(ShareAcknowledgeRequest) >= RENEWAL_VERSION;
-    const asked = [...this.#held.keys()].map((index) => this.#decide(index, canRenew));
-    const answer = await client.askOn(at.connection, acknowledging, this.#body(asked, epoch));
-    this.#goOn(answer.errorCode);
-    for (const { errorCode, partitionIndex } of answer.responses.flatMap(({ partitions }) => partitions))
-      this.#answered(asked.find(({ index }) => index === partitionIndex)!, errorCode);
+    const requested = [...this.#held.keys()].map((index) => this.#decide(index, canRenew));
+    const response = await client.sendOn(at.connection, acknowledging, this.#body(requested, epoch));
+    this.#goOn(response.errorCode);
+    for (const { errorCode, partitionIndex } of response.responses.flatMap(({ partitions }) => partitions))
+      this.#responded(requested.find(({ index }) => index === partitionIndex)!, errorCode);
   }
 
   #goOn(errorCode: number): void {
@@ -131,7 +133,7 @@ export class ShareSession {
   }
 
   /** One verdict for all records that it holds, or one for each; null keeps a record for later. */
-  #decide(index: number, canRenew: boolean): Asked {
+  #decide(index: number, canRenew: boolean): Requested {
     const { random, scene } = this.client;
     const held = this.#held.get(index)!;
     const draw = (): number | null =>
@@ -140,7 +142,7 @@ export class ShareSession {
         : ACCEPT;
     const [isAlike, common] = [random.chance(0.6), draw()];
     if (scene.phase === 'storm' && random.chance(0.03)) held.clear();
-    const verdicts: Verdict[] = [];
+    const verdicts: CheckResult[] = [];
     for (const delivery of [...held.values()].sort((left, right) => left.offset - right.offset)) {
       const type = isAlike ? common : draw();
       if (type === null) continue;
@@ -152,26 +154,26 @@ export class ShareSession {
     return { index, atMs: this.#nowMs, leaderEpoch: this.#leaderEpoch(index), verdicts };
   }
 
-  #body(asked: readonly Asked[], shareSessionEpoch: number) {
+  #body(requested: readonly Requested[], shareSessionEpoch: number) {
     const { memberId, topicId } = this.at;
-    const partitions = asked.map(({ index, verdicts }) => ({
+    const partitions = requested.map(({ index, verdicts }) => ({
       partitionIndex: index,
       acknowledgementBatches: batchesOf(verdicts),
     }));
-    const isRenewAck = asked.some(({ verdicts }) => verdicts.some(({ type }) => type === RENEW));
+    const isRenewAck = requested.some(({ verdicts }) => verdicts.some(({ type }) => type === RENEW));
     const { groupId } = this.group;
     return { groupId, memberId, shareSessionEpoch, isRenewAck, topics: [{ topicId, partitions }] };
   }
 
   /** The session has lasted until the broker read these verdicts. */
-  #answered({ atMs, index, verdicts }: Asked, errorCode: number): void {
+  #responded({ atMs, index, verdicts }: Requested, errorCode: number): void {
     if (verdicts.length === 0) return;
     const deliveries = this.group.deliveries[index]!;
     const { memberId } = this.at;
     this.client.note(
       () => `${deliveries.name}: ${JSON.stringify(batchesOf(verdicts))}: ${errorName(errorCode)}`,
     );
-    const { startOffsetAsked } = this.#ledger(index);
+    const { startOffsetRequested } = this.#ledger(index);
     for (const { delivery, lockedUntilMs, takenBy, type } of verdicts) {
       const { leaderEpoch, offset } = delivery;
       check(
@@ -180,7 +182,9 @@ export class ShareSession {
       );
       // As Kafka does, the broker takes a verdict on a deleted record without storing it.
       const isHeld =
-        this.#nowMs < lockedUntilMs && leaderEpoch === this.#leaderEpoch(index) && offset >= startOffsetAsked;
+        this.#nowMs < lockedUntilMs &&
+        leaderEpoch === this.#leaderEpoch(index) &&
+        offset >= startOffsetRequested;
       if (errorCode !== ErrorCode.NONE || !isHeld) continue;
       if (type === RENEW) delivery.lockedUntilMs = atMs + this.group.plan.lockMs;
       else deliveries.settled(delivery, type, this.#nowMs);
@@ -191,7 +195,7 @@ export class ShareSession {
     return this.group.scene.ledger.partition(this.group.topic.name, { topicId: this.at.topicId, index });
   }
 
-  #take({ atMs, index, leaderEpoch }: Asked, { acquiredRecords, errorCode, records }: Fetched): void {
+  #take({ atMs, index, leaderEpoch }: Requested, { acquiredRecords, errorCode, records }: Fetched): void {
     const { plan, scene } = this.group;
     const deliveries = this.group.deliveries[index]!;
     const { memberId: to, nodeId } = this.at;
@@ -241,9 +245,9 @@ function valuesIn(records: Buffer): ReadonlyMap<number, string> {
 }
 
 /** Consecutive offsets go together, with one type if all have the same. */
-function batchesOf(verdicts: readonly Verdict[]) {
+function batchesOf(results: readonly CheckResult[]) {
   const runs: { firstOffset: number; types: number[] }[] = [];
-  for (const { delivery, type } of verdicts) {
+  for (const { delivery, type } of results) {
     const last = runs.at(-1);
     if (last !== undefined && last.firstOffset + last.types.length === delivery.offset) last.types.push(type);
     else runs.push({ firstOffset: delivery.offset, types: [type] });

@@ -32,7 +32,7 @@ export class Storm {
     Object.assign(network.faults, { latencyMs: 0.1, resetRate: 0 });
     network.heal();
     for (const node of this.#nodes) {
-      this.#mend(node);
+      this.#repair(node);
       // A broker that has met a disk error takes no writes until it is restarted.
       if (node.hasDiskTrouble) node.crash('process');
     }
@@ -79,7 +79,7 @@ export class Storm {
       case 'slowDisk':
         return this.#for(random.exponential(300), `the disk of node ${node.plan.nodeId} is slow`, () => {
           node.machine.disk.faults.slowRate = 0.1;
-          return () => this.#mend(node);
+          return () => this.#repair(node);
         });
       case 'diskError':
         return this.#failDisk(node);
@@ -88,8 +88,8 @@ export class Storm {
           node.diskFails();
           node.machine.disk.faults.spaceSizeBytes = node.machine.disk.usedSizeBytes() + random.below(20_000);
           return () => {
-            node.diskMended();
-            this.#mend(node);
+            node.diskRepaired();
+            this.#repair(node);
           };
         });
       case 'deafness': {
@@ -159,11 +159,11 @@ export class Storm {
     faults.failNext.push({ operation, path: /./, code: 'EIO' });
     await this.#scene.rest(200);
     faults.failNext.length = 0;
-    node.diskMended();
+    node.diskRepaired();
     if (node.hasDiskTrouble) node.crash(random.pick(['power', 'process'] as const));
   }
 
-  #mend(node: SimulatedNode): void {
+  #repair(node: SimulatedNode): void {
     const { latencyMs, slowRate, spaceSizeBytes } = noDiskFaults();
     Object.assign(node.machine.disk.faults, { latencyMs, slowRate, spaceSizeBytes });
     node.machine.disk.faults.failNext.length = 0;

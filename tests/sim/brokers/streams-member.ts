@@ -69,14 +69,14 @@ export class StreamsMember extends SimulatedClient {
     // If the answer is lost, the next heartbeat says everything, and learns what was in it.
     this.#isFull = true;
     const sentMs = scene.world.scheduler.nowMs;
-    const answer = await this.ask(node, exchange, {
+    const response = await this.request(node, exchange, {
       groupId,
       memberId: this.#memberId,
       memberEpoch: this.#epoch,
       endpointInformationEpoch: -1,
       ...(isFull ? this.#everything() : {}),
     });
-    const { activeTasks, errorCode, memberEpoch } = answer;
+    const { activeTasks, errorCode, memberEpoch } = response;
     if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_MEMBER_EPOCH) {
       check(
         errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || this.mayBeOut,
@@ -85,7 +85,7 @@ export class StreamsMember extends SimulatedClient {
       this.#forget();
       return;
     }
-    accept(errorCode, `StreamsGroupHeartbeat of ${groupId}: ${answer.errorMessage}`);
+    accept(errorCode, `StreamsGroupHeartbeat of ${groupId}: ${response.errorMessage}`);
     this.#heardMs = sentMs;
     this.#epoch = memberEpoch;
     this.#isFull = false;
@@ -152,7 +152,7 @@ export class StreamsMember extends SimulatedClient {
     try {
       const node = await this.coordinatorOf(groupId);
       const body = { groupId, memberId, memberEpoch: LEAVES, endpointInformationEpoch: -1 };
-      await this.ask(node, exchange, body);
+      await this.request(node, exchange, body);
     } catch (error) {
       if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
     }

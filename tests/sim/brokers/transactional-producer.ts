@@ -114,7 +114,7 @@ export class TransactionalProducer extends Producer {
       this.note(() => `goes no further: ${error.message}`);
       if (error.isFenced) await this.#comeBack();
       // After a commit with an unknown outcome the producer cannot abort.
-      else if (this.#transaction?.fate !== 'open' && this.random.chance(0.5)) await this.#abort();
+      else if (this.#transaction?.outcome !== 'open' && this.random.chance(0.5)) await this.#abort();
       else this.#identity = null;
       return false;
     }
@@ -155,15 +155,15 @@ export class TransactionalProducer extends Producer {
       const { transactionalId } = this;
       const old = { producerId: present?.id ?? -1, producerEpoch: present?.epoch ?? -1 };
       const body = { transactionalId, transactionTimeoutMs: TIMEOUT_MS, ...old };
-      const asking = { versionMin: INIT_VERSION_MIN, waitMs: TIMEOUT_MS };
-      const answer = await this.ask(
+      const requesting = { versionMin: INIT_VERSION_MIN, waitMs: TIMEOUT_MS };
+      const response = await this.request(
         await this.coordinatorOf(transactionalId, TRANSACTION),
         exchange,
         body,
-        asking,
+        requesting,
       );
-      goOn(answer.errorCode, `InitProducerId of ${transactionalId}`);
-      this.#become({ id: answer.producerId, epoch: answer.producerEpoch });
+      goOn(response.errorCode, `InitProducerId of ${transactionalId}`);
+      this.#become({ id: response.producerId, epoch: response.producerEpoch });
       return true as const;
     });
   }
@@ -194,10 +194,10 @@ export class TransactionalProducer extends Producer {
         this.#strays.push(sent);
         throw new OverError('a batch that may come later');
       }
-      const answered = await sent;
-      if (answered === LOST) throw new LostError('Produce');
-      goOn(answered.errorCode, `Produce of ${transaction.name}`);
-      return answered;
+      const responded = await sent;
+      if (responded === LOST) throw new LostError('Produce');
+      goOn(responded.errorCode, `Produce of ${transaction.name}`);
+      return responded;
     });
     if (outcome === null) throw new OverError('the run is over');
     this.told(target, batch, outcome);
@@ -232,8 +232,8 @@ export class TransactionalProducer extends Producer {
     const [versionMin, versionMax] = this.#isNewer ? NEWER.positions : OLDER.positions;
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(groupId);
-      const answer = await this.ask(node, exchange, body, { versionMin, versionMax });
-      goOn(answer.topics[0]!.partitions[0]!.errorCode, `TxnOffsetCommit of ${key}`);
+      const response = await this.request(node, exchange, body, { versionMin, versionMax });
+      goOn(response.topics[0]!.partitions[0]!.errorCode, `TxnOffsetCommit of ${key}`);
     });
     this.note(() => `${transaction.name} moves ${key} to ${offset}`);
   }
@@ -244,27 +244,28 @@ export class TransactionalProducer extends Producer {
     const { id: producerId, epoch: producerEpoch } = this.#identity!;
     const { transactionalId } = this;
     const body = { transactionalId, producerId, producerEpoch, committed: isCommit };
-    if (isCommit) transaction.asksToCommit();
+    if (isCommit) transaction.requestsCommit();
     let attempts = 0;
     const [versionMin, versionMax] = this.#isNewer ? NEWER.end : OLDER.end;
     const exchange = { request: EndTxnRequest, response: EndTxnResponse };
-    const asking = { versionMin, versionMax, waitMs: TIMEOUT_MS };
+    const requesting = { versionMin, versionMax, waitMs: TIMEOUT_MS };
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(transactionalId, TRANSACTION);
       attempts++;
-      const answer = await this.ask(node, exchange, body, asking);
+      const response = await this.request(node, exchange, body, requesting);
       // After a retry it is unknown whether the first request had already ended the transaction.
-      if (overCodes.has(answer.errorCode) && attempts === 1) transaction.ended(false, 0);
-      goOn(answer.errorCode, `EndTxn of ${transaction.name}`);
+      if (overCodes.has(response.errorCode) && attempts === 1) transaction.ended(false, 0);
+      goOn(response.errorCode, `EndTxn of ${transaction.name}`);
       if (!this.#isNewer) return;
-      check(answer.producerId >= 0, () => `EndTxn of ${transactionalId} gives no epoch to go on with`);
-      this.#become({ id: answer.producerId, epoch: answer.producerEpoch });
+      check(response.producerId >= 0, () => `EndTxn of ${transactionalId} gives no epoch to go on with`);
+      this.#become({ id: response.producerId, epoch: response.producerEpoch });
     });
     transaction.ended(isCommit, this.scene.world.scheduler.nowMs);
-    this.note(() => `${transaction.name} is ${transaction.fate}`);
+    this.note(() => `${transaction.name} is ${transaction.outcome}`);
     // With one epoch for all transactions, a request that is still in flight would end the next one.
     if (!this.#isNewer && attempts > 1) this.#identity = null;
-    if (this.#isNewer && this.random.chance(0.1)) this.#strays.push(this.#askAgain(transaction.name, body));
+    if (this.#isNewer && this.random.chance(0.1))
+      this.#strays.push(this.#requestAgain(transaction.name, body));
   }
 
   /** A fenced producer comes back and asks to commit: it must be refused, whatever its successor does. */
@@ -272,7 +273,7 @@ export class TransactionalProducer extends Producer {
     const { id: producerId, epoch: producerEpoch } = this.#identity!;
     this.#identity = null;
     const transaction = this.#transaction;
-    if (transaction?.fate !== 'aborted') return;
+    if (transaction?.outcome !== 'aborted') return;
     const body = { transactionalId: this.transactionalId, producerId, producerEpoch, committed: true };
     const errorCode = await this.#sendLate(body);
     this.note(() => `${transaction.name} comes back: ${errorCode}`);
@@ -280,7 +281,7 @@ export class TransactionalProducer extends Producer {
   }
 
   /** Repeats the request to end, now or later: the answer is the same, unless the producer has gone on. */
-  async #askAgain(name: string, body: InputOf<typeof EndTxnRequest>): Promise<void> {
+  async #requestAgain(name: string, body: InputOf<typeof EndTxnRequest>): Promise<void> {
     const errorCode = await this.#sendLate(body);
     const isDenied = errorCode === ErrorCode.INVALID_TXN_STATE;
     check(
@@ -296,8 +297,12 @@ export class TransactionalProducer extends Producer {
     await this.scene.rest(this.random.pick([0, 10, 200]));
     try {
       const node = await this.coordinatorOf(this.transactionalId, TRANSACTION);
-      const answer = await this.ask(node, exchange, body, { versionMin, versionMax, waitMs: TIMEOUT_MS });
-      return answer.errorCode;
+      const response = await this.request(node, exchange, body, {
+        versionMin,
+        versionMax,
+        waitMs: TIMEOUT_MS,
+      });
+      return response.errorCode;
     } catch (error) {
       if (!(error instanceof LostError || error instanceof ResponseError)) throw error;
       return -1;
@@ -325,8 +330,8 @@ export class TransactionalProducer extends Producer {
     const [versionMin, versionMax] = OLDER.add;
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(this.transactionalId, TRANSACTION);
-      const answer = await this.ask(node, exchange, body, { versionMin, versionMax });
-      const { partitionErrorCode } = answer.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!;
+      const response = await this.request(node, exchange, body, { versionMin, versionMax });
+      const { partitionErrorCode } = response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!;
       goOn(partitionErrorCode, 'AddPartitionsToTxn');
     });
   }
@@ -340,7 +345,7 @@ export class TransactionalProducer extends Producer {
     await this.#untilDone(async () => {
       const node = await this.coordinatorOf(transactionalId, TRANSACTION);
       const body = { transactionalId, producerId, producerEpoch, groupId };
-      goOn((await this.ask(node, exchange, body)).errorCode, 'AddOffsetsToTxn');
+      goOn((await this.request(node, exchange, body)).errorCode, 'AddOffsetsToTxn');
     });
   }
 

@@ -15,7 +15,7 @@ import type { Commit } from './commits';
 import { nameIn, type PartitionLedger } from './ledger';
 
 /** `open`: a commit was asked for, with an unknown outcome. */
-export type Fate = 'open' | 'committed' | 'aborted';
+export type Outcome = 'open' | 'committed' | 'aborted';
 
 export interface AbortedRange {
   readonly producerId: number;
@@ -58,7 +58,7 @@ export function* shownRecords(
 
 export class Transaction {
   /** Stays `aborted` until a commit is asked for. */
-  fate: Fate = 'aborted';
+  outcome: Outcome = 'aborted';
   /** Whether readers of committed data showed it; null before they met it. */
   isShown: boolean | null = null;
   readonly positions: Commit[] = [];
@@ -74,13 +74,13 @@ export class Transaction {
     for (const value of values) this.byValue.set(value, this);
   }
 
-  asksToCommit(): void {
-    this.fate = 'open';
+  requestsCommit(): void {
+    this.outcome = 'open';
     for (const position of this.positions) position.isRefused = false;
   }
 
   ended(isCommit: boolean, nowMs: number): void {
-    this.fate = isCommit ? 'committed' : 'aborted';
+    this.outcome = isCommit ? 'committed' : 'aborted';
     for (const position of this.positions) {
       if (isCommit) position.endedMs = nowMs;
       else position.isRefused = true;
@@ -89,9 +89,15 @@ export class Transaction {
 
   /** The answer must be the same in every partition and at any time. */
   seen(isShown: boolean, where: string): void {
-    const { fate, name } = this;
-    check(!isShown || fate !== 'aborted', () => `atomic: ${where}: ${name} is shown, it was not committed`);
-    check(isShown || fate !== 'committed', () => `atomic: ${where}: ${name} is kept back, it was committed`);
+    const { outcome, name } = this;
+    check(
+      !isShown || outcome !== 'aborted',
+      () => `atomic: ${where}: ${name} is shown, it was not committed`,
+    );
+    check(
+      isShown || outcome !== 'committed',
+      () => `atomic: ${where}: ${name} is kept back, it was committed`,
+    );
     check(
       this.isShown === null || this.isShown === isShown,
       () => `atomic: ${where}: ${name} is ${isShown ? 'shown' : 'kept back'}, elsewhere or before it was not`,
@@ -105,7 +111,7 @@ export class TransactionLedger {
   readonly #byValue = new Map<string, Transaction>();
 
   get committed(): number {
-    return this.#transactions.filter(({ fate }) => fate === 'committed').length;
+    return this.#transactions.filter(({ outcome }) => outcome === 'committed').length;
   }
 
   begin(name: string): Transaction {
@@ -128,7 +134,7 @@ export class TransactionLedger {
   /** After everything was read: no two transactions consumed the same records. */
   close(): void {
     const consumed = this.#transactions
-      .filter(({ fate, isShown }) => fate === 'committed' || isShown === true)
+      .filter(({ outcome, isShown }) => outcome === 'committed' || isShown === true)
       .flatMap(({ consumed, name }) => consumed.map((range) => ({ ...range, name })))
       .sort((left, right) => left.fromOffset - right.fromOffset);
     const last = new Map<string, (typeof consumed)[number]>();

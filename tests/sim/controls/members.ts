@@ -38,7 +38,7 @@ export class ClassicMember extends TopicClient implements Member {
     const protocols = [{ name: 'range', metadata: Buffer.alloc(0) }];
     let memberId = '';
     await this.insist(async () => {
-      const joined = await this.ask(
+      const joined = await this.request(
         await this.coordinatorOf(groupId),
         { request: JoinGroupRequest, response: JoinGroupResponse },
         { groupId, memberId, ...timeouts, protocolType: 'test', protocols },
@@ -57,7 +57,7 @@ export class ClassicMember extends TopicClient implements Member {
     await this.insist(async () => {
       const exchange = { request: LeaveGroupRequest, response: LeaveGroupResponse };
       const body = { groupId, memberId, members: [{ memberId }] };
-      const { errorCode } = await this.ask(await this.coordinatorOf(groupId), exchange, body);
+      const { errorCode } = await this.request(await this.coordinatorOf(groupId), exchange, body);
       if (!REJOIN.has(errorCode)) accept(errorCode, 'LeaveGroup');
     });
   }
@@ -109,7 +109,7 @@ export class ConsumerMember extends ModernMember {
   ]);
 
   protected async heartbeat(node: number, identity: Identity): Promise<Heartbeat> {
-    const response = await this.ask(
+    const response = await this.request(
       node,
       { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse },
       { ...identity, ...this.#subscription, rebalanceTimeoutMs: TIMEOUT_MS, topicPartitions: [] },
@@ -122,7 +122,7 @@ export class ConsumerMember extends ModernMember {
 export class ShareMember extends ModernMember {
   protected async heartbeat(node: number, identity: Identity): Promise<Heartbeat> {
     const exchange = { request: ShareGroupHeartbeatRequest, response: ShareGroupHeartbeatResponse };
-    const response = await this.ask(node, exchange, { ...identity, subscribedTopicNames: ['orders'] });
+    const response = await this.request(node, exchange, { ...identity, subscribedTopicNames: ['orders'] });
     return { ...response, assignedCount: response.assignment?.topicPartitions.length };
   }
 }
@@ -148,7 +148,7 @@ export class StreamsMember extends ModernMember {
       clientTags: [],
       topology: { epoch: 0, subtopologies: [SUBTOPOLOGY] },
     };
-    const response = await this.ask(
+    const response = await this.request(
       node,
       { request: StreamsGroupHeartbeatRequest, response: StreamsGroupHeartbeatResponse },
       { ...identity, endpointInformationEpoch: -1, ...(identity.memberEpoch === 0 ? joining : {}) },

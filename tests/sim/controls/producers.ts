@@ -24,7 +24,7 @@ abstract class Producer extends TopicClient {
     await this.insist(async () => {
       const node =
         transactionalId === null ? this.anyNode() : await this.coordinatorOf(transactionalId, TRANSACTION);
-      const response = await this.ask(node, exchange, {
+      const response = await this.request(node, exchange, {
         transactionalId,
         transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
       });
@@ -116,7 +116,7 @@ export class TransactionalProducer extends Producer {
 
   async #end() {
     const { producerId, producerEpoch } = this.writer;
-    return this.ask(
+    return this.request(
       await this.coordinatorOf(TRANSACTIONAL_ID, TRANSACTION),
       { request: EndTxnRequest, response: EndTxnResponse },
       { transactionalId: TRANSACTIONAL_ID, producerId, producerEpoch, committed: true },
@@ -125,7 +125,7 @@ export class TransactionalProducer extends Producer {
   }
 
   async #addPartition(): Promise<void> {
-    const { resultsByTopicV3AndBelow } = await this.ask(
+    const { resultsByTopicV3AndBelow } = await this.request(
       await this.coordinatorOf(TRANSACTIONAL_ID, TRANSACTION),
       { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnResponse },
       {

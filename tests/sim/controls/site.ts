@@ -16,7 +16,7 @@ const TURN_MS = 0.2;
 
 export class Site implements TestWorld {
   readonly controls = new TestControls();
-  readonly places: readonly MemoryStorage[];
+  readonly storages: readonly MemoryStorage[];
   brokers: readonly RunningBroker[] = [];
   /** Called before each timer of broker time. */
   onTimer: () => void = () => {};
@@ -28,7 +28,7 @@ export class Site implements TestWorld {
     this.#scene = scene;
     const lifetime = new Lifetime();
     const endOfTurn = (run: () => void): void => void world.scheduler.after(TURN_MS, lifetime, run);
-    this.places = plan.nodes.map(() => new MemoryStorage(() => new MemoryDisk(endOfTurn, 1024 ** 3)));
+    this.storages = plan.nodes.map(() => new MemoryStorage(() => new MemoryDisk(endOfTurn, 1024 ** 3)));
     this.#hosts = plan.nodes.map(({ address }) => ({
       ...new SimulatedMachine(world, { address }).host,
       endOfTurn,
@@ -36,7 +36,7 @@ export class Site implements TestWorld {
   }
 
   async start(): Promise<void> {
-    this.brokers = await Promise.all(this.places.map((_, index) => this.#start(index)));
+    this.brokers = await Promise.all(this.storages.map((_, index) => this.#start(index)));
     this.controls.serve(this);
     this.#watchTimers(this.brokers[0]!.services.host.brokerTime);
   }
@@ -44,7 +44,7 @@ export class Site implements TestWorld {
   async restart(change: () => Promise<void>): Promise<void> {
     await Promise.all(this.brokers.map((broker) => broker.stop()));
     await change();
-    this.brokers = await Promise.all(this.places.map((_, index) => this.#start(index)));
+    this.brokers = await Promise.all(this.storages.map((_, index) => this.#start(index)));
   }
 
   async startNode(index: number): Promise<void> {
@@ -57,7 +57,7 @@ export class Site implements TestWorld {
     const { nodeId, port } = nodes[index]!;
     const own = { 'node.id': String(nodeId), listeners: `PLAINTEXT://:${port}` };
     return startBroker({
-      host: { ...this.#hosts[index]!, disk: this.places[index]!.disk },
+      host: { ...this.#hosts[index]!, disk: this.storages[index]!.disk },
       config: defaultBrokerConfig({ ...own, ...brokerSettings }),
       logger: this.#logger(nodeId),
       controls: this.controls,

@@ -53,7 +53,7 @@ export class TopicClient extends SimulatedClient {
     };
     const exchange = { request: CreateTopicsRequest, response: CreateTopicsResponse };
     await this.insist(async () => {
-      const { topics } = await this.ask(this.anyNode(), exchange, { topics: [topic], timeoutMs: 2_000 });
+      const { topics } = await this.request(this.anyNode(), exchange, { topics: [topic], timeoutMs: 2_000 });
       if (topics[0]!.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
         accept(topics[0]!.errorCode, `CreateTopics ${name}`);
     });
@@ -65,7 +65,7 @@ export class TopicClient extends SimulatedClient {
     const exchange = { request: MetadataRequest, response: MetadataResponse };
     const body = { topics: [{ name, topicId: zeroUuid }], allowAutoTopicCreation: false };
     const { errorCode, partitions, topicId } = (
-      await this.ask(this.anyNode(), exchange, body, { versionMin: 10 })
+      await this.request(this.anyNode(), exchange, body, { versionMin: 10 })
     ).topics[0]!;
     accept(errorCode, `Metadata of ${name}`);
     const { leaderEpoch, leaderId } = partitions[0]!;
@@ -81,7 +81,7 @@ export class TopicClient extends SimulatedClient {
     const record = { timestamp: 1, key: null, value: Buffer.from(value) };
     const records = buildBatch({ records: [record], ...producer, isTransactional: transactionalId !== null });
     const topicData = [{ name, topicId, partitionData: [{ index: 0, records }] }];
-    const { responses } = await this.ask(
+    const { responses } = await this.request(
       leaderId,
       { request: ProduceRequest, response: ProduceResponse },
       { transactionalId, acks: -1, timeoutMs: 1_000, topicData },
@@ -93,7 +93,7 @@ export class TopicClient extends SimulatedClient {
   /** All committed values, once no transaction is open. @throws errors that `insist` retries */
   async read(name: Topic): Promise<readonly string[]> {
     const { leaderId, topicId } = await this.leaderOf(name);
-    const listed = await this.ask(
+    const listed = await this.request(
       leaderId,
       { request: ListOffsetsRequest, response: ListOffsetsResponse },
       { replicaId: -1, topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: EARLIEST }] }] },
@@ -109,7 +109,7 @@ export class TopicClient extends SimulatedClient {
         { topic: name, topicId, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] },
       ];
       const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1 << 20 };
-      const { responses, sessionId } = await this.ask(
+      const { responses, sessionId } = await this.request(
         leaderId,
         { request: FetchRequest, response: FetchResponse },
         { ...limits, isolationLevel: 1, sessionEpoch: 0, topics, forgottenTopicsData: [] },

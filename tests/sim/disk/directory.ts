@@ -15,15 +15,15 @@ interface NameChange {
   readonly name: string;
   readonly node: DiskNode | null;
   /** The other half of a rename between directories, or within one. */
-  readonly fate: Fate;
+  readonly outcome: Outcome;
 }
 
 /** Drawn once for all halves of one operation, so that a rename is atomic. */
-interface Fate {
+interface Outcome {
   survives: boolean | null;
 }
 
-interface Place {
+interface Location {
   readonly directory: Directory | undefined;
   readonly name: string;
 }
@@ -42,10 +42,10 @@ export class Directory {
     return this.#changes.length > 0;
   }
 
-  set(name: string, node: DiskNode | null, fate: Fate = { survives: null }): void {
+  set(name: string, node: DiskNode | null, outcome: Outcome = { survives: null }): void {
     if (node === null) this.names.delete(name);
     else this.names.set(name, node);
-    this.#changes.push({ sequence: ++this.#sequence, name, node, fate });
+    this.#changes.push({ sequence: ++this.#sequence, name, node, outcome });
   }
 
   mark(): number {
@@ -56,7 +56,7 @@ export class Directory {
   commit(mark: number): void {
     for (const change of this.#changes) {
       if (change.sequence > mark) break;
-      change.fate.survives = true;
+      change.outcome.survives = true;
       applyName(this.#durableNames, change);
     }
     this.#changes = this.#changes.filter((change) => change.sequence > mark);
@@ -89,8 +89,8 @@ export class Directory {
     copies: Map<DiskNode, DiskNode>,
   ): Directory {
     for (const change of this.#changes) {
-      change.fate.survives ??= random.chance(bias);
-      if (change.fate.survives) applyName(this.#durableNames, change);
+      change.outcome.survives ??= random.chance(bias);
+      if (change.outcome.survives) applyName(this.#durableNames, change);
       else losses.lostNames++;
     }
     this.#changes = [];
@@ -156,7 +156,7 @@ export function nodeAt(root: Directory, path: string): DiskNode | undefined {
 }
 
 /** The directory that has, or would have, the last name of `path`. */
-export function placeOf(root: Directory, path: string): Place {
+export function placeOf(root: Directory, path: string): Location {
   assert(path !== '', 'the data directory itself is not a name');
   const slash = path.lastIndexOf('/');
   const node = slash < 0 ? root : nodeAt(root, path.slice(0, slash));
@@ -167,9 +167,9 @@ export function placeOf(root: Directory, path: string): Place {
 export function renameNode(from: Directory, fromName: string, to: Directory, toName: string): boolean {
   const node = from.names.get(fromName);
   if (node === undefined) return false;
-  const fate: Fate = { survives: null };
-  to.set(toName, node, fate);
-  from.set(fromName, null, fate);
+  const outcome: Outcome = { survives: null };
+  to.set(toName, node, outcome);
+  from.set(fromName, null, outcome);
   return true;
 }
 

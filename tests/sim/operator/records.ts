@@ -80,7 +80,7 @@ export class Records {
     const topicData = [{ name, partitionData: [{ index: 0, records: textBatch(`k=${value}`) }] }];
     const request = { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };
     const response = await this.#connected(server, (connection) =>
-      connection.ask({ request: ProduceRequest, response: ProduceResponse }, 9, request, TIMEOUT_MS),
+      connection.request({ request: ProduceRequest, response: ProduceResponse }, 9, request, TIMEOUT_MS),
     );
     const result = response?.responses[0]?.partitionResponses[0];
     if (result?.errorCode !== ErrorCode.NONE) return null;
@@ -165,7 +165,7 @@ export class Records {
     const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }];
     const request = { maxWaitMs: 0, minBytes: 0, topics };
     const response = await this.#connected(server, (connection) =>
-      connection.ask({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
+      connection.request({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
     );
     return recordsIn(response?.responses[0]?.partitions[0]?.records ?? Buffer.alloc(0));
   }

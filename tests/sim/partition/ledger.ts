@@ -73,16 +73,20 @@ export class PartitionLedger {
       const leader = this.#cluster.leader(index)!;
       const logs = leader.replicas.map((id) => this.#cluster.committed(id, index));
       for (const log of logs) assert.equal(log, logs[0], `partition ${index}: replicas differ`);
-      const places = new Map<string, number>();
+      const locations = new Map<string, number>();
       for (const word of logs[0] === '' ? [] : logs[0]!.split(' ')) {
         const [offset, value] = word.split(':') as [string, string];
-        assert(!places.has(value), `partition ${index}: ${value} is there twice`);
-        places.set(value, Number(offset));
+        assert(!locations.has(value), `partition ${index}: ${value} is there twice`);
+        locations.set(value, Number(offset));
         this.#see(index, Number(offset), value);
       }
       for (const [value, offset] of acknowledged) {
         if (offset < leader.startOffset) continue;
-        assert.equal(places.get(value), offset, `partition ${index}: ${value} was acknowledged at ${offset}`);
+        assert.equal(
+          locations.get(value),
+          offset,
+          `partition ${index}: ${value} was acknowledged at ${offset}`,
+        );
       }
     }
   }

@@ -104,12 +104,12 @@ export class PartitionProducers {
     const records = textBatch(batch.words.join(' '), { producer: `${producer.id}/0/${batch.firstNumber}` });
     const done = (outcome: AppendOutcome): void => {
       if (producer.batch !== batch || batch.attempt !== attempt) return;
-      this.#answered(producer, batch, outcome);
+      this.#responded(producer, batch, outcome);
     };
     replica.append({ ...defaultAppend, records, timeoutMs: 1_000 }, { ordered() {}, done });
   }
 
-  #answered(producer: Producer, batch: Batch, { errorCode, baseOffset }: AppendOutcome): void {
+  #responded(producer: Producer, batch: Batch, { errorCode, baseOffset }: AppendOutcome): void {
     if (errorCode !== ErrorCode.NONE) {
       assert(RETRIABLE.has(errorCode), `${errorName(errorCode)} for ${batch.words}`);
       this.refusedCount++;

@@ -41,7 +41,7 @@ import {
 } from '../../../storage/types';
 import type { SeededRandom } from '../random';
 import { check } from '../violation';
-import type { EntryPlace, Payloads, StorageLoad } from './load';
+import type { EntryPosition, Payloads, StorageLoad } from './load';
 import { differenceOf, isBatch, type ModelLog, name } from './model';
 import type { StorageWorld } from './world';
 
@@ -54,9 +54,9 @@ export function keyedEntry(
   payloads: Payloads,
   model: ModelLog,
   pending: readonly LogEntry[],
-  place: EntryPlace,
+  location: EntryPosition,
 ): LogEntry {
-  const { index, term, baseOffset, timestamp } = place;
+  const { index, term, baseOffset, timestamp } = location;
   const { open } = transactionsOf([...model.entries, ...pending]);
   const producerId = random.chance(0.5) ? random.between(1, PRODUCERS) : -1;
   const isOpen = open.has(producerId);
@@ -282,18 +282,18 @@ export function compact(world: StorageWorld, model: ModelLog, log: StoredLog): v
   };
   const before = content.view(model, log);
   const wasFaulty = world.isFaulty;
-  const answered = world.question(
+  const responded = world.question(
     () => `compact ${name(model.key)} ${request.firstDirtyOffset}-${stableEnd}`,
   );
   log.compact(request, (error, result) =>
-    answered(() => judgeRound(world, model, log, wasFaulty || world.isFaulty, error, result)),
+    responded(() => verifyRound(world, model, log, wasFaulty || world.isFaulty, error, result)),
   );
   const job = (log as Log).compaction as Compaction | null;
   if (job !== null)
     content.began({ request, before, job, forgotten: [...content.forgottenSince], after: null });
 }
 
-function judgeRound(
+function verifyRound(
   world: StorageWorld,
   model: ModelLog,
   log: StoredLog,
@@ -316,7 +316,7 @@ function judgeRound(
   for (const { lastOffset } of result.emptied) content.forgottenSince.add(lastOffset);
   round.after ??= cleaned(round);
   check(round.job.mapEndOffset > round.request.firstDirtyOffset, () => `${title}: no progress`);
-  judgeWhole(model, log, round, title);
+  verifyWhole(model, log, round, title);
   world.note(() => `${title} done up to ${round.job.mapEndOffset}`);
   world.compactions++;
 }
@@ -324,7 +324,7 @@ function judgeRound(
 /**
  * The round was complete, offsets ascend, and a reader of the whole log gets the same last values as before.
  */
-function judgeWhole(model: ModelLog, log: StoredLog, round: Round, title: string): void {
+function verifyWhole(model: ModelLog, log: StoredLog, round: Round, title: string): void {
   const { mapEndOffset } = round.job;
   const view = model.content.view(model, log);
   let offset = -1;

@@ -42,17 +42,17 @@ export function damageOneFile(world: StorageWorld): void {
  */
 export function damageOneBatch(world: StorageWorld): void {
   const { random, disk } = world;
-  const places: { readonly path: string; readonly at: number; readonly isBehindHole: boolean }[] = [];
+  const locations: { readonly path: string; readonly at: number; readonly isBehindHole: boolean }[] = [];
   for (const [path] of disk.files().filter(([path]) => path.endsWith('.data'))) {
     const bytes = disk.contents(path)!;
     let nextOffset = Number.POSITIVE_INFINITY;
     for (const at of batchPositions(bytes)) {
-      places.push({ path, at, isBehindHole: baseOffsetOf(bytes, at) > nextOffset });
+      locations.push({ path, at, isBehindHole: baseOffsetOf(bytes, at) > nextOffset });
       nextOffset = nextOffsetOf(bytes, at);
     }
   }
-  const behindHoles = places.filter(({ isBehindHole }) => isBehindHole);
-  const candidates = behindHoles.length > 0 && random.chance(0.8) ? behindHoles : places;
+  const behindHoles = locations.filter(({ isBehindHole }) => isBehindHole);
+  const candidates = behindHoles.length > 0 && random.chance(0.8) ? behindHoles : locations;
   if (candidates.length === 0) return;
   const { path, at } = random.pick(candidates);
   const position = at + random.below(LAST_OFFSET_DELTA_END);
@@ -146,8 +146,8 @@ function drawRecordPosition(world: StorageWorld, path: string, file: FileImage):
       const bodySizeBytes = recordBodySizeBytes(bytes, at);
       // No longer a journal write: the file has been reused.
       if (at + recordSizeBytes(bodySizeBytes) > end) break;
-      const judged = recordType(bytes, at) === RecordType.entry ? ROW_SIZE_BYTES : bodySizeBytes;
-      records.push({ at, sizeBytes: RECORD_HEADER_SIZE_BYTES + judged });
+      const checked = recordType(bytes, at) === RecordType.entry ? ROW_SIZE_BYTES : bodySizeBytes;
+      records.push({ at, sizeBytes: RECORD_HEADER_SIZE_BYTES + checked });
       at += recordSizeBytes(bodySizeBytes);
     }
   }

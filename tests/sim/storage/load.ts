@@ -125,7 +125,7 @@ export class Payloads {
 /** More than a run has in flight at any time. */
 export const LARGE_RESERVE_BYTES = 1 << 20;
 
-export interface EntryPlace {
+export interface EntryPosition {
   readonly index: number;
   readonly term: number;
   readonly baseOffset: number;
@@ -136,17 +136,17 @@ export function drawEntry(
   random: SeededRandom,
   load: StorageLoad,
   payloads: Payloads,
-  place: EntryPlace,
+  location: EntryPosition,
 ): LogEntry {
-  if (random.chance(load.internalRate)) return internalEntry(random, payloads, place);
+  if (random.chance(load.internalRate)) return internalEntry(random, payloads, location);
   const isLarge = random.chance(load.largeRate);
   const sizeBytesMax = isLarge ? load.largeSizeBytesMax : load.smallSizeBytesMax;
   const payloadSizeBytes = random.between(isLarge ? load.smallSizeBytesMax : 8, sizeBytesMax);
-  return batchEntry(random, payloads.slice(random, payloadSizeBytes), place);
+  return batchEntry(random, payloads.slice(random, payloadSizeBytes), location);
 }
 
-function batchEntry(random: SeededRandom, payload: Buffer, place: EntryPlace): LogEntry {
-  const { index, term, baseOffset, timestamp } = place;
+function batchEntry(random: SeededRandom, payload: Buffer, location: EntryPosition): LogEntry {
+  const { index, term, baseOffset, timestamp } = location;
   const recordCount = random.pick([1, 1, 2, 7, 500]);
   const bytes = Buffer.allocUnsafe(HEADER_SIZE_BYTES + payload.length).fill(0, 0, HEADER_SIZE_BYTES);
   payload.copy(bytes, HEADER_SIZE_BYTES);
@@ -166,8 +166,8 @@ function batchEntry(random: SeededRandom, payload: Buffer, place: EntryPlace): L
 
 const INTERNAL_KINDS = [EntryKind.noop, EntryKind.membership, EntryKind.logStart, EntryKind.producerExpiry];
 
-function internalEntry(random: SeededRandom, payloads: Payloads, place: EntryPlace): LogEntry {
-  const { index, term, baseOffset } = place;
+function internalEntry(random: SeededRandom, payloads: Payloads, location: EntryPosition): LogEntry {
+  const { index, term, baseOffset } = location;
   const kind = random.pick(INTERNAL_KINDS);
   const bytes =
     kind === EntryKind.noop ? Buffer.alloc(0) : Buffer.from(payloads.slice(random, random.between(1, 200)));

@@ -3,8 +3,8 @@ import { DiskFullError, StorageFailedError } from '../../../storage/errors';
 import { HEAD_SIZE_BYTES } from '../../../storage/read/head-read';
 import type { LogEntry, StoredLog } from '../../../storage/types';
 import { check } from '../violation';
+import { checkEntries, expectedBatches, fitting, request as send, verifyBatch, verifyRead } from './checker';
 import { compact, keyedEntry } from './compaction';
-import { ask, expectedBatches, fitting, judgeBatch, judgeEntries, judgeRead } from './judge';
 import { drawEntry, type OperationName } from './load';
 import { isBatch, type ModelLog, name } from './model';
 import { type StorageWorld, stateBytes } from './world';
@@ -65,11 +65,11 @@ function appendEntries(
   for (; entries.length < count && !model.wasAppended(index, term); index++) {
     model.timestampLast += random.between(-30, 100);
     const timestamp = START_TIMESTAMP + model.timestampLast;
-    const place = { index, term, baseOffset, timestamp };
+    const location = { index, term, baseOffset, timestamp };
     const isKeyed = model.isCompacted && !random.chance(load.internalRate / 4);
     const entry = isKeyed
-      ? keyedEntry(random, load, world.payloads, model, entries, place)
-      : drawEntry(random, model.isCompacted ? { ...load, internalRate: 1 } : load, world.payloads, place);
+      ? keyedEntry(random, load, world.payloads, model, entries, location)
+      : drawEntry(random, model.isCompacted ? { ...load, internalRate: 1 } : load, world.payloads, location);
     entries.push(entry);
     baseOffset = entry.nextOffset;
   }
@@ -201,14 +201,14 @@ function read(world: StorageWorld, model: ModelLog, log: StoredLog): void {
     sizeBytesMax: random.pick([1, 500, 4000, 30_000]),
     atLeastOne: random.chance(0.7),
   };
-  const asked = ask(model, log);
-  const before = expectedBatches(asked, request.offset, request.endOffset);
+  const requested = send(model, log);
+  const before = expectedBatches(requested, request.offset, request.endOffset);
   const isFaulty = world.isFaulty;
-  const answered = world.question(() => `read ${name(model.key)} ${JSON.stringify(request)}`);
+  const responded = world.question(() => `read ${name(model.key)} ${JSON.stringify(request)}`);
   log.read(request, (error, result) => {
-    answered(() => {
-      const expected = fitting(asked, request, before, error === null ? result : null);
-      judgeRead(asked, request, expected, error, result, isFaulty);
+    responded(() => {
+      const expected = fitting(requested, request, before, error === null ? result : null);
+      verifyRead(requested, request, expected, error, result, isFaulty);
       if (error !== null) return;
       let sizeBytes = 0;
       for (const { bytes, nextOffset } of expected) {
@@ -218,7 +218,7 @@ function read(world: StorageWorld, model: ModelLog, log: StoredLog): void {
       // A socket sends these bytes: they must not change before they are released. Entries that are not
       // stored yet may still be in the submitter's memory, but they are never sent.
       world.hold(model.isDurable(expected.at(-1)?.index ?? 0), () => {
-        judgeRead(asked, request, expected, error, result, isFaulty);
+        verifyRead(requested, request, expected, error, result, isFaulty);
         result.release();
       });
     });
@@ -229,22 +229,22 @@ function readEntries(world: StorageWorld, model: ModelLog, log: StoredLog): void
   if (log.lastIndex < log.firstIndex) return;
   const fromIndex = world.random.between(log.firstIndex, log.lastIndex);
   const sizeBytesMax = world.random.pick([1, 1000, 20_000]);
-  const asked = ask(model, log);
+  const requested = send(model, log);
   const isFaulty = world.isFaulty;
   if (world.random.chance(0.3)) {
-    const headsAnswered = world.question(() => `heads ${name(model.key)} from ${fromIndex}`);
+    const headsReturned = world.question(() => `heads ${name(model.key)} from ${fromIndex}`);
     log.readHeads(fromIndex, (error, entries) => {
-      headsAnswered(() => judgeEntries(asked, fromIndex, error, entries, isFaulty, HEAD_SIZE_BYTES));
+      headsReturned(() => checkEntries(requested, fromIndex, error, entries, isFaulty, HEAD_SIZE_BYTES));
     });
     return;
   }
-  const answered = world.question(() => `entries ${name(model.key)} from ${fromIndex}`);
+  const responded = world.question(() => `entries ${name(model.key)} from ${fromIndex}`);
   log.readEntries(fromIndex, sizeBytesMax, (error, entries) => {
-    answered(() => {
-      judgeEntries(asked, fromIndex, error, entries, isFaulty);
+    responded(() => {
+      checkEntries(requested, fromIndex, error, entries, isFaulty);
       // Replication keeps entries as long as it needs them.
       world.hold(model.isDurable(model.lastIndex), () =>
-        judgeEntries(asked, fromIndex, error, entries, isFaulty),
+        checkEntries(requested, fromIndex, error, entries, isFaulty),
       );
     });
   });
@@ -254,8 +254,8 @@ function byTimestamp(world: StorageWorld, model: ModelLog, log: StoredLog): void
   const { random } = world;
   const ends = model.entries.filter((entry) => entry.nextOffset >= model.startOffset);
   const endOffset = ends.length === 0 || random.chance(0.5) ? model.endOffset : random.pick(ends).nextOffset;
-  const asked = ask(model, log);
-  const batches = expectedBatches(asked, model.startOffset, endOffset);
+  const requested = send(model, log);
+  const batches = expectedBatches(requested, model.startOffset, endOffset);
   const isFaulty = world.isFaulty;
   if (random.chance(0.3)) {
     let largest: LogEntry | undefined;
@@ -263,18 +263,18 @@ function byTimestamp(world: StorageWorld, model: ModelLog, log: StoredLog): void
       if (largest === undefined || batch.maxTimestamp > largest.maxTimestamp) largest = batch;
     }
     const title = `largest timestamp below ${endOffset}`;
-    const answered = world.question(() => `${title} of ${name(model.key)}`);
+    const responded = world.question(() => `${title} of ${name(model.key)}`);
     log.batchOfMaxTimestamp(endOffset, (error, bytes) => {
-      answered(() => judgeBatch(asked, title, largest, error, bytes, isFaulty));
+      responded(() => verifyBatch(requested, title, largest, error, bytes, isFaulty));
     });
     return;
   }
   const timestamp = START_TIMESTAMP + random.between(-50, model.timestampLast + 150);
   const first = batches.find((batch) => batch.maxTimestamp >= timestamp);
   const title = `timestamp ${timestamp} below ${endOffset}`;
-  const answered = world.question(() => `${title} of ${name(model.key)}`);
+  const replied = world.question(() => `${title} of ${name(model.key)}`);
   log.batchByTimestamp(timestamp, 0, endOffset, (error, bytes) => {
-    answered(() => judgeBatch(asked, title, first, error, bytes, isFaulty));
+    replied(() => verifyBatch(requested, title, first, error, bytes, isFaulty));
   });
 }
 

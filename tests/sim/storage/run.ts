@@ -6,8 +6,8 @@
 import { CLOSE_WRITING_MS_MAX } from '../../../storage/store/closing';
 import type { DiskStatistics } from '../disk/faults';
 import { check, Violation } from '../violation';
+import { checkEntries, expectedBatches, fitting, request as send, verifyRead } from './checker';
 import { damageOneBatch, damageOneFile } from './damage';
-import { ask, expectedBatches, fitting, judgeEntries, judgeRead } from './judge';
 import { drawOperation, type StorageLoad } from './load';
 import { type ModelLog, name } from './model';
 import { LOG_OPERATIONS, tryAppend } from './operations';
@@ -250,7 +250,7 @@ function reopen(world: StorageWorld, interrupts: boolean): void {
     world.store!.wasClean || world.wasOpenInterrupted || !wasInTime,
     () => 'closed in order, but opened as after a crash',
   );
-  if (wasInTime) world.judgeSavedStates();
+  if (wasInTime) world.verifySavedStates();
 }
 
 function endLife(world: StorageWorld): void {
@@ -303,11 +303,11 @@ function verifyEntries(world: StorageWorld, model: ModelLog): void {
   let fromIndex = log.firstIndex;
   let isDone = fromIndex > log.lastIndex;
   const next = (): void => {
-    const asked = ask(model, log);
+    const requested = send(model, log);
     const from = fromIndex;
-    const answered = world.question(() => `verify ${name(model.key)} entries from ${from}`);
+    const responded = world.question(() => `verify ${name(model.key)} entries from ${from}`);
     log.readEntries(from, 20_000, (error, entries) => {
-      answered(() => judgeEntries(asked, from, error, entries, world.isFaulty));
+      responded(() => checkEntries(requested, from, error, entries, world.isFaulty));
       if (error === null && entries.length > 0) fromIndex = entries.at(-1)!.index + 1;
       isDone = error !== null || entries.length === 0 || fromIndex > log.lastIndex;
       if (!isDone) next();
@@ -322,15 +322,15 @@ function verifyBatches(world: StorageWorld, model: ModelLog): void {
   let isDone = log.startOffset === log.endOffset;
   let offset = log.startOffset;
   const next = (): void => {
-    const asked = ask(model, log);
+    const requested = send(model, log);
     const request = { offset, endOffset: model.endOffset, sizeBytesMax: 20_000, atLeastOne: true };
-    const before = expectedBatches(asked, offset, request.endOffset);
-    const answered = world.question(() => `verify ${name(model.key)} from offset ${request.offset}`);
+    const before = expectedBatches(requested, offset, request.endOffset);
+    const responded = world.question(() => `verify ${name(model.key)} from offset ${request.offset}`);
     log.read(request, (error, result) => {
       const sizeBytes = error === null ? result.sizeBytes : 0;
-      const expected = fitting(asked, request, before, error === null ? result : null);
-      answered(() => {
-        judgeRead(asked, request, expected, error, result, world.isFaulty);
+      const expected = fitting(requested, request, before, error === null ? result : null);
+      responded(() => {
+        verifyRead(requested, request, expected, error, result, world.isFaulty);
         if (error === null) result.release();
       });
       let read = 0;

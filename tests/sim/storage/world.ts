@@ -19,7 +19,7 @@ import { noDiskFaults } from '../disk/faults';
 import { SeededRandom } from '../random';
 import { Lifetime, Scheduler, simulatedMonotonicClock } from '../scheduler';
 import { check, Violation } from '../violation';
-import { judgeShape } from './judge';
+import { verifyShape } from './checker';
 import { drawLoad, LARGE_RESERVE_BYTES, Payloads, type StorageLoad, uuidText } from './load';
 import { ModelLog, name } from './model';
 
@@ -186,7 +186,7 @@ export class StorageWorld {
       });
       model.adopt(stored, stored.quarantine === null);
       model.deletion = null;
-      if (stored.quarantine === null) judgeShape(model, stored);
+      if (stored.quarantine === null) verifyShape(model, stored);
       if (model.isCached) store.configure(stored, this.#configOf(model));
     }
     for (const stored of store.logs()) {
@@ -281,18 +281,18 @@ export class StorageWorld {
   }
 
   /** Registers a question to the engine; the returned function takes its only answer. */
-  question(title: () => string): (judge: () => void) => void {
+  question(title: () => string): (check: () => void) => void {
     const { lifetime } = this.disk;
     let hasResponse = false;
     this.unanswered++;
     this.note(title);
-    return (judge) => {
+    return (checker) => {
       if (!lifetime.alive) return;
       this.#guard(() => {
         check(!hasResponse, () => `answered twice: ${title()}`);
         hasResponse = true;
         this.unanswered--;
-        judge();
+        checker();
       });
     };
   }
@@ -344,7 +344,7 @@ export class StorageWorld {
   }
 
   /** After an orderly close the newest state of each log must be there. */
-  judgeSavedStates(): void {
+  verifySavedStates(): void {
     for (const model of this.liveModels()) {
       const newest = model.savedStates.at(-1);
       const recovered = this.logOf(model).savedState;
@@ -377,7 +377,7 @@ export class StorageWorld {
       model !== undefined && model.deletion === null,
       () => `${name(log.key)}: stored after its deletion`,
     );
-    if (index > log.durableIndex) return this.#judgeCaching(model, log, index);
+    if (index > log.durableIndex) return this.#verifyCaching(model, log, index);
     const covered = model.acknowledge(index, term, this.sequence);
     this.#settled(covered);
     if (covered >= 0 && index <= model.lastIndex && model.termAt(index) === term)
@@ -385,7 +385,7 @@ export class StorageWorld {
   }
 
   /** Write caching counts entries that a crash may take: their number must stay within the limits. */
-  #judgeCaching(model: ModelLog, log: StoredLog, index: number): void {
+  #verifyCaching(model: ModelLog, log: StoredLog, index: number): void {
     // Entries counted before may wait for a slow disk, and so
     // may a truncation of entries that the model no longer has.
     if (index <= model.countedIndex || index > model.lastIndex) return;

@@ -51,8 +51,8 @@ test('a broker rejoins its cluster after the authority of the links was replaced
   const isAltered = (node: number): boolean => running[node]!.services.config.dynamic.broker.size === 2;
   for (const node of nodes) {
     const resource = { type: ResourceType.broker, name: String(node), changes, replacesAll: false };
-    const verdicts = await alterSettings(running[node]!.services, [resource], false);
-    expect(verdicts).toEqual([{ errorCode: 0, errorMessage: null }]);
+    const results = await alterSettings(running[node]!.services, [resource], false);
+    expect(results).toEqual([{ errorCode: 0, errorMessage: null }]);
     await waitUntil('the settings to apply', () => isAltered(node));
   }
   await running[1]!.stop();

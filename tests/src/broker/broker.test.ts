@@ -48,7 +48,7 @@ test.each([1, 2, 3])(
     await world.start();
     const outcomes: string[] = [];
     const appends: string[] = [];
-    let asked = 0;
+    let requested = 0;
     for (let creator = 0; creator < 8; creator++) {
       const names = creator % 2 === 0 ? ['a', 'b', 'c'] : ['c', 'b', 'a'];
       const topics = names.map((name) => ({ ...byDefault, name, numPartitions: 4 }));
@@ -57,8 +57,8 @@ test.each([1, 2, 3])(
         for (const { name, errorCode } of created) {
           outcomes.push(errorName(errorCode));
           for (let index = 0; index < 4 && errorCode === ErrorCode.NONE; index++) {
-            asked++;
-            world.ask(name, textBatch(`from=${creator}`), index, (outcome) =>
+            requested++;
+            world.request(name, textBatch(`from=${creator}`), index, (outcome) =>
               appends.push(errorName(outcome.errorCode)),
             );
           }
@@ -66,7 +66,7 @@ test.each([1, 2, 3])(
       });
       await elapse(world.world, world.world.random.fraction() * 3, 0.1);
     }
-    await elapseUntil(world.world, () => outcomes.length === 24 && appends.length === asked);
+    await elapseUntil(world.world, () => outcomes.length === 24 && appends.length === requested);
     expect(new Set(outcomes)).toEqual(new Set(['NONE', 'TOPIC_ALREADY_EXISTS']));
     expect(outcomes.filter((outcome) => outcome === 'NONE').length).toBeGreaterThanOrEqual(12);
     expect(new Set(appends)).toEqual(new Set(['NONE']));
@@ -103,7 +103,7 @@ test.each([1, 2, 3, 4])('a stop during writes keeps everything that was answered
   await world.create([{ name: 't' }]);
   const kept: string[] = [];
   for (let number = 0; number < 20; number++) {
-    world.ask('t', textBatch(`n=${number}`), 0, ({ errorCode, baseOffset }) => {
+    world.request('t', textBatch(`n=${number}`), 0, ({ errorCode, baseOffset }) => {
       if (errorCode === ErrorCode.NONE) kept.push(`${baseOffset}:n=${number}`);
     });
     if (number % 5 === 4) await elapse(world.world, world.world.random.fraction(), 0.1);
@@ -231,17 +231,17 @@ test('a second call of stop returns the same promise, and nothing runs afterward
   await world.start();
   await world.create([{ name: 't' }]);
   world.machine.disk.getStuck(100_000);
-  const answers: string[] = [];
-  world.ask('t', textBatch('a=1'), 0, ({ errorCode }) => answers.push(errorName(errorCode)));
+  const responses: string[] = [];
+  world.request('t', textBatch('a=1'), 0, ({ errorCode }) => responses.push(errorName(errorCode)));
   const request = { topics: [{ ...byDefault, name: 'late' }], validateOnly: false, isAutomatic: false };
   world.metadata.createTopics({ ...request, timeoutMs: 200_000 }, ([created]) => {
-    answers.push(errorName(created!.errorCode));
+    responses.push(errorName(created!.errorCode));
   });
   const first = world.broker.stop();
   expect(world.broker.stop()).toBe(first);
   await elapse(world.world, 1_000_000, 1000);
   await first;
-  expect(answers).toEqual([]);
+  expect(responses).toEqual([]);
   expect(world.world.scheduler.runUntil(() => false)).toBe(false);
 });
 
@@ -313,7 +313,7 @@ test('200 partitions with data: a restart reads a handful of files, not one for 
   const names = Array.from({ length: 20 }, (_, number) => `t${number}`);
   await world.create(names.map((name) => ({ name, numPartitions: 10 })));
   for (const name of names) {
-    for (let index = 0; index < 10; index++) world.ask(name, textBatch('a=1'), index, () => {});
+    for (let index = 0; index < 10; index++) world.request(name, textBatch('a=1'), index, () => {});
   }
   await elapse(world.world, 20);
   const startsWithReads = async (start: () => Promise<unknown>): Promise<number> => {
@@ -336,7 +336,7 @@ test('with a slow disk, clients are admitted when every partition has a leader',
   await world.create([{ name: 't', numPartitions: indexes.length }]);
   // Enough data for segments that the start has to read.
   for (let round = 0; round < 40; round++) {
-    for (const index of indexes) world.ask('t', textBatch(`a=${'x'.repeat(20_000)}`), index, () => {});
+    for (const index of indexes) world.request('t', textBatch(`a=${'x'.repeat(20_000)}`), index, () => {});
     await elapse(world.world, 50);
   }
   world.machine.disk.faults.latencyMs = 150;

@@ -11,7 +11,7 @@ test('an advertised loopback address is what every broker tells, and cluster.id 
   });
   await cluster.start();
   for (const via of [1, 2, 3]) {
-    const { brokers, clusterId } = await cluster.ask(via, MetadataRequest, MetadataResponse, 9, {
+    const { brokers, clusterId } = await cluster.request(via, MetadataRequest, MetadataResponse, 9, {
       topics: [],
     });
     const addresses = brokers.map(({ host, port }) => `${host}:${port}`).sort();

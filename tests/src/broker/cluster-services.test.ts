@@ -13,7 +13,7 @@ import { ClusterWorld } from '../../support/cluster-world';
 async function startedWithPartition(): Promise<ClusterWorld> {
   const cluster = new ClusterWorld({ nodeIds: [1, 2, 3, 4, 5] });
   await cluster.start();
-  const { topics } = await cluster.ask(2, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await cluster.request(2, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [
       {
         name: 't',
@@ -31,7 +31,7 @@ async function startedWithPartition(): Promise<ClusterWorld> {
 }
 
 async function leaderOf(cluster: ClusterWorld, via: number): Promise<string> {
-  const { topics } = await cluster.ask(via, MetadataRequest, MetadataResponse, 9, {
+  const { topics } = await cluster.request(via, MetadataRequest, MetadataResponse, 9, {
     topics: [{ name: 't' }],
     allowAutoTopicCreation: false,
   });
@@ -67,8 +67,10 @@ test('no broker names a coordinator whose partition has no leader', async () => 
   });
   await cluster.start();
   const coordinatorOf = async (via: number): Promise<string> => {
-    const answer = await cluster.ask(via, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'g' });
-    return `${answer.nodeId} ${errorName(answer.errorCode)}`;
+    const response = await cluster.request(via, FindCoordinatorRequest, FindCoordinatorResponse, 3, {
+      key: 'g',
+    });
+    return `${response.nodeId} ${errorName(response.errorCode)}`;
   };
   expect(await coordinatorOf(1)).toMatch(/^\d NONE$/);
   const { topicsByName } = cluster.broker(1).services.metadata.image;

@@ -35,7 +35,7 @@ async function started(options: ClusterWorldOptions = {}): Promise<ClusterWorld>
 }
 
 async function create(cluster: ClusterWorld, via: number, name: string, numPartitions = 3): Promise<string> {
-  const { topics } = await cluster.ask(via, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await cluster.request(via, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name, numPartitions, replicationFactor: 3, assignments: [], configs: [] }],
     timeoutMs: 30_000,
     validateOnly: false,
@@ -50,7 +50,7 @@ async function produce(
   index: number,
   text: string,
 ): Promise<string> {
-  const { responses } = await cluster.ask(via, ProduceRequest, ProduceResponse, 9, {
+  const { responses } = await cluster.request(via, ProduceRequest, ProduceResponse, 9, {
     transactionalId: null,
     acks: -1,
     timeoutMs: 10_000,
@@ -61,7 +61,7 @@ async function produce(
 }
 
 async function leaderOf(cluster: ClusterWorld, via: number, name: string, index: number): Promise<number> {
-  const { topics } = await cluster.ask(via, MetadataRequest, MetadataResponse, 9, {
+  const { topics } = await cluster.request(via, MetadataRequest, MetadataResponse, 9, {
     topics: [{ name }],
     allowAutoTopicCreation: false,
   });
@@ -69,7 +69,7 @@ async function leaderOf(cluster: ClusterWorld, via: number, name: string, index:
 }
 
 async function values(cluster: ClusterWorld, via: number, topic: string, partition: number): Promise<string> {
-  const { responses } = await cluster.ask(via, FetchRequest, FetchResponse, 11, {
+  const { responses } = await cluster.request(via, FetchRequest, FetchResponse, 11, {
     maxWaitMs: 0,
     minBytes: 0,
     topics: [{ topic, partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }],
@@ -82,19 +82,19 @@ async function values(cluster: ClusterWorld, via: number, topic: string, partiti
 
 test('three empty brokers found one cluster and describe it alike', async () => {
   const cluster = await started();
-  const answers = [];
+  const responses = [];
   for (const nodeId of [1, 2, 3]) {
-    const { brokers, clusterId } = await cluster.ask(nodeId, MetadataRequest, MetadataResponse, 9, {
+    const { brokers, clusterId } = await cluster.request(nodeId, MetadataRequest, MetadataResponse, 9, {
       topics: [],
       allowAutoTopicCreation: false,
     });
-    answers.push({ clusterId, brokers });
+    responses.push({ clusterId, brokers });
   }
-  expect(answers[0]!.brokers).toEqual(
+  expect(responses[0]!.brokers).toEqual(
     [1, 2, 3].map((nodeId) => ({ nodeId, host: `10.0.0.${nodeId}`, port: 9092, rack: null })),
   );
-  expect(answers[1]).toEqual(answers[0]);
-  expect(answers[2]).toEqual(answers[0]);
+  expect(responses[1]).toEqual(responses[0]);
+  expect(responses[2]).toEqual(responses[0]);
 });
 
 // A client may create a topic through one broker and write to it through another one at once.
@@ -117,10 +117,10 @@ test.each([0, 1, 2, 3, 4, 6, 8])(
     const cluster = await started();
     const { controllerId } = cluster.broker(1).services.metadata;
     const via = (controllerId % 3) + 1;
-    const answer = create(cluster, via, 't');
+    const response = create(cluster, via, 't');
     await cluster.pass(delayMs);
     cluster.crash(controllerId);
-    expect(await answer).toBe('NONE');
+    expect(await response).toBe('NONE');
     expect(await create(cluster, via, 't')).toBe('TOPIC_ALREADY_EXISTS');
   },
 );
@@ -130,11 +130,11 @@ test('after a controller has lost its quorum, the next one answers whether a top
   const cluster = await started();
   const { controllerId } = cluster.broker(1).services.metadata;
   const others = [1, 2, 3].filter((nodeId) => nodeId !== controllerId);
-  const answer = create(cluster, controllerId, 't');
+  const response = create(cluster, controllerId, 't');
   for (const nodeId of others) cluster.world.network.block(`10.0.0.${controllerId}`, `10.0.0.${nodeId}`);
   await cluster.pass(2_000);
   cluster.world.network.heal();
-  expect(await answer).toBe('NONE');
+  expect(await response).toBe('NONE');
 });
 
 test('a controller that was replaced while it was suspended refuses nothing by what it remembers', async () => {
@@ -146,15 +146,15 @@ test('a controller that was replaced while it was suspended refuses nothing by w
   cluster.node(controllerId).machine.disk.lifetime.freezeUntil(scheduler.nowMs + 2_000);
   for (const nodeId of others) network.block(`10.0.0.${nodeId}`, `10.0.0.${controllerId}`);
   await cluster.pass(1_000);
-  const { responses } = await cluster.ask(others[0]!, DeleteTopicsRequest, DeleteTopicsResponse, 4, {
+  const { responses } = await cluster.request(others[0]!, DeleteTopicsRequest, DeleteTopicsResponse, 4, {
     topicNames: ['t'],
     timeoutMs: 500,
   });
   expect(errorName(responses[0]!.errorCode)).toBe('NONE');
-  const answer = create(cluster, controllerId, 't');
+  const response = create(cluster, controllerId, 't');
   await cluster.pass(2_000);
   network.heal();
-  expect(await answer).toBe('NONE');
+  expect(await response).toBe('NONE');
 });
 
 // Hundreds of elections at once take longer than an election timeout: candidates that
@@ -174,7 +174,7 @@ test('after the loss of a broker each of its partitions has one election, won by
     );
   await cluster.untilTrue(() => standing().length === 300);
   const counts = new Map<string, number>();
-  for (const words of standing()) counts.set(words, (counts.get(words) ?? 0) + 1);
+  for (const message of standing()) counts.set(message, (counts.get(message) ?? 0) + 1);
   expect(Object.fromEntries(counts)).toEqual({
     'moved, epoch 2, in order': 100,
     'stayed, epoch 1, in order': 200,
@@ -186,7 +186,7 @@ test('a topic that is deleted while its replicas are being opened leaves no repl
   const created = create(cluster, 1, 't', 200);
   const { metadata, partitions } = cluster.broker(2).services;
   await cluster.untilTrue(() => metadata.image.topicsByName.has('t'));
-  await cluster.ask(2, DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+  await cluster.request(2, DeleteTopicsRequest, DeleteTopicsResponse, 5, {
     topicNames: ['t'],
     timeoutMs: 30_000,
   });
@@ -303,7 +303,7 @@ test('a stopping broker transfers its leaderships first', async () => {
   const leaders = new Set<number>();
   for (let index = 0; index < 6; index++) leaders.add(await leaderOf(cluster, 1, 't', index));
   expect([...leaders].sort()).toEqual([1, 3]);
-  const { brokers } = await cluster.ask(3, MetadataRequest, MetadataResponse, 9, {
+  const { brokers } = await cluster.request(3, MetadataRequest, MetadataResponse, 9, {
     topics: [],
     allowAutoTopicCreation: false,
   });
@@ -330,7 +330,7 @@ test('a topic gets all its replicas right after the first start, and while a bro
 test('one broker with data becomes a cluster of three', async () => {
   const cluster = new ClusterWorld();
   await cluster.until(cluster.launch(1, { 'controller.quorum.voters': '' }));
-  await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name: 'old', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 30_000,
     validateOnly: false,
@@ -365,8 +365,8 @@ test('a broker of another cluster is refused with a log line', async () => {
   void cluster.launch(1);
   void cluster.launch(3);
   await cluster.pass(2_000);
-  const words = cluster.node(1).lines.filter((line) => line.includes('cluster'));
-  expect(words.join('\n')).toMatch(
+  const message = cluster.node(1).lines.filter((line) => line.includes('cluster'));
+  expect(message.join('\n')).toMatch(
     /Refusing a link from node 3: node 3 belongs to cluster \S+, node 1 to \S+/,
   );
 });
@@ -376,7 +376,7 @@ test('any broker can return leadership to the preferred replica on request', asy
   await create(cluster, 1, 't', 3);
   await cluster.stop(2);
   await cluster.until(cluster.launch(2));
-  const { replicaElectionResults } = await cluster.ask(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
+  const { replicaElectionResults } = await cluster.request(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
     electionType: 0,
     topicPartitions: null,
     timeoutMs: 10_000,
@@ -398,7 +398,7 @@ test('of many returning leaderships, partitions with writes move first', async (
     const leaderId = await leaderOf(cluster, 1, 't', index);
     expect(await produce(cluster, leaderId, 't', index, 'a=1')).toBe('at 0');
   }
-  const answer = cluster.ask(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
+  const response = cluster.request(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
     electionType: 0,
     topicPartitions: null,
     timeoutMs: 10_000,
@@ -410,7 +410,7 @@ test('of many returning leaderships, partitions with writes move first', async (
   expect([ledBy2('rest'), ledBy2('t')]).toEqual([0, 0]);
   await cluster.untilTrue(() => ledBy2('t') === 1);
   expect(ledBy2('rest')).toBe(0);
-  const { replicaElectionResults } = await answer;
+  const { replicaElectionResults } = await response;
   const codes = replicaElectionResults.flatMap(({ partitionResult }) =>
     partitionResult.map(({ errorCode }) => errorName(errorCode)),
   );
@@ -424,14 +424,20 @@ test('a follower refuses writes and names the leader and its address; it knows t
   const assignments = [{ partitionIndex: 0, brokerIds: [2, 3, 1] }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
   const create = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
-  await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, create);
+  await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, create);
   const partitionData = [{ index: 0, records: textBatch('a=1') }];
   const write = { acks: -1, timeoutMs: 5_000, topicData: [{ name: 't', partitionData }] };
-  const { nodeEndpoints, responses } = await cluster.ask(1, ProduceRequest, ProduceResponse, 10, write);
+  const { nodeEndpoints, responses } = await cluster.request(1, ProduceRequest, ProduceResponse, 10, write);
   expect(responses[0]!.partitionResponses).toMatchObject([{ errorCode: 6, currentLeader: { leaderId: 2 } }]);
   expect(nodeEndpoints).toMatchObject([{ nodeId: 2, host: '10.0.0.2' }]);
   const describe = { topics: [{ name: 't', partitionIndexes: [0] }] };
-  const { topics } = await cluster.ask(1, DescribeProducersRequest, DescribeProducersResponse, 0, describe);
+  const { topics } = await cluster.request(
+    1,
+    DescribeProducersRequest,
+    DescribeProducersResponse,
+    0,
+    describe,
+  );
   expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0 }]);
 });
 
@@ -441,7 +447,7 @@ test('every broker describes the metadata quorum like its leader', async () => {
   await cluster.pass(400);
   const quorums = [];
   for (const nodeId of [1, 2, 4]) {
-    const { topics } = await cluster.ask(nodeId, DescribeQuorumRequest, DescribeQuorumResponse, 2, {
+    const { topics } = await cluster.request(nodeId, DescribeQuorumRequest, DescribeQuorumResponse, 2, {
       topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
     });
     const { currentVoters, leaderId, observers } = topics[0]!.partitions[0]!;
@@ -465,7 +471,7 @@ test('a consumer is directed to the replica in its rack, which serves it', async
   await produce(cluster, leaderId, 't', 0, 'near');
   const near = (leaderId % 3) + 1;
   const fetch = async (nodeId: number) => {
-    const { responses } = await cluster.ask(nodeId, FetchRequest, FetchResponse, 11, {
+    const { responses } = await cluster.request(nodeId, FetchRequest, FetchResponse, 11, {
       maxWaitMs: 1_000,
       minBytes: 1,
       rackId: `rack ${near}`,
@@ -517,19 +523,19 @@ test('a broker that joins while the disk of the controller is full waits until t
   for (const disk of disks) disk.faults.spaceSizeBytes += 100_000_000;
   await cluster.until(joining);
   // Registrations may take what a full disk has in reserve, topics may not: they wait for its next look.
-  const answers = [await create(cluster, 4, 'taken', 1)];
-  while (answers.at(-1) === 'KAFKA_STORAGE_ERROR' && answers.length < 20) {
+  const responses = [await create(cluster, 4, 'taken', 1)];
+  while (responses.at(-1) === 'KAFKA_STORAGE_ERROR' && responses.length < 20) {
     await cluster.pass(500);
-    answers.push(await create(cluster, 4, 'taken', 1));
+    responses.push(await create(cluster, 4, 'taken', 1));
   }
-  expect(answers.at(-1)).toBe('NONE');
+  expect(responses.at(-1)).toBe('NONE');
 });
 
 test('settings of a broker can be changed through it, whichever broker is the controller', async () => {
   const cluster = await started();
   const alter = async (via: number, broker: number): Promise<string> => {
     const configs = [{ name: 'log.retention.ms', configOperation: 0, value: '99000000' }];
-    const { responses } = await cluster.ask(
+    const { responses } = await cluster.request(
       via,
       IncrementalAlterConfigsRequest,
       IncrementalAlterConfigsResponse,

@@ -15,7 +15,7 @@ test('max.message.bytes of an internal topic counts from the next batch', async 
     const configs = [{ name: 'max.message.bytes', configOperation: 0, value }];
     const resources = [{ resourceType: 2, resourceName: '__consumer_offsets', configs }];
     const request = { resources, validateOnly: false };
-    const { responses } = await broker.ask(
+    const { responses } = await broker.request(
       IncrementalAlterConfigsRequest,
       IncrementalAlterConfigsResponse,
       1,
@@ -26,7 +26,7 @@ test('max.message.bytes of an internal topic counts from the next batch', async 
   const commit = async () => {
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: 'x'.repeat(1_000) }];
     const body = { groupId: 'g', memberId: '', topics: [{ name: 't', partitions }] };
-    const { topics } = await broker.ask(OffsetCommitRequest, OffsetCommitResponse, 8, body);
+    const { topics } = await broker.request(OffsetCommitRequest, OffsetCommitResponse, 8, body);
     return errorName(topics[0]!.partitions[0]!.errorCode);
   };
   expect(await commit()).toBe('NONE');

@@ -42,7 +42,7 @@ function act(world: BrokerWorld, expected: Map<string, Expected>, unsure: Set<st
       if (expected.get(name)?.topicId === topic.id) expected.delete(name);
     });
   } else {
-    world.ask(name, textBatch(`k=${step}`), 1, ({ baseOffset, errorCode }) => {
+    world.request(name, textBatch(`k=${step}`), 1, ({ baseOffset, errorCode }) => {
       if (errorCode === ErrorCode.NONE && known?.topicId === topic.id) {
         known.records.push(`${baseOffset}:k=${step}`);
       }
@@ -88,16 +88,16 @@ test.each([14, 16, 17, 19, 20, 23, 24, 34])('no crash undoes what was answered (
   const expected = new Map<string, Expected>();
   const unsure = new Set<string>();
   let step = 0;
-  let answered = 0;
+  let responded = 0;
   await world.start();
   for (let life = 0; life < 6; life++) {
     for (let count = random.between(5, 40); count > 0; count--) {
       act(world, expected, unsure, ++step);
       if (random.chance(0.6)) await elapse(world.world, random.exponential(0.7), 0.05);
     }
-    for (const { records } of expected.values()) answered += records.length;
+    for (const { records } of expected.values()) responded += records.length;
     await world.crash(random.pick(['power', 'power', 'process'] as const));
     await check(world, expected, unsure);
   }
-  expect(answered).toBeGreaterThan(0);
+  expect(responded).toBeGreaterThan(0);
 });

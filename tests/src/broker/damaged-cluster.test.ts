@@ -10,7 +10,7 @@ import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
 import { ClusterWorld } from '../../support/cluster-world';
 
 async function create(cluster: ClusterWorld, via: number, name: string): Promise<string> {
-  const { topics } = await cluster.ask(via, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await cluster.request(via, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name, numPartitions: 1, replicationFactor: 3, assignments: [], configs: [] }],
     timeoutMs: 30_000,
     validateOnly: false,
@@ -19,7 +19,7 @@ async function create(cluster: ClusterWorld, via: number, name: string): Promise
 }
 
 async function topicsKnownTo(cluster: ClusterWorld, via: number): Promise<string> {
-  const { topics } = await cluster.ask(via, MetadataRequest, MetadataResponse, 9, { topics: null });
+  const { topics } = await cluster.request(via, MetadataRequest, MetadataResponse, 9, { topics: null });
   return topics
     .map(({ name }) => name)
     .sort()

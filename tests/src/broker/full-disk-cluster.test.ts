@@ -44,7 +44,7 @@ function endOf(nodeId: number, name: string): number {
 
 async function create(name: string): Promise<string> {
   const assignments = [{ partitionIndex: 0, brokerIds: BROKERS }];
-  const { topics } = await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }],
     timeoutMs: 30_000,
   });
@@ -55,7 +55,7 @@ async function leaderOf(name: string): Promise<number> {
   for (let count = 0; ; count++) {
     expect(count).toBeLessThan(100);
     const via = cluster.running[0]!.nodeId;
-    const { topics } = await cluster.ask(via, MetadataRequest, MetadataResponse, 9, {
+    const { topics } = await cluster.request(via, MetadataRequest, MetadataResponse, 9, {
       topics: [{ name }],
       allowAutoTopicCreation: false,
     });
@@ -66,7 +66,7 @@ async function leaderOf(name: string): Promise<number> {
 }
 
 async function produce(name: string): Promise<string> {
-  const { responses } = await cluster.ask(await leaderOf(name), ProduceRequest, ProduceResponse, 9, {
+  const { responses } = await cluster.request(await leaderOf(name), ProduceRequest, ProduceResponse, 9, {
     acks: -1,
     timeoutMs: 5_000,
     topicData: [{ name, partitionData: [{ index: 0, records: batch([{ value }]) }] }],
@@ -77,15 +77,15 @@ async function produce(name: string): Promise<string> {
 /** Writes until no broker takes a record any more; returns the number of records. */
 async function fill(name: string): Promise<number> {
   for (let count = 0, refusals = 0; ; ) {
-    const answer = await produce(name);
-    if (answer === 'NONE') count++;
+    const response = await produce(name);
+    if (response === 'NONE') count++;
     else if (++refusals > 2) return count;
     else await cluster.pass(1000);
   }
 }
 
 async function deleteTopic(name: string): Promise<string> {
-  const { responses } = await cluster.ask(2, DeleteTopicsRequest, DeleteTopicsResponse, 6, {
+  const { responses } = await cluster.request(2, DeleteTopicsRequest, DeleteTopicsResponse, 6, {
     topics: [{ name, topicId: zeroUuid }],
     timeoutMs: 5_000,
   });
@@ -93,16 +93,22 @@ async function deleteTopic(name: string): Promise<string> {
 }
 
 async function deleteRecords(name: string): Promise<string> {
-  const answer = await cluster.ask(await leaderOf(name), DeleteRecordsRequest, DeleteRecordsResponse, 2, {
-    topics: [{ name, partitions: [{ partitionIndex: 0, offset: -1 }] }],
-    timeoutMs: 5_000,
-  });
-  return errorName(answer.topics[0]!.partitions[0]!.errorCode);
+  const response = await cluster.request(
+    await leaderOf(name),
+    DeleteRecordsRequest,
+    DeleteRecordsResponse,
+    2,
+    {
+      topics: [{ name, partitions: [{ partitionIndex: 0, offset: -1 }] }],
+      timeoutMs: 5_000,
+    },
+  );
+  return errorName(response.topics[0]!.partitions[0]!.errorCode);
 }
 
 async function setRetention(name: string, value: string | null): Promise<string> {
   const configs = [{ name: 'retention.ms', configOperation: value === null ? 1 : 0, value }];
-  const { responses } = await cluster.ask(
+  const { responses } = await cluster.request(
     3,
     IncrementalAlterConfigsRequest,
     IncrementalAlterConfigsResponse,

@@ -58,7 +58,7 @@ function takeTheRest(): void {
 }
 
 async function deleteTopic(name: string): Promise<ErrorCode> {
-  const { responses } = await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 6, {
+  const { responses } = await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 6, {
     topics: [{ name, topicId: zeroUuid }],
     timeoutMs: 5_000,
   });
@@ -66,11 +66,11 @@ async function deleteTopic(name: string): Promise<ErrorCode> {
 }
 
 async function deleteRecords(name: string, offset: number): Promise<ErrorCode> {
-  const answer = await broker.ask(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
+  const response = await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
     topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
     timeoutMs: 5_000,
   });
-  return answer.topics[0]!.partitions[0]!.errorCode as ErrorCode;
+  return response.topics[0]!.partitions[0]!.errorCode as ErrorCode;
 }
 
 async function untilTaken(topic: string): Promise<void> {
@@ -130,7 +130,7 @@ describe.each([
   test.each([true, false])('a transaction ends, committed: %s', async (committed) => {
     await createTopic(broker, 't');
     const writer = new TransactionalWriter(broker, 'x');
-    await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'x', keyType: 1 });
+    await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'x', keyType: 1 });
     expect(await writer.init()).toBe('NONE');
     expect(await writer.write('t', 'a b')).toBe('NONE');
     await fill('t');

@@ -27,14 +27,14 @@ const startVoter = (
 /** Sends a hello as another broker does. Returns the answer, or why there is none. */
 async function greet({ machine, world }: SimulatedBroker, login: SaslLogin | null): Promise<string> {
   const memory = Buffer.alloc(4096);
-  let answer = '';
+  let response = '';
   const handler: StreamHandler = {
     readBuffer: () => memory,
     onData: (sizeBytes) => {
-      answer += memory.toString('latin1', 8, sizeBytes);
+      response += memory.toString('latin1', 8, sizeBytes);
     },
     onClose: () => {
-      if (answer === '') answer = 'closed';
+      if (response === '') response = 'closed';
     },
   };
   const connect: Network['connect'] = ({ port }, taker, done) =>
@@ -44,12 +44,12 @@ async function greet({ machine, world }: SimulatedBroker, login: SaslLogin | nul
     { host: 'one', port: 9092, timeoutMs: 1_000 },
     handler,
     (error: Error | null, stream: Stream | null) => {
-      if (stream === null) answer = error!.message;
+      if (stream === null) response = error!.message;
       else stream.write([hello], () => {});
     },
   );
-  await elapseUntil(world, () => answer !== '');
-  return answer;
+  await elapseUntil(world, () => response !== '');
+  return response;
 }
 
 test('only a user who may act as a broker is answered', async () => {
@@ -85,7 +85,7 @@ test.each([
   ['says nothing', Buffer.alloc(0), 'no login response within 1000 ms'],
   ['speaks another protocol', Buffer.from('HTTP/1.1 400'), 'invalid login response size of 1213486164 bytes'],
   ['sends an answer that is none', Buffer.from([0, 0, 0, 5, 0, 0, 0, 0, 0]), 'malformed login response'],
-])('who %s is given up', async (_, bytes, words) => {
+])('who %s is given up', async (_, bytes, message) => {
   const { machine, world } = await startVoter();
   const ends: string[] = [];
   let handler: StreamHandler | null = null;
@@ -102,5 +102,5 @@ test.each([
   }
   await elapse(world, 1_100, 100);
   handler!.onClose(null);
-  expect(ends).toEqual(['destroyed', words]);
+  expect(ends).toEqual(['destroyed', message]);
 });

@@ -116,7 +116,7 @@ function recordLines(records: Buffer): string[] {
 
 async function partitionLines(broker: SimulatedBroker, topic: string, partition: number): Promise<string[]> {
   const lines: string[] = [];
-  const earliest = await broker.ask(ListOffsetsRequest, ListOffsetsResponse, 7, {
+  const earliest = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 7, {
     replicaId: -1,
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: EARLIEST }] }],
   });
@@ -138,7 +138,7 @@ async function partitionLines(broker: SimulatedBroker, topic: string, partition:
     lines.push(...recordLines(records!));
     offset = nextOffsetOf(records!, positions.at(-1)!);
   }
-  const { topics } = await broker.ask(DescribeProducersRequest, DescribeProducersResponse, 0, {
+  const { topics } = await broker.request(DescribeProducersRequest, DescribeProducersResponse, 0, {
     topics: [{ name: topic, partitionIndexes: [partition] }],
   });
   for (const each of topics[0]!.partitions[0]!.activeProducers) lines.push(`  ${JSON.stringify(each)}`);
@@ -146,7 +146,7 @@ async function partitionLines(broker: SimulatedBroker, topic: string, partition:
 }
 
 async function configLines(broker: SimulatedBroker, resourceType: number, resourceName: string) {
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType, resourceName, configurationKeys: null }],
   });
   return results[0]!.configs
@@ -157,21 +157,21 @@ async function configLines(broker: SimulatedBroker, resourceType: number, resour
 /** All that clients can learn about the contents of the directory. */
 async function describeContents(broker: SimulatedBroker): Promise<string> {
   const lines = ['broker 1', ...(await configLines(broker, BROKER, '1'))];
-  const { topics } = await broker.ask(MetadataRequest, MetadataResponse, 12, { topics: null });
+  const { topics } = await broker.request(MetadataRequest, MetadataResponse, 12, { topics: null });
   for (const { name, partitions, topicId } of [...topics].sort((a, b) => (a.name! < b.name! ? -1 : 1))) {
     lines.push('', `topic ${name} ${topicId}`, ...(await configLines(broker, TOPIC, name!)));
     for (let index = 0; index < partitions.length; index++)
       lines.push(...(await partitionLines(broker, name!, index)));
   }
-  const { groups } = await broker.ask(ListGroupsRequest, ListGroupsResponse, 4, { statesFilter: [] });
+  const { groups } = await broker.request(ListGroupsRequest, ListGroupsResponse, 4, { statesFilter: [] });
   for (const { groupId, groupState } of [...groups].sort((a, b) => (a.groupId < b.groupId ? -1 : 1)))
     lines.push('', `group ${groupId} ${groupState}`, ...(await committedOffsets(broker, groupId)));
-  const { transactionStates } = await broker.ask(ListTransactionsRequest, ListTransactionsResponse, 1, {
+  const { transactionStates } = await broker.request(ListTransactionsRequest, ListTransactionsResponse, 1, {
     stateFilters: [],
     producerIdFilters: [],
   });
   const transactionalIds = transactionStates.map(({ transactionalId }) => transactionalId).sort();
-  const described = await broker.ask(DescribeTransactionsRequest, DescribeTransactionsResponse, 0, {
+  const described = await broker.request(DescribeTransactionsRequest, DescribeTransactionsResponse, 0, {
     transactionalIds,
   });
   lines.push('', ...described.transactionStates.map((state) => `transaction ${JSON.stringify(state)}`));
@@ -202,43 +202,45 @@ async function describeNewerContents(broker: SimulatedBroker): Promise<string> {
     permissionType: 1,
   };
   const contents = {
-    features: (await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 4, software)).finalizedFeatures,
+    features: (await broker.request(ApiVersionsRequest, ApiVersionsResponse, 4, software)).finalizedFeatures,
     users: (
-      await broker.ask(DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse, 0, {
+      await broker.request(DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse, 0, {
         users: null,
       })
     ).results,
-    acls: (await broker.ask(DescribeAclsRequest, DescribeAclsResponse, 3, anyAcl)).resources,
+    acls: (await broker.request(DescribeAclsRequest, DescribeAclsResponse, 3, anyAcl)).resources,
     quotas: (
-      await broker.ask(DescribeClientQuotasRequest, DescribeClientQuotasResponse, 1, {
+      await broker.request(DescribeClientQuotasRequest, DescribeClientQuotasResponse, 1, {
         components: [],
         strict: false,
       })
     ).entries,
     tokens: (
-      await broker.ask(DescribeDelegationTokenRequest, DescribeDelegationTokenResponse, 3, { owners: null })
+      await broker.request(DescribeDelegationTokenRequest, DescribeDelegationTokenResponse, 3, {
+        owners: null,
+      })
     ).tokens.map((token) => ({ ...token, hmac: bytesText(token.hmac) })),
     groupConfig: await configLines(broker, GROUP, 'share'),
     consumerGroups: (
-      await broker.ask(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, 1, {
+      await broker.request(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, 1, {
         groupIds: ['consumer'],
         includeAuthorizedOperations: false,
       })
     ).groups,
     streamsGroups: (
-      await broker.ask(StreamsGroupDescribeRequest, StreamsGroupDescribeResponse, 0, {
+      await broker.request(StreamsGroupDescribeRequest, StreamsGroupDescribeResponse, 0, {
         groupIds: ['streams'],
         includeAuthorizedOperations: false,
       })
     ).groups,
     shareGroups: (
-      await broker.ask(ShareGroupDescribeRequest, ShareGroupDescribeResponse, 1, {
+      await broker.request(ShareGroupDescribeRequest, ShareGroupDescribeResponse, 1, {
         groupIds: ['share'],
         includeAuthorizedOperations: false,
       })
     ).groups,
     shareOffsets: (
-      await broker.ask(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse, 1, {
+      await broker.request(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse, 1, {
         groups: [{ groupId: 'share', topics: null }],
       })
     ).groups,
@@ -259,8 +261,8 @@ describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataL
     if (metadataLevel === FIRST_RELEASE_LEVEL)
       return expectAsRecorded(path, await describeContents(await startFrom(path)));
     const broker = await startFrom(path, SECURED);
-    await broker.ask(SaslHandshakeRequest, SaslHandshakeResponse, 1, { mechanism: 'PLAIN' });
-    await broker.ask(SaslAuthenticateRequest, SaslAuthenticateResponse, 2, {
+    await broker.request(SaslHandshakeRequest, SaslHandshakeResponse, 1, { mechanism: 'PLAIN' });
+    await broker.request(SaslAuthenticateRequest, SaslAuthenticateResponse, 2, {
       authBytes: Buffer.from('\0admin\0secret'),
     });
     expectAsRecorded(path, (await describeContents(broker)) + (await describeNewerContents(broker)));

@@ -33,7 +33,7 @@ async function restored(): Promise<ClusterWorld> {
 async function valuesOf(cluster: ClusterWorld, nodeId: number, topic: string): Promise<string[]> {
   const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }];
   const request = { maxWaitMs: 0, minBytes: 0, topics };
-  const { responses } = await cluster.ask(nodeId, FetchRequest, FetchResponse, 11, request);
+  const { responses } = await cluster.request(nodeId, FetchRequest, FetchResponse, 11, request);
   const { errorCode, records } = responses[0]!.partitions[0]!;
   expect(errorCode).toBe(0);
   return [...batchPositions(records!)].flatMap((at) =>
@@ -81,7 +81,7 @@ test('the cluster keeps its stray log and its SCRAM key, and writes the pending 
   expect(decoyKeyOf(users)?.toString('hex')).toBe(DECOY_KEY);
 
   const topicId = topicsByName.get('jobs')!.id;
-  const { responses } = await cluster.ask(0, ShareFetchRequest, ShareFetchResponse, 1, {
+  const { responses } = await cluster.request(0, ShareFetchRequest, ShareFetchResponse, 1, {
     groupId: 'workers',
     memberId: 'worker',
     shareSessionEpoch: 0,

@@ -186,7 +186,7 @@ describe('with SASL at the controller listener', () => {
     const link = await sendHello(cluster, CONTROLLER, 'alice');
     expect(link.isClosed).toBe(false);
     const creations = [ruleOf('allow broker all cluster kafka-cluster')];
-    await cluster.ask(1, CreateAclsRequest, CreateAclsResponse, 3, { creations });
+    await cluster.request(1, CreateAclsRequest, CreateAclsResponse, 3, { creations });
     await cluster.pass(10);
     expect(link.isClosed).toBe(true);
     expect(linesOf(cluster, 1, 'Closing the link of User:alice')).toHaveLength(1);

@@ -1,7 +1,7 @@
 import { ApiVersionsRequest, ApiVersionsResponse, ErrorCode } from '../../../protocol';
 import { BrokerWorld } from '../../support/broker-world';
 import { textBatch } from '../../support/fixtures';
-import { decodeAnswer, elapse, elapseUntil, MemoryClient } from '../../support/memory-client';
+import { decodeReply, elapse, elapseUntil, MemoryClient } from '../../support/memory-client';
 import { shown } from '../../support/partition-world';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -11,9 +11,9 @@ async function apiCount(world: BrokerWorld, client: MemoryClient): Promise<numbe
   const before = client.frames.length;
   client.send(ApiVersionsRequest, 3, { clientSoftwareName: 'test', clientSoftwareVersion: '1' });
   await elapseUntil(world.world, () => client.frames.length > before || client.isClosed);
-  const answer = decodeAnswer(ApiVersionsResponse, 3, client.frames.at(-1)!);
-  expect(answer.errorCode).toBe(ErrorCode.NONE);
-  return answer.apiKeys.length;
+  const response = decodeReply(ApiVersionsResponse, 3, client.frames.at(-1)!);
+  expect(response.errorCode).toBe(ErrorCode.NONE);
+  return response.apiKeys.length;
 }
 
 // Users see the wall clock, which may jump (NTP, a suspended machine, a test). A jump must not count as the

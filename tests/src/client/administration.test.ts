@@ -193,10 +193,10 @@ test('an offset that is not deleted keeps its reason', async () => {
 });
 
 test('a quota is asked for by name, for the default, or for all', async () => {
-  const asked: unknown[] = [];
+  const requested: unknown[] = [];
   const cluster = await clusterWith({
     48: ({ components }: { components: unknown[] }) => {
-      asked.push(...components);
+      requested.push(...components);
       const entity = [{ entityType: 'user', entityName: null }];
       return {
         errorCode: 0,
@@ -206,7 +206,7 @@ test('a quota is asked for by name, for the default, or for all', async () => {
     },
   });
   for (const name of ['ann', null, undefined]) await describeQuotas(cluster, [{ type: 'user', name }]);
-  expect(asked).toMatchObject([
+  expect(requested).toMatchObject([
     { matchType: 0, match: 'ann' },
     { matchType: 1, match: null },
     { matchType: 2, match: null },
@@ -247,21 +247,23 @@ test('only resources of the type that was asked for are listed', async () => {
 });
 
 test('a password becomes one request for each mechanism, and the broker gets a hash', async () => {
-  const asked: { readonly upsertions: readonly { readonly saltedPassword: Buffer }[] }[] = [];
+  const requested: { readonly upsertions: readonly { readonly saltedPassword: Buffer }[] }[] = [];
   const cluster = await clusterWith({
     51: (request) => {
-      asked.push(request);
+      requested.push(request);
       return { results: [{ user: 'ann', errorCode: 0, errorMessage: null }] };
     },
   });
   await setPassword(cluster, 'ann', 'distinctive', passwordMechanisms);
   await removePasswords(cluster, 'ann', [2]);
-  expect(asked).toMatchObject([
+  expect(requested).toMatchObject([
     { deletions: [], upsertions: [{ name: 'ann', mechanism: 1, iterations: 4096 }] },
     { deletions: [], upsertions: [{ name: 'ann', mechanism: 2, iterations: 4096 }] },
     { deletions: [{ name: 'ann', mechanism: 2 }], upsertions: [] },
   ]);
-  expect(asked.slice(0, 2).map(({ upsertions }) => upsertions[0]!.saltedPassword.length)).toEqual([32, 64]);
+  expect(requested.slice(0, 2).map(({ upsertions }) => upsertions[0]!.saltedPassword.length)).toEqual([
+    32, 64,
+  ]);
 });
 
 test('a share group has members with partitions in common, and the start of each one', async () => {
@@ -277,7 +279,7 @@ test('a share group has members with partitions in common, and the start of each
   const done = { errorCode: 0, errorMessage: null };
   const partition = { ...done, partitionIndex: 0, leaderEpoch: 1 };
   const topic = { topicName: 't', topicId: zeroUuid };
-  const asked: unknown[] = [];
+  const requested: unknown[] = [];
   const cluster = await clusterWith({
     69: () => ({ groups: [{ ...unknown, assignorName: '' }] }),
     77: () => ({
@@ -307,7 +309,7 @@ test('a share group has members with partitions in common, and the start of each
       ],
     }),
     91: (request) => {
-      asked.push(request);
+      requested.push(request);
       return { ...done, responses: [{ ...topic, partitions: [{ ...partition, errorCode: 68 }] }] };
     },
   });
@@ -326,5 +328,5 @@ test('a share group has members with partitions in common, and the start of each
   await expect(moveShareGroup(cluster, 'g', [{ topic: 't', partition: 0, offset: 2 }])).rejects.toThrow(
     'NON_EMPTY_GROUP',
   );
-  expect(asked).toMatchObject([{ topics: [{ topicName: 't', partitions: [{ startOffset: 2 }] }] }]);
+  expect(requested).toMatchObject([{ topics: [{ topicName: 't', partitions: [{ startOffset: 2 }] }] }]);
 });

@@ -82,8 +82,8 @@ test('the first bootstrap server that answers is used; if none does, the error n
 });
 
 test('a topic is returned when each of its partitions has a leader', async () => {
-  let asked = 0;
-  const { port } = await oneBroker({}, () => (++asked < 3 ? [1, -1] : [1, 1]));
+  let requested = 0;
+  const { port } = await oneBroker({}, () => (++requested < 3 ? [1, -1] : [1, 1]));
   const { partitions } = await clusterOf([port]).topic('t');
   expect(partitions.map(({ leaderId }) => leaderId)).toEqual([1, 1]);
   const { port: other } = await oneBroker({}, () => [1, -1]);
@@ -176,10 +176,10 @@ const text = (values: readonly { value: Buffer | null; offset: number }[]): stri
   values.map(({ offset, value }) => `${offset}=${value}`).join(' ');
 
 function fetchOf(
-  answer: (offset: number) => { records?: Buffer; errorCode?: number; aborted?: [number, number][] },
+  response: (offset: number) => { records?: Buffer; errorCode?: number; aborted?: [number, number][] },
 ): Script {
   return ({ topics }: { topics: { partitions: { fetchOffset: number }[] }[] }) => {
-    const { records, errorCode, aborted } = answer(Number(topics[0]!.partitions[0]!.fetchOffset));
+    const { records, errorCode, aborted } = response(Number(topics[0]!.partitions[0]!.fetchOffset));
     return {
       responses: [
         {

@@ -99,11 +99,11 @@ test.each([
   ['needs username and password', { ...trusting, 'sasl.jaas.config': `${PLAIN} username="alice";` }],
   ['expected ; at the end', { ...trusting, 'sasl.jaas.config': `${PLAIN} password="hidden"` }],
   ['ssl.truststore.location=/none: ', { 'security.protocol': 'SSL', 'ssl.truststore.location': '/none' }],
-])('wrong settings are told: %s', async (words, settings) => {
+])('wrong settings are told: %s', async (message, settings) => {
   const refusal = clientSecurity(new Map(Object.entries(settings)), null);
   await expect(refusal).rejects.toMatchObject({
     code: 'CLIENT_SECURITY',
-    message: expect.stringContaining(words),
+    message: expect.stringContaining(message),
   });
   await expect(refusal).rejects.not.toThrow('hidden');
 });
@@ -123,13 +123,16 @@ test.each([
     'SASL',
     'does not use SASL',
   ],
-])('a client that differs from the listener %s is told how: %#', async (listener, settings, code, words) => {
-  const server = listener === 'PLAINTEXT' ? await Broker.start() : broker;
-  const security = await clientSecurity(new Map(Object.entries(settings)), null);
-  const bootstrap = parseBootstrap(server.bootstrapServers)!;
-  const cluster = new Cluster({ ...security, bootstrap, clientId: 'test', timeoutMs: 5_000 });
-  const refusal = expect.objectContaining({ code, words: expect.stringContaining(words) });
-  await expect(cluster.describe([])).rejects.toEqual(refusal);
-  await cluster.close();
-  if (server !== broker) await server.stop();
-});
+])(
+  'a client that differs from the listener %s is told how: %#',
+  async (listener, settings, code, message) => {
+    const server = listener === 'PLAINTEXT' ? await Broker.start() : broker;
+    const security = await clientSecurity(new Map(Object.entries(settings)), null);
+    const bootstrap = parseBootstrap(server.bootstrapServers)!;
+    const cluster = new Cluster({ ...security, bootstrap, clientId: 'test', timeoutMs: 5_000 });
+    const refusal = expect.objectContaining({ code, words: expect.stringContaining(message) });
+    await expect(cluster.describe([])).rejects.toEqual(refusal);
+    await cluster.close();
+    if (server !== broker) await server.stop();
+  },
+);

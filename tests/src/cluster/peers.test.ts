@@ -284,19 +284,19 @@ test('a node that another one has given up gets no extension, until it is heard'
 test('messages, notices, questions and answers', () => {
   const cluster = new Cluster(5, [1, 2]);
   const [one, two] = cluster.nodes;
-  const answers: string[] = [];
-  const ask = (nodeId: number, topic: string, words: string, timeoutMs = 100): void =>
-    one!.links.ask(nodeId, topic, Buffer.from(words), timeoutMs, (error, answer) =>
-      answers.push(error === null ? `${words}: ${answer}` : `${words}: ${error.code}, ${error.message}`),
+  const responses: string[] = [];
+  const request = (nodeId: number, topic: string, words: string, timeoutMs = 100): void =>
+    one!.links.request(nodeId, topic, Buffer.from(words), timeoutMs, (error, response) =>
+      responses.push(error === null ? `${words}: ${response}` : `${words}: ${error.code}, ${error.message}`),
     );
   two!.links.onRequest('never', () => {});
-  ask(2, 'echo', 'too early');
-  expect(answers).toEqual([]);
+  request(2, 'echo', 'too early');
+  expect(responses).toEqual([]);
   cluster.advance(100);
-  ask(2, 'echo', 'first');
-  ask(2, 'never', 'second');
-  ask(2, 'unheard of', 'third');
-  ask(7, 'echo', 'fourth');
+  request(2, 'echo', 'first');
+  request(2, 'never', 'second');
+  request(2, 'unheard of', 'third');
+  request(7, 'echo', 'fourth');
   one!.say(2, 'hello');
   const message = { kind: 'heartbeat', term: 3, commitIndex: 4, readSequence: 5 } as const;
   one!.links.send(key, { ...message, from: one!.links.self, to: { nodeId: 2, incarnation: 'disk 2' } });
@@ -306,11 +306,11 @@ test('messages, notices, questions and answers', () => {
     to: { nodeId: 2, incarnation: 'an older disk' },
   });
   cluster.advance(200);
-  ask(2, 'never', 'fifth', 10_000);
+  request(2, 'never', 'fifth', 10_000);
   cluster.advance(1);
   two!.machine.crash('process');
   cluster.advance(100);
-  expect(answers).toMatchInlineSnapshot(`
+  expect(responses).toMatchInlineSnapshot(`
 [
   "too early: NOT_SENT, Request echo to node 2: there is no contact",
   "fourth: NOT_SENT, Request echo to node 7: there is no contact",
@@ -509,7 +509,7 @@ test('a request in flight does not time out after the links are closed', () => {
   two!.links.onRequest('never', () => {});
   cluster.advance(100);
   const outcomes: unknown[] = [];
-  one!.links.ask(2, 'never', Buffer.alloc(0), 100, (error) => outcomes.push(error?.code));
+  one!.links.request(2, 'never', Buffer.alloc(0), 100, (error) => outcomes.push(error?.code));
   one!.links.close();
   cluster.advance(200);
   expect(outcomes).toEqual([]);

@@ -70,7 +70,7 @@ export class LinkedNode {
       ...options,
     });
     this.links.onTold('words', (from, body) => this.events.push(`${from.nodeId} says ${body}`));
-    this.links.onRequest('echo', (_from, body, answer) => answer(body));
+    this.links.onRequest('echo', (_from, body, response) => response(body));
     const config = defaultBrokerConfig({ listeners: `PLAINTEXT://:${port}`, ...options.config });
     const services = {
       host,

@@ -180,7 +180,7 @@ test.each([
 ])('a peer rejects $name open request and keeps the link', ({ sizeBytes, reason }) => {
   const { cluster, contactEvents } = setUp();
   const responses: string[] = [];
-  cluster.nodes[0]!.links.ask(2, 'tunnel-open', Buffer.alloc(sizeBytes), 1_000, (_error, response) => {
+  cluster.nodes[0]!.links.request(2, 'tunnel-open', Buffer.alloc(sizeBytes), 1_000, (_error, response) => {
     responses.push(String(response));
   });
   cluster.advance(100);

@@ -147,7 +147,7 @@ test.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.Simpl
 );
 
 testOracle('the table has every broker key of Kafka with its type and default', () => {
-  const facts = JSON.parse(readOracle('broker-configs.json')) as {
+  const info = JSON.parse(readOracle('broker-configs.json')) as {
     name: string;
     type: string;
     default: string | null;
@@ -155,6 +155,6 @@ testOracle('the table has every broker key of Kafka with its type and default', 
     updateMode: string;
   }[];
   expect(brokerKeyRows.map((row) => [...row])).toEqual(
-    facts.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
+    info.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
   );
 });

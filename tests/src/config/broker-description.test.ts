@@ -119,12 +119,12 @@ test("node.id and broker.id have the same value, and doubles have Java's format"
 });
 
 testOracle('type, update mode and sensitivity of every key are those of Kafka', () => {
-  const facts = JSON.parse(readOracle('broker-configs.json')) as {
+  const info = JSON.parse(readOracle('broker-configs.json')) as {
     name: string;
     type: keyof typeof configTypeCode;
     updateMode: string;
   }[];
-  const byKey = new Map(facts.map((fact) => [fact.name, fact]));
+  const byKey = new Map(info.map((fact) => [fact.name, fact]));
   const entries = [...byName().values()];
   const differing = entries
     .filter(({ name, type, isReadOnly, isSensitive }) => {

@@ -28,10 +28,10 @@ test('group settings must be within the limits of the broker', () => {
     ['streams.assignment.interval.ms', '0', '15000'],
   ];
   for (const [key, low, high] of bounds) {
-    const verdicts = [Number(low) - 1, low, high, Number(high) + 1].map((value) =>
+    const results = [Number(low) - 1, low, high, Number(high) + 1].map((value) =>
       check({ [key]: String(value) }),
     );
-    expect([key, ...verdicts.map((verdict) => verdict === null)]).toEqual([key, false, true, true, false]);
+    expect([key, ...results.map((result) => result === null)]).toEqual([key, false, true, true, false]);
   }
   expect(check({ 'consumer.session.timeout.ms': '1000' })).toBe(
     'Invalid value 1000 for configuration consumer.session.timeout.ms: Value must be at least 45000 (group.consumer.min.session.timeout.ms)',
@@ -118,12 +118,12 @@ interface Fact {
 }
 
 testOracle('the table has the group keys of Kafka', () => {
-  const facts = new Map(
+  const info = new Map(
     (JSON.parse(readOracle('group-configs.json')) as Fact[]).map((fact) => [fact.name, fact]),
   );
   expect(groupKeys).toHaveLength(21);
   for (const { name, type, defaultValue, validValues, synonym } of groupKeys) {
-    const fact = facts.get(name)!;
+    const fact = info.get(name)!;
     const valid = name === 'share.auto.offset.reset' ? '' : (fact.validValues ?? '');
     expect([name, type, defaultValue, validValues, synonym]).toEqual([
       name,

@@ -25,7 +25,7 @@ let topicId: string;
 
 function send(apiKey: number, version: number, body: object): Promise<unknown> {
   const { request, response } = apiByKey(apiKey)!;
-  return broker.ask(request, response, version, body as never);
+  return broker.request(request, response, version, body as never);
 }
 
 /** The first error code in the response, or 0. */

@@ -83,7 +83,7 @@ test("a topic setting overrides the broker's, which overrides the default; int64
 });
 
 testOracle('the table has every topic key of Kafka with its type, default and range', () => {
-  const facts = JSON.parse(readOracle('topic-configs.json')) as {
+  const info = JSON.parse(readOracle('topic-configs.json')) as {
     name: string;
     type: string;
     default: string | null;
@@ -101,7 +101,7 @@ testOracle('the table has every topic key of Kafka with its type, default and ra
         [...(key.synonym === null ? [] : [key.synonym]), ...key.fallbacks.map(([name]) => name)],
       ]),
   ).toEqual(
-    facts
+    info
       // Kafka has it for its own tests.
       .filter(({ name }) => name !== 'internal.segment.bytes')
       .map((fact) => [

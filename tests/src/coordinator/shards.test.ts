@@ -59,11 +59,11 @@ test('the first partition count is kept until the topic is deleted', () => {
 });
 
 test('answers are in the order of the items, whatever the order in which they come', () => {
-  const waiting: ((answer: string) => void)[] = [];
+  const waiting: ((response: string) => void)[] = [];
   const results: (readonly string[])[] = [];
   inOrder(
     [1, 2],
-    (_item, answered: (answer: string) => void) => waiting.push(answered),
+    (_item, responded: (response: string) => void) => waiting.push(responded),
     (all) => results.push(all),
   );
   waiting[1]!('second');

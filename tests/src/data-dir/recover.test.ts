@@ -14,9 +14,9 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 test.each([
-  { nodes: 3, survivors: [0], fates: 'kept,kept' },
-  { nodes: 4, survivors: [0, 3], fates: 'dropped,dropped,kept,kept' },
-])('$nodes nodes go on after the loss of two voters', async ({ fates, nodes, survivors }) => {
+  { nodes: 3, survivors: [0], outcomes: 'kept,kept' },
+  { nodes: 4, survivors: [0, 3], outcomes: 'dropped,dropped,kept,kept' },
+])('$nodes nodes go on after the loss of two voters', async ({ outcomes, nodes, survivors }) => {
   const options = {
     nodes,
     config: { ...config, 'default.replication.factor': nodes, 'min.insync.replicas': nodes },
@@ -40,7 +40,7 @@ test.each([
       await carryOut(directory, steps);
     });
   }
-  expect(found.sort().join()).toBe(fates);
+  expect(found.sort().join()).toBe(outcomes);
   const after = await Broker.start(options);
   const numbers = await readNumbers(after.bootstrapServers, 't');
   await after.stop();

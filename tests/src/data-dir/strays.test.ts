@@ -15,7 +15,7 @@ async function inspect(cluster: MovingCluster, nodeId: number) {
 }
 
 async function electUnclean(cluster: MovingCluster): Promise<string> {
-  const { replicaElectionResults } = await cluster.ask(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
+  const { replicaElectionResults } = await cluster.request(1, ElectLeadersRequest, ElectLeadersResponse, 2, {
     electionType: 1,
     topicPartitions: [{ topic: 't', partitions: [0] }],
     timeoutMs: 5_000,

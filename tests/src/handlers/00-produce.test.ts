@@ -1,6 +1,6 @@
 import { ErrorCode, errorName, ProduceRequest, ProduceResponse } from '../../../protocol';
 import { CompressionCode } from '../../../protocol/batch/compression/compression';
-import { decodeAnswer, elapse, elapseUntil } from '../../support/memory-client';
+import { decodeReply, elapse, elapseUntil } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, someTimeMs, texts } from '../../support/topics';
 
@@ -14,14 +14,14 @@ test('every version appends and answers dense offsets', async () => {
   const topicId = broker.broker.services.metadata.image.topicsByName.get('t')!.id;
   let next = 0;
   for (const version of servedVersions(0)) {
-    const answer = await broker.ask(ProduceRequest, ProduceResponse, version, {
+    const response = await broker.request(ProduceRequest, ProduceResponse, version, {
       acks: -1,
       timeoutMs: 1000,
       topicData: [
         { name: 't', topicId, partitionData: [{ index: 0, records: batch([`v${version}`, 'x']) }] },
       ],
     });
-    expect(answer.responses[0]).toMatchObject({
+    expect(response.responses[0]).toMatchObject({
       ...(version < 13 ? { name: 't' } : { topicId }),
       partitionResponses: [{ index: 0, errorCode: 0, baseOffset: next, logAppendTimeMs: -1 }],
     });
@@ -32,7 +32,7 @@ test('every version appends and answers dense offsets', async () => {
 
 test('a partition that is named twice gets the records that come last, and one answer', async () => {
   const data = (value: string, index = 1) => ({ index, records: batch([value]) });
-  const answer = await broker.ask(ProduceRequest, ProduceResponse, 9, {
+  const response = await broker.request(ProduceRequest, ProduceResponse, 9, {
     acks: -1,
     timeoutMs: 1000,
     topicData: [
@@ -41,11 +41,11 @@ test('a partition that is named twice gets the records that come last, and one a
       { name: 't', partitionData: [data('f')] },
     ],
   });
-  const answered = answer.responses.map(({ name, partitionResponses }) => ({
+  const responded = response.responses.map(({ name, partitionResponses }) => ({
     name,
     partitions: partitionResponses.map(({ baseOffset, index }) => [index, baseOffset]),
   }));
-  expect(answered).toEqual([
+  expect(responded).toEqual([
     {
       name: 't',
       partitions: [
@@ -202,7 +202,7 @@ test('zstd needs Produce 7', async () => {
 
 test('one bad partition does not fail the others, by topic name or by id', async () => {
   const strange = '00000000-0000-4000-8000-00000000beef';
-  const byName = await broker.ask(ProduceRequest, ProduceResponse, 12, {
+  const byName = await broker.request(ProduceRequest, ProduceResponse, 12, {
     acks: 1,
     timeoutMs: 1000,
     topicData: [
@@ -219,7 +219,7 @@ test('one bad partition does not fail the others, by topic name or by id', async
   expect(
     byName.responses.map(({ partitionResponses }) => partitionResponses.map(({ errorCode }) => errorCode)),
   ).toEqual([[0, 3], [3]]);
-  const byId = await broker.ask(ProduceRequest, ProduceResponse, 13, {
+  const byId = await broker.request(ProduceRequest, ProduceResponse, 13, {
     acks: 1,
     timeoutMs: 1000,
     topicData: [{ topicId: strange, partitionData: [{ index: 0, records: batch(['a']) }] }],
@@ -231,7 +231,7 @@ describe('batches of a transaction', () => {
   const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true };
   const produceIn = async (version: number, transactionalId: string | null, batches: readonly Buffer[]) => {
     const partitionData = batches.map((records, index) => ({ index, records }));
-    const { responses } = await broker.ask(ProduceRequest, ProduceResponse, version, {
+    const { responses } = await broker.request(ProduceRequest, ProduceResponse, version, {
       transactionalId,
       acks: -1,
       timeoutMs: 1000,
@@ -295,8 +295,8 @@ test('a small batch does not overtake a large one of its producer', async () => 
     });
   }
   await elapseUntil(broker.world, () => client.frames.length === batches.length);
-  const answers = client.frames.map((frame) => decodeAnswer(ProduceResponse, 9, frame));
-  expect(answers.map(({ responses }) => responses[0]!.partitionResponses[0])).toMatchObject(
+  const replies = client.frames.map((frame) => decodeReply(ProduceResponse, 9, frame));
+  expect(replies.map(({ responses }) => responses[0]!.partitionResponses[0])).toMatchObject(
     batches.map((_, baseOffset) => ({ errorCode: 0, baseOffset })),
   );
   const { records } = await fetchFrom(broker, 't', 0, { partition: 1 });
@@ -327,7 +327,7 @@ test('a transactional batch without a transactional id refuses every partition',
     baseSequence: 0,
     isTransactional: true,
   });
-  const answer = await broker.ask(ProduceRequest, ProduceResponse, 9, {
+  const response = await broker.request(ProduceRequest, ProduceResponse, 9, {
     acks: -1,
     timeoutMs: 1000,
     topicData: [
@@ -340,7 +340,7 @@ test('a transactional batch without a transactional id refuses every partition',
       },
     ],
   });
-  expect(answer.responses[0]!.partitionResponses).toMatchObject([
+  expect(response.responses[0]!.partitionResponses).toMatchObject([
     { errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED },
     { errorCode: ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED },
   ]);
@@ -348,12 +348,14 @@ test('a transactional batch without a transactional id refuses every partition',
 });
 
 test('from version 13 on a topic without an id is UNKNOWN_TOPIC_ID', async () => {
-  const answer = await broker.ask(ProduceRequest, ProduceResponse, 13, {
+  const response = await broker.request(ProduceRequest, ProduceResponse, 13, {
     acks: -1,
     timeoutMs: 1000,
     topicData: [{ partitionData: [{ index: 0, records: batch(['x']) }] }],
   });
-  expect(answer.responses[0]!.partitionResponses).toMatchObject([{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }]);
+  expect(response.responses[0]!.partitionResponses).toMatchObject([
+    { errorCode: ErrorCode.UNKNOWN_TOPIC_ID },
+  ]);
 });
 
 test('errors have a log start offset if the log was read, and a message if they list records', async () => {
@@ -381,11 +383,11 @@ test('errors have a log start offset if the log was read, and a message if they 
 
 test("a timeout of zero still waits for the leader's own sync", async () => {
   for (const timeoutMs of [0, -1]) {
-    const answer = await broker.ask(ProduceRequest, ProduceResponse, 9, {
+    const response = await broker.request(ProduceRequest, ProduceResponse, 9, {
       acks: -1,
       timeoutMs,
       topicData: [{ name: 't', partitionData: [{ index: 0, records: batch(['x']) }] }],
     });
-    expect(answer.responses[0]!.partitionResponses).toMatchObject([{ errorCode: 0 }]);
+    expect(response.responses[0]!.partitionResponses).toMatchObject([{ errorCode: 0 }]);
   }
 });

@@ -5,7 +5,7 @@ import {
   FetchRequest,
   FetchResponse,
 } from '../../../protocol';
-import { decodeAnswer, elapse, elapseUntil } from '../../support/memory-client';
+import { decodeReply, elapse, elapseUntil } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, fetchFrom, produceTo, texts } from '../../support/topics';
 
@@ -20,14 +20,14 @@ test('every version reads what was produced', async () => {
   await produceTo(broker, 't', batch(['a', 'b']));
   await produceTo(broker, 't', batch(['c']));
   for (const version of servedVersions(1)) {
-    const answer = await broker.ask(FetchRequest, FetchResponse, version, {
+    const response = await broker.request(FetchRequest, FetchResponse, version, {
       maxWaitMs: 100,
       minBytes: 1,
       topics: [
         { topic: 't', topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] },
       ],
     });
-    const [topic] = answer.responses;
+    const [topic] = response.responses;
     expect(topic).toMatchObject(version < 13 ? { topic: 't' } : { topicId });
     const partition = topic!.partitions[0]!;
     expect(partition).toMatchObject({
@@ -54,8 +54,8 @@ test('returns at least one batch whatever the limits, and the rest within them',
   const read = async (maxBytes: number): Promise<number[]> => {
     const partitions = [0, 1].map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 10_000 }));
     const body = { maxWaitMs: 0, minBytes: 1, maxBytes, topics: [{ topic: 't', partitions }] };
-    const answer = await broker.ask(FetchRequest, FetchResponse, 12, body);
-    return answer.responses[0]!.partitions.map(({ records }) => texts(records).length);
+    const response = await broker.request(FetchRequest, FetchResponse, 12, body);
+    return response.responses[0]!.partitions.map(({ records }) => texts(records).length);
   };
   expect(await read(1)).toEqual([1, 0]);
   expect(await read(1_000)).toEqual([1, 0]);
@@ -74,8 +74,8 @@ test('a long poll ends when min_bytes are available, and not before', async () =
   expect(client.frames).toHaveLength(0);
   await produceTo(broker, 't', batch(['x'.repeat(200)]));
   await elapseUntil(broker.world, () => client.frames.length === 1, 100);
-  const answer = decodeAnswer(FetchResponse, 12, client.frames[0]!);
-  expect(texts(answer.responses[0]!.partitions[0]!.records)).toHaveLength(2);
+  const response = decodeReply(FetchResponse, 12, client.frames[0]!);
+  expect(texts(response.responses[0]!.partitions[0]!.records)).toHaveLength(2);
 });
 
 test('a long poll ends at its deadline with the available records', async () => {
@@ -134,7 +134,7 @@ test('from version 16 on a fenced client gets the current leader and its endpoin
   ];
   const told = async (version: number) => {
     const body = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 't', topicId, partitions }] };
-    const { nodeEndpoints, responses } = await broker.ask(FetchRequest, FetchResponse, version, body);
+    const { nodeEndpoints, responses } = await broker.request(FetchRequest, FetchResponse, version, body);
     const { errorCode, currentLeader } = responses[0]!.partitions[0]!;
     return { errorCode, ...currentLeader, nodes: nodeEndpoints.map(({ nodeId }) => nodeId) };
   };
@@ -176,18 +176,18 @@ class SessionClient {
     this.#topicIds = topicIds;
   }
 
-  async ask(
+  async request(
     version: number,
     epoch: number,
-    asked = '',
+    requested = '',
     options: { readonly forget?: string; readonly sessionId?: number } = {},
   ): Promise<string> {
-    const answer = await this.#broker.ask(FetchRequest, FetchResponse, version, {
+    const response = await this.#broker.request(FetchRequest, FetchResponse, version, {
       maxWaitMs: 0,
       minBytes: 1,
       sessionId: options.sessionId ?? this.sessionId,
       sessionEpoch: epoch,
-      topics: this.#positions(asked).map(({ topic, topicId, partition, fetchOffset }) => ({
+      topics: this.#positions(requested).map(({ topic, topicId, partition, fetchOffset }) => ({
         topic,
         topicId,
         partitions: [{ partition, fetchOffset, partitionMaxBytes: 1000 }],
@@ -198,16 +198,16 @@ class SessionClient {
         partitions: [partition],
       })),
     });
-    if (answer.sessionId !== 0) this.sessionId = answer.sessionId;
-    const told = answer.responses.flatMap(({ topic, topicId, partitions }) =>
+    if (response.sessionId !== 0) this.sessionId = response.sessionId;
+    const told = response.responses.flatMap(({ topic, topicId, partitions }) =>
       partitions.map(({ partitionIndex, errorCode, highWatermark, records }) => {
         const name = version < 13 ? topic : this.#nameOf(topicId);
         const what = errorCode === 0 ? `hw${highWatermark}` : `e${errorCode}`;
         return [`${name}${partitionIndex}`, what, ...texts(records)].join(' ');
       }),
     );
-    const session = answer.sessionId === 0 ? 'none' : 'S';
-    return `${answer.errorCode === 0 ? session : `e${answer.errorCode} ${session}`} [${told.join(', ')}]`;
+    const session = response.sessionId === 0 ? 'none' : 'S';
+    return `${response.errorCode === 0 ? session : `e${response.errorCode} ${session}`} [${told.join(', ')}]`;
   }
 
   /** `t0@5`: partition 0 of topic t, from offset 5. */
@@ -235,49 +235,49 @@ function sessionClient(extra: readonly (readonly [string, string])[] = []): Sess
 test('an incremental fetch returns the partitions that changed', async () => {
   const client = sessionClient();
   await produceTo(broker, 't', batch(['a']));
-  expect(await client.ask(12, 0, 't0 t1')).toBe('S [t0 hw1 0:a, t1 hw0]');
-  expect(await client.ask(12, 1)).toBe('S [t0 hw1 0:a]');
-  expect(await client.ask(12, 2, 't0@1')).toBe('S []');
+  expect(await client.request(12, 0, 't0 t1')).toBe('S [t0 hw1 0:a, t1 hw0]');
+  expect(await client.request(12, 1)).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 2, 't0@1')).toBe('S []');
   await produceTo(broker, 't', batch(['b']), { partition: 1 });
   await produceTo(broker, 't', batch(['c']));
-  expect(await client.ask(12, 3)).toBe('S [t1 hw1 0:b, t0 hw2 1:c]');
-  expect(await client.ask(12, 4, 't1@9')).toBe('S [t1 e1, t0 hw2 1:c]');
-  expect(await client.ask(12, 5)).toBe('S [t1 e1, t0 hw2 1:c]');
-  expect(await client.ask(12, 6, 't1@1 t0@2')).toBe('S [t1 hw1]');
-  expect(await client.ask(12, 7, 't7 nope0')).toBe('S [t7 e3, nope0 e3]');
-  expect(await client.ask(12, 8, 't0@1')).toBe('S [t0 hw2 1:c, t7 e3, nope0 e3]');
-  expect(await client.ask(12, 9, 't0@2', { forget: 't7 nope0 u3' })).toBe('S []');
+  expect(await client.request(12, 3)).toBe('S [t1 hw1 0:b, t0 hw2 1:c]');
+  expect(await client.request(12, 4, 't1@9')).toBe('S [t1 e1, t0 hw2 1:c]');
+  expect(await client.request(12, 5)).toBe('S [t1 e1, t0 hw2 1:c]');
+  expect(await client.request(12, 6, 't1@1 t0@2')).toBe('S [t1 hw1]');
+  expect(await client.request(12, 7, 't7 nope0')).toBe('S [t7 e3, nope0 e3]');
+  expect(await client.request(12, 8, 't0@1')).toBe('S [t0 hw2 1:c, t7 e3, nope0 e3]');
+  expect(await client.request(12, 9, 't0@2', { forget: 't7 nope0 u3' })).toBe('S []');
 });
 
 test('a wrong epoch, an unknown session and a switch between names and ids are refused without effect', async () => {
   const client = sessionClient();
   await produceTo(broker, 't', batch(['a']));
-  expect(await client.ask(12, 0, 't0')).toBe('S [t0 hw1 0:a]');
-  expect(await client.ask(12, 5, 't0@1')).toBe('e71 none []');
-  expect(await client.ask(13, 1, 't0@1')).toBe('e106 none []');
-  expect(await client.ask(12, 1)).toBe('S [t0 hw1 0:a]');
-  expect(await client.ask(12, 1)).toBe('e71 none []');
-  expect(await client.ask(12, 2, '', { sessionId: client.sessionId + 1 })).toBe('e70 none []');
-  expect(await client.ask(12, 1, '', { sessionId: 0 })).toBe('e70 none []');
-  expect(await client.ask(12, -2)).toBe('e71 none []');
-  expect(await client.ask(12, 2)).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 0, 't0')).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 5, 't0@1')).toBe('e71 none []');
+  expect(await client.request(13, 1, 't0@1')).toBe('e106 none []');
+  expect(await client.request(12, 1)).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 1)).toBe('e71 none []');
+  expect(await client.request(12, 2, '', { sessionId: client.sessionId + 1 })).toBe('e70 none []');
+  expect(await client.request(12, 1, '', { sessionId: 0 })).toBe('e70 none []');
+  expect(await client.request(12, -2)).toBe('e71 none []');
+  expect(await client.request(12, 2)).toBe('S [t0 hw1 0:a]');
 });
 
 test('a full fetch, or one that leaves no partition, closes the session', async () => {
   const client = sessionClient();
   await produceTo(broker, 't', batch(['a']));
-  await client.ask(12, 0, 't0');
+  await client.request(12, 0, 't0');
   const first = client.sessionId;
-  expect(await client.ask(12, 0, 't0@1')).toBe('S [t0 hw1]');
+  expect(await client.request(12, 0, 't0@1')).toBe('S [t0 hw1]');
   expect(client.sessionId).not.toBe(first);
-  expect(await client.ask(12, 1, '', { sessionId: first })).toBe('e70 none []');
-  expect(await client.ask(12, -1, 't0')).toBe('none [t0 hw1 0:a]');
-  expect(await client.ask(12, 1)).toBe('e70 none []');
-  await client.ask(12, 0, 't0 t1');
-  expect(await client.ask(12, 1, '', { forget: 't0 t1' })).toBe('none []');
-  expect(await client.ask(12, 2)).toBe('e70 none []');
-  expect(await client.ask(12, 0)).toBe('S []');
-  expect(await client.ask(12, 1, 't0')).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 1, '', { sessionId: first })).toBe('e70 none []');
+  expect(await client.request(12, -1, 't0')).toBe('none [t0 hw1 0:a]');
+  expect(await client.request(12, 1)).toBe('e70 none []');
+  await client.request(12, 0, 't0 t1');
+  expect(await client.request(12, 1, '', { forget: 't0 t1' })).toBe('none []');
+  expect(await client.request(12, 2)).toBe('e70 none []');
+  expect(await client.request(12, 0)).toBe('S []');
+  expect(await client.request(12, 1, 't0')).toBe('S [t0 hw1 0:a]');
   expect(broker.broker.services.fetchSessions.sessionCount).toBe(1);
 });
 
@@ -285,21 +285,21 @@ test('a session with topic ids distinguishes unknown, deleted and recreated topi
   const unknown = '00000000-0000-4000-8000-00000000beef';
   const client = sessionClient([['x', unknown]]);
   await produceTo(broker, 't', batch(['a']));
-  expect(await client.ask(13, 0, 't0')).toBe('S [t0 hw1 0:a]');
-  expect(await client.ask(12, 1)).toBe('e106 none []');
-  expect(await client.ask(13, 1, 't0@1 x0')).toBe('S [x0 e100]');
-  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
-  expect(await client.ask(13, 2)).toBe('S [x0 e100, t0 e3]');
+  expect(await client.request(13, 0, 't0')).toBe('S [t0 hw1 0:a]');
+  expect(await client.request(12, 1)).toBe('e106 none []');
+  expect(await client.request(13, 1, 't0@1 x0')).toBe('S [x0 e100]');
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
+  expect(await client.request(13, 2)).toBe('S [x0 e100, t0 e3]');
   await createTopic(broker, 't');
-  expect(await client.ask(13, 3)).toBe('S [t0 e103, x0 e100]');
+  expect(await client.request(13, 3)).toBe('S [t0 e103, x0 e100]');
 });
 
 test('no partition starves: those that returned data come last in the next fetch', async () => {
   const client = sessionClient();
   for (const partition of [0, 1]) await produceTo(broker, 't', batch(['x'.repeat(900)]), { partition });
-  await client.ask(12, 0, 't0 t1');
+  await client.request(12, 0, 't0 t1');
   const served = async (epoch: number): Promise<string[]> => {
-    const answer = await broker.ask(FetchRequest, FetchResponse, 12, {
+    const response = await broker.request(FetchRequest, FetchResponse, 12, {
       maxWaitMs: 0,
       minBytes: 1,
       maxBytes: 1000,
@@ -307,7 +307,7 @@ test('no partition starves: those that returned data come last in the next fetch
       sessionEpoch: epoch,
       topics: [],
     });
-    return answer.responses.flatMap(({ partitions }) =>
+    return response.responses.flatMap(({ partitions }) =>
       partitions.map(({ partitionIndex, records }) => `${partitionIndex}:${texts(records).length}`),
     );
   };
@@ -320,13 +320,13 @@ test('a parked fetch fails if a later request of its session is answered first',
   const [first, second] = [await broker.connect(), await broker.connect()];
   const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
   const full = { maxWaitMs: 0, minBytes: 1, sessionEpoch: 0, topics: [{ topic: 't', partitions }] };
-  const { sessionId } = await broker.ask(FetchRequest, FetchResponse, 12, full);
+  const { sessionId } = await broker.request(FetchRequest, FetchResponse, 12, full);
   first.send(FetchRequest, 12, { maxWaitMs: 200, minBytes: 1, sessionId, sessionEpoch: 1, topics: [] });
   await elapse(broker.world, 50);
   second.send(FetchRequest, 12, { maxWaitMs: 0, minBytes: 1, sessionId, sessionEpoch: 2, topics: [] });
   await elapseUntil(broker.world, () => first.frames.length + second.frames.length === 2, 1_000);
-  expect(decodeAnswer(FetchResponse, 12, second.frames[0]!)).toMatchObject({ errorCode: 0, sessionId });
-  expect(decodeAnswer(FetchResponse, 12, first.frames[0]!)).toMatchObject({
+  expect(decodeReply(FetchResponse, 12, second.frames[0]!)).toMatchObject({ errorCode: 0, sessionId });
+  expect(decodeReply(FetchResponse, 12, first.frames[0]!)).toMatchObject({
     errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
     sessionId,
     responses: [],
@@ -336,14 +336,15 @@ test('a parked fetch fails if a later request of its session is answered first',
 test('without slots a full fetch gets no session', async () => {
   broker = await startSimulatedBroker({ 'max.incremental.fetch.session.cache.slots': '0' });
   topicId = await createTopic(broker, 't');
-  expect(await sessionClient().ask(12, 0, 't0')).toBe('none [t0 hw0]');
+  expect(await sessionClient().request(12, 0, 't0')).toBe('none [t0 hw0]');
 });
 
 test('an unknown topic id is UNKNOWN_TOPIC_ID', async () => {
   const read = async (id: string): Promise<number> => {
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
     const body = { maxWaitMs: 0, minBytes: 1, topics: [{ topicId: id, partitions }] };
-    return (await broker.ask(FetchRequest, FetchResponse, 13, body)).responses[0]!.partitions[0]!.errorCode;
+    return (await broker.request(FetchRequest, FetchResponse, 13, body)).responses[0]!.partitions[0]!
+      .errorCode;
   };
   expect(await read('00000000-0000-4000-8000-00000000beef')).toBe(100);
   expect(await read(topicId)).toBe(0);
@@ -360,7 +361,7 @@ test('read buffers are released after each fetch', async () => {
 // A consumer of a deleted topic would otherwise fetch again without pause.
 test('an unknown partition does not end a long poll for the others', async () => {
   const client = await broker.connect();
-  const ask = (partitions: readonly number[]): void =>
+  const request = (partitions: readonly number[]): void =>
     client.send(FetchRequest, 12, {
       maxWaitMs: 500,
       minBytes: 1,
@@ -375,39 +376,39 @@ test('an unknown partition does not end a long poll for the others', async () =>
         },
       ],
     });
-  ask([0, 9]);
+  request([0, 9]);
   await elapse(broker.world, 100);
   expect(client.frames).toEqual([]);
   await elapse(broker.world, 450);
   expect(client.frames).toHaveLength(1);
-  const [known, unknown] = decodeAnswer(FetchResponse, 12, client.frames[0]!).responses[0]!.partitions;
+  const [known, unknown] = decodeReply(FetchResponse, 12, client.frames[0]!).responses[0]!.partitions;
   expect([known!.errorCode, unknown!.errorCode]).toEqual([0, 3]);
-  ask([9]);
+  request([9]);
   await elapse(broker.world, 20);
   expect(client.frames).toHaveLength(2);
 });
 
 test('a session epoch below -1 is FETCH_SESSION_ID_NOT_FOUND', async () => {
-  const answer = await broker.ask(FetchRequest, FetchResponse, 12, {
+  const response = await broker.request(FetchRequest, FetchResponse, 12, {
     maxWaitMs: 0,
     minBytes: 1,
     sessionEpoch: -2,
     topics: [],
   });
-  expect(answer.errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+  expect(response.errorCode).toBe(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
 });
 
 test('refuses an unknown isolation level and fetches of replicas', async () => {
   expect(await fetchFrom(broker, 't', 0, { isolationLevel: 2 })).toMatchObject({
     errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
   });
-  const answer = await broker.ask(FetchRequest, FetchResponse, 12, {
+  const response = await broker.request(FetchRequest, FetchResponse, 12, {
     replicaId: 5,
     maxWaitMs: 0,
     minBytes: 1,
     topics: [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }],
   });
-  expect(answer.responses[0]!.partitions[0]).toMatchObject({
+  expect(response.responses[0]!.partitions[0]).toMatchObject({
     errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
     highWatermark: -1,
   });

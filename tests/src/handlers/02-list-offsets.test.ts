@@ -16,11 +16,11 @@ async function look(
   name = 't',
   partitionIndex = 0,
 ) {
-  const answer = await broker.ask(ListOffsetsRequest, ListOffsetsResponse, version, {
+  const response = await broker.request(ListOffsetsRequest, ListOffsetsResponse, version, {
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex, currentLeaderEpoch, timestamp }] }],
   });
-  return answer.topics[0]!.partitions[0]!;
+  return response.topics[0]!.partitions[0]!;
 }
 
 const at = (minute: number, text: string) => ({
@@ -89,11 +89,11 @@ test('refuses only the unknown and repeated partitions', async () => {
   });
   expect(await look(-1, 11, -1, 't', 4)).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
   const partition = { partitionIndex: 0, timestamp: -1 };
-  const answer = await broker.ask(ListOffsetsRequest, ListOffsetsResponse, 5, {
+  const response = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 5, {
     replicaId: -1,
     topics: [{ name: 't', partitions: [partition, partition] }],
   });
-  expect(answer.topics[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([
+  expect(response.topics[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([
     ErrorCode.INVALID_REQUEST,
     ErrorCode.INVALID_REQUEST,
   ]);
@@ -111,12 +111,12 @@ test('a leader epoch below -1 is fenced', async () => {
 });
 
 test('an unknown isolation level fails every partition', async () => {
-  const answer = await broker.ask(ListOffsetsRequest, ListOffsetsResponse, 11, {
+  const response = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 11, {
     replicaId: -1,
     isolationLevel: 2,
     topics: [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
   });
-  expect(answer.topics[0]!.partitions[0]).toMatchObject({
+  expect(response.topics[0]!.partitions[0]).toMatchObject({
     errorCode: ErrorCode.UNKNOWN_SERVER_ERROR,
     offset: -1,
   });

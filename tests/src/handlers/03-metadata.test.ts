@@ -1,6 +1,6 @@
 import { ErrorCode, errorName, MetadataRequest, MetadataResponse, zeroUuid } from '../../../protocol';
 import { ClusterWorld } from '../../support/cluster-world';
-import { decodeAnswer, elapseUntil, MemoryClient } from '../../support/memory-client';
+import { decodeReply, elapseUntil, MemoryClient } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
@@ -9,12 +9,12 @@ beforeEach(async () => {
   broker = await startSimulatedBroker();
 });
 
-const ask = (
+const request = (
   version: number,
   topics: readonly { name?: string | null; topicId?: string }[] | null,
   allow = true,
 ) =>
-  broker.ask(MetadataRequest, MetadataResponse, version, {
+  broker.request(MetadataRequest, MetadataResponse, version, {
     topics: topics?.map(({ name = null, topicId = zeroUuid }) => ({ name, topicId })) ?? null,
     allowAutoTopicCreation: allow,
   });
@@ -22,11 +22,11 @@ const ask = (
 test('every version describes brokers and topics', async () => {
   const topicId = await createTopic(broker, 't', { partitions: 3 });
   for (const version of servedVersions(3)) {
-    const answer = await ask(version, [{ name: 't' }]);
-    expect(answer.brokers).toMatchObject([{ nodeId: 1, host: '127.0.0.1', port: 9092 }]);
-    if (version >= 1) expect(answer.controllerId).toBe(1);
-    if (version >= 2) expect(answer.clusterId).toBe(broker.broker.clusterId);
-    expect(answer.topics).toMatchObject([
+    const response = await request(version, [{ name: 't' }]);
+    expect(response.brokers).toMatchObject([{ nodeId: 1, host: '127.0.0.1', port: 9092 }]);
+    if (version >= 1) expect(response.controllerId).toBe(1);
+    if (version >= 2) expect(response.clusterId).toBe(broker.broker.clusterId);
+    expect(response.topics).toMatchObject([
       {
         errorCode: 0,
         name: 't',
@@ -40,7 +40,7 @@ test('every version describes brokers and topics', async () => {
         })),
       },
     ]);
-    if (version >= 7) expect(answer.topics[0]!.partitions[0]!.leaderEpoch).toBeGreaterThanOrEqual(0);
+    if (version >= 7) expect(response.topics[0]!.partitions[0]!.leaderEpoch).toBeGreaterThanOrEqual(0);
   }
 });
 
@@ -48,7 +48,7 @@ test('null means all topics; an empty list means none, but all in version 0', as
   await createTopic(broker, 'a');
   await createTopic(broker, 'b');
   const names = async (version: number, topics: [] | null) =>
-    (await ask(version, topics)).topics.map(({ name }) => name).sort();
+    (await request(version, topics)).topics.map(({ name }) => name).sort();
   expect(await names(12, null)).toEqual(['a', 'b']);
   expect(await names(12, [])).toEqual([]);
   expect(await names(0, [])).toEqual(['a', 'b']);
@@ -56,29 +56,29 @@ test('null means all topics; an empty list means none, but all in version 0', as
 
 // Differs from Kafka on purpose: the topic is ready before the answer, so that clients need no retry.
 test('creates a missing topic, usable at once, if broker and client allow it', async () => {
-  const created = await ask(12, [{ name: 'new' }]);
+  const created = await request(12, [{ name: 'new' }]);
   expect(created.topics).toMatchObject([
     { errorCode: 0, name: 'new', partitions: [{ errorCode: 0, leaderId: 1 }] },
   ]);
   expect(await produceTo(broker, 'new', batch(['a']))).toMatchObject({ errorCode: 0, baseOffset: 0 });
-  expect((await ask(12, [{ name: 'forbidden' }], false)).topics).toMatchObject([
+  expect((await request(12, [{ name: 'forbidden' }], false)).topics).toMatchObject([
     { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, partitions: [] },
   ]);
-  expect((await ask(3, [{ name: 'implied' }])).topics).toMatchObject([{ errorCode: 0 }]);
+  expect((await request(3, [{ name: 'implied' }])).topics).toMatchObject([{ errorCode: 0 }]);
 });
 
 test('many clients that ask for the same missing topic create it once', async () => {
   const clients = await Promise.all(Array.from({ length: 8 }, () => broker.connect()));
   for (const client of clients) client.send(MetadataRequest, 12, { topics: [{ name: 'shared' }] });
   await elapseUntil(broker.world, () => clients.every(({ frames }) => frames.length === 1));
-  const { topics } = await ask(12, [{ name: 'shared' }]);
+  const { topics } = await request(12, [{ name: 'shared' }]);
   expect(topics).toMatchObject([{ errorCode: 0, name: 'shared' }]);
   expect(broker.broker.services.metadata.image.topicsByName.size).toBe(1);
 });
 
 test('does not create topics if auto.create.topics.enable is false', async () => {
   broker = await startSimulatedBroker({ 'auto.create.topics.enable': 'false' });
-  expect((await ask(12, [{ name: 'new' }])).topics).toMatchObject([
+  expect((await request(12, [{ name: 'new' }])).topics).toMatchObject([
     { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, name: 'new' },
   ]);
 });
@@ -86,7 +86,7 @@ test('does not create topics if auto.create.topics.enable is false', async () =>
 test.each(['', '.', '..', 'a b', 'ü', 'x'.repeat(250)])(
   'the name %j is INVALID_TOPIC_EXCEPTION',
   async (name) => {
-    expect((await ask(12, [{ name }])).topics).toMatchObject([
+    expect((await request(12, [{ name }])).topics).toMatchObject([
       { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, partitions: [] },
     ]);
   },
@@ -95,24 +95,24 @@ test.each(['', '.', '..', 'a b', 'ü', 'x'.repeat(250)])(
 test('queries by topic id, from version 12 on; an unknown id is UNKNOWN_TOPIC_ID', async () => {
   const topicId = await createTopic(broker, 't');
   const unknown = '00000000-0000-4000-8000-00000000beef';
-  expect((await ask(12, [{ topicId }])).topics).toMatchObject([{ errorCode: 0, name: 't', topicId }]);
-  expect((await ask(12, [{ topicId: unknown }])).topics).toMatchObject([
+  expect((await request(12, [{ topicId }])).topics).toMatchObject([{ errorCode: 0, name: 't', topicId }]);
+  expect((await request(12, [{ topicId: unknown }])).topics).toMatchObject([
     { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId: unknown },
   ]);
-  expect((await ask(11, [{ topicId }])).topics[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
+  expect((await request(11, [{ topicId }])).topics[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
 });
 
 test('returns authorized operations if requested, else the int32 minimum', async () => {
   await createTopic(broker, 't');
-  const asked = await broker.ask(MetadataRequest, MetadataResponse, 10, {
+  const requested = await broker.request(MetadataRequest, MetadataResponse, 10, {
     topics: [{ name: 't' }],
     includeTopicAuthorizedOperations: true,
     includeClusterAuthorizedOperations: true,
   });
-  expect([asked.topics[0]!.topicAuthorizedOperations, asked.clusterAuthorizedOperations]).toEqual([
+  expect([requested.topics[0]!.topicAuthorizedOperations, requested.clusterAuthorizedOperations]).toEqual([
     3576, 8096,
   ]);
-  const plain = await ask(10, [{ name: 't' }]);
+  const plain = await request(10, [{ name: 't' }]);
   expect([plain.topics[0]!.topicAuthorizedOperations, plain.clusterAuthorizedOperations]).toEqual([
     -(2 ** 31),
     -(2 ** 31),
@@ -121,7 +121,7 @@ test('returns authorized operations if requested, else the int32 minimum', async
 
 test('leader epochs do not decrease after a restart', async () => {
   await createTopic(broker, 't');
-  const epochOf = async () => (await ask(12, [{ name: 't' }])).topics[0]!.partitions[0]!.leaderEpoch;
+  const epochOf = async () => (await request(12, [{ name: 't' }])).topics[0]!.partitions[0]!.leaderEpoch;
   const before = await epochOf();
   broker = await broker.restart('power');
   expect(await epochOf()).toBeGreaterThanOrEqual(before);
@@ -129,25 +129,25 @@ test('leader epochs do not decrease after a restart', async () => {
 
 test('advertised.listeners overrides the address that the client connected to', async () => {
   broker = await startSimulatedBroker({ 'advertised.listeners': 'PLAINTEXT://kafka.example:19092' });
-  expect((await ask(12, [])).brokers).toMatchObject([{ host: 'kafka.example', port: 19092 }]);
+  expect((await request(12, [])).brokers).toMatchObject([{ host: 'kafka.example', port: 19092 }]);
 });
 
 test('ignores names in a request that has a topic id', async () => {
   const topicId = await createTopic(broker, 'a');
   await createTopic(broker, 'b');
-  const { topics } = await ask(12, [{ name: 'b' }, { topicId }, { name: 'missing' }]);
+  const { topics } = await request(12, [{ name: 'b' }, { topicId }, { name: 'missing' }]);
   expect(topics.map(({ name }) => name)).toEqual(['a']);
 });
 
 test('before version 12 a topic id is refused, and no broker is listed', async () => {
   const topicId = await createTopic(broker, 'a');
-  const { brokers, clusterId, controllerId, topics } = await ask(10, [{ name: 'a', topicId }]);
+  const { brokers, clusterId, controllerId, topics } = await request(10, [{ name: 'a', topicId }]);
   expect({ brokers, clusterId, controllerId }).toEqual({ brokers: [], clusterId: null, controllerId: -1 });
   expect(topics).toMatchObject([{ errorCode: ErrorCode.INVALID_REQUEST, name: 'a', topicId }]);
 });
 
 test('returns authorized operations for a missing topic too', async () => {
-  const { topics } = await broker.ask(MetadataRequest, MetadataResponse, 8, {
+  const { topics } = await broker.request(MetadataRequest, MetadataResponse, 8, {
     topics: [{ name: 'missing' }],
     allowAutoTopicCreation: false,
     includeTopicAuthorizedOperations: true,
@@ -161,7 +161,7 @@ test('version 0 leaves out replicas that are not there, and calls that an error'
   const cluster = new ClusterWorld();
   await cluster.start();
   const describe = async (version: number) => {
-    const { topics } = await cluster.ask(1, MetadataRequest, MetadataResponse, version, {
+    const { topics } = await cluster.request(1, MetadataRequest, MetadataResponse, version, {
       topics: [{ name: 't' }],
     });
     const { errorCode, replicaNodes, isrNodes } = topics[0]!.partitions[0]!;
@@ -187,7 +187,7 @@ test('a broker that stops names itself to the end', async () => {
     return client.isClosed;
   });
   for (const frame of client.frames) {
-    const { brokers } = decodeAnswer(MetadataResponse, 12, frame);
+    const { brokers } = decodeReply(MetadataResponse, 12, frame);
     expect(brokers.map(({ nodeId }) => nodeId)).toContain(2);
   }
   await cluster.until(Promise.all(stopping));
@@ -196,7 +196,7 @@ test('a broker that stops names itself to the end', async () => {
 test('a leader is in sync as soon as it is named', async () => {
   const cluster = new ClusterWorld();
   await cluster.start();
-  await cluster.ask(1, MetadataRequest, MetadataResponse, 12, { topics: [{ name: 't' }] });
+  await cluster.request(1, MetadataRequest, MetadataResponse, 12, { topics: [{ name: 't' }] });
   const { id } = cluster.broker(1).services.metadata.image.topicsByName.get('t')!;
   const leaderships = () => cluster.running.map((node) => node.broker!.services.metadata.leadership(id, 0));
   const [first] = leaderships();

@@ -10,7 +10,7 @@ import {
   zeroUuid,
 } from '../../../protocol';
 import { commitOffsets, committedOffsets, Member, startGroupBroker } from '../../support/groups';
-import { decodeAnswer, elapseUntil } from '../../support/memory-client';
+import { decodeReply, elapseUntil } from '../../support/memory-client';
 import { type SimulatedBroker, servedVersions } from '../../support/simulated-broker';
 import { createTopic } from '../../support/topics';
 
@@ -35,7 +35,7 @@ const part = (
 
 const commit = async (version: number, body: Partial<Body> & { groupId: string; topics: Body['topics'] }) =>
   (
-    await broker.ask(OffsetCommitRequest, OffsetCommitResponse, version, { memberId: '', ...body })
+    await broker.request(OffsetCommitRequest, OffsetCommitResponse, version, { memberId: '', ...body })
   ).topics.map(
     ({ name, topicId: id, partitions }) =>
       `${version >= 10 ? id : name}: ${partitions.map((one) => `${one.partitionIndex}=${one.errorCode}`).join(' ')}`,
@@ -134,15 +134,15 @@ test('consumers without membership can use the empty group id', async () => {
 
 test('a pipelined fetch returns the offset committed before it', async () => {
   const client = await broker.connect();
-  const ask = { groupId: 'g', topics: [{ name: 't', partitionIndexes: [0] }] };
+  const request = { groupId: 'g', topics: [{ name: 't', partitionIndexes: [0] }] };
   for (const offset of [5, 6, 7]) {
     const topics = [{ name: 't', partitions: [part(0, offset)] }];
     client.send(OffsetCommitRequest, 8, { groupId: 'g', memberId: '', topics });
-    client.send(OffsetFetchRequest, 6, ask);
+    client.send(OffsetFetchRequest, 6, request);
   }
   await elapseUntil(broker.world, () => client.frames.length === 6);
   const seen = [1, 3, 5].map((at) => {
-    const { topics } = decodeAnswer(OffsetFetchResponse, 6, client.frames[at]!);
+    const { topics } = decodeReply(OffsetFetchResponse, 6, client.frames[at]!);
     return topics[0]!.partitions[0]!.committedOffset;
   });
   expect(seen).toEqual([5, 6, 7]);
@@ -160,7 +160,7 @@ test('after a topic was recreated, every commit is either stored or rejected', a
   const { metadata } = broker.broker.services;
   const epochNow = () => metadata.leadership(metadata.image.topicsByName.get('t')!.id, 0).leaderEpoch;
   const older = epochNow();
-  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
   await createTopic(broker, 't', { partitions: 3 });
   const member = await (await Member.connect(broker, 'members')).alone();
   const clients = [
@@ -168,7 +168,7 @@ test('after a topic was recreated, every commit is either stored or rejected', a
     { groupId: 'members', memberId: member.memberId, generationIdOrMemberEpoch: member.generationId },
   ];
   const stored = async (groupId: string): Promise<string> => {
-    const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, {
+    const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 8, {
       groups: [{ groupId, topics: [{ name: 't', partitionIndexes: [0] }] }],
     });
     const { committedLeaderEpoch, committedOffset } = groups[0]!.topics[0]!.partitions[0]!;

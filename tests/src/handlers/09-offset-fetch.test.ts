@@ -24,21 +24,21 @@ beforeEach(async () => {
   await commitOffsets(broker, 'g', 'u', { 0: 30 });
 });
 
-type Asked = Readonly<Record<string, readonly number[]>> | null;
+type Requested = Readonly<Record<string, readonly number[]>> | null;
 
 /** One line for each partition, then the error of the group. */
-async function fetchOffsets(version: number, groupId: string, asked: Asked): Promise<string[]> {
-  const names = asked === null ? [] : Object.keys(asked);
+async function fetchOffsets(version: number, groupId: string, requested: Requested): Promise<string[]> {
+  const names = requested === null ? [] : Object.keys(requested);
   const topics = names.map((name) => ({
     ...(version >= 10 ? { topicId: ids[name]! } : { name }),
-    partitionIndexes: asked![name]!,
+    partitionIndexes: requested![name]!,
   }));
   const body =
     version >= 8
-      ? { groups: [{ groupId, topics: asked === null ? null : topics }] }
-      : { groupId, topics: asked === null ? null : topics.map((one) => ({ name: '', ...one })) };
-  const answer = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, version, body);
-  const found = version >= 8 ? answer.groups[0]! : answer;
+      ? { groups: [{ groupId, topics: requested === null ? null : topics }] }
+      : { groupId, topics: requested === null ? null : topics.map((one) => ({ name: '', ...one })) };
+  const response = await broker.request(OffsetFetchRequest, OffsetFetchResponse, version, body);
+  const found = version >= 8 ? response.groups[0]! : response;
   const lines = found.topics.flatMap((topic) => {
     const name =
       'topicId' in topic && version >= 10
@@ -83,7 +83,7 @@ test('null topics return all committed offsets, from version 2 on', async () => 
 });
 
 test('version 8 and later: several groups, each with its own result, in order', async () => {
-  const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 9, {
+  const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 9, {
     groups: [
       { groupId: 'g', topics: [{ name: 'u', partitionIndexes: [0] }] },
       { groupId: 'nobody', memberId: 'm', memberEpoch: 3, topics: null },
@@ -95,7 +95,7 @@ test('version 8 and later: several groups, each with its own result, in order', 
     'nobody 0',
     'g 0',
   ]);
-  const none = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, { groups: [] });
+  const none = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 8, { groups: [] });
   expect(none.groups).toEqual([]);
 });
 
@@ -123,7 +123,7 @@ test('without a coordinator the error is on the group, in version 1 on each part
 // A coordinator that dies may leave them behind.
 test('a new topic has none of the offsets of a deleted topic of that name', async () => {
   const deleted = ids.t!;
-  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, { topicNames: ['t'], timeoutMs: 5_000 });
   ids = { ...ids, t: await createTopic(broker, 't', { partitions: 3 }) };
   const offset = { committedOffset: 10, committedLeaderEpoch: -1, committedMetadata: null };
   const topics = [{ name: 't', topicId: deleted, partitions: [{ partitionIndex: 0, ...offset }] }];

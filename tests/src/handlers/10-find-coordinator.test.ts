@@ -23,11 +23,11 @@ async function find(broker: SimulatedBroker, version: number, keys: readonly str
     version >= 4
       ? { coordinatorKeys: keys, keyType }
       : { key: keys[0]!, ...(version >= 1 ? { keyType } : {}) };
-  return broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, version, body);
+  return broker.request(FindCoordinatorRequest, FindCoordinatorResponse, version, body);
 }
 
 async function offsetsTopic(broker: SimulatedBroker) {
-  const { topics } = await broker.ask(MetadataRequest, MetadataResponse, 12, {
+  const { topics } = await broker.request(MetadataRequest, MetadataResponse, 12, {
     topics: [{ name: '__consumer_offsets' }],
     allowAutoTopicCreation: false,
   });
@@ -59,7 +59,7 @@ test('the first request creates __consumer_offsets and waits for it', async () =
   expect(topic.partitions[49]).toMatchObject({ replicaNodes: [1], leaderId: 1 });
   expect(broker.lines.join('\n')).toMatch(/__consumer_offsets.* 1 of the 3 requested replicas/);
 
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType: 2, resourceName: '__consumer_offsets', configurationKeys: null }],
   });
   const own = results[0]!.configs.filter(({ configSource }) => configSource === 1);
@@ -87,7 +87,7 @@ test('a client can create __consumer_offsets itself, or by a Metadata request', 
   expect((await offsetsTopic(own)).partitions).toHaveLength(7);
 
   const automatic = await startSimulatedBroker();
-  const { topics } = await automatic.ask(MetadataRequest, MetadataResponse, 12, {
+  const { topics } = await automatic.request(MetadataRequest, MetadataResponse, 12, {
     topics: [{ name: '__consumer_offsets' }],
   });
   expect(topics[0]).toMatchObject({ errorCode: 0, isInternal: true });
@@ -97,7 +97,7 @@ test('a client can create __consumer_offsets itself, or by a Metadata request', 
 test('the first request for a transactional id creates __transaction_state', async () => {
   const broker = await startSimulatedBroker({ 'transaction.state.log.segment.bytes': '1048576' });
   expect(await find(broker, 3, ['id'], 1)).toMatchObject({ ...here, errorCode: 0 });
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType: 2, resourceName: '__transaction_state', configurationKeys: null }],
   });
   const own = results[0]!.configs.filter(({ configSource }) => configSource === 1);
@@ -145,7 +145,7 @@ test('deleting __consumer_offsets deletes all groups, and the next request creat
   const broker = await startGroupBroker();
   await createTopic(broker, 't');
   await commitOffsets(broker, 'g', 't', { 0: 5 });
-  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
     topicNames: ['__consumer_offsets'],
     timeoutMs: 5_000,
   });
@@ -166,7 +166,7 @@ test('every broker returns the coordinator, even one without a replica of the to
   const leaders = new Set<number>();
   for (const nodeId of [1, 2, 3, 4, 5]) {
     const body = { key: 'g', keyType: 0 };
-    const found = await cluster.ask(nodeId, FindCoordinatorRequest, FindCoordinatorResponse, 3, body);
+    const found = await cluster.request(nodeId, FindCoordinatorRequest, FindCoordinatorResponse, 3, body);
     expect(found.errorCode).toBe(0);
     leaders.add(found.nodeId);
   }
@@ -181,7 +181,7 @@ test.each([
     'advertised.listeners': 'PLAINTEXT://outside:19092',
     'advertised.direct.networks': networks,
   });
-  const { brokers } = await broker.ask(MetadataRequest, MetadataResponse, 12, { topics: [] });
+  const { brokers } = await broker.request(MetadataRequest, MetadataResponse, 12, { topics: [] });
   const addresses = [...brokers, await find(broker, 3, ['a'])].map(({ host, port }) => `${host}:${port}`);
   expect(addresses).toEqual([expected, expected]);
 });

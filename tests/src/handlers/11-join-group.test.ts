@@ -9,7 +9,7 @@ beforeEach(async () => {
 });
 
 async function stateOf(groupId: string): Promise<string> {
-  const { groups } = await broker.ask(DescribeGroupsRequest, DescribeGroupsResponse, 5, {
+  const { groups } = await broker.request(DescribeGroupsRequest, DescribeGroupsResponse, 5, {
     groups: [groupId],
   });
   return `${groups[0]!.groupState} ${groups[0]!.members.length}`;

@@ -8,7 +8,7 @@ beforeEach(async () => {
 });
 
 const beat = async (version: number, groupId: string, memberId: string, generationId: number) =>
-  (await broker.ask(HeartbeatRequest, HeartbeatResponse, version, { groupId, memberId, generationId }))
+  (await broker.request(HeartbeatRequest, HeartbeatResponse, version, { groupId, memberId, generationId }))
     .errorCode;
 
 test('every version: members, wrong generations, unknown members', async () => {

@@ -11,7 +11,7 @@ type Leaving = { memberId: string; groupInstanceId?: string; reason?: string };
 
 async function leave(version: number, groupId: string, members: readonly Leaving[]) {
   const body = version >= 3 ? { groupId, members } : { groupId, memberId: members[0]!.memberId };
-  const left = await broker.ask(LeaveGroupRequest, LeaveGroupResponse, version, body);
+  const left = await broker.request(LeaveGroupRequest, LeaveGroupResponse, version, body);
   return {
     errorCode: left.errorCode,
     members: left.members.map((one) => `${one.memberId}/${one.groupInstanceId ?? '-'} ${one.errorCode}`),

@@ -93,19 +93,19 @@ test('version 5 requires and checks protocol type and name', async () => {
 
 test('refuses unknown members, wrong generations and unknown groups', async () => {
   const member = await (await Member.connect(broker, 'g')).alone();
-  const ask = async (groupId: string, memberId: string, generationId: number, version = 3) =>
+  const request = async (groupId: string, memberId: string, generationId: number, version = 3) =>
     (
-      await broker.ask(SyncGroupRequest, SyncGroupResponse, version, {
+      await broker.request(SyncGroupRequest, SyncGroupResponse, version, {
         groupId,
         memberId,
         generationId,
         assignments: [],
       })
     ).errorCode;
-  expect(await ask('g', 'stranger', 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-  expect(await ask('g', member.memberId, 2)).toBe(ErrorCode.ILLEGAL_GENERATION);
-  expect(await ask('nobody', member.memberId, 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
-  expect(await ask('', member.memberId, 1)).toBe(ErrorCode.INVALID_GROUP_ID);
+  expect(await request('g', 'stranger', 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  expect(await request('g', member.memberId, 2)).toBe(ErrorCode.ILLEGAL_GENERATION);
+  expect(await request('nobody', member.memberId, 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID);
+  expect(await request('', member.memberId, 1)).toBe(ErrorCode.INVALID_GROUP_ID);
 });
 
 test('a client that disconnects during SyncGroup does not block the others', async () => {

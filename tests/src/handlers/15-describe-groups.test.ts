@@ -13,13 +13,13 @@ const describeGroups = async (
   includeAuthorizedOperations?: boolean,
 ) =>
   (
-    await broker.ask(DescribeGroupsRequest, DescribeGroupsResponse, version, {
+    await broker.request(DescribeGroupsRequest, DescribeGroupsResponse, version, {
       groups,
       ...(includeAuthorizedOperations === undefined ? {} : { includeAuthorizedOperations }),
     })
   ).groups;
 
-const notAsked = -(2 ** 31);
+const notRequested = -(2 ** 31);
 
 test('every version returns protocol, metadata and assignments of a stable group', async () => {
   const { memberId } = await (await Member.connect(broker, 'g', { groupInstanceId: 'i' })).alone();
@@ -42,7 +42,7 @@ test('every version returns protocol, metadata and assignments of a stable group
             memberAssignment: Buffer.from('all'),
           },
         ],
-        authorizedOperations: notAsked,
+        authorizedOperations: notRequested,
       },
     ]);
   }
@@ -73,7 +73,7 @@ test('an unknown group is Dead; version 6 also has an error and a message', asyn
       protocolType: '',
       protocolData: '',
       members: [],
-      authorizedOperations: notAsked,
+      authorizedOperations: notRequested,
     });
     expect(again).toEqual(group);
   }
@@ -85,5 +85,5 @@ test('returns authorized operations if requested, from version 3 on, but not wit
   const operations = async (version: number) =>
     (await describeGroups(version, ['g', 'nobody'], true)).map((group) => group.authorizedOperations);
   expect(await operations(3)).toEqual([3400, 3400]);
-  expect(await operations(6)).toEqual([3400, notAsked]);
+  expect(await operations(6)).toEqual([3400, notRequested]);
 });

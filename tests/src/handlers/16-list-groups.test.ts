@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 
 const list = async (version: number, filter: { statesFilter?: string[]; typesFilter?: string[] } = {}) => {
-  const { errorCode, groups } = await broker.ask(ListGroupsRequest, ListGroupsResponse, version, filter);
+  const { errorCode, groups } = await broker.request(ListGroupsRequest, ListGroupsResponse, version, filter);
   expect(errorCode).toBe(0);
   return groups.map((one) => `${one.groupId} ${one.protocolType}/${one.groupState}/${one.groupType}`).sort();
 };

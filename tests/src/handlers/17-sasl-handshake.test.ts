@@ -16,11 +16,13 @@ test('without SASL every version is told so, and may go on without', async () =>
   const broker = await startSimulatedBroker();
   for (const version of servedVersions(17)) {
     for (const mechanism of ['PLAIN', '']) {
-      const answer = await broker.ask(SaslHandshakeRequest, SaslHandshakeResponse, version, { mechanism });
-      expect(answer).toEqual({ errorCode: ILLEGAL_SASL_STATE, mechanisms: [] });
+      const response = await broker.request(SaslHandshakeRequest, SaslHandshakeResponse, version, {
+        mechanism,
+      });
+      expect(response).toEqual({ errorCode: ILLEGAL_SASL_STATE, mechanisms: [] });
     }
   }
-  const { brokers } = await broker.ask(MetadataRequest, MetadataResponse, 1, { topics: [] });
+  const { brokers } = await broker.request(MetadataRequest, MetadataResponse, 1, { topics: [] });
   expect(brokers).toHaveLength(1);
 });
 

@@ -9,7 +9,7 @@ test('every version lists the same ranges; Produce starts at 0 (KAFKA-18659)', a
   const broker = await startSimulatedBroker();
   const lists = [];
   for (const version of servedVersions(18)) {
-    const { errorCode, apiKeys } = await broker.ask(
+    const { errorCode, apiKeys } = await broker.request(
       ApiVersionsRequest,
       ApiVersionsResponse,
       version,
@@ -104,16 +104,16 @@ test('every version lists the same ranges; Produce starts at 0 (KAFKA-18659)', a
 
 test('features that are not served are not listed', async () => {
   const broker = await startSimulatedBroker();
-  const answer = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 4, software);
-  const names = [...answer.finalizedFeatures, ...answer.supportedFeatures].map(({ name }) => name);
+  const response = await broker.request(ApiVersionsRequest, ApiVersionsResponse, 4, software);
+  const names = [...response.finalizedFeatures, ...response.supportedFeatures].map(({ name }) => name);
   expect(names).not.toContain('eligible.leader.replicas.version');
-  expect(answer.finalizedFeaturesEpoch).toBeGreaterThanOrEqual(0);
+  expect(response.finalizedFeaturesEpoch).toBeGreaterThanOrEqual(0);
 });
 
 test('features are listed by name, as in Kafka, and not in the order in which they got their levels', async () => {
   const broker = await startSimulatedBroker();
-  const answer = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 4, software);
-  for (const features of [answer.finalizedFeatures, answer.supportedFeatures]) {
+  const response = await broker.request(ApiVersionsRequest, ApiVersionsResponse, 4, software);
+  for (const features of [response.finalizedFeatures, response.supportedFeatures]) {
     const names = features.map(({ name }) => name);
     expect(names.length).toBeGreaterThan(1);
     expect(names).toEqual([...names].sort());
@@ -123,29 +123,29 @@ test('features are listed by name, as in Kafka, and not in the order in which th
 test.each(['', 'bad name', '-x', 'x-', 'ümlaut'])('the software name %j is INVALID_REQUEST', async (name) => {
   const broker = await startSimulatedBroker();
   const body = { clientSoftwareName: name, clientSoftwareVersion: '1.0' };
-  const answer = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 3, body);
-  expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] });
+  const response = await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, body);
+  expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] });
 });
 
 test('from version 5 on a client that means another broker or cluster is told to begin anew', async () => {
   const broker = await startSimulatedBroker();
   const { clusterId } = broker.broker.services.metadata.image;
-  const ask = async (meant: { readonly clusterId?: string | null; readonly nodeId?: number }) =>
+  const request = async (meant: { readonly clusterId?: string | null; readonly nodeId?: number }) =>
     errorName(
-      (await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 5, { ...software, ...meant })).errorCode,
+      (await broker.request(ApiVersionsRequest, ApiVersionsResponse, 5, { ...software, ...meant })).errorCode,
     );
-  expect(await ask({ clusterId, nodeId: 1 })).toBe('NONE');
-  expect(await ask({ clusterId, nodeId: 2 })).toBe('REBOOTSTRAP_REQUIRED');
-  expect(await ask({ clusterId: 'other', nodeId: 1 })).toBe('REBOOTSTRAP_REQUIRED');
-  expect(await ask({ clusterId })).toBe('INVALID_REQUEST');
-  expect(await ask({ nodeId: 1 })).toBe('INVALID_REQUEST');
+  expect(await request({ clusterId, nodeId: 1 })).toBe('NONE');
+  expect(await request({ clusterId, nodeId: 2 })).toBe('REBOOTSTRAP_REQUIRED');
+  expect(await request({ clusterId: 'other', nodeId: 1 })).toBe('REBOOTSTRAP_REQUIRED');
+  expect(await request({ clusterId })).toBe('INVALID_REQUEST');
+  expect(await request({ nodeId: 1 })).toBe('INVALID_REQUEST');
 });
 
 test('as.version takes exactly the releases of the table, and the last one limits nothing', async () => {
   expect(() => defaultBrokerConfig({ 'as.version': '2.7' })).toThrow(releaseNames.join(', '));
   const [plain, last] = await Promise.all(
     [{}, { 'as.version': releaseNames.at(-1)! }].map(async (settings) =>
-      (await startSimulatedBroker(settings)).ask(ApiVersionsRequest, ApiVersionsResponse, 4, software),
+      (await startSimulatedBroker(settings)).request(ApiVersionsRequest, ApiVersionsResponse, 4, software),
     ),
   );
   expect(last).toEqual(plain);
@@ -161,7 +161,7 @@ test.each([
 
 test('as an older release: its APIs, versions and features, and nothing newer', async () => {
   const broker = await startSimulatedBroker({ 'as.version': '2.8' });
-  const old = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, 3, software);
+  const old = await broker.request(ApiVersionsRequest, ApiVersionsResponse, 3, software);
   const ranges = new Map(
     old.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]),
   );
@@ -170,7 +170,7 @@ test('as an older release: its APIs, versions and features, and nothing newer', 
   expect(ranges.has(65)).toBe(false);
   expect(old).toMatchObject({ supportedFeatures: [], finalizedFeatures: [] });
   const later = await startSimulatedBroker({ 'as.version': '4.1' });
-  const { finalizedFeatures } = await later.ask(ApiVersionsRequest, ApiVersionsResponse, 4, software);
+  const { finalizedFeatures } = await later.request(ApiVersionsRequest, ApiVersionsResponse, 4, software);
   expect(finalizedFeatures).toContainEqual({
     name: 'metadata.version',
     maxVersionLevel: 27,

@@ -2,15 +2,15 @@ import { CreateTopicsRequest, CreateTopicsResponse, ErrorCode, type InputOf } fr
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
-type Asked = Partial<InputOf<typeof CreateTopicsRequest>['topics'][number]> & { name: string };
+type Requested = Partial<InputOf<typeof CreateTopicsRequest>['topics'][number]> & { name: string };
 
 let broker: SimulatedBroker;
 beforeEach(async () => {
   broker = await startSimulatedBroker({ 'replication.factor.clamp': 'false', 'num.partitions': '2' });
 });
 
-async function create(topics: readonly Asked[], version = 7, validateOnly = false) {
-  const asked = topics.map((topic) => ({
+async function create(topics: readonly Requested[], version = 7, validateOnly = false) {
+  const requested = topics.map((topic) => ({
     numPartitions: 1,
     replicationFactor: 1,
     assignments: [],
@@ -18,7 +18,10 @@ async function create(topics: readonly Asked[], version = 7, validateOnly = fals
     ...topic,
   }));
   return (
-    await broker.ask(CreateTopicsRequest, CreateTopicsResponse, version, { topics: asked, validateOnly })
+    await broker.request(CreateTopicsRequest, CreateTopicsResponse, version, {
+      topics: requested,
+      validateOnly,
+    })
   ).topics;
 }
 
@@ -33,7 +36,7 @@ test('every version creates a topic that takes records at once', async () => {
 });
 
 // Invalid topics and their error codes.
-const rules: Record<string, readonly [Asked, number]> = {
+const rules: Record<string, readonly [Requested, number]> = {
   'a replication factor above the number of brokers': [
     { name: 'x', replicationFactor: 3 },
     ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -82,11 +85,11 @@ const rules: Record<string, readonly [Asked, number]> = {
 
 test.each(Object.entries(rules))(
   'refuses %s, and creates the other topic',
-  async (_rule, [asked, errorCode]) => {
+  async (_rule, [requested, errorCode]) => {
     await createTopic(broker, 'exists.already');
-    const answers = await create([asked, { name: 'neighbour' }]);
-    const codes = new Map(answers.map((answer) => [answer.name, answer.errorCode]));
-    expect([codes.get(asked.name), codes.get('neighbour')]).toEqual([errorCode, 0]);
+    const responses = await create([requested, { name: 'neighbour' }]);
+    const codes = new Map(responses.map((response) => [response.name, response.errorCode]));
+    expect([codes.get(requested.name), codes.get('neighbour')]).toEqual([errorCode, 0]);
   },
 );
 
@@ -105,8 +108,11 @@ test('-1 means the defaults, and a given assignment is used', async () => {
 });
 
 test('a repeated name gets one INVALID_REQUEST', async () => {
-  const answers = await create([{ name: 'twice' }, { name: 'once' }, { name: 'twice' }]);
-  expect(answers.map(({ name, errorCode }) => `${name} ${errorCode}`).sort()).toEqual(['once 0', 'twice 42']);
+  const responses = await create([{ name: 'twice' }, { name: 'once' }, { name: 'twice' }]);
+  expect(responses.map(({ name, errorCode }) => `${name} ${errorCode}`).sort()).toEqual([
+    'once 0',
+    'twice 42',
+  ]);
 });
 
 test('validateOnly returns full results and creates nothing', async () => {
@@ -152,7 +158,7 @@ test('a failed topic has empty configs, not null', async () => {
 
 test('REQUEST_TIMED_OUT has no message', async () => {
   const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
-  const { topics } = await broker.ask(CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const { topics } = await broker.request(CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics: [topic],
     timeoutMs: 0,
   });

@@ -12,7 +12,7 @@ async function remove(version: number, topics: readonly { name?: string | null; 
     version >= 6
       ? { topics: topics.map(({ name = null, topicId = zeroUuid }) => ({ name, topicId })), timeoutMs: 5000 }
       : { topicNames: topics.map(({ name }) => name!), timeoutMs: 5000 };
-  return (await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, version, body)).responses;
+  return (await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, version, body)).responses;
 }
 
 test('every version deletes by name', async () => {

@@ -19,17 +19,17 @@ async function deleteUpTo(
   offsets: readonly (number | bigint)[],
   options: { readonly version?: number; readonly partition?: number; readonly timeoutMs?: number } = {},
 ): Promise<(number | string)[]> {
-  const answers: (number | string)[] = [];
+  const responses: (number | string)[] = [];
   for (const offset of offsets) {
     const partitions = [{ partitionIndex: options.partition ?? 0, offset }];
-    const answer = await served.ask(DeleteRecordsRequest, DeleteRecordsResponse, options.version ?? 2, {
+    const response = await served.request(DeleteRecordsRequest, DeleteRecordsResponse, options.version ?? 2, {
       topics: [{ name: topic, partitions }],
       timeoutMs: options.timeoutMs ?? 5_000,
     });
-    const { errorCode, lowWatermark } = answer.topics[0]!.partitions[0]!;
-    answers.push(errorCode === 0 ? Number(lowWatermark) : `e${errorCode} ${lowWatermark}`);
+    const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
+    responses.push(errorCode === 0 ? Number(lowWatermark) : `e${errorCode} ${lowWatermark}`);
   }
-  return answers;
+  return responses;
 }
 
 test('every version moves the log start offset', async () => {
@@ -81,7 +81,7 @@ test('an acknowledged log start offset survives a power cut', async () => {
 
 test('results have the order of the request; topics without partitions are left out', async () => {
   await produceTo(broker, 't', batch(['x']), { partition: 1 });
-  const answer = await broker.ask(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
+  const response = await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
     topics: [
       { name: 'nope', partitions: [] },
       {
@@ -95,7 +95,7 @@ test('results have the order of the request; topics without partitions are left 
     ],
     timeoutMs: 1_000,
   });
-  expect(answer.topics).toEqual([
+  expect(response.topics).toEqual([
     {
       name: 't',
       partitions: [

@@ -8,11 +8,16 @@ beforeEach(async () => {
   await createTopic(broker, 't');
 });
 
-async function ask(leaderEpoch: number, version = 4, currentLeaderEpoch = -1, topic = 't') {
+async function request(leaderEpoch: number, version = 4, currentLeaderEpoch = -1, topic = 't') {
   const partitions = [{ partition: 0, currentLeaderEpoch, leaderEpoch }];
   const body = { topics: [{ topic, partitions }] };
-  const answer = await broker.ask(OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, version, body);
-  const { errorCode, leaderEpoch: epoch, endOffset } = answer.topics[0]!.partitions[0]!;
+  const response = await broker.request(
+    OffsetForLeaderEpochRequest,
+    OffsetForLeaderEpochResponse,
+    version,
+    body,
+  );
+  const { errorCode, leaderEpoch: epoch, endOffset } = response.topics[0]!.partitions[0]!;
   return `error ${errorCode} epoch ${epoch} end ${endOffset}`;
 }
 
@@ -29,23 +34,23 @@ test('an epoch ends where the next one begins, the current one at the log end of
   const second = epochNow();
   expect(second).toBeGreaterThan(first);
   for (const version of servedVersions(23)) {
-    expect(await ask(first, version)).toBe(`error 0 epoch ${first} end 2`);
-    expect(await ask(second, version)).toBe(`error 0 epoch ${second} end 3`);
+    expect(await request(first, version)).toBe(`error 0 epoch ${first} end 2`);
+    expect(await request(second, version)).toBe(`error 0 epoch ${second} end 3`);
     // What a client says that does not know the epoch of its position.
-    expect(await ask(0, version, 0)).toBe('error 0 epoch 0 end 3');
+    expect(await request(0, version, 0)).toBe('error 0 epoch 0 end 3');
   }
-  expect(await ask(second + 1)).toBe('error 0 epoch -1 end -1');
-  expect(await ask(-1)).toBe('error 0 epoch -1 end -1');
+  expect(await request(second + 1)).toBe('error 0 epoch -1 end -1');
+  expect(await request(-1)).toBe('error 0 epoch -1 end -1');
 });
 
 test('checks the current leader epoch and the topic', async () => {
   broker = await broker.restart('process');
   const epoch = epochNow();
-  expect(await ask(epoch, 4, epoch - 1)).toBe('error 74 epoch -1 end -1');
-  expect(await ask(epoch, 4, epoch + 1)).toBe('error 75 epoch -1 end -1');
-  expect(await ask(epoch, 4, -1, 'missing')).toBe('error 3 epoch -1 end -1');
+  expect(await request(epoch, 4, epoch - 1)).toBe('error 74 epoch -1 end -1');
+  expect(await request(epoch, 4, epoch + 1)).toBe('error 75 epoch -1 end -1');
+  expect(await request(epoch, 4, -1, 'missing')).toBe('error 3 epoch -1 end -1');
 });
 
 test('a current epoch below -1 is fenced', async () => {
-  expect(await ask(epochNow(), 4, -2)).toBe('error 74 epoch -1 end -1');
+  expect(await request(epochNow(), 4, -2)).toBe('error 74 epoch -1 end -1');
 });

@@ -30,9 +30,9 @@ async function add(
           v3AndBelowProducerEpoch: producerEpoch,
           v3AndBelowTopics: topics,
         };
-  const answer = await broker.ask(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, version, body);
+  const response = await broker.request(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, version, body);
   const results =
-    version >= 4 ? answer.resultsByTransaction[0]!.topicResults : answer.resultsByTopicV3AndBelow;
+    version >= 4 ? response.resultsByTransaction[0]!.topicResults : response.resultsByTopicV3AndBelow;
   return results.flatMap(({ name, resultsByPartition }) =>
     resultsByPartition.map((one) => `${name}-${one.partitionIndex} ${errorName(one.partitionErrorCode)}`),
   );
@@ -64,26 +64,26 @@ test('a producer with another epoch is fenced; the error depends on the version'
 
 test('verifyOnly checks partitions without adding them', async () => {
   await createTopic(broker, 'u');
-  const asked = [
+  const requested = [
     { name: 't', partitions: [0] },
     { name: 'u', partitions: [0] },
   ];
   for (let times = 0; times < 2; times++) {
-    expect(await add(4, asked, { verifyOnly: true })).toEqual(['t-0 NONE', 'u-0 TRANSACTION_ABORTABLE']);
+    expect(await add(4, requested, { verifyOnly: true })).toEqual(['t-0 NONE', 'u-0 TRANSACTION_ABORTABLE']);
   }
-  expect(await add(5, asked, { verifyOnly: true, producerEpoch: 9 })).toEqual([
+  expect(await add(5, requested, { verifyOnly: true, producerEpoch: 9 })).toEqual([
     't-0 PRODUCER_FENCED',
     'u-0 PRODUCER_FENCED',
   ]);
 });
 
 test('an unknown transactional id is INVALID_PRODUCER_ID_MAPPING', async () => {
-  const answer = await broker.ask(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, 3, {
+  const response = await broker.request(AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, 3, {
     v3AndBelowTransactionalId: 'stranger',
     v3AndBelowProducerId: writer.producerId,
     v3AndBelowProducerEpoch: 0,
     v3AndBelowTopics: [{ name: 't', partitions: [0] }],
   });
-  const [result] = answer.resultsByTopicV3AndBelow[0]!.resultsByPartition;
+  const [result] = response.resultsByTopicV3AndBelow[0]!.resultsByPartition;
   expect(errorName(result!.partitionErrorCode)).toBe('INVALID_PRODUCER_ID_MAPPING');
 });

@@ -15,19 +15,19 @@ import { TransactionalWriter } from '../../support/transactions';
 // then be created first, or the transaction would lose its offsets.
 test("every version adds the group's partition of __consumer_offsets to the transaction", async () => {
   const broker = await startSimulatedBroker({ 'offsets.topic.num.partitions': '3' });
-  await broker.ask(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'id', keyType: 1 });
+  await broker.request(FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'id', keyType: 1 });
   const { producerId, transactionalId } = await initialised(new TransactionalWriter(broker, 'id'));
   const add = async (version: number, producerEpoch: number) => {
     const body = { transactionalId, producerId, producerEpoch, groupId: 'g' };
     return errorName(
-      (await broker.ask(AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, version, body)).errorCode,
+      (await broker.request(AddOffsetsToTxnRequest, AddOffsetsToTxnResponse, version, body)).errorCode,
     );
   };
   for (const version of servedVersions(25)) expect(await add(version, 0)).toBe('NONE');
   expect(await add(1, 5)).toBe('INVALID_PRODUCER_EPOCH');
   expect(await add(2, 5)).toBe('PRODUCER_FENCED');
 
-  const { transactionStates } = await broker.ask(
+  const { transactionStates } = await broker.request(
     DescribeTransactionsRequest,
     DescribeTransactionsResponse,
     0,

@@ -1,7 +1,7 @@
 import { EndTxnRequest, EndTxnResponse, errorName } from '../../../protocol';
 import { type SimulatedBroker, servedVersions } from '../../support/simulated-broker';
 import { createTopic } from '../../support/topics';
-import { committedWords, startTransactionBroker, TransactionalWriter } from '../../support/transactions';
+import { committedValues, startTransactionBroker, TransactionalWriter } from '../../support/transactions';
 
 let broker: SimulatedBroker;
 beforeAll(async () => {
@@ -17,8 +17,8 @@ async function end(
 ) {
   const { producerEpoch, producerId } = producer;
   const body = { transactionalId, producerId, producerEpoch, committed };
-  const answer = await broker.ask(EndTxnRequest, EndTxnResponse, version, body);
-  return { error: errorName(answer.errorCode), epoch: answer.producerEpoch, id: answer.producerId };
+  const response = await broker.request(EndTxnRequest, EndTxnResponse, version, body);
+  return { error: errorName(response.errorCode), epoch: response.producerEpoch, id: response.producerId };
 }
 
 test('the same decision can be retried, the opposite one is refused', async () => {
@@ -35,7 +35,7 @@ test('the same decision can be retried, the opposite one is refused', async () =
       version < 2 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED',
     );
   }
-  expect(await committedWords(broker, 't')).toMatch(/^v0 v1 v2 v3 v4 \|/);
+  expect(await committedValues(broker, 't')).toMatch(/^v0 v1 v2 v3 v4 \|/);
 });
 
 test('version 5 bumps the epoch with each transaction, and a retry gets the same result', async () => {
@@ -59,8 +59,8 @@ test('version 5 bumps the epoch with each transaction, and a retry gets the same
 });
 
 test('refuses an unknown and an empty transactional id', async () => {
-  const stranger = new TransactionalWriter(broker, 'stranger');
-  expect((await end(stranger, 5, { producerId: 0, producerEpoch: 0 })).error).toBe(
+  const outsider = new TransactionalWriter(broker, 'stranger');
+  expect((await end(outsider, 5, { producerId: 0, producerEpoch: 0 })).error).toBe(
     'INVALID_PRODUCER_ID_MAPPING',
   );
   const nobody = new TransactionalWriter(broker, '');

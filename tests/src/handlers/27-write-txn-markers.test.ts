@@ -1,7 +1,7 @@
 import { errorName, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '../../../protocol';
 import type { SimulatedBroker } from '../../support/simulated-broker';
 import { createTopic } from '../../support/topics';
-import { committedWords, startTransactionBroker, TransactionalWriter } from '../../support/transactions';
+import { committedValues, startTransactionBroker, TransactionalWriter } from '../../support/transactions';
 
 let broker: SimulatedBroker;
 let writer: TransactionalWriter;
@@ -31,7 +31,7 @@ async function mark(
     ...rest,
   };
   const version = rest.transactionVersion === undefined ? 1 : 2;
-  const { markers } = await broker.ask(WriteTxnMarkersRequest, WriteTxnMarkersResponse, version, {
+  const { markers } = await broker.request(WriteTxnMarkersRequest, WriteTxnMarkersResponse, version, {
     markers: [marker],
   });
   return markers[0]!.topics[0]!.partitions.map(({ errorCode }) => errorName(errorCode));
@@ -39,9 +39,9 @@ async function mark(
 
 test('an administrator can abort a hanging transaction', async () => {
   await writer.write('t', 'a b');
-  expect(await committedWords(broker, 't')).toBe(' | 0');
+  expect(await committedValues(broker, 't')).toBe(' | 0');
   expect(await mark({ coordinatorEpoch: 0 }, [0, 5])).toEqual(['NONE', 'UNKNOWN_TOPIC_OR_PARTITION']);
-  expect(await committedWords(broker, 't')).toBe(' | 3');
+  expect(await committedValues(broker, 't')).toBe(' | 3');
 });
 
 test('refuses markers with an older coordinator or producer epoch', async () => {

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 
 async function stableOffset(): Promise<string> {
-  const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, {
+  const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 8, {
     groups: [{ groupId, topics: [{ name: 't', partitionIndexes: [0] }] }],
     requireStable: true,
   });
@@ -81,7 +81,7 @@ test('each partition succeeds or fails by itself', async () => {
     committedOffset: 1,
     committedMetadata: null,
   });
-  const { topics } = await broker.ask(TxnOffsetCommitRequest, TxnOffsetCommitResponse, 5, {
+  const { topics } = await broker.request(TxnOffsetCommitRequest, TxnOffsetCommitResponse, 5, {
     transactionalId,
     groupId,
     producerId,
@@ -105,8 +105,8 @@ test('from version 6 on topics have ids, and a missing group is GROUP_ID_NOT_FOU
         ? [{ name: 't', partitions }]
         : [id, unknownId, zeroUuid].map((topicId) => ({ topicId, partitions }));
     const body = { transactionalId, groupId, producerId, producerEpoch, generationIdOrMemberEpoch, topics };
-    const answer = await broker.ask(TxnOffsetCommitRequest, TxnOffsetCommitResponse, version, body);
-    return answer.topics.map(
+    const response = await broker.request(TxnOffsetCommitRequest, TxnOffsetCommitResponse, version, body);
+    return response.topics.map(
       ({ topicId, partitions: [first] }) => `${topicId} ${errorName(first!.errorCode)}`,
     );
   };
@@ -127,7 +127,7 @@ test('refuses an empty group id and a wrong producer epoch', async () => {
 test("a member's offset from a deleted topic of that name gets an error that aborts the transaction", async () => {
   const { metadata } = broker.broker.services;
   const { leaderEpoch } = metadata.leadership(await createTopic(broker, 'recreated'), 0);
-  await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+  await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
     topicNames: ['recreated'],
     timeoutMs: 5_000,
   });

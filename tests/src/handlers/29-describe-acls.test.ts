@@ -7,7 +7,7 @@ const SECURITY_DISABLED = 54;
 test('every version learns that there is no authorizer', async () => {
   const broker = await startSimulatedBroker();
   for (const version of servedVersions(29)) {
-    const answer = await broker.ask(DescribeAclsRequest, DescribeAclsResponse, version, {
+    const response = await broker.request(DescribeAclsRequest, DescribeAclsResponse, version, {
       resourceTypeFilter: 1,
       resourceNameFilter: null,
       patternTypeFilter: 1,
@@ -16,7 +16,7 @@ test('every version learns that there is no authorizer', async () => {
       operation: 1,
       permissionType: 1,
     });
-    expect(answer).toMatchObject({ errorCode: SECURITY_DISABLED, resources: [] });
+    expect(response).toMatchObject({ errorCode: SECURITY_DISABLED, resources: [] });
   }
 });
 

@@ -16,13 +16,13 @@ test('every version learns for each rule that there is no authorizer', async () 
     permissionType: 3,
   };
   for (const version of servedVersions(30)) {
-    const ask = async (creations: readonly (typeof rule)[]) =>
-      (await broker.ask(CreateAclsRequest, CreateAclsResponse, version, { creations })).results;
-    expect((await ask([rule, rule])).map(({ errorCode }) => errorCode)).toEqual([
+    const request = async (creations: readonly (typeof rule)[]) =>
+      (await broker.request(CreateAclsRequest, CreateAclsResponse, version, { creations })).results;
+    expect((await request([rule, rule])).map(({ errorCode }) => errorCode)).toEqual([
       SECURITY_DISABLED,
       SECURITY_DISABLED,
     ]);
-    expect(await ask([])).toEqual([]);
+    expect(await request([])).toEqual([]);
   }
 });
 

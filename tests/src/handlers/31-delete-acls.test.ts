@@ -16,13 +16,13 @@ test('every version learns for each filter that there is no authorizer', async (
     permissionType: 1,
   };
   for (const version of servedVersions(31)) {
-    const ask = async (filters: readonly (typeof filter)[]) =>
-      (await broker.ask(DeleteAclsRequest, DeleteAclsResponse, version, { filters })).filterResults;
-    expect(await ask([filter, filter])).toMatchObject([
+    const request = async (filters: readonly (typeof filter)[]) =>
+      (await broker.request(DeleteAclsRequest, DeleteAclsResponse, version, { filters })).filterResults;
+    expect(await request([filter, filter])).toMatchObject([
       { errorCode: SECURITY_DISABLED, matchingAcls: [] },
       { errorCode: SECURITY_DISABLED, matchingAcls: [] },
     ]);
-    expect(await ask([])).toEqual([]);
+    expect(await request([])).toEqual([]);
   }
 });
 

@@ -11,24 +11,24 @@ beforeEach(async () => {
   });
 });
 
-async function ask(
+async function request(
   version: number,
   resourceName: string,
   configurationKeys: readonly string[] | null,
   resourceType = 2,
 ) {
-  const answer = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, version, {
+  const response = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, version, {
     resources: [{ resourceType, resourceName, configurationKeys }],
     includeSynonyms: true,
     includeDocumentation: true,
   });
-  return answer.results[0]!;
+  return response.results[0]!;
 }
 
 // Schema Registry, Connect and Streams read these settings and do not start without them.
 test('every version returns every effective setting of a topic', async () => {
   for (const version of servedVersions(32)) {
-    const { errorCode, configs } = await ask(version, 't', null);
+    const { errorCode, configs } = await request(version, 't', null);
     expect(errorCode).toBe(0);
     expect(configs).toHaveLength(40);
     const byName = new Map(configs.map((config) => [config.name, config]));
@@ -52,17 +52,18 @@ test('every version returns every effective setting of a topic', async () => {
 });
 
 test('returns only the requested keys; an empty list requests all', async () => {
-  const names = async (keys: readonly string[]) => (await ask(4, 't', keys)).configs.map(({ name }) => name);
+  const names = async (keys: readonly string[]) =>
+    (await request(4, 't', keys)).configs.map(({ name }) => name);
   expect(await names(['retention.ms', 'no.such.key'])).toEqual(['retention.ms']);
   expect(await names([])).toHaveLength(40);
 });
 
 test('an unknown topic is an error, not an empty list', async () => {
-  expect(await ask(4, 'missing', null)).toMatchObject({
+  expect(await request(4, 'missing', null)).toMatchObject({
     errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     configs: [],
   });
-  expect(await ask(4, 'a b', null)).toMatchObject({
+  expect(await request(4, 'a b', null)).toMatchObject({
     errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION,
     configs: [],
   });
@@ -70,7 +71,7 @@ test('an unknown topic is an error, not an empty list', async () => {
 
 test('returns all settings of this broker; the empty name returns the cluster-wide ones', async () => {
   for (const version of servedVersions(32)) {
-    const { errorCode, configs } = await ask(version, '1', null, 4);
+    const { errorCode, configs } = await request(version, '1', null, 4);
     expect(errorCode).toBe(0);
     // The settings of Kafka 4.3 and those that only Pyralog has.
     expect(configs.length).toBeGreaterThanOrEqual(340);
@@ -88,30 +89,33 @@ test('returns all settings of this broker; the empty name returns the cluster-wi
     expect(byName.get('log.flush.interval.messages')).toMatchObject({ value: '9223372036854775807' });
     if (version >= 3) expect(byName.get('num.partitions')!.documentation).toMatch(/partitions of a topic/);
   }
-  expect(await ask(4, '', null, 4)).toMatchObject({ errorCode: 0, configs: [] });
+  expect(await request(4, '', null, 4)).toMatchObject({ errorCode: 0, configs: [] });
   expect(await alterConfigs(broker, 4, '', { 'log.retention.ms': '9223372036854775807' })).toBe(0);
-  expect((await ask(4, '', null, 4)).configs).toMatchObject([
+  expect((await request(4, '', null, 4)).configs).toMatchObject([
     { name: 'log.retention.ms', value: '9223372036854775807', configSource: 3 },
   ]);
-  expect(await ask(4, '2', null, 4)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, configs: [] });
-  expect(await ask(4, 'one', null, 4)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, configs: [] });
+  expect(await request(4, '2', null, 4)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, configs: [] });
+  expect(await request(4, 'one', null, 4)).toMatchObject({
+    errorCode: ErrorCode.INVALID_REQUEST,
+    configs: [],
+  });
 });
 
 test('groups and client metrics subscriptions need a name, but need not exist', async () => {
-  const group = await ask(4, 'nobody', null, 32);
+  const group = await request(4, 'nobody', null, 32);
   expect(group).toMatchObject({ errorCode: 0, errorMessage: '' });
   expect(group.configs).toHaveLength(21);
-  expect((await ask(4, 'nobody', null, 16)).configs.map(({ name }) => name)).toEqual([
+  expect((await request(4, 'nobody', null, 16)).configs.map(({ name }) => name)).toEqual([
     'interval.ms',
     'match',
     'metrics',
   ]);
   for (const type of [16, 32])
-    expect(await ask(4, '', null, type)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
+    expect(await request(4, '', null, type)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
 });
 
 test('returns the log levels of this broker', async () => {
-  const { configs } = await ask(4, '1', null, 8);
+  const { configs } = await request(4, '1', null, 8);
   expect(configs.find(({ name }) => name === 'root')).toMatchObject({
     value: 'INFO',
     configSource: 6,
@@ -120,14 +124,14 @@ test('returns the log levels of this broker', async () => {
   });
   expect(configs.length).toBeGreaterThan(3);
   for (const name of ['', '2', 'x'])
-    expect(await ask(4, name, null, 8)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
+    expect(await request(4, name, null, 8)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST });
 });
 
 test('leaves out synonyms and documentation unless requested', async () => {
-  const answer = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const response = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [{ resourceType: 2, resourceName: 't', configurationKeys: ['retention.ms'] }],
   });
-  expect(answer.results[0]!.configs[0]).toMatchObject({ synonyms: [], documentation: null });
+  expect(response.results[0]!.configs[0]).toMatchObject({ synonyms: [], documentation: null });
 });
 
 test('returns values in normalized form', async () => {
@@ -140,7 +144,7 @@ test('returns values in normalized form', async () => {
     },
   });
   const keys = ['retention.ms', 'cleanup.policy', 'preallocate', 'min.cleanable.dirty.ratio'];
-  const { configs } = await ask(4, 'odd', keys);
+  const { configs } = await request(4, 'odd', keys);
   expect(Object.fromEntries(configs.map(({ name, value }) => [name, value]))).toEqual({
     'cleanup.policy': 'compact,delete',
     'min.cleanable.dirty.ratio': '1.0',
@@ -151,7 +155,7 @@ test('returns values in normalized form', async () => {
 });
 
 test('one unknown resource type fails all resources', async () => {
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: [
       { resourceType: 2, resourceName: 't', configurationKeys: null },
       { resourceType: 5, resourceName: 'x', configurationKeys: null },
@@ -164,15 +168,15 @@ test('one unknown resource type fails all resources', async () => {
 });
 
 test('without details the message is empty, not null', async () => {
-  expect((await ask(4, 't', null)).errorMessage).toBe('');
-  expect((await ask(4, 'missing', null)).errorMessage).toBe('');
+  expect((await request(4, 't', null)).errorMessage).toBe('');
+  expect((await request(4, 'missing', null)).errorMessage).toBe('');
 });
 
 // A few bytes of a request can ask for hundreds of entries.
 test('limits the number of settings in one answer', async () => {
   broker = await startSimulatedBroker({ 'max.describe.configs.entries': '1000' });
   const ofGroup = { resourceType: 32, resourceName: 'g', configurationKeys: ['share.isolation.level'] };
-  const { results } = await broker.ask(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await broker.request(DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources: Array.from({ length: 100 }, () => ofGroup),
   });
   const codes = results.map(({ errorCode }) => errorCode);

@@ -11,7 +11,7 @@ beforeEach(async () => {
 test('accepts only the present directory of a replica', async () => {
   const { location } = broker.broker.services.host.disk;
   for (const version of servedVersions(34)) {
-    const answer = await broker.ask(AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse, version, {
+    const response = await broker.request(AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse, version, {
       dirs: [
         {
           path: location,
@@ -30,7 +30,7 @@ test('accepts only the present directory of a replica', async () => {
         },
       ],
     });
-    expect(answer.results).toEqual([
+    expect(response.results).toEqual([
       {
         topicName: 't',
         partitions: [

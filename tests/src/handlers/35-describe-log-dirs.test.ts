@@ -13,7 +13,7 @@ function describe(
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
   version = 5,
 ) {
-  return broker.ask(DescribeLogDirsRequest, DescribeLogDirsResponse, version, {
+  return broker.request(DescribeLogDirsRequest, DescribeLogDirsResponse, version, {
     topics:
       topics === null
         ? null

@@ -15,14 +15,14 @@ test('without SASL every version is told that nothing has begun', async () => {
   const broker = await startSimulatedBroker();
   for (const version of servedVersions(36)) {
     const authBytes = Buffer.from('\0user\0password');
-    const answer = await broker.ask(SaslAuthenticateRequest, SaslAuthenticateResponse, version, {
+    const response = await broker.request(SaslAuthenticateRequest, SaslAuthenticateResponse, version, {
       authBytes,
     });
-    expect(answer).toMatchObject({
+    expect(response).toMatchObject({
       errorCode: ErrorCode.ILLEGAL_SASL_STATE,
       errorMessage: 'SaslAuthenticate requires a preceding SaslHandshake.',
     });
-    expect(answer.authBytes).toHaveLength(0);
+    expect(response.authBytes).toHaveLength(0);
   }
 });
 
@@ -64,7 +64,7 @@ test('another request instead of a token is refused by its own answer', async ()
   const { connect, world } = await startSimulatedBroker(plainListener);
   const client = await connect();
   await exchange(world, client, handshakeApi, 1, { mechanism: 'PLAIN' });
-  const answer = await exchange(world, client, metadataApi, 9, { topics: [{ name: 't' }] });
-  expect(answer?.topics).toMatchObject([{ errorCode: ErrorCode.ILLEGAL_SASL_STATE }]);
+  const response = await exchange(world, client, metadataApi, 9, { topics: [{ name: 't' }] });
+  expect(response?.topics).toMatchObject([{ errorCode: ErrorCode.ILLEGAL_SASL_STATE }]);
   expect(await nextFrame(world, client)).toBeNull();
 });

@@ -14,14 +14,14 @@ beforeEach(async () => {
   await createTopic(broker, 't', { partitions: 2 });
 });
 
-type Asked = InputOf<typeof CreatePartitionsRequest>['topics'][number];
+type Requested = InputOf<typeof CreatePartitionsRequest>['topics'][number];
 
 async function grow(
-  topics: readonly Asked[],
+  topics: readonly Requested[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
 ) {
   const { version = 3, validateOnly = false, timeoutMs = 10_000 } = options;
-  const { results } = await broker.ask(CreatePartitionsRequest, CreatePartitionsResponse, version, {
+  const { results } = await broker.request(CreatePartitionsRequest, CreatePartitionsResponse, version, {
     topics,
     timeoutMs,
     validateOnly,
@@ -30,7 +30,7 @@ async function grow(
 }
 
 async function partitionCount(name: string): Promise<number> {
-  const { topics } = await broker.ask(MetadataRequest, MetadataResponse, 9, { topics: [{ name }] });
+  const { topics } = await broker.request(MetadataRequest, MetadataResponse, 9, { topics: [{ name }] });
   return topics[0]!.partitions.filter(({ errorCode, leaderId }) => errorCode === 0 && leaderId === 1).length;
 }
 

@@ -33,9 +33,14 @@ test('a token gets no other token', async () => {
 
 test('a client of unknown name gets none, nor does any client without a secret', async () => {
   const open = await startSimulatedBroker({ 'delegation.token.secret.key': 'x' });
-  const asked = { ownerPrincipalName: null, ownerPrincipalType: null, renewers: [], maxLifetimeMs: -1 };
-  const answer = await open.ask(CreateDelegationTokenRequest, CreateDelegationTokenResponse, 3, asked);
-  expect(answer.errorCode).toBe(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+  const requested = { ownerPrincipalName: null, ownerPrincipalType: null, renewers: [], maxLifetimeMs: -1 };
+  const response = await open.request(
+    CreateDelegationTokenRequest,
+    CreateDelegationTokenResponse,
+    3,
+    requested,
+  );
+  expect(response.errorCode).toBe(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
   const disabled = await startWithTokens({ 'delegation.token.secret.key': '' });
   const { errorCode } = await createToken(disabled, await connectAs(disabled, 'alice'));
   expect(errorCode).toBe(ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED);

@@ -10,7 +10,7 @@ beforeEach(async () => {
 });
 
 const remove = async (version: number, groupsNames: readonly string[]) =>
-  (await broker.ask(DeleteGroupsRequest, DeleteGroupsResponse, version, { groupsNames })).results.map(
+  (await broker.request(DeleteGroupsRequest, DeleteGroupsResponse, version, { groupsNames })).results.map(
     ({ groupId, errorCode }) => `${groupId} ${errorCode}`,
   );
 

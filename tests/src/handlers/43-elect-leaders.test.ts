@@ -16,10 +16,10 @@ async function elect(
   const { version = 2, electionType = 0 } = options;
   const topicPartitions = topics === null ? null : [...topics];
   const body = { electionType, topicPartitions, timeoutMs: 1_000 };
-  const answer = await broker.ask(ElectLeadersRequest, ElectLeadersResponse, version, body);
+  const response = await broker.request(ElectLeadersRequest, ElectLeadersResponse, version, body);
   return [
-    ...(answer.errorCode === 0 ? [] : [`error ${answer.errorCode}`]),
-    ...answer.replicaElectionResults.map(
+    ...(response.errorCode === 0 ? [] : [`error ${response.errorCode}`]),
+    ...response.replicaElectionResults.map(
       ({ topic, partitionResult }) =>
         `${topic}:${partitionResult.map((result) => `${result.partitionId} e${result.errorCode}`).join(', ')}`,
     ),

@@ -17,7 +17,7 @@ beforeEach(async () => {
   broker = await startSimulatedBroker();
 });
 
-async function ask(
+async function request(
   resources: readonly (readonly [
     type: number,
     name: string,
@@ -26,7 +26,7 @@ async function ask(
   validateOnly = false,
   version = 1,
 ) {
-  const { responses } = await broker.ask(
+  const { responses } = await broker.request(
     IncrementalAlterConfigsRequest,
     IncrementalAlterConfigsResponse,
     version,
@@ -46,7 +46,7 @@ test('every version changes single settings, and keeps 9223372036854775807 exact
   await createTopic(broker, 't', { configs: { 'segment.ms': '77777' } });
   for (const version of servedVersions(44)) {
     const value = version === 0 ? '9223372036854775806' : '9223372036854775807';
-    expect(await ask([[TOPIC, 't', ['retention.ms', 0, value]]], false, version)).toEqual([
+    expect(await request([[TOPIC, 't', ['retention.ms', 0, value]]], false, version)).toEqual([
       { errorCode: 0, errorMessage: null, resourceType: TOPIC, resourceName: 't' },
     ]);
     expect(await configTexts(broker, TOPIC, 't', ['retention.ms', 'segment.ms'])).toEqual({
@@ -58,7 +58,7 @@ test('every version changes single settings, and keeps 9223372036854775807 exact
 
 test('returns one result for each resource, in the order of the request', async () => {
   await createTopic(broker, 't');
-  const answers = await ask([
+  const responses = await request([
     [LOGGER, '1', ['root', 0, 'WARN']],
     [TOPIC, 't', ['retention.ms', 0, 'soon']],
     [BROKER, '', ['log.retention.ms', 0, '600000']],
@@ -66,7 +66,7 @@ test('returns one result for each resource, in the order of the request', async 
     [TOPIC, 'missing', ['retention.ms', 0, '1']],
   ]);
   expect(
-    answers.map(({ resourceType, resourceName, errorCode }) => [resourceType, resourceName, errorCode]),
+    responses.map(({ resourceType, resourceName, errorCode }) => [resourceType, resourceName, errorCode]),
   ).toEqual([
     [LOGGER, '1', 0],
     [TOPIC, 't', ErrorCode.INVALID_CONFIG],
@@ -74,21 +74,21 @@ test('returns one result for each resource, in the order of the request', async 
     [LOGGER, '2', ErrorCode.INVALID_REQUEST],
     [TOPIC, 'missing', ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
   ]);
-  expect(answers[1]!.errorMessage).toBe(
+  expect(responses[1]!.errorMessage).toBe(
     'Invalid value soon for configuration retention.ms: Not a number of type LONG',
   );
 });
 
 test('validateOnly changes nothing', async () => {
   await createTopic(broker, 't');
-  const answers = await ask(
+  const responses = await request(
     [
       [TOPIC, 't', ['retention.ms', 0, '1']],
       [LOGGER, '1', ['root', 0, 'ERROR']],
     ],
     true,
   );
-  expect(answers.map(({ errorCode }) => errorCode)).toEqual([0, 0]);
+  expect(responses.map(({ errorCode }) => errorCode)).toEqual([0, 0]);
   expect(await configTexts(broker, TOPIC, 't', ['retention.ms'])).toEqual({
     'retention.ms': '604800000 (5)',
   });
@@ -220,8 +220,8 @@ const refusedLevels: readonly (readonly [string, string, number, string | null, 
 ];
 test('refuses invalid log levels', async () => {
   for (const [name, logger, operation, value, error] of refusedLevels) {
-    const [answer] = await ask([[LOGGER, name, [logger, operation, value]]]);
-    expect([name, logger, operation, value, answer!.errorCode]).toEqual([
+    const [response] = await request([[LOGGER, name, [logger, operation, value]]]);
+    expect([name, logger, operation, value, response!.errorCode]).toEqual([
       name,
       logger,
       operation,
@@ -229,9 +229,9 @@ test('refuses invalid log levels', async () => {
       error,
     ]);
   }
-  const twice = await ask([[LOGGER, '1', ['root', 0, 'INFO'], ['root', 0, 'WARN']]]);
+  const twice = await request([[LOGGER, '1', ['root', 0, 'INFO'], ['root', 0, 'WARN']]]);
   expect(twice[0]!.errorCode).toBe(ErrorCode.INVALID_REQUEST);
-  const resources = await ask([
+  const resources = await request([
     [LOGGER, '1', ['root', 0, 'WARN']],
     [LOGGER, '1', ['root', 0, 'WARN']],
   ]);
@@ -259,7 +259,7 @@ test('a setting that contradicts the properties file is ignored and logged', asy
 test('names and values of maximum length get a normal error', async () => {
   await createTopic(broker, 't');
   const long = 'x'.repeat(32_767);
-  const answers = await ask([
+  const responses = await request([
     [TOPIC, 't', ['retention.ms', 0, long]],
     [TOPIC, long, ['retention.ms', 0, '1']],
     [BROKER, long, ['log.retention.ms', 0, '1']],
@@ -269,7 +269,7 @@ test('names and values of maximum length get a normal error', async () => {
     [16, 'm', ['match', 0, long]],
     [32, 'g', [long, 0, '1']],
   ]);
-  expect(answers.map(({ errorCode }) => errorCode)).toEqual([
+  expect(responses.map(({ errorCode }) => errorCode)).toEqual([
     ErrorCode.INVALID_CONFIG,
     ErrorCode.INVALID_TOPIC_EXCEPTION,
     ErrorCode.INVALID_REQUEST,
@@ -279,6 +279,6 @@ test('names and values of maximum length get a normal error', async () => {
     ErrorCode.INVALID_CONFIG,
     ErrorCode.INVALID_CONFIG,
   ]);
-  for (const { errorMessage } of answers) expect(errorMessage!.length).toBeLessThan(2100);
+  for (const { errorMessage } of responses) expect(errorMessage!.length).toBeLessThan(2100);
   for (const type of [TOPIC, BROKER, LOGGER]) expect(await configTexts(broker, type, long, null)).toEqual({});
 });

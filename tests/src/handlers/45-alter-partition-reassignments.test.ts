@@ -10,10 +10,10 @@ beforeEach(async () => {
 
 async function alter(
   name: string,
-  asked: readonly (readonly [number, number[] | null])[],
+  requested: readonly (readonly [number, number[] | null])[],
   options: { readonly version?: number; readonly allowReplicationFactorChange?: boolean } = {},
 ): Promise<string> {
-  const answer = await broker.ask(
+  const response = await broker.request(
     AlterPartitionReassignmentsRequest,
     AlterPartitionReassignmentsResponse,
     options.version ?? 1,
@@ -21,13 +21,13 @@ async function alter(
       timeoutMs: 1_000,
       allowReplicationFactorChange: options.allowReplicationFactorChange ?? true,
       topics: [
-        { name, partitions: asked.map(([partitionIndex, replicas]) => ({ partitionIndex, replicas })) },
+        { name, partitions: requested.map(([partitionIndex, replicas]) => ({ partitionIndex, replicas })) },
       ],
     },
   );
-  expect(answer.errorCode).toBe(0);
-  expect(answer.responses.map((topic) => topic.name)).toEqual([name]);
-  return answer.responses[0]!.partitions.map(
+  expect(response.errorCode).toBe(0);
+  expect(response.responses.map((topic) => topic.name)).toEqual([name]);
+  return response.responses[0]!.partitions.map(
     ({ partitionIndex, errorCode }) => `${partitionIndex} e${errorCode}`,
   ).join(', ');
 }
@@ -65,7 +65,7 @@ test('accepts only the present assignment, and has nothing to cancel', async () 
 });
 
 test('the messages name what is wrong', async () => {
-  const answer = await broker.ask(
+  const response = await broker.request(
     AlterPartitionReassignmentsRequest,
     AlterPartitionReassignmentsResponse,
     1,
@@ -83,7 +83,7 @@ test('the messages name what is wrong', async () => {
       ],
     },
   );
-  expect(answer.responses[0]!.partitions.map(({ errorMessage }) => errorMessage)).toEqual([
+  expect(response.responses[0]!.partitions.map(({ errorMessage }) => errorMessage)).toEqual([
     'The list of replicas names broker 2, which is not registered.',
     'The list of replicas names broker 1 more than once.',
     'There is no partition t-7.',

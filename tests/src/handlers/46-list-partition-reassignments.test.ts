@@ -10,10 +10,10 @@ test('lists nothing while nothing moves', async () => {
     { name: 't', partitionIndexes: [0, 9] },
     { name: 'nope', partitionIndexes: [0] },
   ];
-  for (const asked of [null, [], topics]) {
+  for (const requested of [null, [], topics]) {
     expect(
-      await broker.ask(ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, 0, {
-        topics: asked,
+      await broker.request(ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, 0, {
+        topics: requested,
         timeoutMs: 1_000,
       }),
     ).toEqual({ throttleTimeMs: 0, errorCode: 0, errorMessage: null, topics: [] });
@@ -27,7 +27,7 @@ test('lists a move until it is over', async () => {
   ]);
   const list = async (topics: { name: string; partitionIndexes: number[] }[] | null) =>
     (
-      await cluster.ask(3, ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, 0, {
+      await cluster.request(3, ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, 0, {
         topics,
       })
     ).topics;

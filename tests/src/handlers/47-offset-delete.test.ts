@@ -22,18 +22,23 @@ async function remove(
   groupId: string,
   topics: Readonly<Record<string, readonly number[]>>,
 ): Promise<string[]> {
-  const answer = await broker.ask(OffsetDeleteRequest, OffsetDeleteResponse, servedVersions(47).at(-1)!, {
-    groupId,
-    topics: Object.entries(topics).map(([name, indexes]) => ({
-      name,
-      partitions: indexes.map((partitionIndex) => ({ partitionIndex })),
-    })),
-  });
-  const lines = answer.topics.map(
+  const response = await broker.request(
+    OffsetDeleteRequest,
+    OffsetDeleteResponse,
+    servedVersions(47).at(-1)!,
+    {
+      groupId,
+      topics: Object.entries(topics).map(([name, indexes]) => ({
+        name,
+        partitions: indexes.map((partitionIndex) => ({ partitionIndex })),
+      })),
+    },
+  );
+  const lines = response.topics.map(
     ({ name, partitions }) =>
       `${name}: ${partitions.map((one) => `${one.partitionIndex}=${one.errorCode}`).join(' ')}`,
   );
-  return [`group ${answer.errorCode}`, ...lines];
+  return [`group ${response.errorCode}`, ...lines];
 }
 
 test('deletes offsets of an empty group by partition, and can be repeated', async () => {

@@ -65,7 +65,7 @@ test('each entity succeeds or fails as a whole', async () => {
     '42 An entity appears more than once in the request',
   ]);
   expect(await describeQuotas(broker)).toEqual([{ entity: { user: 'ok' }, values: bytes }]);
-  const odd = await broker.ask(AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
+  const odd = await broker.request(AlterClientQuotasRequest, AlterClientQuotasResponse, 1, {
     entries: [
       { entity: [{ entityType: 'planet', entityName: 'x' }], ops: [] },
       { entity: [{ entityType: 'ip', entityName: 'nowhere.invalid' }], ops: [] },

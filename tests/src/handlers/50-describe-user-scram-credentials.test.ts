@@ -7,23 +7,28 @@ import {
 import { startSimulatedBroker } from '../../support/simulated-broker';
 
 test('says which passwords users have, and none of them', async () => {
-  const { ask } = await startSimulatedBroker();
+  const { request } = await startSimulatedBroker();
   const bytes = Buffer.alloc(32, 1);
   const upsertion = { salt: bytes, saltedPassword: bytes };
   const upsertions = [
     { ...upsertion, name: 'alice', mechanism: 1, iterations: 4096 },
     { ...upsertion, name: 'bob', mechanism: 2, iterations: 8192 },
   ];
-  await ask(AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, 0, {
+  await request(AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, 0, {
     deletions: [],
     upsertions,
   });
   const describe = async (users: readonly string[] | null) => {
     const names = users?.map((name) => ({ name })) ?? null;
-    const answer = await ask(DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse, 0, {
-      users: names,
-    });
-    return answer.results.map(({ user, errorCode, credentialInfos }) => [user, errorCode, credentialInfos]);
+    const response = await request(
+      DescribeUserScramCredentialsRequest,
+      DescribeUserScramCredentialsResponse,
+      0,
+      {
+        users: names,
+      },
+    );
+    return response.results.map(({ user, errorCode, credentialInfos }) => [user, errorCode, credentialInfos]);
   };
   const all = [
     ['alice', 0, [{ mechanism: 1, iterations: 4096 }]],

@@ -7,7 +7,7 @@ beforeEach(async () => {
 });
 
 function describe(partitions: readonly (readonly [string, readonly number[]])[], version = 2) {
-  return broker.ask(DescribeQuorumRequest, DescribeQuorumResponse, version, {
+  return broker.request(DescribeQuorumRequest, DescribeQuorumResponse, version, {
     topics: partitions.map(([topicName, indexes]) => ({
       topicName,
       partitions: indexes.map((partitionIndex) => ({ partitionIndex })),
@@ -18,8 +18,8 @@ function describe(partitions: readonly (readonly [string, readonly number[]])[],
 test('every version returns the leader and the voters of the metadata log', async () => {
   const { image } = broker.broker.services.metadata;
   for (const version of servedVersions(55)) {
-    const answer = await describe([['__cluster_metadata', [0]]], version);
-    const partition = answer.topics[0]!.partitions[0]!;
+    const response = await describe([['__cluster_metadata', [0]]], version);
+    const partition = response.topics[0]!.partitions[0]!;
     expect(partition).toMatchObject({
       errorCode: 0,
       leaderId: 1,
@@ -34,7 +34,7 @@ test('every version returns the leader and the voters of the metadata log', asyn
     expect(voter!.lastFetchTimestamp === -1).toBe(version === 0);
     expect(nowMs).toBeGreaterThan(0);
     expect(voter!.replicaDirectoryId === image.brokers.get(1)!.incarnation).toBe(version >= 2);
-    expect(answer.nodes).toHaveLength(version >= 2 ? 1 : 0);
+    expect(response.nodes).toHaveLength(version >= 2 ? 1 : 0);
   }
   const { nodes } = await describe([['__cluster_metadata', [0]]]);
   expect(nodes).toEqual([
@@ -43,8 +43,8 @@ test('every version returns the leader and the voters of the metadata log', asyn
 });
 
 test('any other partition, or more than one, is UNKNOWN_TOPIC_OR_PARTITION', async () => {
-  const codes = async (...asked: Parameters<typeof describe>): Promise<number[]> =>
-    (await describe(...asked)).topics.flatMap(({ partitions }) =>
+  const codes = async (...requested: Parameters<typeof describe>): Promise<number[]> =>
+    (await describe(...requested)).topics.flatMap(({ partitions }) =>
       partitions.map(({ errorCode }) => errorCode),
     );
   expect(await codes([['nope', [0]]])).toEqual([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]);

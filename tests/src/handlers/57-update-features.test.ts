@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 
 const update = (version: number, feature: string, maxVersionLevel: number, rest: object = {}) =>
-  broker.ask(UpdateFeaturesRequest, UpdateFeaturesResponse, version, {
+  broker.request(UpdateFeaturesRequest, UpdateFeaturesResponse, version, {
     featureUpdates: [{ feature, maxVersionLevel, ...rest }],
   });
 
@@ -51,12 +51,12 @@ test('refuses downgrades and unknown upgrade types', async () => {
 
 test('ApiVersions lists supported and finalized levels', async () => {
   for (const version of [3, 4]) {
-    const answer = await broker.ask(ApiVersionsRequest, ApiVersionsResponse, version, {
+    const response = await broker.request(ApiVersionsRequest, ApiVersionsResponse, version, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1',
     });
     // Clients before version 4 cannot read a minimum level of 0.
-    expect(answer.supportedFeatures).toEqual([
+    expect(response.supportedFeatures).toEqual([
       ...(version === 3 ? [] : [{ name: 'group.version', minVersion: 0, maxVersion: 1 }]),
       { name: 'metadata.version', minVersion: 7, maxVersion: 33 },
       ...(version === 3
@@ -67,7 +67,7 @@ test('ApiVersions lists supported and finalized levels', async () => {
             { name: 'transaction.version', minVersion: 0, maxVersion: 2 },
           ]),
     ]);
-    expect(answer.finalizedFeatures).toEqual([
+    expect(response.finalizedFeatures).toEqual([
       { name: 'group.version', maxVersionLevel: 1, minVersionLevel: 1 },
       { name: 'metadata.version', maxVersionLevel: 33, minVersionLevel: 33 },
       { name: 'share.version', maxVersionLevel: 2, minVersionLevel: 2 },

@@ -7,7 +7,7 @@ import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
 } from '../../../protocol';
-import { decodeAnswer, MemoryClient } from '../../support/memory-client';
+import { decodeReply, MemoryClient } from '../../support/memory-client';
 import { MovingCluster } from '../../support/moving-cluster';
 import { type SimulatedBroker, servedVersions, startSimulatedBroker } from '../../support/simulated-broker';
 
@@ -16,15 +16,15 @@ beforeEach(async () => {
   broker = await startSimulatedBroker({ 'broker.rack': 'r1' });
 });
 
-const ask = (version: number, endpointType = 1, includeClusterAuthorizedOperations = false) =>
-  broker.ask(DescribeClusterRequest, DescribeClusterResponse, version, {
+const request = (version: number, endpointType = 1, includeClusterAuthorizedOperations = false) =>
+  broker.request(DescribeClusterRequest, DescribeClusterResponse, version, {
     includeClusterAuthorizedOperations,
     endpointType,
   });
 
 test('every version returns cluster id, controller and brokers', async () => {
   for (const version of servedVersions(60)) {
-    expect(await ask(version)).toMatchObject({
+    expect(await request(version)).toMatchObject({
       errorCode: 0,
       clusterId: broker.broker.clusterId,
       controllerId: 1,
@@ -32,22 +32,22 @@ test('every version returns cluster id, controller and brokers', async () => {
       clusterAuthorizedOperations: -(2 ** 31),
     });
   }
-  expect((await ask(0, 1, true)).clusterAuthorizedOperations).toBe(8096);
+  expect((await request(0, 1, true)).clusterAuthorizedOperations).toBe(8096);
 });
 
 test('refuses controller endpoints and unknown endpoint types', async () => {
-  expect(await ask(1, 2)).toMatchObject({
+  expect(await request(1, 2)).toMatchObject({
     errorCode: ErrorCode.MISMATCHED_ENDPOINT_TYPE,
     endpointType: 1,
     brokers: [],
   });
-  expect(await ask(1, 7)).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, brokers: [] });
+  expect(await request(1, 7)).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_ENDPOINT_TYPE, brokers: [] });
 });
 
 test('the cluster id survives a restart', async () => {
-  const { clusterId } = await ask(2);
+  const { clusterId } = await request(2);
   broker = await broker.restart('power');
-  expect((await ask(2)).clusterId).toBe(clusterId);
+  expect((await request(2)).clusterId).toBe(clusterId);
 });
 
 test("a controller's listener names the voters, the other controllers and the leader", async () => {
@@ -61,22 +61,22 @@ test("a controller's listener names the voters, the other controllers and the le
     const client = await MemoryClient.connect(cluster.world, 9093, '10.0.0.1');
     client.send(DescribeClusterRequest, 2, { includeClusterAuthorizedOperations: false, endpointType: 2 });
     await cluster.eventually(() => client.frames.length > 0);
-    const answer = decodeAnswer(DescribeClusterResponse, 2, client.frames[0]!);
-    expect(answer).toMatchObject({
+    const response = decodeReply(DescribeClusterResponse, 2, client.frames[0]!);
+    expect(response).toMatchObject({
       errorCode: 0,
       endpointType: 2,
       controllerId: cluster.metadata.controllerId,
     });
-    return answer.brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`);
+    return response.brokers.map(({ brokerId, host, port }) => `${brokerId}@${host}:${port}`);
   };
   const at = (...nodeIds: number[]) => nodeIds.map((nodeId) => `${nodeId}@10.0.0.${nodeId}:9093`);
   expect(await controllers()).toEqual(at(1, 2, 3));
-  await cluster.ask(4, AddRaftVoterRequest, AddRaftVoterResponse, 0, {
+  await cluster.request(4, AddRaftVoterRequest, AddRaftVoterResponse, 0, {
     ...cluster.voter(5),
     timeoutMs: 5_000,
     listeners: [],
   });
   for (const nodeId of [2, 3])
-    await cluster.ask(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(nodeId));
+    await cluster.request(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(nodeId));
   expect(await controllers()).toEqual(at(1, 2, 5));
 });

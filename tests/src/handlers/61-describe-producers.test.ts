@@ -9,7 +9,7 @@ beforeEach(async () => {
 });
 
 function describe(name: string, partitionIndexes: number[]) {
-  return broker.ask(DescribeProducersRequest, DescribeProducersResponse, 0, {
+  return broker.request(DescribeProducersRequest, DescribeProducersResponse, 0, {
     topics: [{ name, partitionIndexes }],
   });
 }

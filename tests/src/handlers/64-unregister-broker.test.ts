@@ -13,8 +13,8 @@ import { startSimulatedBroker } from '../../support/simulated-broker';
 test('an unknown broker and one that is alive are refused', async () => {
   const broker = await startSimulatedBroker();
   const unregister = async (brokerId: number) => {
-    const answer = await broker.ask(UnregisterBrokerRequest, UnregisterBrokerResponse, 0, { brokerId });
-    return `${errorName(answer.errorCode)}: ${answer.errorMessage}`;
+    const response = await broker.request(UnregisterBrokerRequest, UnregisterBrokerResponse, 0, { brokerId });
+    return `${errorName(response.errorCode)}: ${response.errorMessage}`;
   };
   expect(await unregister(9)).toBe('BROKER_ID_NOT_REGISTERED: No broker 9 is registered.');
   expect(await unregister(-1)).toMatch(/^BROKER_ID_NOT_REGISTERED/);
@@ -27,7 +27,8 @@ describe('a broker that is gone', () => {
   let count = 0;
   const unregister = async (brokerId: number) =>
     errorName(
-      (await cluster.ask(2, UnregisterBrokerRequest, UnregisterBrokerResponse, 0, { brokerId })).errorCode,
+      (await cluster.request(2, UnregisterBrokerRequest, UnregisterBrokerResponse, 0, { brokerId }))
+        .errorCode,
     );
   const createWithFour = async () => {
     const topic = {
@@ -38,13 +39,19 @@ describe('a broker that is gone', () => {
       configs: [],
     };
     const request = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
-    const { topics } = await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, request);
+    const { topics } = await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, request);
     return errorName(topics[0]!.errorCode);
   };
   /** Fenced ones too. */
   const registered = async (via: number) => {
     const request = { includeClusterAuthorizedOperations: false, includeFencedBrokers: true };
-    const { brokers } = await cluster.ask(via, DescribeClusterRequest, DescribeClusterResponse, 2, request);
+    const { brokers } = await cluster.request(
+      via,
+      DescribeClusterRequest,
+      DescribeClusterResponse,
+      2,
+      request,
+    );
     return brokers.map(({ brokerId }) => brokerId);
   };
 

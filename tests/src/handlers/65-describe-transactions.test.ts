@@ -10,7 +10,7 @@ test('returns state, producer and partitions of each transactional id, in the or
   const busy = new TransactionalWriter(broker, 'busy', { timeoutMs: 5_000 });
   await busy.init();
   await busy.write('t', 'a', 1);
-  const { transactionStates } = await broker.ask(
+  const { transactionStates } = await broker.request(
     DescribeTransactionsRequest,
     DescribeTransactionsResponse,
     0,

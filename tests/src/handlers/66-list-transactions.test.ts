@@ -21,11 +21,11 @@ beforeAll(async () => {
 
 async function list(version: number, filter: Partial<InputOf<typeof ListTransactionsRequest>> = {}) {
   const body = { stateFilters: [], producerIdFilters: [], ...filter };
-  const answer = await broker.ask(ListTransactionsRequest, ListTransactionsResponse, version, body);
-  const listed = answer.transactionStates.map(
+  const response = await broker.request(ListTransactionsRequest, ListTransactionsResponse, version, body);
+  const listed = response.transactionStates.map(
     ({ transactionState, transactionalId }) => `${transactionalId} ${transactionState}`,
   );
-  return [answer.errorCode, ...answer.unknownStateFilters, ...listed.sort()];
+  return [response.errorCode, ...response.unknownStateFilters, ...listed.sort()];
 }
 
 test('every version applies all filters', async () => {

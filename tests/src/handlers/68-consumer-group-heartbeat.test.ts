@@ -13,7 +13,7 @@ const beat = (
   version: number,
   body: Partial<InputOf<typeof ConsumerGroupHeartbeatRequest>>,
 ) =>
-  broker.ask(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, version, {
+  broker.request(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, version, {
     groupId: 'g',
     memberId: 'm',
     memberEpoch: 0,

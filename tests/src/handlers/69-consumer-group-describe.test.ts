@@ -11,7 +11,7 @@ import { createTopic } from '../../support/topics';
 
 const describeGroups = async (broker: SimulatedBroker, version: number, groupIds: readonly string[]) =>
   (
-    await broker.ask(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, version, {
+    await broker.request(ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, version, {
       groupIds,
       includeAuthorizedOperations: true,
     })
@@ -20,16 +20,21 @@ const describeGroups = async (broker: SimulatedBroker, version: number, groupIds
 test('every version describes members with what they have and are to have', async () => {
   const broker = await startGroupBroker();
   const topicId = await createTopic(broker, 't', { partitions: 2 });
-  const { memberEpoch } = await broker.ask(ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, 1, {
-    groupId: 'g',
-    memberId: 'm',
-    memberEpoch: 0,
-    instanceId: 'i',
-    rackId: 'r',
-    rebalanceTimeoutMs: 10_000,
-    subscribedTopicNames: ['t'],
-    topicPartitions: [],
-  });
+  const { memberEpoch } = await broker.request(
+    ConsumerGroupHeartbeatRequest,
+    ConsumerGroupHeartbeatResponse,
+    1,
+    {
+      groupId: 'g',
+      memberId: 'm',
+      memberEpoch: 0,
+      instanceId: 'i',
+      rackId: 'r',
+      rebalanceTimeoutMs: 10_000,
+      subscribedTopicNames: ['t'],
+      topicPartitions: [],
+    },
+  );
   const partitions = { topicPartitions: [{ topicId, topicName: 't', partitions: [0, 1] }] };
   for (const version of servedVersions(69)) {
     expect(await describeGroups(broker, version, ['g'])).toEqual([

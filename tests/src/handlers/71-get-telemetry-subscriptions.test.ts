@@ -1,6 +1,6 @@
 import { ErrorCode, zeroUuid } from '../../../protocol';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
-import { ask, subscribe } from '../../support/telemetry-client';
+import { request, subscribe } from '../../support/telemetry-client';
 
 let broker: SimulatedBroker;
 
@@ -11,14 +11,14 @@ beforeEach(async () => {
 });
 
 test('without a subscription a client is asked for nothing, and asks again after five minutes', async () => {
-  const answer = await ask(broker);
-  expect(answer).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
-  expect(answer.acceptedCompressionTypes).toEqual([4, 3, 1, 2]);
-  const { clientInstanceId } = answer;
+  const response = await request(broker);
+  expect(response).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
+  expect(response.acceptedCompressionTypes).toEqual([4, 3, 1, 2]);
+  const { clientInstanceId } = response;
   expect(clientInstanceId).not.toBe(zeroUuid);
-  expect((await ask(broker, clientInstanceId)).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
+  expect((await request(broker, clientInstanceId)).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   pass(300_000);
-  expect(await ask(broker, clientInstanceId)).toMatchObject({ errorCode: 0, clientInstanceId });
+  expect(await request(broker, clientInstanceId)).toMatchObject({ errorCode: 0, clientInstanceId });
 });
 
 test('subscriptions that match a client are joined; a new one counts at once', async () => {
@@ -29,10 +29,13 @@ test('subscriptions that match a client are joined; a new one counts at once', a
   });
   await subscribe(broker, 'not-mine', { metrics: '*', match: 'client_id=(?!m).*' });
   await subscribe(broker, 'other', { metrics: '*', 'interval.ms': '100', match: 'client_id=other' });
-  const first = await ask(broker);
+  const first = await request(broker);
   expect(first).toMatchObject({ pushIntervalMs: 1000, requestedMetrics: ['org.apache.kafka.producer.'] });
   await subscribe(broker, 'all', { metrics: '*' });
-  expect(await ask(broker, first.clientInstanceId)).toMatchObject({ errorCode: 0, requestedMetrics: ['*'] });
+  expect(await request(broker, first.clientInstanceId)).toMatchObject({
+    errorCode: 0,
+    requestedMetrics: ['*'],
+  });
 });
 
 test('patterns match the values that they match in Kafka', async () => {
@@ -46,5 +49,5 @@ test('patterns match the values that they match in Kafka', async () => {
   };
   for (const [name, match] of Object.entries(patterns))
     await subscribe(broker, name, { metrics: name, match });
-  expect((await ask(broker, id)).requestedMetrics).toEqual(['base64', 'dashes', 'last', 'unknown']);
+  expect((await request(broker, id)).requestedMetrics).toEqual(['base64', 'dashes', 'last', 'unknown']);
 });

@@ -3,7 +3,7 @@ import { type PushTelemetryRequest, zeroUuid } from '../../../protocol';
 import { labelsOfSeries } from '../../../src/telemetry/client-metrics/client-metrics';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { gauge, metricsData, sum } from '../../support/telemetry';
-import { ask, push, subscribe } from '../../support/telemetry-client';
+import { push, request, subscribe } from '../../support/telemetry-client';
 
 let broker: SimulatedBroker;
 
@@ -23,7 +23,7 @@ beforeEach(async () => {
 
 test('what a client reports is there, the latest value of each metric, until it is silent', async () => {
   await subscribe(broker, 'all', { metrics: '*', 'interval.ms': '1000' });
-  const { clientInstanceId, subscriptionId } = await ask(broker);
+  const { clientInstanceId, subscriptionId } = await request(broker);
   const report = (...metrics: Buffer[]) =>
     push(broker, { clientInstanceId, subscriptionId, metrics: metricsData({ client_rack: 'a' }, metrics) });
   expect(
@@ -55,7 +55,7 @@ test('reports that are refused', async () => {
   broker = await startSimulatedBroker({ 'telemetry.max.bytes': '100' });
   await subscribe(broker, 'all', { metrics: '*', 'interval.ms': '100' });
   expect(await push(broker, { clientInstanceId: zeroUuid })).toBe('INVALID_REQUEST');
-  const { clientInstanceId, subscriptionId } = await ask(broker);
+  const { clientInstanceId, subscriptionId } = await request(broker);
   const attempt = async (body: Partial<PushTelemetryRequest>): Promise<string> => {
     pass(100);
     return push(broker, { clientInstanceId, subscriptionId, ...body });
@@ -74,10 +74,10 @@ test('reports that are refused', async () => {
 
 test('only the metrics that the current subscriptions ask for are kept', async () => {
   const metrics = metricsData({}, [gauge('app.queue', 1), gauge('jvm.heap', 2)]);
-  const { clientInstanceId } = await ask(broker);
+  const { clientInstanceId } = await request(broker);
   const report = async (): Promise<string[]> => {
     pass(300_000);
-    const { subscriptionId } = await ask(broker, clientInstanceId);
+    const { subscriptionId } = await request(broker, clientInstanceId);
     expect(await push(broker, { clientInstanceId, subscriptionId, metrics })).toBe('NONE');
     return reported();
   };

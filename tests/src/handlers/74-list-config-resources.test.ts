@@ -16,7 +16,7 @@ beforeAll(async () => {
 });
 
 async function list(version: number, resourceTypes: readonly number[]) {
-  const { errorCode, configResources } = await broker.ask(
+  const { errorCode, configResources } = await broker.request(
     ListConfigResourcesRequest,
     ListConfigResourcesResponse,
     version,

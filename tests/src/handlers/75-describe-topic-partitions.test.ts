@@ -17,10 +17,10 @@ beforeEach(async () => {
   await createTopic(broker, 'a', { partitions: 2 });
 });
 
-const ask = (body: Partial<InputOf<typeof DescribeTopicPartitionsRequest>>) =>
-  broker.ask(DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, 0, { topics: [], ...body });
+const request = (body: Partial<InputOf<typeof DescribeTopicPartitionsRequest>>) =>
+  broker.request(DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, 0, { topics: [], ...body });
 
-type Page = Awaited<ReturnType<typeof ask>>;
+type Page = Awaited<ReturnType<typeof request>>;
 const summary = ({ topics, nextCursor }: Page): string[] => [
   ...topics.map(
     ({ name, errorCode, partitions }) =>
@@ -30,7 +30,7 @@ const summary = ({ topics, nextCursor }: Page): string[] => [
 ];
 
 test('returns topics sorted by name, with leaders and operations', async () => {
-  const page = await ask({ topics: [{ name: 'b' }, { name: 'missing' }, { name: 'a' }] });
+  const page = await request({ topics: [{ name: 'b' }, { name: 'missing' }, { name: 'a' }] });
   expect(summary(page)).toEqual(['a 0 [0,1]', 'b 0 [0,1,2]', 'missing 3 []', 'end']);
   expect(page.topics[0]!.partitions[0]).toMatchObject({ leaderId: 1, replicaNodes: [1], isrNodes: [1] });
   expect(page.topics[0]!.topicAuthorizedOperations).toBe(3576);
@@ -40,7 +40,7 @@ test('without names returns all topics, in pages with a cursor', async () => {
   let cursor: Page['nextCursor'] = null;
   const pages: string[][] = [];
   do {
-    const page: Page = await ask({ responsePartitionLimit: 2, cursor });
+    const page: Page = await request({ responsePartitionLimit: 2, cursor });
     pages.push(summary(page));
     cursor = page.nextCursor;
   } while (cursor !== null);
@@ -52,15 +52,15 @@ test('without names returns all topics, in pages with a cursor', async () => {
 });
 
 test('a limit below 1 counts as 1; a bad cursor is INVALID_REQUEST', async () => {
-  expect(summary(await ask({ responsePartitionLimit: 0 }))).toEqual(['a 0 [0]', 'next a 1']);
-  const bad = await ask({ topics: [{ name: 'a' }], cursor: { topicName: 'zzz', partitionIndex: 0 } });
+  expect(summary(await request({ responsePartitionLimit: 0 }))).toEqual(['a 0 [0]', 'next a 1']);
+  const bad = await request({ topics: [{ name: 'a' }], cursor: { topicName: 'zzz', partitionIndex: 0 } });
   expect(bad.topics).toMatchObject([{ name: 'a', errorCode: ErrorCode.INVALID_REQUEST }]);
-  const negative = await ask({ topics: [{ name: 'a' }], cursor: { topicName: 'a', partitionIndex: -1 } });
+  const negative = await request({ topics: [{ name: 'a' }], cursor: { topicName: 'a', partitionIndex: -1 } });
   expect(negative.topics).toMatchObject([{ name: 'a', errorCode: ErrorCode.INVALID_REQUEST }]);
 });
 
 test('returns authorized operations for a missing topic too', async () => {
-  const { topics } = await ask({ topics: [{ name: 'missing' }] });
+  const { topics } = await request({ topics: [{ name: 'missing' }] });
   expect(topics).toMatchObject([
     { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, topicAuthorizedOperations: 3576 },
   ]);
@@ -72,10 +72,10 @@ test('a partition without a leader has no error', async () => {
   const assignments = [{ partitionIndex: 0, brokerIds: [2] }];
   const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
   const create = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
-  await cluster.ask(1, CreateTopicsRequest, CreateTopicsResponse, 7, create);
+  await cluster.request(1, CreateTopicsRequest, CreateTopicsResponse, 7, create);
   const describe = async () => {
     const body = { topics: [{ name: 't' }] };
-    const { topics } = await cluster.ask(
+    const { topics } = await cluster.request(
       1,
       DescribeTopicPartitionsRequest,
       DescribeTopicPartitionsResponse,

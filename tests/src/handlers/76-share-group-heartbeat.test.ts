@@ -42,7 +42,7 @@ test.each([
 ])('%s is INVALID_REQUEST', async (_what, body) => {
   const broker = await startShareBroker();
   const member = await ShareMember.connect(broker, 'm');
-  const answer = await member.beat({ subscribedTopicNames: ['t'], ...body });
-  expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, memberId: null });
-  expect(answer.errorMessage).not.toBeNull();
+  const response = await member.beat({ subscribedTopicNames: ['t'], ...body });
+  expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, memberId: null });
+  expect(response.errorMessage).not.toBeNull();
 });

@@ -8,7 +8,7 @@ test('shows members with their partitions; other groups are not found', async ()
   const topicId = await createTopic(broker, 't');
   const member = await ShareMember.join(broker, 'm');
   await commitOffsets(broker, 'other', 't', { 0: 1 });
-  const { groups } = await broker.ask(ShareGroupDescribeRequest, ShareGroupDescribeResponse, 1, {
+  const { groups } = await broker.request(ShareGroupDescribeRequest, ShareGroupDescribeResponse, 1, {
     groupIds: ['g', 'other', ''],
     includeAuthorizedOperations: false,
   });

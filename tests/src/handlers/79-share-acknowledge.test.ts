@@ -19,13 +19,13 @@ test('every version: accepted and rejected records are done, released ones are d
     await produceTo(broker, 't', batch(['a', 'b', 'c']));
     const { acquiredRecords } = await member.fetch(topicId);
     const first = Number(acquiredRecords[0]!.firstOffset);
-    const answer = await member.acknowledge(
+    const response = await member.acknowledge(
       topicId,
       [settled(first, first + 2, ACCEPT, RELEASE, REJECT)],
       {},
       version,
     );
-    expect(answer).toMatchObject({
+    expect(response).toMatchObject({
       errorCode: 0,
       acquisitionLockTimeoutMs: version < 2 ? 0 : 30_000,
       responses: [{ topicId, partitions: [{ partitionIndex: 0, errorCode: 0 }] }],

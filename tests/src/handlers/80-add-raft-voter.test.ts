@@ -7,7 +7,9 @@ test('a node that follows the metadata log gets a vote, and has it after a snaps
   });
   const add = async (nodeId: number, rest = {}) => {
     const request = { ...cluster.voter(nodeId), timeoutMs: 5_000, listeners: [], ...rest };
-    return errorName((await cluster.ask(2, AddRaftVoterRequest, AddRaftVoterResponse, 1, request)).errorCode);
+    return errorName(
+      (await cluster.request(2, AddRaftVoterRequest, AddRaftVoterResponse, 1, request)).errorCode,
+    );
   };
   expect(await add(1)).toBe('DUPLICATE_VOTER');
   expect(await add(4, { clusterId: 'other' })).toBe('INCONSISTENT_CLUSTER_ID');

@@ -5,7 +5,7 @@ test('voters go one by one, the leader too, as long as a living majority stays',
   const cluster = await MovingCluster.with([[4]], { nodeIds: [1, 2, 3, 4] });
   const remove = async (nodeId: number) =>
     errorName(
-      (await cluster.ask(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(nodeId)))
+      (await cluster.request(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(nodeId)))
         .errorCode,
     );
   expect(await remove(4)).toBe('VOTER_NOT_FOUND');

@@ -14,7 +14,7 @@ import { createTopic } from '../../support/topics';
 type Body = Partial<InputOf<typeof StreamsGroupHeartbeatRequest>>;
 
 const beat = (broker: SimulatedBroker, version: number, body: Body) =>
-  broker.ask(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, version, {
+  broker.request(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, version, {
     groupId: 'g',
     memberId: 'm',
     memberEpoch: 0,
@@ -69,9 +69,9 @@ test('every version: a member joins, its topics are created, it gets its tasks, 
 test('the status says why a topic cannot be created', async () => {
   const broker = await startGroupBroker(atOnce);
   await createTopic(broker, 't');
-  const asked = joiningStreams('t', 'g');
-  asked.topology.subtopologies[0]!.stateChangelogTopics[0]!.topicConfigs[0]!.value = 'nonsense';
-  const { status } = await beat(broker, 1, asked);
+  const requested = joiningStreams('t', 'g');
+  requested.topology.subtopologies[0]!.stateChangelogTopics[0]!.topicConfigs[0]!.value = 'nonsense';
+  const { status } = await beat(broker, 1, requested);
   expect(status).toEqual([
     {
       statusCode: 3,

@@ -14,7 +14,7 @@ test('every version: the topology, and each member with its tasks', async () => 
   const broker = await startGroupBroker({ 'group.streams.initial.rebalance.delay.ms': '0' });
   await createTopic(broker, 't', { partitions: 2 });
   await createTopic(broker, 'g-counts-changelog', { partitions: 2 });
-  await broker.ask(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, 1, {
+  await broker.request(StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, 1, {
     groupId: 'g',
     memberId: 'm',
     memberEpoch: 0,
@@ -24,11 +24,16 @@ test('every version: the topology, and each member with its tasks', async () => 
     ...joiningStreams('t', 'g'),
   });
   for (const version of servedVersions(89)) {
-    const { groups } = await broker.ask(StreamsGroupDescribeRequest, StreamsGroupDescribeResponse, version, {
-      groupIds: ['g', 'missing'],
-      includeAuthorizedOperations: false,
-      includeTopologyDescription: version > 0,
-    });
+    const { groups } = await broker.request(
+      StreamsGroupDescribeRequest,
+      StreamsGroupDescribeResponse,
+      version,
+      {
+        groupIds: ['g', 'missing'],
+        includeAuthorizedOperations: false,
+        includeTopologyDescription: version > 0,
+      },
+    );
     const tasks = {
       activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
       standbyTasks: [],

@@ -12,27 +12,27 @@ test('every version: the start of each partition, and how many records need a de
   await member.fetch(topicId);
   await member.acknowledge(topicId, [settled(0, 0, 1), settled(2, 2, 1)]);
   for (const version of servedVersions(90)) {
-    const ask = async (topics: { topicName: string; partitions: number[] }[] | null) => {
-      const asked = { groups: [{ groupId: 'g', topics }] };
-      const answer = await broker.ask(
+    const request = async (topics: { topicName: string; partitions: number[] }[] | null) => {
+      const requested = { groups: [{ groupId: 'g', topics }] };
+      const response = await broker.request(
         DescribeShareGroupOffsetsRequest,
         DescribeShareGroupOffsetsResponse,
         version,
-        asked,
+        requested,
       );
-      return answer.groups[0]!;
+      return response.groups[0]!;
     };
     const partition = { partitionIndex: 0, startOffset: 0, errorCode: 0, ...(version > 0 && { lag: 2 }) };
     const topics = [{ topicName: 't', topicId, partitions: [partition] }];
-    expect(await ask(null)).toMatchObject({ errorCode: 0, topics });
-    expect(await ask([{ topicName: 't', partitions: [0] }])).toMatchObject({ errorCode: 0, topics });
+    expect(await request(null)).toMatchObject({ errorCode: 0, topics });
+    expect(await request([{ topicName: 't', partitions: [0] }])).toMatchObject({ errorCode: 0, topics });
   }
 });
 
 test('an unknown group has begun to read nothing', async () => {
   const broker = await startShareBroker();
-  const asked = { groups: [{ groupId: 'none', topics: null }] };
+  const requested = { groups: [{ groupId: 'none', topics: null }] };
   expect(
-    await broker.ask(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse, 1, asked),
+    await broker.request(DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse, 1, requested),
   ).toMatchObject({ groups: [{ groupId: 'none', errorCode: 0, topics: [] }] });
 });

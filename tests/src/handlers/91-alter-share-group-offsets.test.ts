@@ -4,7 +4,7 @@ import type { SimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
 
 const alter = (broker: SimulatedBroker, startOffset: number, topicName = 't') =>
-  broker.ask(AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse, 0, {
+  broker.request(AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse, 0, {
     groupId: 'g',
     topics: [{ topicName, partitions: [{ partitionIndex: 0, startOffset }] }],
   });

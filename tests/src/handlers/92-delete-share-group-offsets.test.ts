@@ -13,7 +13,7 @@ test('a group without members forgets a topic', async () => {
   const topicId = await createTopic(broker, 't');
   const member = await ShareMember.join(broker, 'm');
   const forget = (topicName: string) =>
-    broker.ask(DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse, 0, {
+    broker.request(DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse, 0, {
       groupId: 'g',
       topics: [{ topicName }],
     });
@@ -23,7 +23,7 @@ test('a group without members forgets a topic', async () => {
     errorCode: 0,
     responses: [{ topicName: 't', topicId, errorCode: 0 }],
   });
-  const { groups } = await broker.ask(
+  const { groups } = await broker.request(
     DescribeShareGroupOffsetsRequest,
     DescribeShareGroupOffsetsResponse,
     1,

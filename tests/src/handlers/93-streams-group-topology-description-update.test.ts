@@ -7,7 +7,7 @@ import { startSimulatedBroker } from '../../support/simulated-broker';
 
 test('answers as a Kafka without a plug-in for topologies', async () => {
   const broker = await startSimulatedBroker();
-  const answer = await broker.ask(
+  const response = await broker.request(
     StreamsGroupTopologyDescriptionUpdateRequest,
     StreamsGroupTopologyDescriptionUpdateResponse,
     0,
@@ -18,7 +18,7 @@ test('answers as a Kafka without a plug-in for topologies', async () => {
       topologyDescription: { subtopologies: [], globalStores: [] },
     },
   );
-  expect(answer).toMatchObject({
+  expect(response).toMatchObject({
     errorCode: ErrorCode.UNSUPPORTED_VERSION,
     errorMessage: expect.stringContaining('plugin'),
   });

@@ -19,7 +19,7 @@ const configOf = (nodeId: number) => ({
 test('controllers get no replicas, and clients hear neither of them nor of a dead broker', async () => {
   const cluster = await MovingCluster.with([[4, 5]], { configOf });
   const shown = async () => {
-    const { brokers, controllerId, topics } = await cluster.ask(4, MetadataRequest, MetadataResponse, 9, {
+    const { brokers, controllerId, topics } = await cluster.request(4, MetadataRequest, MetadataResponse, 9, {
       topics: [{ name: 'new' }],
       allowAutoTopicCreation: true,
     });
@@ -39,12 +39,15 @@ test('a controller is forgotten when it has no vote and is down', async () => {
   const cluster = await MovingCluster.with([[4, 5]], { configOf });
   const unregister = async (controllerId: number) =>
     errorName(
-      (await cluster.ask(4, UnregisterControllerRequest, UnregisterControllerResponse, 0, { controllerId }))
-        .errorCode,
+      (
+        await cluster.request(4, UnregisterControllerRequest, UnregisterControllerResponse, 0, {
+          controllerId,
+        })
+      ).errorCode,
     );
   expect([await unregister(9), await unregister(4)]).toEqual(Array(2).fill('CONTROLLER_ID_NOT_REGISTERED'));
   expect(await unregister(3)).toBe('INVALID_REQUEST');
-  await cluster.ask(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(3));
+  await cluster.request(4, RemoveRaftVoterRequest, RemoveRaftVoterResponse, 0, cluster.voter(3));
   expect(await unregister(3)).toBe('INVALID_REQUEST');
   await cluster.stop(3);
   await cluster.pass(500);

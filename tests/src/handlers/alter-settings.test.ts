@@ -37,10 +37,15 @@ function start(overrides = {}, machine?: SimulatedMachine, world = createWorld(1
 
 async function alter(broker: SimulatedBroker, values: Record<string, string>, validateOnly = false) {
   const configs = Object.entries(values).map(([name, value]) => ({ name, configOperation: 0, value }));
-  const { responses } = await broker.ask(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
-    resources: [{ resourceType: BROKER, resourceName: '1', configs }],
-    validateOnly,
-  });
+  const { responses } = await broker.request(
+    IncrementalAlterConfigsRequest,
+    IncrementalAlterConfigsResponse,
+    1,
+    {
+      resources: [{ resourceType: BROKER, resourceName: '1', configs }],
+      validateOnly,
+    },
+  );
   return responses[0]!;
 }
 

@@ -56,12 +56,12 @@ async function commit(
     })),
   }));
   const nobody = { generationId: -1, memberId: '', groupInstanceId: null, retentionTimeMs: -1 };
-  const answer = await world.until(
+  const response = await world.until(
     new Promise<CommittedOffsets>((done) =>
       world.broker.services.groups.commitOffsets({ groupId, ...nobody, canMissGroup: true, topics }, done),
     ),
   );
-  expect(answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))).toEqual(
+  expect(response.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))).toEqual(
     topics.flatMap(({ partitions }) => partitions.map(() => 0)),
   );
 }

@@ -17,7 +17,7 @@ beforeEach(async () => {
 });
 afterEach(() => admin.close());
 
-function ask(
+function send(
   path: string,
   method = 'GET',
 ): Promise<{ status: number; type: string | undefined; body: string }> {
@@ -42,17 +42,17 @@ function ask(
 }
 
 test('answers each path with status and content type', async () => {
-  expect(await ask('/livez')).toEqual({ status: 200, type: 'text/plain; charset=utf-8', body: 'live\n' });
-  expect(await ask('/readyz?verbose')).toMatchObject({ status: 503, body: 'starting\n' });
-  expect(await ask('/metrics')).toMatchObject({
+  expect(await send('/livez')).toEqual({ status: 200, type: 'text/plain; charset=utf-8', body: 'live\n' });
+  expect(await send('/readyz?verbose')).toMatchObject({ status: 503, body: 'starting\n' });
+  expect(await send('/metrics')).toMatchObject({
     status: 200,
     type: 'text/plain; version=0.0.4; charset=utf-8',
     body: expect.stringContaining('\nnodejs_heap_size_used_bytes '),
   });
-  expect(await ask('/version')).toMatchObject({ type: 'application/json; charset=utf-8' });
-  expect(await ask('/x')).toMatchObject({ status: 404 });
-  expect(await ask('/livez', 'HEAD')).toMatchObject({ status: 200, body: '' });
-  expect(await ask('/livez', 'POST')).toMatchObject({ status: 405, body: '' });
+  expect(await send('/version')).toMatchObject({ type: 'application/json; charset=utf-8' });
+  expect(await send('/x')).toMatchObject({ status: 404 });
+  expect(await send('/livez', 'HEAD')).toMatchObject({ status: 200, body: '' });
+  expect(await send('/livez', 'POST')).toMatchObject({ status: 405, body: '' });
 });
 
 test('a port in use is an error with the address', async () => {
@@ -125,7 +125,7 @@ test('close also closes open connections', async () => {
   const socket = connect(admin.port, '127.0.0.1');
   const closed = new Promise((over) => socket.once('close', over));
   await new Promise<void>((sent) => socket.write('GET /livez HTTP/1.1\r\nhost: x\r\n\r\n', () => sent()));
-  await new Promise((answered) => socket.once('data', answered));
+  await new Promise((responded) => socket.once('data', responded));
   await admin.close();
   await closed;
 });
@@ -137,6 +137,6 @@ test('a token is wanted where one is set', async () => {
     () => [],
     optionsWith({ 'admin.token': 'secret' }),
   );
-  expect(await ask('/livez')).toMatchObject({ status: 200 });
-  expect(await ask('/metrics')).toMatchObject({ status: 401, body: 'admin.token is missing or wrong\n' });
+  expect(await send('/livez')).toMatchObject({ status: 200 });
+  expect(await send('/metrics')).toMatchObject({ status: 401, body: 'admin.token is missing or wrong\n' });
 });

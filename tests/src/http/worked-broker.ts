@@ -21,7 +21,7 @@ export async function workedBroker(): Promise<BrokerWorld> {
   await world.start();
   await world.create([{ name: 'orders' }, { name: '__consumer_offsets', numPartitions: 1 }]);
   const client = await MemoryClient.connect(world.world, PORT, world.machine.address);
-  const ask = async <F extends Fields>(
+  const request = async <F extends Fields>(
     message: Message<F>,
     version: number,
     body: InputOf<Message<F>>,
@@ -30,13 +30,13 @@ export async function workedBroker(): Promise<BrokerWorld> {
     client.send(message, version, body);
     await elapseUntil(world.world, () => client.frames.length > before);
   };
-  await ask(AlterClientQuotasRequest, 1, quotas);
-  await ask(ApiVersionsRequest, 3, { clientSoftwareName: 'kafkajs', clientSoftwareVersion: '2.2.4' });
-  await ask(MetadataRequest, 9, { topics: null, allowAutoTopicCreation: false });
-  await ask(ProduceRequest, 9, produced('orders'));
-  await ask(ProduceRequest, 9, produced('unknown'));
-  await ask(FetchRequest, 11, fetched);
-  await ask(OffsetCommitRequest, 7, committed);
+  await request(AlterClientQuotasRequest, 1, quotas);
+  await request(ApiVersionsRequest, 3, { clientSoftwareName: 'kafkajs', clientSoftwareVersion: '2.2.4' });
+  await request(MetadataRequest, 9, { topics: null, allowAutoTopicCreation: false });
+  await request(ProduceRequest, 9, produced('orders'));
+  await request(ProduceRequest, 9, produced('unknown'));
+  await request(FetchRequest, 11, fetched);
+  await request(OffsetCommitRequest, 7, committed);
   return world;
 }
 

@@ -1,9 +1,9 @@
 import { ErrorCode, errorName } from '../../../protocol';
 import { textBatch, topicConfig } from '../../support/fixtures';
 import {
-  Answer,
   OTHER_TOPIC_ID,
   PartitionWorld,
+  Reply,
   recordsIn,
   shown,
   TOPIC_ID,
@@ -67,32 +67,32 @@ function unreplayed(): PartitionWorld {
 test('a log that cannot be read when it is opened is KAFKA_STORAGE_ERROR, also after a full disk has space again', () => {
   const world = unreplayed();
   world.faults.readErrorRate = 1;
-  const opened = new Answer<{ error: Error | null }>();
+  const opened = new Reply<{ error: Error | null }>();
   const spec = { topicId: TOPIC_ID, topicName: 't', index: 0, replicas: [1], config: topicConfig() };
   world.partitions.create(spec, (error) => opened.take({ error }));
   world.until(() => opened.isThere);
   world.faults.readErrorRate = 0;
   expect(opened.value!.error).toMatchObject({ code: 'EIO' });
   const partition = world.partitions.get(TOPIC_ID, 0)!;
-  const answers = () => [
+  const responses = () => [
     errorName(partition.checkLeader(-1)),
     errorName(world.fetch(partition, 0).errorCode),
     shown(world.append(partition, textBatch('a=1'))),
   ];
   const refused = ['KAFKA_STORAGE_ERROR', 'KAFKA_STORAGE_ERROR', 'KAFKA_STORAGE_ERROR'];
-  expect(answers()).toEqual(refused);
+  expect(responses()).toEqual(refused);
 
   const other = world.create(0, undefined, OTHER_TOPIC_ID);
   world.faults.failNext.push({ operation: 'write', path: /journal/, code: 'ENOSPC' });
   expect(shown(world.append(other, textBatch('b=2')))).toBe('KAFKA_STORAGE_ERROR');
   world.pass(10_000);
   expect(shown(world.append(other, textBatch('c=3')))).toBe('NONE 1');
-  expect(answers()).toEqual(refused);
+  expect(responses()).toEqual(refused);
 });
 
 test('a topic that is deleted while its log is opened answers the clients that wait for its leader', () => {
   const world = unreplayed();
-  const opened = new Answer<{ error: Error | null }>();
+  const opened = new Reply<{ error: Error | null }>();
   const spec = { topicId: TOPIC_ID, topicName: 't', index: 0, replicas: [1], config: topicConfig() };
   world.partitions.create(spec, (error) => opened.take({ error }));
   expect(opened.isThere).toBe(false);

@@ -55,7 +55,7 @@ test('a fetch between the high watermark and the end is empty and no error', () 
   const world = new PartitionWorld();
   const partition = filled(world);
   world.faults.latencyMs = 60_000;
-  world.ask(partition, textBatch('f=6'), { acks: 0 });
+  world.request(partition, textBatch('f=6'), { acks: 0 });
   world.pass(10);
   expect([partition.highWatermark, partition.endOffset]).toEqual([5, 6]);
   expect(recordsIn(world.fetch(partition, 5))).toBe('');
@@ -205,10 +205,10 @@ describe('a parked fetch', () => {
     const partition = world.create();
     const { wokenMs } = parked(world, [{ partition, offset: 0 }], { waitMs: 100_000_000 });
     world.faults.latencyMs = 600_000;
-    const answer = world.ask(partition, textBatch('a=1'), { timeoutMs: 100_000_000 });
+    const response = world.request(partition, textBatch('a=1'), { timeoutMs: 100_000_000 });
     world.pass(1000);
     expect(wokenMs()).toBe(-1);
-    world.until(() => answer.isThere);
+    world.until(() => response.isThere);
     world.pass(0);
     expect(wokenMs()).toBe(world.scheduler.nowMs);
   });

@@ -2,7 +2,7 @@ import { ErrorCode, errorName } from '../../../protocol';
 import type { PartitionReplica } from '../../../src/partition/replica/partition';
 import type { DeleteRecordsOutcome, OffsetOutcome } from '../../../src/partition/types';
 import { textBatch, topicConfig } from '../../support/fixtures';
-import { Answer, PartitionWorld, TOPIC_ID } from '../../support/partition-world';
+import { PartitionWorld, Reply, TOPIC_ID } from '../../support/partition-world';
 
 const START_MS = 1_767_225_600_000;
 
@@ -26,10 +26,10 @@ function filled(world: PartitionWorld): PartitionReplica {
 test('the special timestamps', () => {
   const world = new PartitionWorld();
   const partition = filled(world);
-  const answers = [-1, -2, -3, -4, -5, -6].map((timestamp) => {
+  const responses = [-1, -2, -3, -4, -5, -6].map((timestamp) => {
     return `${timestamp}: ${show(world.listOffset(partition, timestamp))}`;
   });
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     '-1: 6 at -1 epoch 2',
     '-2: 0 at -1 epoch 1',
     '-3: 1 at +50 epoch 1',
@@ -42,17 +42,17 @@ test('the special timestamps', () => {
 test('an empty log', () => {
   const world = new PartitionWorld();
   const partition = world.create();
-  const answers = [-1, -2, -3, 0].map((timestamp) => show(world.listOffset(partition, timestamp)));
-  expect(answers).toEqual(['0 at -1 epoch 1', '0 at -1 epoch 1', '-1 at -1 epoch -1', '-1 at -1 epoch -1']);
+  const responses = [-1, -2, -3, 0].map((timestamp) => show(world.listOffset(partition, timestamp)));
+  expect(responses).toEqual(['0 at -1 epoch 1', '0 at -1 epoch 1', '-1 at -1 epoch -1', '-1 at -1 epoch -1']);
 });
 
 test('a time finds the first record at or after it, also inside a compressed batch', () => {
   const world = new PartitionWorld();
   const partition = filled(world);
-  const answers = [0, 10, 11, 21, 35, 51].map((plusMs) => {
+  const responses = [0, 10, 11, 21, 35, 51].map((plusMs) => {
     return `+${plusMs}: ${show(world.listOffset(partition, START_MS + plusMs))}`;
   });
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     '+0: 0 at +10 epoch 1',
     '+10: 0 at +10 epoch 1',
     '+11: 1 at +50 epoch 1',
@@ -75,14 +75,14 @@ test('a batch whose first records are too old is searched by record', () => {
 test('a time does not find deleted records, also if the log begins in the middle of a batch', () => {
   const world = new PartitionWorld();
   const partition = filled(world);
-  const answers = [1, 2, 4].map((offset) => {
-    const deleted = new Answer<DeleteRecordsOutcome>();
+  const responses = [1, 2, 4].map((offset) => {
+    const deleted = new Reply<DeleteRecordsOutcome>();
     partition.deleteRecords({ offset, timeoutMs: 5_000 }, deleted.take);
     world.until(() => deleted.value !== null);
     const found = [0, 45].map((plusMs) => show(world.listOffset(partition, START_MS + plusMs)));
     return `from ${deleted.value!.lowWatermark}: ${found.join(', ')}`;
   });
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     'from 1: 1 at +50 epoch 1, 1 at +50 epoch 1',
     'from 2: 2 at +20 epoch 1, -1 at -1 epoch -1',
     'from 4: 4 at +35 epoch 1, -1 at -1 epoch -1',
@@ -101,13 +101,13 @@ test('the end is OFFSET_NOT_AVAILABLE until the leader has committed an entry of
   const partition = world.partitions.get(TOPIC_ID, 0)!;
   world.until(() => partition.isLeader);
   expect(partition.isReady).toBe(false);
-  const asked = [-1, -3, START_MS, -2].map((timestamp) => {
-    const answer = new Answer<OffsetOutcome>();
-    partition.listOffset({ timestamp, isolation: 'read_uncommitted', currentLeaderEpoch: -1 }, answer.take);
-    return show(answer.value!);
+  const requested = [-1, -3, START_MS, -2].map((timestamp) => {
+    const response = new Reply<OffsetOutcome>();
+    partition.listOffset({ timestamp, isolation: 'read_uncommitted', currentLeaderEpoch: -1 }, response.take);
+    return show(response.value!);
   });
   const notAvailable = 'OFFSET_NOT_AVAILABLE';
-  expect(asked).toEqual([notAvailable, notAvailable, notAvailable, '0 at -1 epoch 1']);
+  expect(requested).toEqual([notAvailable, notAvailable, notAvailable, '0 at -1 epoch 1']);
   // The high watermark of the saved state can be read: it never moves back.
   expect([partition.highWatermark, partition.endOffset]).toEqual([6, 6]);
   world.until(() => partition.isReady);

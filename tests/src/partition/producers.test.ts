@@ -1,6 +1,6 @@
 import { expireProducers, proposeLogStart } from '../../../src/partition/replica/commands';
 import { textBatch, topicConfig } from '../../support/fixtures';
-import { Answer, PartitionWorld, shown } from '../../support/partition-world';
+import { PartitionWorld, Reply, shown } from '../../support/partition-world';
 
 // The first id of a cluster is 0.
 const producer = (sequence: number, epoch = 0, producerId = 0) => ({
@@ -38,11 +38,11 @@ test('gaps, older epochs and new epochs', () => {
 test('five requests in flight are checked against each other', () => {
   const world = new PartitionWorld();
   const partition = world.create();
-  const asked = [0, 1, 3, 4, 1, 2].map((sequence) => {
-    return world.ask(partition, textBatch(`k=${sequence}`, producer(sequence)));
+  const requested = [0, 1, 3, 4, 1, 2].map((sequence) => {
+    return world.request(partition, textBatch(`k=${sequence}`, producer(sequence)));
   });
-  world.until(() => asked.every((answer) => answer.isThere));
-  expect(asked.map((answer) => shown(answer.value!))).toEqual([
+  world.until(() => requested.every((response) => response.isThere));
+  expect(requested.map((response) => shown(response.value!))).toEqual([
     'NONE 0',
     'NONE 1',
     'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -58,18 +58,18 @@ test('a duplicate is not acknowledged before the first batch is durable', () => 
   const partition = world.create();
   world.faults.latencyMs = 600_000;
   const timeoutMs = 100_000_000;
-  const first = world.ask(partition, textBatch('a=1', producer(0)), { timeoutMs });
+  const first = world.request(partition, textBatch('a=1', producer(0)), { timeoutMs });
   const again = [-1, 1, 0].map((acks) => {
-    return world.ask(partition, textBatch('a=1', producer(0)), { timeoutMs, acks: acks as -1 | 0 | 1 });
+    return world.request(partition, textBatch('a=1', producer(0)), { timeoutMs, acks: acks as -1 | 0 | 1 });
   });
-  const impatient = world.ask(partition, textBatch('a=1', producer(0)), { timeoutMs: 50 });
+  const impatient = world.request(partition, textBatch('a=1', producer(0)), { timeoutMs: 50 });
   world.pass(1000);
-  expect([first, ...again].map((answer) => answer.isThere)).toEqual([false, false, false, true]);
+  expect([first, ...again].map((response) => response.isThere)).toEqual([false, false, false, true]);
   expect(shown(impatient.value!)).toBe('REQUEST_TIMED_OUT');
 
   world.until(() => first.isThere);
   world.pass(0);
-  expect(again.map((answer) => shown(answer.value!))).toEqual(['NONE 0', 'NONE 0', 'NONE 0']);
+  expect(again.map((response) => shown(response.value!))).toEqual(['NONE 0', 'NONE 0', 'NONE 0']);
   expect(partition.endOffset).toBe(1);
 });
 
@@ -166,14 +166,14 @@ test('after a crash during an append, the log and the state of its producers agr
     const world = new PartitionWorld({}, run);
     let partition = world.create();
     world.append(partition, textBatch('k=0', producer(0)));
-    const answer = world.ask(partition, textBatch('k=1', producer(1)));
+    const response = world.request(partition, textBatch('k=1', producer(1)));
     for (let i = 0; i < events; i++) world.scheduler.step();
-    const wasAcknowledged = answer.isThere;
+    const wasAcknowledged = response.isThere;
     world.crash('power');
     partition = world.create();
     if (wasAcknowledged) expect(partition.endOffset).toBe(2);
     if (partition.endOffset === 1) lost++;
-    const again = new Answer<string>();
+    const again = new Reply<string>();
     const outcome = world.append(partition, textBatch('k=1', producer(1)));
     again.take(shown(outcome));
     expect(again.value).toBe('NONE 1');

@@ -35,10 +35,10 @@ test('a power cut before the sync loses acknowledged records of that topic, and 
 test('above write.caching.max.bytes an append waits for the sync', () => {
   const world = new PartitionWorld();
   const partition = world.create(0, cached);
-  const answer = world.ask(partition, textBatch(`a=${'x'.repeat(2000)}`));
+  const response = world.request(partition, textBatch(`a=${'x'.repeat(2000)}`));
   world.pass(0);
-  expect(answer.isThere).toBe(false);
-  world.until(() => answer.isThere);
+  expect(response.isThere).toBe(false);
+  world.until(() => response.isThere);
   world.crash();
   expect(world.create(0, cached).highWatermark).toBe(1);
 });

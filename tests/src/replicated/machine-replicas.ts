@@ -89,7 +89,7 @@ export class MachineReplicas<M extends Machine> {
       cluster.network.heal();
       this.#compare();
     }
-    for (const { machine } of this.runtimes.values()) this.#startAnew(machine);
+    for (const { machine } of this.runtimes.values()) this.#startAgain(machine);
   }
 
   #attach(nodeId: number): void {
@@ -135,7 +135,7 @@ export class MachineReplicas<M extends Machine> {
   }
 
   /** Replays parts of the log, the last record perhaps within a batch, and after each reset from the beginning. */
-  #startAnew(machine: M): void {
+  #startAgain(machine: M): void {
     const { extraCount, newMachine, stateOf } = this.#options;
     const log = this.#committed();
     for (let part = 0; part < 10; part++) {

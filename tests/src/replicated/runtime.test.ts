@@ -11,7 +11,7 @@ test('the next operation sees a write at once, its client when it is committed',
   world.operate('second', writing('b=3 a'));
   expect(world.machine.text).toBe('b=3');
   expect(world.answers).toEqual([]);
-  world.untilAnswered(2);
+  world.untilResponse(2);
   expect(world.answers).toEqual(['first:  + a=1 b=2', 'second: a=1 b=2 + b=3 a']);
   expect(world.machine.committedOffset).toBe(4);
 });
@@ -24,7 +24,7 @@ test('a read waits only for the writes that it saw', () => {
   world.operate('write', writing('a=1'));
   world.operate('read-1', reading);
   expect(world.answers.length).toBe(1);
-  world.untilAnswered(3);
+  world.untilResponse(3);
   expect(world.answers.slice(1)).toEqual(['write:  + a=1', 'read-1: a=1']);
 });
 
@@ -36,7 +36,7 @@ test('operations that a response starts run in order', () => {
     world.operate('nested read', reading);
   });
   world.operate('read', reading);
-  world.untilAnswered(4);
+  world.untilResponse(4);
   expect(world.answers).toEqual(['write', 'read: a=1', 'nested: a=1 + b=2', 'nested read: a=1 b=2']);
 });
 
@@ -45,7 +45,7 @@ test('an operation that is too large changes nothing', () => {
   world.operate('large', writing(`a=${'x'.repeat(300)}`));
   expect(world.answers).toEqual([`large: refused ${ErrorCode.RECORD_LIST_TOO_LARGE}`]);
   world.operate('small', writing('a=1'));
-  world.untilAnswered(2);
+  world.untilResponse(2);
   expect(world.machine.text).toBe('a=1');
   expect(world.machine.resets).toBe(0);
 });
@@ -54,7 +54,7 @@ test('no operation runs before the log is replayed and this replica leads', () =
   const partitions = new PartitionWorld();
   const before = ready(partitions);
   before.operate('write', writing('a=1'));
-  before.untilAnswered(1);
+  before.untilResponse(1);
   partitions.crash();
   const world = new RuntimeWorld(partitions);
   if (!world.runtime.isReady) {
@@ -72,13 +72,13 @@ test('a write that fails returns the machine to the committed state', () => {
   const partitions = new PartitionWorld();
   const world = ready(partitions);
   world.operate('kept', writing('a=1'));
-  world.untilAnswered(1);
+  world.untilResponse(1);
   partitions.faults.spaceSizeBytes = 0;
   partitions.faults.failNext.push({ operation: 'write', path: /./, code: 'ENOSPC' });
   world.operate('lost', writing('a=2'));
   world.operate('read', reading);
   expect(world.machine.text).toBe('a=2');
-  world.untilAnswered(3);
+  world.untilResponse(3);
   expect(world.answers.slice(1)).toEqual([
     `lost: refused ${ErrorCode.KAFKA_STORAGE_ERROR}`,
     `read: refused ${ErrorCode.KAFKA_STORAGE_ERROR}`,
@@ -94,7 +94,7 @@ test('a write that fails returns the machine to the committed state', () => {
   world.untilReady();
   expect(world.machine.text).toBe('a=2');
   world.operate('after', writing('b=3'));
-  world.untilAnswered(5);
+  world.untilResponse(5);
   expect(world.answers.at(-1)).toBe('after: a=2 + b=3');
 });
 
@@ -104,7 +104,7 @@ test('an invalid record takes the machine out of service', () => {
   const log = partitions.create();
   log.listen(null);
   before.operate('good', writing('a=1'));
-  before.untilAnswered(1);
+  before.untilResponse(1);
   // The machine does not replay its own records: the invalid one fails in a replay.
   expect(() => before.operate('bad', writing('b=poison'))).toThrow('poison at 1');
   partitions.until(() => log.highWatermark === 2);
@@ -130,7 +130,7 @@ test('an operation may apply its records itself, once they are proposed', () => 
   world.operate('first', applied('a=1 b=2'));
   world.operate('second', applied('a=3'));
   expect(world.machine.text).toBe('by=hand');
-  world.untilAnswered(3);
+  world.untilResponse(3);
   expect(offsets).toEqual([0, 2]);
   expect(world.machine.committedOffset).toBe(3);
   world.partitions.crash();
@@ -147,7 +147,7 @@ test.each([
     const world = ready(partitions);
     Object.assign(world.machine, { isMoreThanItsLog: more });
     world.operate('write', writing('a=1'));
-    world.untilAnswered(1);
+    world.untilResponse(1);
     partitions.partitions.delete(TOPIC_ID);
     expect(world.runtime.isReady).toBe(false);
     expect(world.machine.resets).toBe(resets);
@@ -159,7 +159,7 @@ test('an operation that waits too long is refused, and the state is kept', () =>
   const world = new RuntimeWorld(new PartitionWorld(), 1 << 20, 5_000).untilReady();
   const { partitions } = world;
   world.operate('quick', writing('a=1'));
-  world.untilAnswered(1);
+  world.untilResponse(1);
   partitions.faults.latencyMs = 600_000;
   world.operate('first', writing('a=2'));
   partitions.pass(2_000);

@@ -86,7 +86,7 @@ export class RuntimeWorld {
     return this;
   }
 
-  untilAnswered(count: number): void {
+  untilResponse(count: number): void {
     this.partitions.until(() => this.answers.length >= count);
   }
 }

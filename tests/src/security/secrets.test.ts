@@ -35,8 +35,8 @@ const settings = {
 };
 
 const seen: string[] = [];
-const note = (answer: unknown): void =>
-  void seen.push(JSON.stringify(answer, (_, value) => (typeof value === 'bigint' ? String(value) : value)));
+const note = (response: unknown): void =>
+  void seen.push(JSON.stringify(response, (_, value) => (typeof value === 'bigint' ? String(value) : value)));
 
 /** In the forms in which a secret could stand in an answer. */
 function foundIn(text: string): readonly string[] {
@@ -92,8 +92,8 @@ test('no secret is in the log, in answers, in metrics or in explanations', async
   note(await describeCredentials(alice, []));
   const { adminPort } = broker;
   for (const path of ['/metrics', '/version', '/readyz', '/x']) {
-    const asked = { headers: { authorization: `Bearer ${secrets.token}` } };
-    note(await (await fetch(`http://127.0.0.1:${adminPort}${path}`, asked)).text());
+    const requested = { headers: { authorization: `Bearer ${secrets.token}` } };
+    note(await (await fetch(`http://127.0.0.1:${adminPort}${path}`, requested)).text());
     note(await (await fetch(`http://127.0.0.1:${adminPort}${path}`)).text());
   }
   note(await broker.test.explain({ disk: true }));

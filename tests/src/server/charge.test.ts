@@ -17,7 +17,7 @@ import {
   ProduceResponse,
 } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
-import { decodeAnswer, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
+import { decodeReply, elapse, elapseUntil, type MemoryClient } from '../../support/memory-client';
 import { quotaTable, setQuotas } from '../../support/quotas';
 import { type SimulatedBroker, startSimulatedBroker } from '../../support/simulated-broker';
 import { batch, createTopic, produceTo } from '../../support/topics';
@@ -35,7 +35,7 @@ async function startWith(values: Readonly<Record<string, number>>): Promise<Simu
 }
 
 /** How long it took to get as many answers as requests were sent. */
-async function answered({ world }: SimulatedBroker, client: MemoryClient): Promise<number> {
+async function responded({ world }: SimulatedBroker, client: MemoryClient): Promise<number> {
   const sinceMs = world.scheduler.nowMs;
   await elapseUntil(world, () => client.frames.length === client.sent || client.isClosed, 60_000);
   return world.scheduler.nowMs - sinceMs;
@@ -60,13 +60,13 @@ test.each([1, 0])(
     // The rate of 2,000 bytes over ten windows is twice the quota.
     expect(client.frames.length).toBe(acks);
     if (acks === 1) {
-      const answer = decodeAnswer(ProduceResponse, 9, client.frames[0]!);
-      expect(answer.responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
-      expect(Math.round(answer.throttleTimeMs / 1_000)).toBe(11);
+      const response = decodeReply(ProduceResponse, 9, client.frames[0]!);
+      expect(response.responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+      expect(Math.round(response.throttleTimeMs / 1_000)).toBe(11);
     }
     const other = await broker.connect();
     other.send(ApiVersionsRequest, 0, {});
-    expect(await answered(broker, other)).toBeLessThan(5);
+    expect(await responded(broker, other)).toBeLessThan(5);
     await elapseUntil(broker.world, () => client.frames.length > acks, 12_000);
     expect(broker.world.scheduler.nowMs).toBeGreaterThan(10_500);
   },
@@ -83,7 +83,7 @@ test.each([-1, 0])('pipelined requests with acks %i are not stored beyond the qu
   await elapse(broker.world, 1_000, 10);
   // Ten windows allow 10,000 bytes, and the request that exceeds them is stored too.
   expect(broker.broker.services.counters.requests[0]! - before).toBe(3);
-  const throttled = client.frames.map((frame) => decodeAnswer(ProduceResponse, 9, frame).throttleTimeMs > 0);
+  const throttled = client.frames.map((frame) => decodeReply(ProduceResponse, 9, frame).throttleTimeMs > 0);
   expect(throttled).toEqual(acks === 0 ? [] : [false, false, true]);
 });
 
@@ -100,10 +100,10 @@ test('a consumer above its quota gets nothing, and all of it later', async () =>
       sessionEpoch,
       topics: [{ topic: 't', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 8_000 }] }],
     });
-    const waitedMs = await answered(broker, client);
-    const answer = decodeAnswer(FetchResponse, 12, client.frames.at(-1)!);
-    const sizeBytes = answer.responses[0]?.partitions[0]?.records?.length ?? 0;
-    return { sizeBytes, waitedMs, throttleTimeMs: answer.throttleTimeMs, sessionId: answer.sessionId };
+    const waitedMs = await responded(broker, client);
+    const response = decodeReply(FetchResponse, 12, client.frames.at(-1)!);
+    const sizeBytes = response.responses[0]?.partitions[0]?.records?.length ?? 0;
+    return { sizeBytes, waitedMs, throttleTimeMs: response.throttleTimeMs, sessionId: response.sessionId };
   };
   const first = await fetch(0, 0, 0);
   expect(first).toMatchObject({ throttleTimeMs: 0, sizeBytes: 7_070 });
@@ -126,7 +126,7 @@ test('a consumer above its quota gets nothing, and all of it later', async () =>
 test('above the quota for partitions, new versions are refused, and old ones served and stopped', async () => {
   const broker = await startWith({ controller_mutation_rate: 1 });
   const create = (version: number, ...names: string[]) =>
-    broker.ask(CreateTopicsRequest, CreateTopicsResponse, version, {
+    broker.request(CreateTopicsRequest, CreateTopicsResponse, version, {
       topics: names.map((name) => ({
         name,
         numPartitions: 12,
@@ -140,19 +140,19 @@ test('above the quota for partitions, new versions are refused, and old ones ser
   const strict = await create(7, 'a', 'b');
   expect(codesOf(strict)).toEqual([0, THROTTLING_QUOTA_EXCEEDED]);
   expect(strict.throttleTimeMs).toBe(1_000);
-  const deleted = await broker.ask(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
+  const deleted = await broker.request(DeleteTopicsRequest, DeleteTopicsResponse, 5, {
     topicNames: ['a'],
     timeoutMs: 1_000,
   });
   expect(deleted.responses[0]!.errorCode).toBe(0);
-  const grown = await broker.ask(CreatePartitionsRequest, CreatePartitionsResponse, 3, {
+  const grown = await broker.request(CreatePartitionsRequest, CreatePartitionsResponse, 3, {
     topics: [{ name: 't', count: 2, assignments: null }],
     validateOnly: false,
     timeoutMs: 1_000,
   });
   expect(grown.results[0]!.errorCode).toBe(THROTTLING_QUOTA_EXCEEDED);
   expect(Math.round(grown.throttleTimeMs / 1_000)).toBe(12);
-  const metadata = await broker.ask(MetadataRequest, MetadataResponse, 9, { topics: [{ name: 'auto' }] });
+  const metadata = await broker.request(MetadataRequest, MetadataResponse, 9, { topics: [{ name: 'auto' }] });
   expect(metadata.topics[0]!.errorCode).toBe(0);
   const old = await create(5, 'c');
   expect(codesOf(old)).toEqual([0]);
@@ -160,8 +160,12 @@ test('above the quota for partitions, new versions are refused, and old ones ser
 });
 
 test('requests that came together wait too', async () => {
-  const answer = { ...producerId(0), throttleTimeMs: 500 };
-  const handler: Handler = { apiKey: 22, handle: () => ({ response: answer }), errorResponse: () => answer };
+  const response = { ...producerId(0), throttleTimeMs: 500 };
+  const handler: Handler = {
+    apiKey: 22,
+    handle: () => ({ response: response }),
+    errorResponse: () => response,
+  };
   const { connect, quotas, world } = await startServer([handler]);
   quotas.follow(quotaTable([[{ user: null }, 'producer_byte_rate', 1]]));
   const client = await connect();
@@ -191,7 +195,7 @@ test('an address above its quota is not served, and its connection closed after 
   expect(served.filter((one) => one)).toHaveLength(10);
   const other = await broker.connect('192.0.2.10');
   other.send(ApiVersionsRequest, 0, {});
-  await answered(broker, other);
+  await responded(broker, other);
   expect(other.frames).toHaveLength(1);
   expect(broker.lines).toContain(
     'Refusing a connection from 192.0.2.9: it exceeds its connection_creation_rate quota',

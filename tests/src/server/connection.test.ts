@@ -82,9 +82,9 @@ test('`sent` is called once for each request, however it ends', async () => {
   };
   const counts: Record<string, number[]> = {};
 
-  const answered = await three();
+  const responded = await three();
   for (const finish of slow.finish) finish(producerId(0));
-  await elapseUntil(world, () => answered.frames.length === 3);
+  await elapseUntil(world, () => responded.frames.length === 3);
   await elapse(world, 5);
   counts.answered = [sent];
 

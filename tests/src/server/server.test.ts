@@ -9,7 +9,7 @@ import {
 } from '../../../protocol';
 import { apiVersions } from '../../../src/handlers/18-api-versions';
 import type { Handler } from '../../../src/handlers/handler';
-import { correlationIdOf, decodeAnswer, elapse, elapseUntil } from '../../support/memory-client';
+import { correlationIdOf, decodeReply, elapse, elapseUntil } from '../../support/memory-client';
 import { cluster, idempotent, producerId, scripted, startServer } from './rig';
 
 test('answers are sent in the order of the requests, whichever finishes first', async () => {
@@ -153,7 +153,7 @@ test('an ApiVersions request of a later version gets UNSUPPORTED_VERSION in a v0
   client.sendBytes(frame(18, 99, '00000007', -1, '00ffffffffff'));
   await elapseUntil(world, () => client.frames.length === 1);
   expect(correlationIdOf(client.frames[0]!)).toBe(7);
-  expect(decodeAnswer(ApiVersionsResponse, 0, client.frames[0]!)).toMatchObject({
+  expect(decodeReply(ApiVersionsResponse, 0, client.frames[0]!)).toMatchObject({
     errorCode: 35,
     apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }],
   });
@@ -175,9 +175,9 @@ test('a failed handler answers UNKNOWN_SERVER_ERROR, and the connection stays op
   client.send(InitProducerIdRequest, 4, idempotent);
   client.send(InitProducerIdRequest, 4, idempotent);
   await elapseUntil(world, () => client.frames.length === 2);
-  expect(client.frames.map((answer) => decodeAnswer(InitProducerIdResponse, 4, answer).errorCode)).toEqual([
-    -1, -1,
-  ]);
+  expect(client.frames.map((response) => decodeReply(InitProducerIdResponse, 4, response).errorCode)).toEqual(
+    [-1, -1],
+  );
   expect(lines).toEqual(['InitProducerId version 4 failed', 'InitProducerId version 4 failed']);
 });
 
@@ -193,9 +193,9 @@ test('sockets are not read above the limit of bytes in flight', async () => {
   const accepted = slow.started.length;
   expect(accepted).toBeGreaterThan(30);
   expect(accepted).toBeLessThan(80);
-  for (let answered = 0; answered < 100; answered++) {
-    await elapseUntil(world, () => slow.finish.length > answered);
-    slow.finish[answered]!(producerId(0));
+  for (let responded = 0; responded < 100; responded++) {
+    await elapseUntil(world, () => slow.finish.length > responded);
+    slow.finish[responded]!(producerId(0));
   }
   await elapseUntil(world, () => clients.every((client) => client.frames.length === 25));
 });
@@ -207,9 +207,9 @@ test('a connection has at most queued.max.requests requests in progress', async 
   for (let count = 0; count < 40; count++) client.send(InitProducerIdRequest, 4, idempotent);
   await elapse(world, 50);
   expect(slow.started).toHaveLength(8);
-  for (let answered = 0; answered < 40; answered++) {
-    await elapseUntil(world, () => slow.finish.length > answered);
-    slow.finish[answered]!(producerId(0));
+  for (let responded = 0; responded < 40; responded++) {
+    await elapseUntil(world, () => slow.finish.length > responded);
+    slow.finish[responded]!(producerId(0));
   }
   await elapseUntil(world, () => client.frames.length === 40);
 });
@@ -295,10 +295,10 @@ test('without an idle timeout no connection is closed', async () => {
 test('stop answers the requests that were read, and closes slow connections after the grace period', async () => {
   const slow = scripted(22, { ordered: 'now' });
   const { world, server, connect } = await startServer([slow.handler, scripted(60).handler]);
-  const answered = await connect();
+  const responded = await connect();
   const stuck = await connect();
   const idle = await connect();
-  answered.send(InitProducerIdRequest, 4, idempotent);
+  responded.send(InitProducerIdRequest, 4, idempotent);
   stuck.send(DescribeClusterRequest, 1, cluster);
   await elapseUntil(world, () => slow.finish.length === 1);
   await elapse(world, 5);
@@ -308,8 +308,8 @@ test('stop answers the requests that were read, and closes slow connections afte
   });
   await elapseUntil(world, () => idle.isClosed, 100);
   slow.finish[0]!(producerId(0));
-  await elapseUntil(world, () => answered.isClosed, 100);
-  expect(answered.frames).toHaveLength(1);
+  await elapseUntil(world, () => responded.isClosed, 100);
+  expect(responded.frames).toHaveLength(1);
   expect({ isStopped, stuck: stuck.isClosed }).toEqual({ isStopped: false, stuck: false });
   await elapseUntil(world, () => isStopped, 600);
   expect(stuck.frames).toHaveLength(0);

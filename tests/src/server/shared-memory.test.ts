@@ -20,13 +20,13 @@ const MIB = 1024 * KIB;
 const header = { correlationId: 1, clientId: '' };
 const pass = ({ world }: Pick<Rig, 'world'>, durationMs: number): Promise<void> =>
   elapse(world, durationMs, 20);
-const answering = (apiKey: number, response: unknown): Handler => ({
+const responding = (apiKey: number, response: unknown): Handler => ({
   apiKey,
   handle: () => ({ response }),
   errorResponse: () => response,
 });
-const quick = answering(22, producerId(0));
-const produced = answering(0, { responses: [] });
+const quick = responding(22, producerId(0));
+const produced = responding(0, { responses: [] });
 
 function produceRequest(sizeBytes: number): Buffer {
   const topicData = [{ name: 't', partitionData: [{ index: 0, records: Buffer.alloc(sizeBytes) }] }];
@@ -164,7 +164,7 @@ describe('socket.unsent.response.bytes', () => {
   const request = Buffer.concat(encodeRequest(DescribeClusterRequest, 1, header, cluster));
   const described = (sizeBytes: number): Handler => {
     const broker = { brokerId: 1, host: 'h'.repeat(KIB), port: 1, rack: null };
-    return answering(60, {
+    return responding(60, {
       errorCode: 0,
       controllerId: 1,
       clusterId: 'c',
@@ -229,5 +229,5 @@ test('a long poll that fills max.request.memory.bytes gives way to the retry of 
   rejected.send(MetadataRequest, 9, request);
   await pass(broker, 100);
   expect([rejected.isClosed, polling.isClosed]).toEqual([true, true]);
-  expect((await broker.ask(MetadataRequest, MetadataResponse, 9, request)).topics).toHaveLength(1);
+  expect((await broker.request(MetadataRequest, MetadataResponse, 9, request)).topics).toHaveLength(1);
 });

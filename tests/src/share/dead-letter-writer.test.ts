@@ -8,7 +8,7 @@ import {
 } from '../../../protocol/batch';
 import { SHARE_VERSION } from '../../../src/metadata/features';
 import { topicConfig } from '../../support/fixtures';
-import { Answer, OTHER_TOPIC_ID, TOPIC_ID } from '../../support/partition-world';
+import { OTHER_TOPIC_ID, Reply, TOPIC_ID } from '../../support/partition-world';
 import { ShareWorld } from './share-world';
 
 const [GAP, ACCEPT, RELEASE, REJECT] = [0, 1, 2, 3] as const;
@@ -17,7 +17,7 @@ const ENABLED = { 'errors.deadletterqueue.group.enable': 'true' };
 const COPY = { 'errors.deadletterqueue.copy.record.enable': 'true' };
 const REJECTED = 'Offset rejected by client.';
 const EXCEEDED = 'Offset delivery count exceeded the threshold.';
-const place = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
+const sharePartition = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -78,7 +78,7 @@ class World extends ShareWorld {
   }
 
   get startOffset(): number {
-    return this.shares.find(place)!.share!.startOffset;
+    return this.shares.find(sharePartition)!.share!.startOffset;
   }
 }
 
@@ -184,7 +184,7 @@ describe('while the dead-letter partition is unavailable', () => {
   test('the start does not pass records that the log deletes, and their dead letters have only headers', () => {
     const world = waiting();
     world.produce(['c']);
-    const deleted = new Answer();
+    const deleted = new Reply();
     world.log.deleteRecords({ offset: 3, timeoutMs: 1_000 }, deleted.take);
     world.partitions.until(() => deleted.isThere);
     expect([world.take('m'), world.startOffset]).toEqual(['', 0]);

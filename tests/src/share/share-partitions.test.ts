@@ -22,7 +22,7 @@ test('a group begins at the end of the log, or as share.auto.offset.reset says',
 test('members that wait get records as soon as there are some, or another member has released them', () => {
   const world = new ShareWorld();
   world.take('m');
-  const [other, one] = [world.ask('n', { waitMs: 10_000 }), world.ask('m', { waitMs: 10_000 })];
+  const [other, one] = [world.request('n', { waitMs: 10_000 }), world.request('m', { waitMs: 10_000 })];
   world.partitions.pass(50);
   world.partitions.append(world.log, textBatch('a b'));
   world.partitions.pass(50);
@@ -38,7 +38,7 @@ test('records are free when the lock of their member ends, or it leaves', () => 
   world.take('m');
   world.partitions.append(world.log, textBatch('a b'));
   expect(world.take('m')).toBe('0:a 1:b');
-  const other = world.ask('n', { waitMs: 60_000 });
+  const other = world.request('n', { waitMs: 60_000 });
   world.partitions.pass(14_000);
   expect(other.isThere).toBe(false);
   world.partitions.pass(1_100);

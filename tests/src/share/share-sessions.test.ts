@@ -45,7 +45,7 @@ test('a partition without records is news at first, with an error, and once afte
   const { sessions } = sessionsWith(1);
   sessions.open(one, [at(0)], 1);
   const news = [true, true, false, false, true, true].map((isWell) =>
-    sessions.noteAnswer(one, at(0), isWell),
+    sessions.noteResponse(one, at(0), isWell),
   );
   expect(news).toEqual([true, false, true, true, true, false]);
 });

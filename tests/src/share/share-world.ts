@@ -15,11 +15,11 @@ import type { AcknowledgedBatch, ShareError } from '../../../src/share/partition
 import type { Fetched, FetchRequest } from '../../../src/share/share-fetch';
 import { SharePartitions } from '../../../src/share/share-partitions';
 import { lineLogger, topicConfig } from '../../support/fixtures';
-import { Answer, defaultAppend, PartitionWorld, TOPIC_ID } from '../../support/partition-world';
+import { defaultAppend, PartitionWorld, Reply, TOPIC_ID } from '../../support/partition-world';
 import { texts } from '../../support/topics';
 
 const STATES = 1;
-const place: SharePartitionId = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
+const sharePartition: SharePartitionId = { groupId: 'g', topicId: TOPIC_ID, partition: 0 };
 
 export class ShareWorld {
   readonly partitions: PartitionWorld;
@@ -56,9 +56,9 @@ export class ShareWorld {
     this.#overrides = overrides;
     this.partitions = new PartitionWorld({}, seed);
     this.#start();
-    const begun = new Answer();
-    const asked = { stateEpoch: 1, startOffset: NO_START, keepsBegun: false };
-    this.states.ask('initialize', place, asked, begun.take);
+    const begun = new Reply();
+    const requested = { stateEpoch: 1, startOffset: NO_START, keepsBegun: false };
+    this.states.request('initialize', sharePartition, requested, begun.take);
     this.partitions.until(() => begun.isThere);
   }
 
@@ -102,34 +102,34 @@ export class ShareWorld {
     this.#start();
   }
 
-  ask(memberId: string, request: Partial<FetchRequest> = {}): Answer<readonly Fetched[]> {
-    const answer = new Answer<readonly Fetched[]>();
+  request(memberId: string, request: Partial<FetchRequest> = {}): Reply<readonly Fetched[]> {
+    const response = new Reply<readonly Fetched[]>();
     const partitions = [{ topicId: TOPIC_ID, partition: 0 }];
     const limits = { recordCountMax: 500, batchSize: 500, isStrict: false, sizeBytesMin: 1 };
     this.shares.fetch(
       { groupId: 'g', memberId, partitions, ...limits, sizeBytesMax: 1 << 20, waitMs: 0, ...request },
-      answer.take,
+      response.take,
     );
-    return answer;
+    return response;
   }
 
   /** The records that the member gets, each with `*` for every earlier delivery; or the error. */
   take(memberId: string, request: Partial<FetchRequest> = {}): string {
-    const answer = this.ask(memberId, { waitMs: 100, ...request });
-    this.partitions.until(() => answer.isThere);
-    return heldText(answer.value!);
+    const response = this.request(memberId, { waitMs: 100, ...request });
+    this.partitions.until(() => response.isThere);
+    return heldText(response.value!);
   }
 
-  begin(memberId: string, ...batches: AcknowledgedBatch[]): Answer<{ refusal: ShareError | null }> {
-    const answer = new Answer<{ refusal: ShareError | null }>();
-    this.shares.acknowledge(place, memberId, batches, (refusal) => answer.take({ refusal }));
-    return answer;
+  begin(memberId: string, ...batches: AcknowledgedBatch[]): Reply<{ refusal: ShareError | null }> {
+    const response = new Reply<{ refusal: ShareError | null }>();
+    this.shares.acknowledge(sharePartition, memberId, batches, (refusal) => response.take({ refusal }));
+    return response;
   }
 
   settle(memberId: string, firstOffset: number, lastOffset: number, ...acknowledgeTypes: number[]): void {
-    const answer = this.begin(memberId, { firstOffset, lastOffset, acknowledgeTypes });
-    this.partitions.until(() => answer.isThere);
-    assert.equal(answer.value!.refusal, null);
+    const response = this.begin(memberId, { firstOffset, lastOffset, acknowledgeTypes });
+    this.partitions.until(() => response.isThere);
+    assert.equal(response.value!.refusal, null);
   }
 
   leave(memberId: string): void {

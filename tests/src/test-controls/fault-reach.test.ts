@@ -1,5 +1,5 @@
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
-import { factsOf } from '../../../src/test-controls/common/request-facts';
+import { infoOf } from '../../../src/test-controls/common/request-info';
 import { Faults } from '../../../src/test-controls/faults';
 
 function faultsOf(nodeIds: readonly number[], settings: Readonly<Record<string, string>> = {}): Faults {
@@ -95,6 +95,6 @@ test('a fault is checked against the release of as.version', () => {
 });
 
 test('the transactional id of an AddPartitionsToTxn from a client is found', () => {
-  const { transactions } = factsOf(24, { transactions: [], v3AndBelowTransactionalId: 'x' }, () => undefined);
+  const { transactions } = infoOf(24, { transactions: [], v3AndBelowTransactionalId: 'x' }, () => undefined);
   expect([...transactions]).toEqual(['x']);
 });

@@ -72,11 +72,11 @@ describe.each([12, 18])('Fetch version %i', (versionMax) => {
     }));
     const topics = offset === undefined ? [] : [{ topic: 'orders', topicId, partitions }];
     const size = { maxWaitMs: 10_000, minBytes: 1 };
-    const answer = await client.send(exchange, { ...size, ...session, topics, forgottenTopicsData: [] });
-    const found = answer.responses.flatMap((topic) =>
+    const response = await client.send(exchange, { ...size, ...session, topics, forgottenTopicsData: [] });
+    const found = response.responses.flatMap((topic) =>
       topic.partitions.map(({ errorCode, partitionIndex }) => `${partitionIndex} ${errorCode}`),
     );
-    return { sessionId: answer.sessionId, found: found.sort(), errorCode: answer.errorCode };
+    return { sessionId: response.sessionId, found: found.sort(), errorCode: response.errorCode };
   };
 
   test('a partition has the error, also when the session alone names it', async () => {

@@ -22,12 +22,12 @@ test("saving and clearing a directory touch all of the broker's files and none o
     const config = { 'journal.file.bytes': 1_048_576 };
     const broker = await Broker.start({ storage: { directory }, config, seed: [{ topic: 't', value: 'v' }] });
     await broker.stop();
-    const place = new DirectoryStorage(directory);
-    await place.save('saved');
-    expect(await place.names()).toEqual(['saved']);
+    const storage = new DirectoryStorage(directory);
+    await storage.save('saved');
+    expect(await storage.names()).toEqual(['saved']);
     expect(existsSync(join(directory, 'states/saved/notes'))).toBe(false);
-    await expect(place.save('ohio')).rejects.toMatchObject({ code: expect.any(String) });
-    await place.put(null);
+    await expect(storage.save('ohio')).rejects.toMatchObject({ code: expect.any(String) });
+    await storage.put(null);
     const left = (readdirSync(directory, { recursive: true }) as string[])
       .filter((name) => statSync(join(directory, name)).isFile())
       .map((name) => name.replaceAll('\\', '/'))

@@ -84,12 +84,12 @@ const beginning = { index: 3, offset: 6, previousTerm: 1 };
 
 /** Finishes the rebuild. `isDone` becomes true when that has completed. */
 function finish(rebuild: LogRebuild, at: LogEdge): { isDone: boolean } {
-  const answer = { isDone: false };
+  const response = { isDone: false };
   rebuild.finish(at, (error) => {
     if (error !== null) throw error;
-    answer.isDone = true;
+    response.isDone = true;
   });
-  return answer;
+  return response;
 }
 
 const shown = (log: StoredLog): unknown[] => [
@@ -107,9 +107,9 @@ test('a rebuilt log has the entries of the other replica, and takes new ones', (
   add(rebuild, others.slice(0, 2), queue);
   add(rebuild, others.slice(2), queue);
   expect([log.lastIndex, log.endOffset]).toEqual([3, 3]);
-  const answer = finish(rebuild, edge);
+  const response = finish(rebuild, edge);
   queue.pass(1000);
-  expect([answer.isDone, ...shown(log)]).toEqual([true, ...REBUILT]);
+  expect([response.isDone, ...shown(log)]).toEqual([true, ...REBUILT]);
   expect([log.termAt(2), log.termAt(13), log.termAt(14)]).toEqual([1, 2, 3]);
   const next = batchEntry(log);
   expect([next.index, next.baseOffset]).toEqual([15, 30]);
@@ -132,9 +132,9 @@ test('a rebuilt log has the entries of the other replica, and takes new ones', (
 test('the other replica may have no entries left', () => {
   const at = bench();
   const empty = { ...edge, startOffset: 30 };
-  const answer = finish(at.log.rebuild(beginning), empty);
+  const response = finish(at.log.rebuild(beginning), empty);
   at.queue.pass(1000);
-  expect([answer.isDone, ...shown(at.log)]).toEqual([true, [15, 14, 14, 3], [30, 30], 'state at 14']);
+  expect([response.isDone, ...shown(at.log)]).toEqual([true, [15, 14, 14, 3], [30, 30], 'state at 14']);
   reopen(at);
   expect(shown(at.log)).toEqual([[15, 14, 14, 3], [30, 30], 'state at 14']);
   at.log.append([batchEntry(at.log)]);
@@ -152,9 +152,9 @@ test('a log that was never written to can be rebuilt too', () => {
   const log = store.create(KEY, LOG_CONFIG);
   const rebuild = log.rebuild(beginning);
   add(rebuild, others, queue);
-  const answer = finish(rebuild, edge);
+  const response = finish(rebuild, edge);
   queue.pass(1000);
-  expect(answer.isDone).toBe(true);
+  expect(response.isDone).toBe(true);
   const at = { disk, queue, store, log };
   reopen(at);
   expect(shown(at.log)).toEqual(REBUILT);
@@ -167,12 +167,12 @@ test('a crash during a rebuild leaves the complete old log', () => {
     const at = bench();
     const rebuild = at.log.rebuild(beginning);
     add(rebuild, others, at.queue);
-    const answer = finish(rebuild, edge);
+    const response = finish(rebuild, edge);
     at.queue.step(steps);
     reopen(at);
     const { log, queue } = at;
     const isOld = log.lastIndex === 3;
-    expect(isOld && answer.isDone).toBe(false);
+    expect(isOld && response.isDone).toBe(false);
     expect(shown(log)).toEqual(isOld ? [[1, 3, 3, 1], [0, 3], null] : REBUILT);
     log.append([batchEntry(log)]);
     expect(entriesOf(log, queue, isOld ? 1 : 3)).toHaveLength(isOld ? 4 : 5);

@@ -171,11 +171,11 @@ function checkResultOf([, from, damage]: Case): string {
   damage(disk);
   queue.settle();
   const before = disk.copy();
-  const verdict = render(verifyDirectory(disk, () => queue.settle()));
+  const result = render(verifyDirectory(disk, () => queue.settle()));
   expect(disk.paths()).toEqual(before.paths());
   for (const file of disk.paths())
     expect([file, bytesOf(disk, file).equals(bytesOf(before, file))]).toEqual([file, true]);
-  return verdict;
+  return result;
 }
 
 test('all damage is reported with file, position and loss, and nothing is written', () => {

@@ -19,7 +19,7 @@ test('a range is good when all its bytes were noted, from the beginning of the c
   ranges.add(0, 100, 0);
   ranges.add(100, 3 * MIB, 0);
   ranges.add(5 * MIB + 1, 6 * MIB, 0);
-  const asked: readonly [number, number][] = [
+  const requested: readonly [number, number][] = [
     [0, 100],
     [50, 2 * MIB + 7],
     [0, 3 * MIB],
@@ -28,7 +28,7 @@ test('a range is good when all its bytes were noted, from the beginning of the c
     [5 * MIB + 1, 5 * MIB + 2],
     [100 * MIB, 100 * MIB + 1],
   ];
-  expect(asked.map(([from, to]) => ranges.has(from, to, 0))).toEqual([
+  expect(requested.map(([from, to]) => ranges.has(from, to, 0))).toEqual([
     true,
     true,
     true,
@@ -63,14 +63,14 @@ describe('damage of the medium', () => {
   const journal = { ...JOURNAL, bypassSizeBytesMin: 1 };
 
   function read(store: LogStore, queue: Queue): string {
-    let answer = '';
+    let response = '';
     const request = { offset: 0, endOffset: 1, sizeBytesMax: 1_000, atLeastOne: true };
     store.log(KEY)!.read(request, (error, result) => {
-      answer = error === null ? 'served' : error.message;
+      response = error === null ? 'served' : error.message;
       if (error === null) result.release();
     });
     queue.settle();
-    return answer;
+    return response;
   }
 
   test('is looked for when bytes may have left memory: after ten minutes, and after a start', () => {

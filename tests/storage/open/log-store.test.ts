@@ -395,13 +395,13 @@ describe('damage below the mark', () => {
     const log = openStore(disk, queue).store.log(KEY)!;
     expect([log.lastIndex, log.quarantine?.offset]).toEqual([3, 1]);
     expect(log.quarantine?.reason).toMatch(/^journal-0 at byte \d+/);
-    const answers: string[] = [];
+    const responses: string[] = [];
     for (const offset of [0, 1, 2]) {
       log.read({ offset, endOffset: 3, sizeBytesMax: 1_000, atLeastOne: true }, (error, result) => {
-        answers.push(error instanceof CorruptEntryError ? error.code : `${result.sizeBytes} bytes`);
+        responses.push(error instanceof CorruptEntryError ? error.code : `${result.sizeBytes} bytes`);
       });
     }
-    expect(answers).toEqual(['78 bytes', 'CORRUPT_ENTRY', 'CORRUPT_ENTRY']);
+    expect(responses).toEqual(['78 bytes', 'CORRUPT_ENTRY', 'CORRUPT_ENTRY']);
     expect(() => log.append([batchEntry(log)])).toThrow(/journal-0 at byte/);
   });
 
@@ -412,15 +412,15 @@ describe('damage below the mark', () => {
     queue.pass(20);
     disk.damage('journal-0', 2 * 4096 + 64 + 64 + 70, Buffer.from([255, 255]));
     const log = openStore(disk, queue).store.log(KEY)!;
-    const answers: string[] = [];
+    const responses: string[] = [];
     for (const from of [1, 2, 3]) {
       log.readEntries(from, 1_000, (error, entries) => {
         const indexes = entries.map(({ index }) => index).join(' ');
-        answers.push(error instanceof CorruptEntryError ? error.code : indexes);
+        responses.push(error instanceof CorruptEntryError ? error.code : indexes);
       });
       queue.settle();
     }
-    expect(answers).toEqual(['1', 'CORRUPT_ENTRY', '3']);
+    expect(responses).toEqual(['1', 'CORRUPT_ENTRY', '3']);
   });
 
   test.each([

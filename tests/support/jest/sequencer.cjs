@@ -19,7 +19,7 @@ const SLOWEST = [
   'src/broker/bootstrap-servers',
   'src/coordinator/transaction/chaos',
   'fuzz/fuzz.slow',
-  'fuzz/strangers',
+  'fuzz/unauthenticated',
   'sim/storage/storage.slow',
   'sim/inspect',
 ].map((name) => join(__dirname, '../..', `${name}.test.ts`));

@@ -8,7 +8,7 @@ test('a matcher that does not hold throws, with the line of the test on top of i
     () => expect({ a: 1 }).toEqual({ a: expect.any(String) }),
     () => expect(Buffer.from('a')).toEqual(Buffer.from('b')),
   ];
-  const places = failing.map((check) => {
+  const locations = failing.map((check) => {
     try {
       check();
       return 'passed';
@@ -18,7 +18,7 @@ test('a matcher that does not hold throws, with the line of the test on top of i
   });
   // Not with `expect`, which is under test.
   assert.deepEqual(
-    places,
+    locations,
     [6, 7, 8, 9].map((line) => `set-up.test.ts:${line}`),
   );
 });

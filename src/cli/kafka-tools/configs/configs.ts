@@ -101,8 +101,8 @@ const resourceTypes: Readonly<Partial<Record<ConfigType, (typeof ResourceType)[k
 const singular = (type: ConfigType): string => type.slice(0, -1);
 
 async function changesOf(options: ConfigsArgs): Promise<readonly ConfigChange[]> {
-  const words = options.text('add-config');
-  const added = words === null ? await readSettings(options.text('add-config-file')) : settingsIn(words);
+  const args = options.text('add-config');
+  const added = args === null ? await readSettings(options.text('add-config-file')) : settingsIn(args);
   const wrong = [...added.keys()].find((key) => !/^[$a-zA-Z0-9._-]*$/.test(key));
   if (wrong !== undefined) throw illegal(`Invalid character found for config key: ${wrong}`);
   const deleted = options.texts('delete-config').flatMap((list) => list.split(','));

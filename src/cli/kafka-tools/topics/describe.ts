@@ -91,7 +91,7 @@ function partitionFilter(options: TopicsArgs, live: ReadonlySet<number>): Shows 
   if (options.has('at-min-isr-partitions'))
     filters.push((partition, least) => partition.inSyncReplicas.length === least);
   if (filters.length === 0) return null;
-  return (...words) => filters.some((filter) => filter(...words));
+  return (...args) => filters.some((filter) => filter(...args));
 }
 
 /** Replicas that a reassignment adds do not count until it completes. */

@@ -63,8 +63,8 @@ function byPlace<Key>(keys: Key[], hashOf: (key: Key) => number, capacity: numbe
   return keys
     .map((key) => {
       const hash = hashOf(key);
-      return { key, place: (hash ^ (hash >>> 16)) & (capacity - 1) };
+      return { key, bucket: (hash ^ (hash >>> 16)) & (capacity - 1) };
     })
-    .sort((one, other) => one.place - other.place)
+    .sort((one, other) => one.bucket - other.bucket)
     .map(({ key }) => key);
 }

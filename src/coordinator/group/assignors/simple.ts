@@ -24,7 +24,7 @@ interface Pool {
   readonly places: readonly PartitionKey[];
   /** Positions in the list of members. */
   readonly members: readonly number[];
-  readonly hashOf: (place: PartitionKey) => number;
+  readonly hashOf: (topicPartition: PartitionKey) => number;
 }
 
 const hashOfPlace = ({ partition, topicId }: PartitionKey): number =>
@@ -53,8 +53,8 @@ export function assignSimply(group: GroupToShare): Assigned {
       }));
   const drafts = members.map(() => new Draft(new Map()));
   for (const pool of pools) {
-    for (const [at, places] of share(pool, members))
-      for (const { partition, topicId } of places) drafts[at]!.add(topicId, partition);
+    for (const [at, topicPartitions] of share(pool, members))
+      for (const { partition, topicId } of topicPartitions) drafts[at]!.add(topicId, partition);
   }
   return new Map(members.map(({ memberId }, at) => [memberId, drafts[at]!.done()]));
 }
@@ -62,16 +62,18 @@ export function assignSimply(group: GroupToShare): Assigned {
 /** Distributes the partitions of a pool among its members. */
 function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, ReadonlySet<PartitionKey>> {
   const { hashOf, members, places } = pool;
-  const known = new Map(places.map((place) => [`${place.topicId}/${place.partition}`, place]));
+  const known = new Map(
+    places.map((topicPartition) => [`${topicPartition.topicId}/${topicPartition.partition}`, topicPartition]),
+  );
   const held = new Map(members.map((at) => [at, new Set<PartitionKey>()]));
   const holders = new Map<PartitionKey, Set<number>>();
   for (const at of members) {
     for (const [topicId, partitions] of all[at]!.assigned) {
       for (const partition of partitions) {
-        const place = known.get(`${topicId}/${partition}`);
-        if (place === undefined) continue;
-        held.get(at)!.add(place);
-        holders.set(place, (holders.get(place) ?? new Set()).add(at));
+        const topicPartition = known.get(`${topicId}/${partition}`);
+        if (topicPartition === undefined) continue;
+        held.get(at)!.add(topicPartition);
+        holders.set(topicPartition, (holders.get(topicPartition) ?? new Set()).add(at));
       }
     }
   }
@@ -80,23 +82,24 @@ function share(pool: Pool, all: readonly MemberToAssign[]): ReadonlyMap<number, 
   const wanted = new Map(
     members.map((at, index) => [at, Math.ceil(each * (index + 1)) - Math.ceil(each * index)]),
   );
-  const release = (place: PartitionKey, at: number): void => {
-    held.get(at)!.delete(place);
-    holders.get(place)!.delete(at);
+  const release = (topicPartition: PartitionKey, at: number): void => {
+    held.get(at)!.delete(topicPartition);
+    holders.get(topicPartition)!.delete(at);
   };
   for (const at of members) {
-    for (const place of inHashOrder(held.get(at)!, hashOf)) {
+    for (const topicPartition of inHashOrder(held.get(at)!, hashOf)) {
       if (held.get(at)!.size <= wanted.get(at)!) break;
-      release(place, at);
+      release(topicPartition, at);
     }
   }
-  for (const [place, some] of holders) {
+  for (const [topicPartition, some] of holders) {
     for (const at of inHashOrder(some, numberHash)) {
       if (some.size <= sharing) break;
-      release(place, at);
+      release(topicPartition, at);
     }
   }
-  for (const place of places) if (!holders.has(place)) holders.set(place, new Set());
+  for (const topicPartition of places)
+    if (!holders.has(topicPartition)) holders.set(topicPartition, new Set());
   const tableSize = Math.floor((places.length + 1) / 0.75 + 1);
   const ordered = inComputedOrder(holders.keys(), hashOf, tableSize);
   fill(ordered, { held, holders, sharing, wanted });
@@ -113,12 +116,12 @@ interface Shares {
 }
 
 /** Assigns round-robin to members that have too few partitions. */
-function fill(places: readonly PartitionKey[], { held, holders, sharing, wanted }: Shares): void {
+function fill(topicPartitions: readonly PartitionKey[], { held, holders, sharing, wanted }: Shares): void {
   let takers = [...held.keys()].filter((at) => held.get(at)!.size < wanted.get(at)!);
   let next = 0;
   let isAnyGiven = false;
-  for (const place of places) {
-    const some = holders.get(place)!;
+  for (const topicPartition of topicPartitions) {
+    const some = holders.get(topicPartition)!;
     while (some.size < sharing && takers.length > 0) {
       if (next >= takers.length) {
         if (!isAnyGiven) break;
@@ -129,7 +132,7 @@ function fill(places: readonly PartitionKey[], { held, holders, sharing, wanted 
       next++;
       if (some.has(at)) continue;
       some.add(at);
-      held.get(at)!.add(place);
+      held.get(at)!.add(topicPartition);
       isAnyGiven = true;
       if (held.get(at)!.size < wanted.get(at)!) continue;
       takers = takers.filter((taker) => taker !== at);

@@ -177,7 +177,7 @@ export class LocalClassicGroups implements ClassicGroups {
   }
 }
 
-function reject<Answer>(parked: Parked<Answer>, respond: Answer): Step {
+function reject<Reply>(parked: Parked<Reply>, respond: Reply): Step {
   parked.answer(respond);
   return nothingToWrite;
 }
@@ -191,15 +191,15 @@ function groupOf({ groups }: GroupShard, groupId: string): ClassicGroup | undefi
 const nothing = (): Outcome<null> => ({ ...nothingToWrite, response: null });
 
 /** A pending response, dropped if the client disconnects first. */
-class Parked<Answer> implements ParkedRequest {
-  readonly #done: (response: Answer) => void;
+class Parked<Reply> implements ParkedRequest {
+  readonly #done: (response: Reply) => void;
   #isCancelled = false;
 
-  constructor(done: (response: Answer) => void) {
+  constructor(done: (response: Reply) => void) {
     this.#done = done;
   }
 
-  readonly answer = (respond: Answer): void => {
+  readonly answer = (respond: Reply): void => {
     if (!this.#isCancelled) this.#done(respond);
   };
 

@@ -13,7 +13,7 @@ import type { RequestedState } from './states';
 import { type GroupTopics, joined, type TopicState, without } from './topics';
 import type { AlteredShareOffsets, AlterShareOffsets } from './types';
 
-const unchanged = <Answer>(response: Answer): Change<Answer> => ({
+const unchanged = <Reply>(response: Reply): Change<Reply> => ({
   records: [],
   response,
   replayed: () => {},
@@ -27,22 +27,22 @@ function isEmpty(group: ShareGroup): GroupError | null {
 }
 
 /** Marks these partitions as initialized, so they can be assigned. The next heartbeat initializes the others. */
-export function begun(table: GroupTable, groupId: string, places: Assignment): Change<null> {
+export function begun(table: GroupTable, groupId: string, topicPartitions: Assignment): Change<null> {
   const group = table.groups.get(groupId);
   if (!(group instanceof ShareGroup)) return unchanged(null);
   const { image } = table.context;
   const started = new Map<string, TopicState>();
-  for (const [topicId, partitions] of places) {
+  for (const [topicId, partitions] of topicPartitions) {
     const name = group.topics.initializing.get(topicId)?.name ?? image().topicsById.get(topicId)?.name;
     if (name !== undefined) started.set(topicId, { name, partitions });
   }
   const topics = {
     ...group.topics,
-    initializing: without(group.topics.initializing, places),
+    initializing: without(group.topics.initializing, topicPartitions),
     initialized: joined(group.topics.initialized, started),
   };
   return {
-    records: places.size === 0 ? [] : [topicsRecord(groupId, topics)],
+    records: topicPartitions.size === 0 ? [] : [topicsRecord(groupId, topics)],
     response: null,
     replayed: () => group.waitForStates(null),
   };
@@ -65,7 +65,7 @@ export function alterOffsets(
   const { topicsByName } = table.context.image();
   const places: RequestedState<'initialize'>[] = [];
   const initializing = new Map<string, TopicState>();
-  const answered = topics.map(({ partitions, topicName }) => {
+  const responded = topics.map(({ partitions, topicName }) => {
     const topic = topicsByName.get(topicName);
     const isThere = (index: number): boolean => topic?.partitions[index] !== undefined;
     for (const { partitionIndex: partition, startOffset } of partitions) {
@@ -93,7 +93,7 @@ export function alterOffsets(
   const begins = known === undefined ? [epochRecord(groupId, group.epoch, 0)] : [];
   return {
     records: initializing.size === 0 ? [] : [...begins, topicsRecord(groupId, altered)],
-    response: { places, answer: { errorCode: ErrorCode.NONE, errorMessage: null, topics: answered } },
+    response: { places, answer: { errorCode: ErrorCode.NONE, errorMessage: null, topics: responded } },
     replayed: () => {},
   };
 }
@@ -112,15 +112,15 @@ function placesIn(
   isWanted: (topicId: string) => boolean,
 ): readonly SharePartitionId[] {
   const all = joined(topics.initialized, topics.initializing);
-  const places: SharePartitionId[] = [];
+  const topicPartitions: SharePartitionId[] = [];
   for (const topicId of new Set([...all.keys(), ...topics.deleting.keys()])) {
     if (!isWanted(topicId)) continue;
     // An unfinished deletion is retried for the whole topic.
     const partitions =
       all.get(topicId)?.partitions ?? image.topicsById.get(topicId)?.partitions.map(({ index }) => index);
-    for (const partition of partitions ?? []) places.push({ groupId, topicId, partition });
+    for (const partition of partitions ?? []) topicPartitions.push({ groupId, topicId, partition });
   }
-  return places;
+  return topicPartitions;
 }
 
 export function deleteOffsets(
@@ -183,8 +183,8 @@ export function beginDeletion(
   const errorCode = group.checkDeletion();
   if (errorCode !== ErrorCode.NONE) return unchanged(errorCode);
   const { topics } = group;
-  const places = placesIn(group, table.context.image(), () => true);
-  if (places.length === 0) return unchanged(places);
+  const topicPartitions = placesIn(group, table.context.image(), () => true);
+  if (topicPartitions.length === 0) return unchanged(topicPartitions);
   const all = joined(topics.initialized, topics.initializing);
   const deleting = new Map([
     ...topics.deleting,
@@ -193,7 +193,7 @@ export function beginDeletion(
   const initialized = new Map<string, TopicState>();
   return {
     records: [topicsRecord(groupId, { initializing: initialized, initialized, deleting })],
-    response: places,
+    response: topicPartitions,
     replayed: () => {},
   };
 }

@@ -136,12 +136,12 @@ export class LocalShareGroups implements ShareGroups {
     }[],
     done: (response: DescribedShareOffsets) => void,
   ): void {
-    const places = topics
+    const topicPartitions = topics
       .filter(({ topicId }) => topicId !== zeroUuid)
       .flatMap(({ partitions, topicId }) =>
         partitions.map((partition) => ({ groupId, topicId, partition, asked: null })),
       );
-    requestAll(this.#states, 'summarize', places, (responses) => {
+    requestAll(this.#states, 'summarize', topicPartitions, (responses) => {
       let next = 0;
       const described = topics.map(({ partitions, topicId, topicName }) => ({
         topicName,
@@ -185,17 +185,21 @@ export class LocalShareGroups implements ShareGroups {
     done: (response: AlteredShareOffsets) => void,
   ): void {
     // Of a partition that is named several times, only the last offset is written.
-    const places = [...new Map(named.map((place) => [keyOf(place), place])).values()];
-    requestAll(this.#states, 'initialize', places, (responses) => {
-      const answerOf = new Map(places.map((place, at) => [keyOf(place), responses[at]!]));
-      const found = succeeded(places, responses);
+    const topicPartitions = [
+      ...new Map(named.map((sharePartition) => [keyOf(sharePartition), sharePartition])).values(),
+    ];
+    requestAll(this.#states, 'initialize', topicPartitions, (responses) => {
+      const responseOf = new Map(
+        topicPartitions.map((sharePartition, at) => [keyOf(sharePartition), responses[at]!]),
+      );
+      const found = succeeded(topicPartitions, responses);
       if (found.size > 0) this.#change(groupId, (shard) => begun(shard, groupId, found));
       let next = 0;
       const topics = answer.topics.map((topic) => ({
         ...topic,
         partitions: topic.partitions.map((partition) => {
           if (partition.errorCode !== ErrorCode.NONE) return partition;
-          const { errorCode, errorMessage } = answerOf.get(keyOf(named[next++]!))!;
+          const { errorCode, errorMessage } = responseOf.get(keyOf(named[next++]!))!;
           return { ...partition, errorCode, errorMessage };
         }),
       }));
@@ -227,7 +231,7 @@ export class LocalShareGroups implements ShareGroups {
     { places, topicIds }: Deletion,
     done: (response: DeletedShareOffsets) => void,
   ): void {
-    const requested = places.map((place) => ({ ...place, asked: null }));
+    const requested = places.map((sharePartition) => ({ ...sharePartition, asked: null }));
     requestAll(this.#states, 'delete', requested, (responses) => {
       const errors = new Map<string, ErrorCode>();
       for (const [at, { errorCode }] of responses.entries())
@@ -254,12 +258,12 @@ export class LocalShareGroups implements ShareGroups {
     this.#all.change(
       groupId,
       (shard) => beginDeletion(shard, groupId),
-      (places) => {
-        if (places === null || typeof places === 'number') {
-          done(places ?? ErrorCode.NONE);
+      (topicPartitions) => {
+        if (topicPartitions === null || typeof topicPartitions === 'number') {
+          done(topicPartitions ?? ErrorCode.NONE);
           return;
         }
-        const requested = places.map((place) => ({ ...place, asked: null }));
+        const requested = topicPartitions.map((sharePartition) => ({ ...sharePartition, asked: null }));
         requestAll(this.#states, 'delete', requested, (responses) => {
           const failure = responses.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
           done(failure?.errorCode ?? ErrorCode.NONE);

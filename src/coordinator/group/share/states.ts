@@ -18,24 +18,24 @@ export interface RequestedState<Call extends StateCall> extends SharePartitionId
 export function requestAll<Call extends StateCall>(
   states: ShareStates,
   call: Call,
-  places: readonly RequestedState<Call>[],
+  topicPartitions: readonly RequestedState<Call>[],
   done: (responses: readonly StateResult<Call>[]) => void,
 ): void {
   inOrder(
-    places,
+    topicPartitions,
     ({ asked, groupId, partition, topicId }, onResponse: (response: StateResult<Call>) => void) =>
-      states.ask(call, { groupId, topicId, partition }, asked, onResponse),
+      states.request(call, { groupId, topicId, partition }, asked, onResponse),
     done,
   );
 }
 
 /** The partitions whose requests succeeded, by topic. */
 export function succeeded(
-  places: readonly SharePartitionId[],
+  topicPartitions: readonly SharePartitionId[],
   responses: readonly StateResult<StateCall>[],
 ): Assignment {
   const topics = new Map<string, number[]>();
-  for (const [at, { partition, topicId }] of places.entries()) {
+  for (const [at, { partition, topicId }] of topicPartitions.entries()) {
     if (responses[at]!.errorCode !== ErrorCode.NONE) continue;
     topics.set(topicId, [...(topics.get(topicId) ?? []), partition]);
   }

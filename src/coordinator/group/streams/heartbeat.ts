@@ -13,12 +13,12 @@ import { StreamsGroup } from './group';
 import { leave } from './leave';
 import { newMember, type StreamsMember } from './member';
 import { currentRecord, memberTombstones, profileRecord, targetRecord } from './records';
-import { answerTo } from './response';
+import { responseTo } from './response';
 import { hasTask, type OwnedTasks, type Role } from './tasks';
 import { delayInitialRebalance, isInitialRebalanceDelayed, timeouts } from './timeouts';
 import type { StreamsHeartbeat, StreamsHeartbeatResponse, TaskIds } from './types';
 
-const nothingAnswered: StreamsHeartbeatResponse = {
+const emptyResponse: StreamsHeartbeatResponse = {
   errorCode: ErrorCode.NONE,
   errorMessage: null,
   memberId: '',
@@ -37,7 +37,7 @@ export const heartbeatError = (
   errorCode: ErrorCode,
   errorMessage: string | null,
 ): StreamsHeartbeatResponse => ({
-  ...nothingAnswered,
+  ...emptyResponse,
   errorCode,
   errorMessage,
 });
@@ -66,7 +66,7 @@ function goodbye(
   table.context.logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
   return {
     records: left.records,
-    response: { ...nothingAnswered, memberId, memberEpoch },
+    response: { ...emptyResponse, memberId, memberEpoch },
     replayed: () => {
       left.replayed();
       if (shutdownApplication && group.memberCount > 0) group.softState.stopAll(memberId);
@@ -99,7 +99,13 @@ function stay(
   const advanced = advance(context, group, entered.member, request, delayMs > 0, nowMs);
   if (advanced instanceof GroupError) return advanced;
   const isStored = table.groups.get(groupId) === group;
-  const { endpointsEpoch, response } = answerTo(context, group, request, { ...entered, isStored }, advanced);
+  const { endpointsEpoch, response } = responseTo(
+    context,
+    group,
+    request,
+    { ...entered, isStored },
+    advanced,
+  );
   return {
     records: [...found.records, ...entered.records, ...advanced.records],
     response,

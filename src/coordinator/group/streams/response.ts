@@ -16,7 +16,7 @@ import {
   StreamsStatus,
 } from './types';
 
-export function answerTo(
+export function responseTo(
   context: GroupContext,
   group: StreamsGroup,
   request: StreamsHeartbeat,

@@ -15,7 +15,10 @@ async function grow(nodeCount: number, configOf: (nodeId: number) => Settings): 
   for (const nodeId of nodeIds) {
     const { listeners, services } = await cluster.until(cluster.launch(nodeId));
     if (listeners.length === 0) continue;
-    await cluster.ask(nodeId, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'g', keyType: 0 });
+    await cluster.request(nodeId, FindCoordinatorRequest, FindCoordinatorResponse, 3, {
+      key: 'g',
+      keyType: 0,
+    });
     await cluster.pass(1_500);
     const { metadata } = services;
     const { id, partitions } = metadata.image.topicsByName.get('__consumer_offsets')!;

@@ -213,14 +213,14 @@ test('a coordinator moves with its partition, also back to where it was', async 
   const cluster = await MovingCluster.with([[1]], {
     config: { 'transaction.state.log.num.partitions': '1' },
   });
-  await cluster.ask(1, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'x', keyType: 1 });
+  await cluster.request(1, FindCoordinatorRequest, FindCoordinatorResponse, 3, { key: 'x', keyType: 1 });
   for (const [producerEpoch, nodeId] of [4, 5, 4].entries()) {
     const partitions = [{ name: '__transaction_state', index: 0, replicas: [nodeId] }];
     cluster.metadata.reassign({ partitions, mayChangeFactor: true, timeoutMs: 5_000 }, () => {});
     await cluster.pass(1_500);
     const request = { transactionalId: 'x', transactionTimeoutMs: 10_000 };
     expect(
-      await cluster.ask(nodeId, InitProducerIdRequest, InitProducerIdResponse, 2, request),
+      await cluster.request(nodeId, InitProducerIdRequest, InitProducerIdResponse, 2, request),
     ).toMatchObject({ errorCode: 0, producerEpoch });
   }
 });

@@ -26,11 +26,11 @@ afterAll(async () => {
   folder.remove();
 });
 
-const start = (...words: readonly string[]): ChildProcess => startWith({}, ...words);
+const start = (...args: readonly string[]): ChildProcess => startWith({}, ...args);
 
-function startWith(env: Readonly<Record<string, string>>, ...words: readonly string[]): ChildProcess {
+function startWith(env: Readonly<Record<string, string>>, ...args: readonly string[]): ChildProcess {
   const [program, ...rest] = folder.program;
-  const child = spawn(program!, [...rest, ...words], { stdio: 'pipe', env: { ...process.env, ...env } });
+  const child = spawn(program!, [...rest, ...args], { stdio: 'pipe', env: { ...process.env, ...env } });
   running.add(child);
   child.once('close', () => running.delete(child));
   return child;
@@ -55,9 +55,9 @@ function finished(child: ChildProcess): Promise<Finished> {
 }
 
 async function run(command: string, input: string | Buffer = ''): Promise<Finished> {
-  const words = command.match(/'[^']*'|\S+/g)!.map((word) => word.replace(/^'|'$/g, ''));
-  const needsBroker = !words.includes('-b') && !words.includes('--port') && !words.includes('--help');
-  const child = start(...words, ...(needsBroker ? ['-b', broker.bootstrapServers] : []));
+  const args = command.match(/'[^']*'|\S+/g)!.map((word) => word.replace(/^'|'$/g, ''));
+  const needsBroker = !args.includes('-b') && !args.includes('--port') && !args.includes('--help');
+  const child = start(...args, ...(needsBroker ? ['-b', broker.bootstrapServers] : []));
   child.stdin!.on('error', () => {});
   child.stdin!.end(input);
   return finished(child);

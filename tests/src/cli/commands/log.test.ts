@@ -20,9 +20,9 @@ afterAll(() => {
   rmSync(directory, { recursive: true });
 });
 
-function run(...words: readonly string[]): string {
+function run(...args: readonly string[]): string {
   const [program, ...rest] = folder.program;
-  const { status, stdout, stderr } = spawnSync(program!, [...rest, 'log', ...words], { encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(program!, [...rest, 'log', ...args], { encoding: 'utf8' });
   return `${stdout}${stderr}exit ${status}\n`.replaceAll(directory, 'DIR');
 }
 
@@ -97,9 +97,9 @@ test('when the output is closed early, the directory is unlocked', async () => {
 });
 
 test('an unknown subcommand is refused', async () => {
-  const asked = logCommand(yargs(['sing']))
+  const requested = logCommand(yargs(['sing']))
     .exitProcess(false)
     .strict();
-  const said = await new Promise<string>((heard) => asked.fail((message) => heard(message)).parse());
+  const said = await new Promise<string>((heard) => requested.fail((message) => heard(message)).parse());
   expect(said).toContain('Unknown');
 });

@@ -17,7 +17,7 @@ afterAll(() => {
 });
 
 /** @returns What the command prints, followed by its exit code unless that is 0. */
-async function attempt(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
+async function attempt(declare: (command: Argv) => Argv, ...args: readonly string[]): Promise<string> {
   let text = '';
   const output = jest.spyOn(process.stdout, 'write').mockImplementation((chunk, written?: unknown) => {
     text += String(chunk);
@@ -25,7 +25,7 @@ async function attempt(declare: (command: Argv) => Argv, ...words: readonly stri
     return true;
   });
   try {
-    await declare(yargs().strict().fail(false)).parseAsync(words);
+    await declare(yargs().strict().fail(false)).parseAsync(args);
   } finally {
     output.mockRestore();
   }
@@ -35,9 +35,9 @@ async function attempt(declare: (command: Argv) => Argv, ...words: readonly stri
 }
 
 /** @returns What the command prints. */
-async function run(declare: (command: Argv) => Argv, ...words: readonly string[]): Promise<string> {
-  const text = await attempt(declare, ...words);
-  expect([words, text]).toEqual([words, expect.not.stringMatching(/exit \d+$/)]);
+async function run(declare: (command: Argv) => Argv, ...args: readonly string[]): Promise<string> {
+  const text = await attempt(declare, ...args);
+  expect([args, text]).toEqual([args, expect.not.stringMatching(/exit \d+$/)]);
   return text;
 }
 
@@ -50,8 +50,8 @@ test('`group` lists, describes, moves and deletes a share group', async () => {
   });
   const reset = ['--reset-offsets', '--group', 'workers', '--topic', 'jobs', '--to-earliest', '--execute'];
   await runOwn('kafka-share-groups', [...reset, '--bootstrap-server', broker.bootstrapServers], '');
-  const group = async (words: string): Promise<unknown> =>
-    JSON.parse(await run(groupCommand, ...words.split(' '), '--json', '-b', broker.bootstrapServers));
+  const group = async (args: string): Promise<unknown> =>
+    JSON.parse(await run(groupCommand, ...args.split(' '), '--json', '-b', broker.bootstrapServers));
   expect(await group('list')).toMatchObject([{ group: 'workers', type: 'share', state: 'Empty' }]);
   expect(await group('describe workers')).toMatchObject([{ places: [{ committed: 0, lag: 1 }] }]);
   expect(await group('seek workers --to end')).toMatchObject([{ before: 0, after: 1 }]);
@@ -74,8 +74,8 @@ test('`test` sends each command to the admin port, with a token that is not ASCI
       { topic: 'brief', value: 'x' },
     ],
   });
-  const say = (...words: readonly string[]): Promise<string> =>
-    run(testCommand, ...words, '--admin', `127.0.0.1:${broker.adminPort}`);
+  const say = (...args: readonly string[]): Promise<string> =>
+    run(testCommand, ...args, '--admin', `127.0.0.1:${broker.adminPort}`);
   const about = async (topic: string): Promise<string> => (await broker.test.explain({ topic })).join('\n');
 
   expect(await say('snapshot', 'base')).toMatch(/^Saved snapshot base\n/);

@@ -46,8 +46,8 @@ async function meet(
 const server = (): readonly string[] => ['--bootstrap-server', broker.bootstrapServers];
 
 async function consume(topic: string, ...more: readonly string[]): Promise<unknown> {
-  const words = ['--topic', topic, '--max-messages', '2', '--timeout-ms', '20000', ...more, ...server()];
-  const { code, stdout } = await runOwn('kafka-console-consumer', words, '');
+  const args = ['--topic', topic, '--max-messages', '2', '--timeout-ms', '20000', ...more, ...server()];
+  const { code, stdout } = await runOwn('kafka-console-consumer', args, '');
   return { code, stdout };
 }
 

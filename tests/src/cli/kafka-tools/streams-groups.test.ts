@@ -27,22 +27,22 @@ afterAll(async () => {
   await broker.stop();
 });
 
-const run = async (name: string, ...words: readonly string[]): Promise<string> => {
+const run = async (name: string, ...args: readonly string[]): Promise<string> => {
   const { code, stderr, stdout } = await runOwn(
     name,
-    [...words, '--bootstrap-server', broker.bootstrapServers],
+    [...args, '--bootstrap-server', broker.bootstrapServers],
     '',
   );
   const text = (stdout + stderr).replaceAll(broker.bootstrapServers, 'BROKER').replace(/ +$/gm, '');
   return code === 0 ? text : `${text}exit ${code}\n`;
 };
-const ask = (...words: readonly string[]): Promise<string> =>
-  run('kafka-streams-groups', '--group', 'app', ...words);
+const request = (...args: readonly string[]): Promise<string> =>
+  run('kafka-streams-groups', '--group', 'app', ...args);
 
 /** Joins with epoch 0, leaves with -1. Returns the epoch to go on with. */
 async function beat(memberEpoch: number): Promise<number> {
   const connection = await cluster.coordinator('app');
-  const answer = await connection.send(
+  const response = await connection.send(
     { request: StreamsGroupHeartbeatRequest, response: StreamsGroupHeartbeatResponse },
     {
       groupId: 'app',
@@ -52,8 +52,8 @@ async function beat(memberEpoch: number): Promise<number> {
       ...(memberEpoch === 0 ? joiningStreams('lines', 'app') : {}),
     },
   );
-  expect(answer.errorCode).toBe(0);
-  return answer.memberEpoch;
+  expect(response.errorCode).toBe(0);
+  return response.memberEpoch;
 }
 
 test('tells positions, tasks and states, moves positions, and deletes the group with its topics', async () => {
@@ -63,13 +63,13 @@ test('tells positions, tasks and states, moves positions, and deletes the group 
   const running = [
     await run('kafka-groups', '--list'),
     await run('kafka-streams-groups', '--list', '--state'),
-    await ask('--describe'),
-    await ask('--describe', '--verbose'),
-    await ask('--describe', '--members'),
-    await ask('--describe', '--members', '--verbose'),
-    await ask('--describe', '--state', '--verbose'),
-    await ask('--delete'),
-    await ask('--reset-offsets', '--to-earliest', '--all-input-topics', '--dry-run'),
+    await request('--describe'),
+    await request('--describe', '--verbose'),
+    await request('--describe', '--members'),
+    await request('--describe', '--members', '--verbose'),
+    await request('--describe', '--state', '--verbose'),
+    await request('--delete'),
+    await request('--reset-offsets', '--to-earliest', '--all-input-topics', '--dry-run'),
   ];
   expect(running.join('---\n')).toMatchInlineSnapshot(`
 "GROUP                TYPE                 PROTOCOL
@@ -108,13 +108,13 @@ GROUP                          TOPIC                          PARTITION  NEW-OFF
   await beat(-1);
   await commitOffsets(cluster, 'app', [{ topic: 'lines', partition: 1, offset: 5 }]);
   const ended = [
-    await ask('--describe'),
-    await ask('--describe', '--state'),
-    await ask('--reset-offsets', '--to-current', '--all-input-topics', '--dry-run', '--export'),
-    await ask('--reset-offsets', '--to-earliest', '--input-topic', 'lines', '--execute'),
-    await ask('--reset-offsets', '--to-earliest', '--input-topic', 'lines:1', '--execute'),
-    await ask('--delete-offsets', '--all-input-topics'),
-    await ask('--delete', '--delete-all-internal-topics'),
+    await request('--describe'),
+    await request('--describe', '--state'),
+    await request('--reset-offsets', '--to-current', '--all-input-topics', '--dry-run', '--export'),
+    await request('--reset-offsets', '--to-earliest', '--input-topic', 'lines', '--execute'),
+    await request('--reset-offsets', '--to-earliest', '--input-topic', 'lines:1', '--execute'),
+    await request('--delete-offsets', '--all-input-topics'),
+    await request('--delete', '--delete-all-internal-topics'),
     await run('kafka-topics', '--list'),
   ];
   expect(ended.join('---\n')).toMatchInlineSnapshot(`

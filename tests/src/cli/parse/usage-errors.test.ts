@@ -70,6 +70,6 @@ test.each([
     '-p c: expected a, b',
   ],
   ['Name a command', [], 'Name a command'],
-])('%s', (message, words, text) => {
-  expect(explained(message, outline, words)).toBe(text);
+])('%s', (message, args, text) => {
+  expect(explained(message, outline, args)).toBe(text);
 });

@@ -2,9 +2,9 @@ import yargs from 'yargs';
 import { readPlainStart, startOptions } from '../../../../src/cli/start/arguments';
 
 /** The result of yargs for the same arguments. */
-async function readAll(words: readonly string[]): Promise<unknown> {
+async function readAll(args: readonly string[]): Promise<unknown> {
   const { adminPort, config, dataDir, env, host, nodes, override, port, processes, seed } = await yargs([
-    ...words,
+    ...args,
   ])
     .exitProcess(false)
     .command('$0 [config]', '', (command) =>
@@ -39,10 +39,10 @@ test.each([
   '--port 9092 --env bitnami',
   '--seed a.jsonl --env --seed b.jsonl',
 ])('"%s" gives the same result without yargs', async (line) => {
-  const words = line.split(' ').filter((word) => word !== '');
-  const plain = readPlainStart(words);
+  const args = line.split(' ').filter((word) => word !== '');
+  const plain = readPlainStart(args);
   expect(plain).not.toBeNull();
-  expect(plain).toEqual(await readAll(words));
+  expect(plain).toEqual(await readAll(args));
 });
 
 test.each([

@@ -44,8 +44,8 @@ test.each([
   ['nohup on a terminal', { ...launch, standardInput: 'pos:\t0\nflags:\t0100001\nmnt_id:\t1\n' }, true],
   ['a terminal', { ...launch, standardInput: 'pos:\t0\nflags:\t02\nmnt_id:\t1\n' }, false],
   ['a file as input', { ...launch, standardInput: 'pos:\t0\nflags:\t0100000\nmnt_id:\t1\n' }, false],
-])('started by %s', (_, facts, isIgnored) => {
-  expect(isHangupIgnored(facts)).toBe(isIgnored);
+])('started by %s', (_, info, isIgnored) => {
+  expect(isHangupIgnored(info)).toBe(isIgnored);
 });
 
 test.each([

@@ -63,11 +63,11 @@ class Chaos {
   run(steps: number): void {
     for (let step = 0; step < steps; step++) {
       this.step();
-      this.checkAnswered();
+      this.checkResponded();
     }
     this.world.freeDisk();
     this.world.partitions.pass(RESPONSE_MS_MAX + SESSION_MS + REBALANCE_MS);
-    this.checkAnswered();
+    this.checkResponded();
     expect(this.open).toEqual([]);
     this.checkOffsets();
   }
@@ -116,7 +116,7 @@ class Chaos {
     if (random.chance(0.05)) client.memberId = '';
     const names = random.chance(0.9) ? ['range', 'sticky'] : ['sticky'];
     const metadata = subscription(random.chance(0.9) ? ['t'] : ['t', 'u']);
-    const request = this.ask(`join of ${client.name}`);
+    const request = this.request(`join of ${client.name}`);
     this.plans.set(client, 'wait');
     const parked = this.world.join(
       client,
@@ -157,9 +157,9 @@ class Chaos {
     if (members.length > 0) this.agree(this.leaders, generationId, name);
   }
 
-  agree(facts: Map<number, string>, generationId: number, fact: string): void {
-    const known = facts.get(generationId);
-    if (known === undefined) facts.set(generationId, fact);
+  agree(info: Map<number, string>, generationId: number, fact: string): void {
+    const known = info.get(generationId);
+    if (known === undefined) info.set(generationId, fact);
     else expect(`generation ${generationId}: ${fact}`).toBe(`generation ${generationId}: ${known}`);
   }
 
@@ -167,7 +167,7 @@ class Chaos {
     const { name, generationId } = client;
     const ids = this.memberIds.get(`${name} ${generationId}`) ?? [];
     const assignments = ids.map((memberId) => ({ memberId, assignment: Buffer.from(`for ${generationId}`) }));
-    const request = this.ask(`sync of ${name}`);
+    const request = this.request(`sync of ${name}`);
     this.plans.set(client, 'wait');
     const parked = this.world.sync(client, assignments, {}, (synced) => {
       request.answers++;
@@ -186,7 +186,7 @@ class Chaos {
   }
 
   heartbeat({ name, memberId, generationId, instanceId }: Client): void {
-    const request = this.ask(`heartbeat of ${name}`);
+    const request = this.request(`heartbeat of ${name}`);
     this.world.coordinator.classic.heartbeat(
       { groupId: 'g', memberId, generationId, groupInstanceId: instanceId },
       () => {
@@ -196,7 +196,7 @@ class Chaos {
   }
 
   leave({ name, memberId, instanceId }: Client): void {
-    const request = this.ask(`leave of ${name}`);
+    const request = this.request(`leave of ${name}`);
     const members = [{ memberId, groupInstanceId: instanceId, reason: null }];
     this.world.coordinator.classic.leave({ groupId: 'g', members }, () => {
       request.answers++;
@@ -204,7 +204,7 @@ class Chaos {
   }
 
   commit({ name, memberId, generationId, instanceId }: Client): void {
-    const request = this.ask(`commit of ${name}`);
+    const request = this.request(`commit of ${name}`);
     const committedOffset = ++this.attemptedOffset;
     this.world.coordinator.commitOffsets(
       {
@@ -235,7 +235,7 @@ class Chaos {
   fillDisk(): void {
     this.world.fillDisk();
     this.pass(this.random.below(500));
-    this.checkAnswered();
+    this.checkResponded();
     this.world.freeDisk();
     // The disk is retried after a while; until then the coordinator refuses all requests.
     this.pass(3_000);
@@ -272,7 +272,7 @@ class Chaos {
     expect(offset).toBeLessThanOrEqual(this.attemptedOffset);
   }
 
-  ask(name: string): Request {
+  request(name: string): Request {
     const request = { name, requestedMs: this.nowMs, answers: 0, isCancelled: false };
     this.open.push(request);
     return request;
@@ -286,7 +286,7 @@ class Chaos {
     request.isCancelled = true;
   }
 
-  checkAnswered(): void {
+  checkResponded(): void {
     const late = this.nowMs - RESPONSE_MS_MAX;
     this.open = this.open.filter((request) => {
       const { name, answers, isCancelled, requestedMs } = request;

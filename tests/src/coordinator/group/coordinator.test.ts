@@ -25,7 +25,7 @@ import type {
 } from '../../../../src/coordinator/group/types';
 import { emptyImage } from '../../../../src/metadata/image';
 import { lineLogger, topicConfig } from '../../../support/fixtures';
-import { Answer, PartitionWorld } from '../../../support/partition-world';
+import { PartitionWorld, Reply } from '../../../support/partition-world';
 import { noShareStates } from './group-context';
 
 const PARTITION_COUNT = 5;
@@ -61,12 +61,12 @@ class Node {
     this.partitions.pass(50);
   }
 
-  ask<T>(call: (done: (answer: T) => void) => void): T {
-    const answer = new Answer<T>();
-    call(answer.take);
+  request<T>(call: (done: (response: T) => void) => void): T {
+    const response = new Reply<T>();
+    call(response.take);
     this.partitions.pass(50);
-    expect(answer.isThere).toBe(true);
-    return answer.value!;
+    expect(response.isThere).toBe(true);
+    return response.value!;
   }
 
   commit(groupId: string, committedMetadata = '', partitionCount = 1): string {
@@ -76,7 +76,7 @@ class Node {
       committedLeaderEpoch: -1,
       committedMetadata,
     }));
-    const { topics } = this.ask<CommittedOffsets>((done) =>
+    const { topics } = this.request<CommittedOffsets>((done) =>
       this.coordinator.commitOffsets(
         {
           groupId,
@@ -94,7 +94,7 @@ class Node {
   }
 
   position(groupId: string): number {
-    const { topics } = this.ask<FetchedOffsets>((done) =>
+    const { topics } = this.request<FetchedOffsets>((done) =>
       this.coordinator.fetchOffsets(
         {
           groupId,
@@ -110,7 +110,7 @@ class Node {
   }
 
   list(): string {
-    const { errorCode, groups } = this.ask<ListedGroups>((done) =>
+    const { errorCode, groups } = this.request<ListedGroups>((done) =>
       this.coordinator.list({ states: [], types: [] }, done),
     );
     const ids = groups.map(({ groupId }) => groupId).sort();
@@ -150,12 +150,12 @@ test('every group has its partition, and requests for many groups are put togeth
     PARTITION_COUNT,
   );
   expect(node.list()).toBe([...groupIds].sort().join(' '));
-  const described = node.ask<readonly DescribedGroup[]>((done) =>
+  const described = node.request<readonly DescribedGroup[]>((done) =>
     node.coordinator.classic.describe([...groupIds, 'missing'], done),
   );
   expect(described.map(({ groupId }) => groupId)).toEqual([...groupIds, 'missing']);
   expect(described.map(({ groupState }) => groupState)).toEqual([...groupIds.map(() => 'Empty'), 'Dead']);
-  const deleted = node.ask<readonly DeletedGroup[]>((done) =>
+  const deleted = node.request<readonly DeletedGroup[]>((done) =>
     node.coordinator.deleteGroups(['missing', ...groupIds], done),
   );
   expect(deleted.map(({ groupId, errorCode }) => `${groupId} ${errorName(errorCode)}`)).toEqual([
@@ -179,9 +179,9 @@ test('without the topic, this broker coordinates no group', () => {
   expect(node.coordinator.partitionFor('g')).toBeNull();
   expect(node.commit('g')).toBe('NOT_COORDINATOR');
   expect(node.list()).toBe('');
-  const joined = node.ask<JoinedGroup>((done) => void node.join('g', done));
+  const joined = node.request<JoinedGroup>((done) => void node.join('g', done));
   expect(errorName(joined.errorCode)).toBe('NOT_COORDINATOR');
-  const [described] = node.ask<readonly DescribedGroup[]>((done) =>
+  const [described] = node.request<readonly DescribedGroup[]>((done) =>
     node.coordinator.classic.describe(['g'], done),
   );
   expect(errorName(described!.errorCode)).toBe('NOT_COORDINATOR');
@@ -189,8 +189,8 @@ test('without the topic, this broker coordinates no group', () => {
 
 test('waiting members are refused when the topic is deleted, and the groups are gone', () => {
   const node = new Node();
-  node.ask<JoinedGroup>((done) => void node.join('g', done));
-  const waiting = new Answer<JoinedGroup>();
+  node.request<JoinedGroup>((done) => void node.join('g', done));
+  const waiting = new Reply<JoinedGroup>();
   node.join('g', waiting.take);
   node.partitions.pass(50);
   expect(waiting.isThere).toBe(false);
@@ -201,9 +201,9 @@ test('waiting members are refused when the topic is deleted, and the groups are 
 
 test('a stop answers what waits, and starts no new wait', () => {
   const node = new Node();
-  const first = node.ask<JoinedGroup>((done) => void node.join('g', done));
-  const synced = new Answer<SyncedGroup>();
-  const waiting = new Answer<JoinedGroup>();
+  const first = node.request<JoinedGroup>((done) => void node.join('g', done));
+  const synced = new Reply<SyncedGroup>();
+  const waiting = new Reply<JoinedGroup>();
   node.join('g', waiting.take);
   node.join('other', () => {});
   node.partitions.pass(50);
@@ -222,9 +222,9 @@ test('a stop answers what waits, and starts no new wait', () => {
     synced.take,
   );
   expect(errorName(synced.value!.errorCode)).toBe('COORDINATOR_NOT_AVAILABLE');
-  const late = node.ask<JoinedGroup>((done) => void node.join('g', done));
+  const late = node.request<JoinedGroup>((done) => void node.join('g', done));
   expect(errorName(late.errorCode)).toBe('COORDINATOR_NOT_AVAILABLE');
-  const left = node.ask<LeftGroup>((done) =>
+  const left = node.request<LeftGroup>((done) =>
     node.coordinator.classic.leave(
       { groupId: 'g', members: [{ memberId: first.memberId, groupInstanceId: null, reason: null }] },
       done,
@@ -237,18 +237,18 @@ test('a stop answers what waits, and starts no new wait', () => {
 test('a client that is gone gets no answer, and its member stays', () => {
   const node = new Node();
   const members = (): number =>
-    node.ask<readonly DescribedGroup[]>((done) => node.coordinator.classic.describe(['g'], done))[0]!.members
-      .length;
-  node.ask<JoinedGroup>((done) => void node.join('g', done));
-  let answers = 0;
-  const parked = node.join('g', () => answers++);
+    node.request<readonly DescribedGroup[]>((done) => node.coordinator.classic.describe(['g'], done))[0]!
+      .members.length;
+  node.request<JoinedGroup>((done) => void node.join('g', done));
+  let responses = 0;
+  const parked = node.join('g', () => responses++);
   parked.cancel();
   node.partitions.pass(9_000);
   expect(members()).toBe(2);
   // Neither client sends heartbeats, so both sessions expire, the disconnected one's last.
   node.partitions.pass(20_000);
   expect(members()).toBe(0);
-  expect(answers).toBe(0);
+  expect(responses).toBe(0);
 });
 
 test('offsets that do not fit into one batch are refused, and none of them is kept', () => {
@@ -261,8 +261,8 @@ test('offsets that do not fit into one batch are refused, and none of them is ke
 
 test('a generation that does not fit into one batch is refused, and its members are asked again', () => {
   const node = new Node();
-  const joined = node.ask<JoinedGroup>((done) => void node.join('g', done));
-  const synced = node.ask<SyncedGroup>((done) => {
+  const joined = node.request<JoinedGroup>((done) => void node.join('g', done));
+  const synced = node.request<SyncedGroup>((done) => {
     const { memberId } = joined;
     node.coordinator.classic.sync(
       {
@@ -278,7 +278,7 @@ test('a generation that does not fit into one batch is refused, and its members 
     );
   });
   expect(errorName(synced.errorCode)).toBe('UNKNOWN_SERVER_ERROR');
-  const [described] = node.ask<readonly DescribedGroup[]>((done) =>
+  const [described] = node.request<readonly DescribedGroup[]>((done) =>
     node.coordinator.classic.describe(['g'], done),
   );
   expect(described!.groupState).toBe('PreparingRebalance');
@@ -287,7 +287,7 @@ test('a generation that does not fit into one batch is refused, and its members 
 // Its member id would be useless, and its members would wait for a group that no coordinator knows.
 test.each([false, true])('a new group that the log does not take is refused (id first: %s)', (isIdFirst) => {
   const node = new Node(1, 64);
-  const joined = node.ask<JoinedGroup>((done) => void node.join('g', done, isIdFirst));
+  const joined = node.request<JoinedGroup>((done) => void node.join('g', done, isIdFirst));
   expect(errorName(joined.errorCode)).toBe('UNKNOWN_SERVER_ERROR');
   node.partitions.pass(20_000);
   expect(node.partitions.create(0).endOffset).toBe(0);

@@ -204,31 +204,32 @@ export class GroupWorld {
   }
 
   /** The response, which must have arrived when the call returns or when writes are done. */
-  ask<Answer>(call: (done: (answer: Answer) => void) => void): Answer {
-    let answer: Answer | undefined;
+  request<Reply>(call: (done: (response: Reply) => void) => void): Reply {
+    let response: Reply | undefined;
     call((value) => {
-      assert(answer === undefined, 'answered twice');
-      answer = value;
+      assert(response === undefined, 'answered twice');
+      response = value;
     });
-    if (answer === undefined) this.settle();
-    assert(answer !== undefined, 'no answer');
-    return answer;
+    if (response === undefined) this.settle();
+    assert(response !== undefined, 'no answer');
+    return response;
   }
 
   commit(request: Partial<CommitOffsets> & Pick<CommitOffsets, 'topics'>): readonly string[] {
-    const committed = this.ask<Parameters<Parameters<LocalGroupCoordinator['commitOffsets']>[1]>[0]>((done) =>
-      this.coordinator.commitOffsets(
-        {
-          groupId: 'g',
-          generationId: -1,
-          memberId: '',
-          groupInstanceId: null,
-          retentionTimeMs: -1,
-          canMissGroup: true,
-          ...request,
-        },
-        done,
-      ),
+    const committed = this.request<Parameters<Parameters<LocalGroupCoordinator['commitOffsets']>[1]>[0]>(
+      (done) =>
+        this.coordinator.commitOffsets(
+          {
+            groupId: 'g',
+            generationId: -1,
+            memberId: '',
+            groupInstanceId: null,
+            retentionTimeMs: -1,
+            canMissGroup: true,
+            ...request,
+          },
+          done,
+        ),
     );
     return committed.topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex, errorCode }) => `${name}-${partitionIndex} ${errorName(errorCode)}`),

@@ -72,7 +72,7 @@ class Transcript {
         return this.#deleteOffsets(command);
       case 'delete-group':
         return this.world
-          .ask<readonly DeletedGroup[]>((done) =>
+          .request<readonly DeletedGroup[]>((done) =>
             this.world.coordinator.deleteGroups([groupIn(options)], done),
           )
           .map(({ groupId, errorCode }) => `${groupId} ${errorNameOf(errorCode)}`);
@@ -144,7 +144,7 @@ class Transcript {
   #heartbeat(name: string, options: Command['options']): string {
     const client = this.world.client(name);
     const id = options.get('id');
-    const errorCode = this.world.ask<ErrorCode>((done) =>
+    const errorCode = this.world.request<ErrorCode>((done) =>
       this.world.coordinator.classic.heartbeat(
         {
           groupId: groupIn(options),
@@ -167,7 +167,7 @@ class Transcript {
       reason: null,
     }));
     if (instance !== undefined) members.push({ memberId: '', groupInstanceId: instance, reason: null });
-    const left = this.world.ask<LeftGroup>((done) =>
+    const left = this.world.request<LeftGroup>((done) =>
       this.world.coordinator.classic.leave({ groupId: groupIn(options), members }, done),
     );
     if (left.errorCode !== ErrorCode.NONE) return [`leave ${errorNameOf(left.errorCode)}`];
@@ -213,7 +213,7 @@ class Transcript {
       words.length === 0
         ? null
         : positionsIn(words).map((topic) => ({ ...topic, topicId: topicIdOf(topic.name, options) }));
-    const fetched = this.world.ask<FetchedOffsets>((done) =>
+    const fetched = this.world.request<FetchedOffsets>((done) =>
       this.world.coordinator.fetchOffsets(
         { groupId: groupIn(options), memberId: null, memberEpoch: -1, requireStable: false, topics },
         done,
@@ -233,7 +233,7 @@ class Transcript {
       name,
       partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
     }));
-    const deleted = this.world.ask<DeletedOffsets>((done) =>
+    const deleted = this.world.request<DeletedOffsets>((done) =>
       this.world.coordinator.deleteOffsets({ groupId: groupIn(options), topics }, done),
     );
     if (deleted.errorCode !== ErrorCode.NONE) return [`delete ${errorNameOf(deleted.errorCode)}`];
@@ -245,7 +245,7 @@ class Transcript {
   }
 
   #describe(groupId: string): readonly string[] {
-    const [group] = this.world.ask<readonly DescribedGroup[]>((done) =>
+    const [group] = this.world.request<readonly DescribedGroup[]>((done) =>
       this.world.coordinator.classic.describe([groupId], done),
     );
     const { errorCode, errorMessage, groupState, protocolType, protocolData, members } = group!;
@@ -265,7 +265,7 @@ class Transcript {
 
   #list({ options }: Command): readonly string[] {
     const filter = { states: listIn(options, 'states', ''), types: listIn(options, 'types', '') };
-    const listed = this.world.ask<ListedGroups>((done) => this.world.coordinator.list(filter, done));
+    const listed = this.world.request<ListedGroups>((done) => this.world.coordinator.list(filter, done));
     if (listed.errorCode !== ErrorCode.NONE) return [`list ${errorNameOf(listed.errorCode)}`];
     return listed.groups.map(
       ({ groupId, protocolType, groupState, groupType }) =>
@@ -293,8 +293,8 @@ function listIn(options: Command['options'], key: string, otherwise: string): st
   return text === '' ? [] : text.split(',');
 }
 
-function positionsIn(words: readonly string[]): { name: string; partitionIndexes: number[] }[] {
-  return words.map((word) => {
+function positionsIn(args: readonly string[]): { name: string; partitionIndexes: number[] }[] {
+  return args.map((word) => {
     const [, name, index] = /^(.+)-(\d+)$/.exec(word)!;
     return { name: name!, partitionIndexes: [Number(index)] };
   });

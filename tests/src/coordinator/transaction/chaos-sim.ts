@@ -9,7 +9,7 @@ function option(name: string, otherwise: number): number {
   return at === -1 ? otherwise : Number(process.argv[at + 1]);
 }
 
-const fates = new Map<string, number>();
+const outcomes = new Map<string, number>();
 
 async function failureOf(
   seed: number,
@@ -18,7 +18,8 @@ async function failureOf(
   const chaos = new TransactionChaos(seed, isTracing);
   try {
     await chaos.run();
-    for (const { fate } of chaos.ledger.transactions) fates.set(fate, (fates.get(fate) ?? 0) + 1);
+    for (const { outcome } of chaos.ledger.transactions)
+      outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     return null;
   } catch (error) {
     return { error: error as Error, lines: chaos.lines };
@@ -45,7 +46,7 @@ async function main(): Promise<void> {
   if (process.argv.includes('--until-failure'))
     console.log(JSON.stringify({ seedsNeeded: null, message: '' }));
   else {
-    const counts = [...fates].map(([fate, count]) => `${count} ${fate}`).join(', ');
+    const counts = [...outcomes].map(([outcome, count]) => `${count} ${outcome}`).join(', ');
     console.log(`${seeds} seeds, ${((performance.now() - startedMs) / seeds).toFixed(0)} ms each: ${counts}`);
   }
 }

@@ -22,7 +22,7 @@ import {
   Producer,
   READ_TOPIC,
   type Steps,
-  shownAnswer,
+  shownResponse,
   TOPIC,
 } from './producer';
 
@@ -90,7 +90,7 @@ export class TransactionChaos {
     }
     while (this.#threads.size + this.#planned > 0) this.#pass(1_000);
     this.#pass(QUIET_MS);
-    this.#judge();
+    this.#check();
   }
 
   async #start(): Promise<void> {
@@ -141,8 +141,8 @@ export class TransactionChaos {
     });
   }
 
-  #goOn(thread: Thread, answer: unknown): void {
-    const { done, value } = thread.steps.next(answer);
+  #goOn(thread: Thread, response: unknown): void {
+    const { done, value } = thread.steps.next(response);
     if (done === true) this.#threads.delete(thread);
     else this.#call(thread, value);
   }
@@ -151,33 +151,33 @@ export class TransactionChaos {
     const { scheduler } = this.#world.world;
     const number = this.#calls++;
     thread.waitsFor = number;
-    const answered = (answer: unknown): void => {
+    const responded = (response: unknown): void => {
       if (thread.waitsFor !== number) return;
       thread.waitsFor = -1;
-      if (call.kind === 'request') this.#note(`${thread.name} ${call.name}: ${shownAnswer(answer)}`);
-      this.#goOn(thread, answer);
+      if (call.kind === 'request') this.#note(`${thread.name} ${call.name}: ${shownResponse(response)}`);
+      this.#goOn(thread, response);
     };
     if (call.kind === 'pause') {
-      scheduler.after(call.durationMs, this.#clients, () => answered(undefined));
+      scheduler.after(call.durationMs, this.#clients, () => responded(undefined));
       return;
     }
     const random = this.#random;
     const isLate = call.mayBeLate === 'surely' || (call.mayBeLate && random.chance(0.04));
     const delayMs = isLate ? random.below(4_000) : random.exponential(0.5);
-    scheduler.after(delayMs, this.#clients, () => this.#deliver(call, answered));
-    scheduler.after(MAX_WAIT_MS, this.#clients, () => answered(null));
+    scheduler.after(delayMs, this.#clients, () => this.#deliver(call, responded));
+    scheduler.after(MAX_WAIT_MS, this.#clients, () => responded(null));
   }
 
-  #deliver(call: Call & { kind: 'request' }, answered: (answer: unknown) => void): void {
+  #deliver(call: Call & { kind: 'request' }, responded: (response: unknown) => void): void {
     // The response is lost; the client notices by its timeout.
     if (this.#isDown) return;
     // Ends of transactions take the most steps.
     if (/^(commit|abort)/.test(call.name) || this.#random.chance(0.1)) this.#delivered++;
     const life = this.#life;
     const { scheduler } = this.#world.world;
-    call.run(this.#world.broker.services, (answer) => {
+    call.run(this.#world.broker.services, (response) => {
       if (life !== this.#life) return;
-      scheduler.after(this.#random.exponential(0.5), this.#clients, () => answered(answer));
+      scheduler.after(this.#random.exponential(0.5), this.#clients, () => responded(response));
     });
   }
 
@@ -213,7 +213,7 @@ export class TransactionChaos {
     }
   }
 
-  #judge(): void {
+  #check(): void {
     const readable = new Map<string, readonly string[]>();
     for (let index = 0; index < PARTITION_COUNT; index++) {
       const name = `${TOPIC}-${index}`;
@@ -224,9 +224,10 @@ export class TransactionChaos {
       assertOnce(name, all);
       readable.set(name, values);
     }
-    this.ledger.judge(readable);
+    this.ledger.check(readable);
     const positions = this.#positions();
-    for (const [place, position] of positions.entries()) this.ledger.judgePosition(`id${place}`, position);
+    for (const [topicPartition, position] of positions.entries())
+      this.ledger.verifyPosition(`id${topicPartition}`, position);
   }
 
   #partition(index: number): Partition {
@@ -267,7 +268,7 @@ export class TransactionChaos {
   }
 
   #positions(): number[] {
-    const partitionIndexes = Array.from({ length: ID_COUNT }, (_, place) => place);
+    const partitionIndexes = Array.from({ length: ID_COUNT }, (_, topicPartition) => topicPartition);
     let positions: number[] | null = null;
     this.#world.broker.services.groups.fetchOffsets(
       {

@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
  * `open`: no commit was requested, so the transaction must be aborted. `asked`: a commit was requested
  * without a response, so either outcome is allowed.
  */
-type Fate = 'open' | 'asked' | 'committed' | 'aborted';
+type Outcome = 'open' | 'asked' | 'committed' | 'aborted';
 
 export class LedgerTransaction {
-  fate: Fate = 'open';
+  outcome: Outcome = 'open';
   /** Offset that was committed in the transaction, or null. */
   position: number | null = null;
   /** By partition, in the order in which they were sent. */
@@ -53,26 +53,26 @@ export class Ledger {
   }
 
   /** At the end: each committed transaction is complete and in order, and no aborted one is readable. */
-  judge(readable: ReadonlyMap<string, readonly string[]>): void {
-    for (const { fate, name, values } of this.transactions) {
+  check(readable: ReadonlyMap<string, readonly string[]>): void {
+    for (const { outcome, name, values } of this.transactions) {
       const sent = [...values.values()].flat();
       const found = [...values].flatMap(([partition, own]) => {
         const all = new Set(own);
         return readable.get(partition)!.filter((value) => all.has(value));
       });
-      if (fate === 'committed') assert.deepEqual(found, sent, `${name} was committed`);
-      else if (fate !== 'asked') assert.deepEqual(found, [], `${name} was not committed (${fate})`);
+      if (outcome === 'committed') assert.deepEqual(found, sent, `${name} was committed`);
+      else if (outcome !== 'asked') assert.deepEqual(found, [], `${name} was not committed (${outcome})`);
       else if (found.length > 0) assert.deepEqual(found, sent, `${name} may be committed, as a whole`);
     }
   }
 
   /** The committed offset is that of the last committed transaction. @param position  -1: none. */
-  judgePosition(transactionalId: string, position: number): void {
+  verifyPosition(transactionalId: string, position: number): void {
     let allowed = new Set([-1]);
     for (const transaction of this.transactions) {
       if (transaction.transactionalId !== transactionalId || transaction.position === null) continue;
-      if (transaction.fate === 'committed') allowed = new Set([transaction.position]);
-      else if (transaction.fate === 'asked') allowed.add(transaction.position);
+      if (transaction.outcome === 'committed') allowed = new Set([transaction.position]);
+      else if (transaction.outcome === 'asked') allowed.add(transaction.position);
     }
     assert(
       allowed.has(position),

@@ -18,17 +18,17 @@ export type Call =
       readonly name: string;
       /** It may arrive long after the client has given up on it. */
       readonly mayBeLate: boolean | 'surely';
-      readonly run: (services: BrokerServices, done: (answer: unknown) => void) => void;
+      readonly run: (services: BrokerServices, done: (response: unknown) => void) => void;
     }
   | { readonly kind: 'pause'; readonly durationMs: number };
 
 /** Continues with the response; null if none came. */
 export type Steps<Result> = Generator<Call, Result, unknown>;
 
-type Run<Answer> = (services: BrokerServices, done: (answer: Answer) => void) => void;
+type Run<Reply> = (services: BrokerServices, done: (response: Reply) => void) => void;
 
-function* ask<Answer>(name: string, mayBeLate: boolean | 'surely', run: Run<Answer>): Steps<Answer | null> {
-  return (yield { kind: 'request', name, mayBeLate, run: run as Run<unknown> }) as Answer | null;
+function* send<Reply>(name: string, mayBeLate: boolean | 'surely', run: Run<Reply>): Steps<Reply | null> {
+  return (yield { kind: 'request', name, mayBeLate, run: run as Run<unknown> }) as Reply | null;
 }
 
 export function* pause(durationMs: number): Steps<void> {
@@ -76,7 +76,7 @@ export class Producer {
   readonly #setup: ProducerSetup;
   #present = { producerId: -1, producerEpoch: -1 };
   /** The last EndTxn or InitProducerId took more than one request. */
-  #askedAgain = false;
+  #requestedAgain = false;
   readonly #sequences = new Map<number, number>();
 
   constructor(setup: ProducerSetup) {
@@ -105,23 +105,23 @@ export class Producer {
     // The producer crashes within its transaction, perhaps without a successor.
     if (random.chance(0.03)) return false;
     if (!isWhole || random.chance(0.25)) return yield* this.#abort(transaction, !isWhole);
-    transaction.fate = 'asked';
+    transaction.outcome = 'asked';
     // This request must not succeed any more.
     const isZombie = this.#setup.isSucceeded();
     const errorCode = yield* this.#end(true, transaction);
     if (errorCode !== ErrorCode.NONE) {
       // After a retry, the client cannot know which of its requests succeeded.
-      if (errorCode !== null && !this.#askedAgain) transaction.fate = 'aborted';
+      if (errorCode !== null && !this.#requestedAgain) transaction.outcome = 'aborted';
       return false;
     }
     assert(!isZombie, `${transaction.name} was committed by a fenced producer`);
-    transaction.fate = 'committed';
+    transaction.outcome = 'committed';
     return true;
   }
 
   *#abort(transaction: LedgerTransaction, hasGap: boolean): Steps<boolean> {
     if ((yield* this.#end(false, transaction)) !== ErrorCode.NONE) return false;
-    transaction.fate = 'aborted';
+    transaction.outcome = 'aborted';
     if (!hasGap || this.#setup.version === 2) return true;
     // The producer is gone, but requests with its epoch may still arrive.
     if (this.#setup.random.chance(0.5)) return false;
@@ -133,7 +133,7 @@ export class Producer {
     const { timeoutMs, transactionalId } = this.#setup;
     const present = goesOn ? this.#present : null;
     return yield* this.#retried(() =>
-      ask<InitialisedProducer>('init', !goesOn, ({ transactions }, done) =>
+      send<InitialisedProducer>('init', !goesOn, ({ transactions }, done) =>
         transactions.initProducer({ transactionalId, timeoutMs, present }, done),
       ),
     );
@@ -149,7 +149,7 @@ export class Producer {
     };
     // With one epoch for all transactions, a late request can end the next one. Version 2 prevents it.
     return yield* this.#retried(() =>
-      ask<InitialisedProducer>(
+      send<InitialisedProducer>(
         `${isCommit ? 'commit' : 'abort'} ${name}`,
         version === 2,
         ({ transactions }, done) => transactions.end(request, done),
@@ -159,13 +159,13 @@ export class Producer {
 
   /** Continues with the id and epoch in the response, if it has any. */
   *#retried(request: () => Steps<InitialisedProducer | null>): Steps<ErrorCode | null> {
-    this.#askedAgain = false;
+    this.#requestedAgain = false;
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const answer = yield* request();
-      this.#askedAgain ||= attempt > 0;
-      if (answer !== null && !RETRIABLE.has(answer.errorCode)) {
-        if (answer.errorCode === ErrorCode.NONE && answer.producerId >= 0) this.#goOn(answer);
-        return answer.errorCode;
+      const response = yield* request();
+      this.#requestedAgain ||= attempt > 0;
+      if (response !== null && !RETRIABLE.has(response.errorCode)) {
+        if (response.errorCode === ErrorCode.NONE && response.producerId >= 0) this.#goOn(response);
+        return response.errorCode;
       }
       yield* pause(RETRY_PAUSE_MS);
     }
@@ -220,7 +220,7 @@ export class Producer {
     const name = `write ${value} to ${index}`;
     if (this.#setup.isVerified && random.chance(0.02)) {
       // It may arrive when its transaction is over or the next one has begun.
-      yield* ask(name, 'surely', write);
+      yield* send(name, 'surely', write);
       return ErrorCode.REQUEST_TIMED_OUT;
     }
     const written = yield* this.#sent(name, true, write);
@@ -288,7 +288,7 @@ export class Producer {
   /** Repeats a request until its outcome is known. */
   *#sent(name: string, mayBeLate: boolean, run: Run<ErrorCode>): Steps<ErrorCode> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const errorCode = yield* ask(name, mayBeLate, run);
+      const errorCode = yield* send(name, mayBeLate, run);
       if (errorCode !== null && !RETRIABLE.has(errorCode)) return errorCode;
       yield* pause(RETRY_PAUSE_MS);
     }
@@ -302,9 +302,9 @@ function partitionOf({ metadata, partitions }: BrokerServices, name: string, ind
   return partition;
 }
 
-export const shownAnswer = (answer: unknown): string => {
-  if (answer === null) return 'no answer';
-  if (typeof answer === 'number') return errorName(answer);
-  const { errorCode, producerEpoch, producerId } = answer as InitialisedProducer;
+export const shownResponse = (response: unknown): string => {
+  if (response === null) return 'no answer';
+  if (typeof response === 'number') return errorName(response);
+  const { errorCode, producerEpoch, producerId } = response as InitialisedProducer;
   return `${errorName(errorCode)} ${producerId}/${producerEpoch}`;
 };

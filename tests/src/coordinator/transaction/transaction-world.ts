@@ -111,12 +111,12 @@ export class TransactionWorld {
     assert(marker !== undefined && markers.length === 1);
     const { coordinatorEpoch, producerEpoch, producerId, topics, transactionResult, transactionVersion } =
       marker;
-    const places = topics.flatMap(({ name, partitionIndexes }) =>
+    const topicPartitions = topics.flatMap(({ name, partitionIndexes }) =>
       partitionIndexes.map((at) => `${name}-${at}`),
     );
     this.lines.push(
       `> broker ${nodeId}: ${transactionResult ? 'commit' : 'abort'} ${producerId}/${producerEpoch} ` +
-        `v${transactionVersion} of coordinator ${coordinatorEpoch} in ${places.join(' ')}`,
+        `v${transactionVersion} of coordinator ${coordinatorEpoch} in ${topicPartitions.join(' ')}`,
     );
     if (mood === 'silent') return;
     const { host } = this.partitions.machine;
@@ -160,7 +160,7 @@ function recordText(key: Buffer, value: Buffer | null, writtenMs: number): strin
   const { transactionalId } = record.key;
   if (record.value === null) return `${transactionalId} deleted`;
   const kept = record.value;
-  const places = (kept.transactionPartitions ?? []).flatMap(({ topic, partitionIds }) =>
+  const topicPartitions = (kept.transactionPartitions ?? []).flatMap(({ topic, partitionIds }) =>
     partitionIds.map((at) => `${topic}-${at}`),
   );
   const next = kept.nextProducerId === -1 ? '' : ` next ${kept.nextProducerId}`;
@@ -169,7 +169,7 @@ function recordText(key: Buffer, value: Buffer | null, writtenMs: number): strin
   const words = [
     `${kept.producerId}/${kept.producerEpoch}${next}`,
     state,
-    ...places,
+    ...topicPartitions,
     ...(state === 'Ongoing' ? [`for ${Math.round((endsMs - writtenMs) / 1000)} s`] : []),
     ...(kept.transactionLastUpdateTimestampMs === writtenMs
       ? []

@@ -105,8 +105,8 @@ class Transcript {
     const { transactionalId, ...present } = this.#producer(command);
     const timeoutMs = Number(command.options.get('timeout') ?? 60_000);
     const request = { transactionalId, timeoutMs, present: command.options.has('with') ? present : null };
-    this.world.coordinator.initProducer(request, (answer) =>
-      this.world.told(transactionalId, 'init', answer),
+    this.world.coordinator.initProducer(request, (response) =>
+      this.world.told(transactionalId, 'init', response),
     );
   }
 
@@ -115,7 +115,7 @@ class Transcript {
     const producer = this.#producer(command);
     const partitions = command.words.filter((word) => /-\d+$/.test(word)).map(partitionOf);
     const request = { ...producer, partitions, transactionVersion: command.words.includes('v2') ? 2 : 0 };
-    const told = (words: string): void => void world.lines.push(`${producer.transactionalId} ${words}`);
+    const told = (args: string): void => void world.lines.push(`${producer.transactionalId} ${args}`);
     if (command.name === 'add') {
       world.coordinator.addPartitions(request, (code) => told(`add: ${errorName(code)}`));
     } else {
@@ -129,18 +129,20 @@ class Transcript {
     const producer = this.#producer(command);
     const transactionVersion = command.words.includes('v2') ? 2 : 0;
     const request = { ...producer, isCommit: command.name === 'commit', transactionVersion };
-    this.world.coordinator.end(request, (answer) =>
-      this.world.told(producer.transactionalId, command.name, answer),
+    this.world.coordinator.end(request, (response) =>
+      this.world.told(producer.transactionalId, command.name, response),
     );
   }
 
   #describe(transactionalId: string): void {
     this.world.coordinator.describe([transactionalId], ([one]) => {
       const { errorCode, producerEpoch, producerId, state, timeoutMs, topics } = one!;
-      const places = topics.flatMap(({ topic, partitions }) => partitions.map((at) => `${topic}-${at}`));
-      const words = [state, `${producerId}/${producerEpoch}`, `${timeoutMs} ms`, ...places].join(' ');
+      const topicPartitions = topics.flatMap(({ topic, partitions }) =>
+        partitions.map((at) => `${topic}-${at}`),
+      );
+      const args = [state, `${producerId}/${producerEpoch}`, `${timeoutMs} ms`, ...topicPartitions].join(' ');
       this.world.lines.push(
-        `${transactionalId} ${errorCode === ErrorCode.NONE ? words : errorName(errorCode)}`,
+        `${transactionalId} ${errorCode === ErrorCode.NONE ? args : errorName(errorCode)}`,
       );
     });
   }

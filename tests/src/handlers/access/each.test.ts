@@ -61,12 +61,12 @@ test('offsets of a group are those of the topics that the client may see', async
   ];
   expect(await asAlice(8, 8, commit)).toMatchObject({ topics: codes(0, 29) });
   await asBob(8, 8, commit);
-  const asked = topics.map(({ name }) => ({ name, partitionIndexes: [0] }));
+  const requested = topics.map(({ name }) => ({ name, partitionIndexes: [0] }));
   for (const version of [7, 8]) {
     const body = (some: unknown) =>
       version < 8 ? { groupId: 'g', topics: some } : { groups: [{ groupId: 'g', topics: some }] };
     const shown = (some: unknown) => (version < 8 ? { topics: some } : { groups: [{ topics: some }] });
-    expect(await asAlice(9, version, body(asked))).toMatchObject(shown(codes(0, 29)));
+    expect(await asAlice(9, version, body(requested))).toMatchObject(shown(codes(0, 29)));
     expect(await asAlice(9, version, body(null))).toMatchObject(
       shown([{ name: 'a1', partitions: [{ committedOffset: 5 }] }]),
     );

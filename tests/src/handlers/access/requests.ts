@@ -5,7 +5,7 @@ import { batch } from '../../../support/topics';
 type AnyField = Extract<Fields[string], { readonly since: number }>;
 type AnyType = Exclude<Fields[string], AnyField>;
 
-export interface Asked {
+export interface Requested {
   /** Each text of the request: the name of a topic, a group, a transactional id and a user. */
   readonly name: string;
   /** Where a version knows topics by their ids alone. */
@@ -45,11 +45,15 @@ const numbers: Readonly<Record<string, number>> = {
   upgradeType: 1,
 };
 
-export function requestOf({ fields }: Message, version: number, asked: Asked): Record<string, unknown> {
-  return filled(fields, version, asked);
+export function requestOf(
+  { fields }: Message,
+  version: number,
+  requested: Requested,
+): Record<string, unknown> {
+  return filled(fields, version, requested);
 }
 
-function filled(fields: Fields, version: number, asked: Asked): Record<string, unknown> {
+function filled(fields: Fields, version: number, requested: Requested): Record<string, unknown> {
   const present = Object.entries(fields).flatMap(([name, field]): [string, AnyType][] => {
     if (!isField(field)) return [[name, field]];
     const isThere = field.tag === null && field.since <= version && version <= field.until;
@@ -59,29 +63,31 @@ function filled(fields: Fields, version: number, asked: Asked): Record<string, u
   return Object.fromEntries(
     present.map(([name, type]) => {
       const isId = 'kind' in type.shape && type.shape.kind === 'uuid';
-      return [name, isId && hasName ? zeroUuid : sampleOf(name, type, version, asked)];
+      return [name, isId && hasName ? zeroUuid : sampleOf(name, type, version, requested)];
     }),
   );
 }
 
 const isField = (field: AnyField | AnyType): field is AnyField => 'since' in field;
 
-function sampleOf(name: string, { shape }: AnyType, version: number, asked: Asked): unknown {
+function sampleOf(name: string, { shape }: AnyType, version: number, requested: Requested): unknown {
   switch (shape.kind) {
     case 'nullable':
-      return asked.isForAll && shape.since <= version ? null : sampleOf(name, shape.of, version, asked);
+      return requested.isForAll && shape.since <= version
+        ? null
+        : sampleOf(name, shape.of, version, requested);
     case 'array':
-      return asked.isForAll ? [] : [sampleOf(name, shape.element, version, asked)];
+      return requested.isForAll ? [] : [sampleOf(name, shape.element, version, requested)];
     case 'struct':
-      return filled(shape.fields, version, asked);
+      return filled(shape.fields, version, requested);
     case 'string':
-      return asked.name;
+      return requested.name;
     case 'uuid':
-      return asked.topicId;
+      return requested.topicId;
     case 'bool':
       return true;
     case 'bytes':
-      return Buffer.from(asked.name);
+      return Buffer.from(requested.name);
     case 'records':
       return batch(['a']);
     default:

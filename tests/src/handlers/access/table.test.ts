@@ -1,7 +1,7 @@
 import { apiByKey, apis, ErrorCode, errorName, zeroUuid } from '../../../../protocol';
 import { servedKeys } from '../../../../src/handlers/served-keys';
 import { alice, askerOn, authorizerSettings, bob, newTopic, ruleOf } from '../../../support/acls';
-import { decodeAnswer, elapse, type MemoryClient } from '../../../support/memory-client';
+import { decodeReply, elapse, type MemoryClient } from '../../../support/memory-client';
 import { logIn, nextFrame } from '../../../support/sasl';
 import {
   type SimulatedBroker,
@@ -31,15 +31,15 @@ async function startWith(isThere: boolean): Promise<Side> {
   const broker = await startSimulatedBroker(settings);
   const client = await broker.connect();
   await logIn(broker.world, client, bob);
-  const ask = async (key: number, version: number, body: object): Promise<void> => {
+  const send = async (key: number, version: number, body: object): Promise<void> => {
     client.send(apiByKey(key)!.request, version, body);
     await nextFrame(broker.world, client);
   };
   // The coordinators stand in both.
-  await ask(10, 3, { key: name, keyType: 0 });
-  await ask(10, 3, { key: name, keyType: 1 });
+  await send(10, 3, { key: name, keyType: 0 });
+  await send(10, 3, { key: name, keyType: 1 });
   if (isThere) {
-    await ask(19, 7, { topics: [newTopic(name)] });
+    await send(19, 7, { topics: [newTopic(name)] });
     for (const [key, changes] of [
       [22, {}],
       [8, { memberId: '' }],
@@ -47,8 +47,8 @@ async function startWith(isThere: boolean): Promise<Side> {
       [30, { creations: [ruleOf(`allow carol read topic ${name}`)] }],
     ] as const) {
       const { request, served } = apiByKey(key)!;
-      const asked = { name, topicId: zeroUuid, isForAll: false };
-      await ask(key, served[0], { ...requestOf(request, served[0], asked), ...changes });
+      const requested = { name, topicId: zeroUuid, isForAll: false };
+      await send(key, served[0], { ...requestOf(request, served[0], requested), ...changes });
     }
   }
   const { topicsByName } = broker.broker.services.metadata.image;
@@ -73,7 +73,7 @@ async function refusalOf(
   client.send(request, version, requestOf(request, version, { name, topicId, isForAll }));
   const frame = await nextFrame(world, client);
   if (frame === null) return { answer: 'closed', codes: [] };
-  const answer = decodeAnswer(response, version, frame);
+  const answer = decodeReply(response, version, frame);
   return { answer, codes: codesIn(answer) };
 }
 

@@ -19,15 +19,15 @@ class World {
 
   /** Returns whether there was room. */
   create(name: string, partitionCount: number, isPrivileged = false): boolean {
-    const answers = Array.from({ length: partitionCount }, (_, partition) => ({
+    const responses = Array.from({ length: partitionCount }, (_, partition) => ({
       topic: 't',
       topicId: '',
-      asked: asked(partition),
+      requested: requested(partition),
       offset: 0,
       highWatermark: 0,
       logStartOffset: 0,
     }));
-    const id = this.sessions.create(answers, { usesTopicIds: false, isPrivileged }, this.nowMs);
+    const id = this.sessions.create(responses, { usesTopicIds: false, isPrivileged }, this.nowMs);
     this.#ids.set(name, id);
     this.#epochs.set(name, 1);
     return id !== 0;
@@ -57,13 +57,13 @@ class World {
   }
 }
 
-function asked(partition: number) {
+function requested(partition: number) {
   return { partition, partitionMaxBytes: 1, currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
 }
 
 function position(partition: number) {
   return {
-    ...asked(partition),
+    ...requested(partition),
     fetchOffset: 0,
     logStartOffset: -1,
     replicaDirectoryId: '',

@@ -90,7 +90,7 @@ test('a listener binds every address of its host', async () => {
       }),
   );
   // A machine may name an address that it does not have.
-  for (const answer of await Promise.all(reached)) expect(answer).toMatch(/^(reached|EADDRNOTAVAIL)$/);
+  for (const response of await Promise.all(reached)) expect(response).toMatch(/^(reached|EADDRNOTAVAIL)$/);
   expect(await new Promise((found) => host.network.lookup('0:0:0:0:0:0:0:1', found))).toEqual(['::1']);
 });
 
@@ -109,14 +109,14 @@ test("data is read into the handler's buffer, even a small one, and writes keep 
     localAddress: '127.0.0.1',
     localPort: listener.port,
   });
-  let answered = '';
+  let responded = '';
   client.on('data', (chunk) => {
-    answered += chunk.toString();
+    responded += chunk.toString();
   });
   let written = 0;
   stream.write([Buffer.from('one '), Buffer.from('two ')], () => written++);
   stream.write([Buffer.from('three')], () => written++);
-  await eachTurnUntil('the reply', () => answered === 'one two three' && written === 2);
+  await eachTurnUntil('the reply', () => responded === 'one two three' && written === 2);
   const ended = new Promise((end) => client.once('end', end));
   stream.end();
   await ended;

@@ -113,9 +113,11 @@ test('new certificates count for new connections, and old connections stay', asy
   listener.replaceTls({ ...settings, own: next });
   expect(await exchange(listener.port, 'hello', { ca: certificateText('other/ca') })).toBe('hello');
   expect(await exchange(listener.port, 'hello')).toBe('UNABLE_TO_VERIFY_LEAF_SIGNATURE');
-  const answer = new Promise<string>((resolve) => before.once('data', (chunk) => resolve(chunk.toString())));
+  const response = new Promise<string>((resolve) =>
+    before.once('data', (chunk) => resolve(chunk.toString())),
+  );
   before.write('still there');
-  expect(await answer).toBe('still there');
+  expect(await response).toBe('still there');
 });
 
 test('says what a client without TLS has sent; one that only connects is no error', async () => {
@@ -209,11 +211,11 @@ test.each([
   const served: string[] = [];
   for (const name of [...accepted, ...rejected]) {
     const { cert, key } = show(`chain/${name}`);
-    const answers = [
+    const responses = [
       await exchange(listener.port, 'hello', { key, cert }),
       await exchange(listener.port, 'hello', { key, cert: cert + chain }),
     ];
-    served.push(...answers.filter((answer) => answer === 'hello').map(() => name));
+    served.push(...responses.filter((response) => response === 'hello').map(() => name));
   }
   expect(served).toEqual(accepted.flatMap((name) => [name, name]));
 });

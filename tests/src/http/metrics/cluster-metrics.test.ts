@@ -47,14 +47,14 @@ async function commit(
     committedOffset,
     committedMetadata: null,
   }));
-  const answer = await cluster.ask(
+  const response = await cluster.request(
     metadata.leadership(id, 0).leaderId,
     OffsetCommitRequest,
     OffsetCommitResponse,
     7,
     { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics: [{ name: topic, partitions }] },
   );
-  expect(answer.topics.flatMap((one) => one.partitions.map(({ errorCode }) => errorCode))).toEqual(
+  expect(response.topics.flatMap((one) => one.partitions.map(({ errorCode }) => errorCode))).toEqual(
     offsets.map(() => 0),
   );
 }

@@ -245,9 +245,9 @@ test('a start that is interrupted among its records is continued by the next one
   };
   const found: string[] = [];
   // The first answers are about the topic.
-  for (let answers = 8, wasCut = true; wasCut; answers++) {
+  for (let responses = 8, wasCut = true; wasCut; responses++) {
     const host = nodeHost(new MemoryDisk((run) => void setImmediate(run)));
-    let left = answers;
+    let left = responses;
     const first = startBroker({
       ...common,
       host,

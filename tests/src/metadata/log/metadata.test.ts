@@ -124,17 +124,17 @@ test('a deletion answers when the topic is gone from the image and its fetches a
 
 test('a creation whose topic is deleted meanwhile is answered', async () => {
   const world = await started();
-  const answers: string[] = [];
+  const responses: string[] = [];
   world.metadata.createTopics(
     { topics: [{ ...byDefault, name: 't' }], validateOnly: false, timeoutMs: 30_000, isAutomatic: false },
-    ([created]) => answers.push(`created ${errorName(created!.errorCode)}`),
+    ([created]) => responses.push(`created ${errorName(created!.errorCode)}`),
   );
   world.metadata.deleteTopics(
     { topics: [{ name: 't', topicId: zeroUuid }], timeoutMs: 30_000 },
-    ([deleted]) => answers.push(`deleted ${errorName(deleted!.errorCode)}`),
+    ([deleted]) => responses.push(`deleted ${errorName(deleted!.errorCode)}`),
   );
-  await elapseUntil(world.world, () => answers.length === 2);
-  expect(answers.sort()).toEqual(['created NONE', 'deleted NONE']);
+  await elapseUntil(world.world, () => responses.length === 2);
+  expect(responses.sort()).toEqual(['created NONE', 'deleted NONE']);
   expect(world.metadata.image.topicsByName.size).toBe(0);
 });
 

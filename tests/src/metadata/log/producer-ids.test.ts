@@ -3,10 +3,10 @@ import type { ProducerIdBlock } from '../../../../src/metadata/controller/produc
 import { ProducerIdStock } from '../../../../src/metadata/log/producer-ids';
 import type { OperationResult } from '../../../../src/replicated/machine';
 
-type Answer = (result: OperationResult<ProducerIdBlock>) => void;
+type Reply = (result: OperationResult<ProducerIdBlock>) => void;
 
 function stock() {
-  const requests: Answer[] = [];
+  const requests: Reply[] = [];
   const ids: number[] = [];
   const codes: number[] = [];
   const producerIds = new ProducerIdStock((done) => requests.push(done));

@@ -34,7 +34,7 @@ test('deletion answers all waiting clients, and a new topic with the same name i
   world.append(partition, textBatch('a=1'));
   const other = world.create(0, topicConfig(), OTHER_TOPIC_ID);
   world.append(other, textBatch('b=2'));
-  const waiting = world.ask(partition, textBatch('c=3'));
+  const waiting = world.request(partition, textBatch('c=3'));
   world.partitions.delete(TOPIC_ID);
   expect(shown(waiting.value!)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   expect(errorName(partition.checkLeader(-1))).toBe('UNKNOWN_TOPIC_OR_PARTITION');
@@ -76,8 +76,8 @@ test.each([1, 2, 3, 4, 5])(
     for (let offset = 0; offset < before; offset++) world.append(other, textBatch(`b=${offset}`));
     world.pass(1000);
     const records = textBatch(`a=${'x'.repeat(300_000)}`);
-    world.ask(doomed, records, { lease: { retain() {}, release: () => records.fill(0xff) } });
-    const kept = world.ask(other, textBatch('c=1'));
+    world.request(doomed, records, { lease: { retain() {}, release: () => records.fill(0xff) } });
+    const kept = world.request(other, textBatch('c=1'));
     world.pass(0.001);
     world.partitions.delete(TOPIC_ID);
     world.until(() => kept.isThere);

@@ -83,7 +83,7 @@ class Model {
     const release = (): void => void this.seen.releases.push(`${index}/${term}`);
     this.acks.hold(entry, { retain() {}, release });
     if (awaiting === Awaiting.nothing) return;
-    this.acks.expect(entry, awaiting, timeoutMs, this.#asked(this.at(index)!, awaiting, timeoutMs));
+    this.acks.expect(entry, awaiting, timeoutMs, this.#requested(this.at(index)!, awaiting, timeoutMs));
   }
 
   /** A producer sends the batch at `index` again. Of those from before the start only the log knows. */
@@ -91,7 +91,7 @@ class Model {
     const isOpened = index <= this.openedIndex;
     const isCommitted = isOpened ? this.appliedIndex > this.openedIndex : index <= this.appliedIndex;
     const entry = isOpened && !isCommitted ? this.at(this.lastIndex)! : (this.at(index) ?? NO_ENTRY);
-    const listener = this.#asked(entry, awaiting, timeoutMs);
+    const listener = this.#requested(entry, awaiting, timeoutMs);
     const first = { offset: index - 1, timestamp: 1, isCommitted };
     if (awaiting === Awaiting.nothing || entry === NO_ENTRY)
       this.#expect(ErrorCode.NONE, this.requests.at(-1)!);
@@ -211,7 +211,7 @@ class Model {
     }
   }
 
-  #asked(entry: Entry, awaiting: Awaiting, timeoutMs: number) {
+  #requested(entry: Entry, awaiting: Awaiting, timeoutMs: number) {
     const name = `request ${++this.#requestCount}`;
     const untilMs = timeoutMs < 0 ? Infinity : this.scheduler.nowMs + timeoutMs;
     this.requests.push({ name, entry, awaiting, untilMs });

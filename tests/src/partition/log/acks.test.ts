@@ -2,7 +2,7 @@ import { ErrorCode } from '../../../../protocol';
 import type { AppendOutcome, DeleteRecordsOutcome, Lease } from '../../../../src/partition/types';
 import { Lifetime } from '../../../sim/scheduler';
 import { textBatch } from '../../../support/fixtures';
-import { Answer, PartitionWorld, shown } from '../../../support/partition-world';
+import { PartitionWorld, Reply, shown } from '../../../support/partition-world';
 
 class CountingLease implements Lease {
   held = 0;
@@ -26,9 +26,9 @@ test('an append is answered after the sync of its own entry, with acks=0 whateve
   const world = new PartitionWorld();
   const partition = world.create();
   holdDisk(world);
-  const all = world.ask(partition, textBatch('a=1'), { timeoutMs: 10_000_000 });
-  const one = world.ask(partition, textBatch('b=2'), { timeoutMs: 10_000_000, acks: 1 });
-  const none = world.ask(partition, textBatch('c=3'), { acks: 0, timeoutMs: 1 });
+  const all = world.request(partition, textBatch('a=1'), { timeoutMs: 10_000_000 });
+  const one = world.request(partition, textBatch('b=2'), { timeoutMs: 10_000_000, acks: 1 });
+  const none = world.request(partition, textBatch('c=3'), { acks: 0, timeoutMs: 1 });
 
   const startMs = world.scheduler.nowMs;
   world.pass(1000);
@@ -39,7 +39,7 @@ test('an append is answered after the sync of its own entry, with acks=0 whateve
   world.until(() => all.isThere && one.isThere && none.isThere);
   // Only the slow write takes this long.
   expect(world.scheduler.nowMs - startMs).toBeGreaterThan(5000);
-  expect([all, one, none].map((answer) => shown(answer.value!))).toEqual(['NONE 0', 'NONE 1', 'NONE 2']);
+  expect([all, one, none].map((response) => shown(response.value!))).toEqual(['NONE 0', 'NONE 1', 'NONE 2']);
   expect(partition.highWatermark).toBe(3);
 });
 
@@ -47,7 +47,7 @@ test('after its timeout an append is answered REQUEST_TIMED_OUT, and still takes
   const world = new PartitionWorld();
   const partition = world.create();
   holdDisk(world);
-  const late = world.ask(partition, textBatch('a=1'), { timeoutMs: 200 });
+  const late = world.request(partition, textBatch('a=1'), { timeoutMs: 200 });
   world.pass(199);
   expect(late.isThere).toBe(false);
   world.pass(10);
@@ -65,16 +65,16 @@ test('the lease of a batch is held from the proposal until the entry is stored',
   world.append(partition, refused, { lease });
   expect(lease.held).toBe(0);
 
-  const answers = [0, -1, 1].map((acks) => {
-    return world.ask(partition, textBatch('a=1'), { lease, acks: acks as 0 | 1 | -1 });
+  const responses = [0, -1, 1].map((acks) => {
+    return world.request(partition, textBatch('a=1'), { lease, acks: acks as 0 | 1 | -1 });
   });
   expect(lease.held).toBe(3);
-  world.until(() => answers.every((answer) => answer.isThere));
+  world.until(() => responses.every((response) => response.isThere));
   expect(lease.held).toBe(0);
 
   // Also after the timeout of the append.
   holdDisk(world);
-  const late = world.ask(partition, textBatch('b=2'), { lease, timeoutMs: 100 });
+  const late = world.request(partition, textBatch('b=2'), { lease, timeoutMs: 100 });
   world.pass(1000);
   expect([late.isThere, lease.held]).toEqual([true, 1]);
   world.pass(10_000_000);
@@ -87,13 +87,18 @@ test('two partitions share one journal write', () => {
   const partitions = [world.create(0), world.create(1)];
   world.pass(1000);
   const before = world.machine.disk.statistics.directWrites;
-  const answers = partitions.flatMap((partition) => [
-    world.ask(partition, textBatch('a=1')),
-    world.ask(partition, textBatch('b=2')),
+  const responses = partitions.flatMap((partition) => [
+    world.request(partition, textBatch('a=1')),
+    world.request(partition, textBatch('b=2')),
   ]);
-  world.until(() => answers.every((answer) => answer.isThere));
+  world.until(() => responses.every((response) => response.isThere));
   expect(world.machine.disk.statistics.directWrites - before).toBe(1);
-  expect(answers.map((answer) => shown(answer.value!))).toEqual(['NONE 0', 'NONE 1', 'NONE 0', 'NONE 1']);
+  expect(responses.map((response) => shown(response.value!))).toEqual([
+    'NONE 0',
+    'NONE 1',
+    'NONE 0',
+    'NONE 1',
+  ]);
 });
 
 test('appends with the same acks are answered in their order', () => {
@@ -122,7 +127,7 @@ test('after an error of the disk, waiting and new appends fail and reads succeed
   const partition = world.create();
   world.append(partition, textBatch('a=1'));
   world.faults.failNext.push({ operation: 'write', path: /journal/, code: 'EIO' });
-  const waiting = world.ask(partition, textBatch('b=2'));
+  const waiting = world.request(partition, textBatch('b=2'));
   world.until(() => waiting.isThere);
   expect(shown(waiting.value!)).toBe('KAFKA_STORAGE_ERROR');
   expect(shown(world.append(partition, textBatch('c=3')))).toBe('KAFKA_STORAGE_ERROR');
@@ -136,7 +141,7 @@ test('a full disk refuses appends until there is space', () => {
   const partition = world.create();
   world.append(partition, textBatch('a=1'));
   world.faults.failNext.push({ operation: 'write', path: /journal/, code: 'ENOSPC' });
-  const waiting = world.ask(partition, textBatch('b=2'));
+  const waiting = world.request(partition, textBatch('b=2'));
   world.until(() => waiting.isThere);
   expect(shown(waiting.value!)).toBe('KAFKA_STORAGE_ERROR');
   expect(shown(world.append(partition, textBatch('c=3')))).toBe('KAFKA_STORAGE_ERROR');
@@ -156,11 +161,11 @@ test('DeleteRecords succeeds on a full disk, also after a batch that the disk re
     const partition = world.create();
     world.append(partition, textBatch('a=1'));
     world.faults.failNext.push({ operation: 'write', path: /journal/, code: 'ENOSPC' });
-    const waiting = world.ask(partition, textBatch('b=2'));
-    const late: Answer<AppendOutcome>[] = [];
+    const waiting = world.request(partition, textBatch('b=2'));
+    const late: Reply<AppendOutcome>[] = [];
     const { scheduler } = world;
     if (refusedMs < Number.POSITIVE_INFINITY) {
-      scheduler.at(refusedMs, new Lifetime(), () => late.push(world.ask(partition, textBatch('c=3'))));
+      scheduler.at(refusedMs, new Lifetime(), () => late.push(world.request(partition, textBatch('c=3'))));
     }
     world.until(() => waiting.isThere);
     expect(shown(waiting.value!)).toBe('KAFKA_STORAGE_ERROR');
@@ -168,7 +173,7 @@ test('DeleteRecords succeeds on a full disk, also after a batch that the disk re
   };
   const { world, partition, late } = fill(fill().refusedMs);
   expect(late.map(({ value }) => shown(value!))).toEqual(['KAFKA_STORAGE_ERROR']);
-  const deleted = new Answer<DeleteRecordsOutcome>();
+  const deleted = new Reply<DeleteRecordsOutcome>();
   world.pass(0);
   partition.deleteRecords({ offset: 1, timeoutMs: 60_000 }, deleted.take);
   world.until(() => deleted.isThere);

@@ -31,8 +31,8 @@ test('pending entries are found by index and by offset', () => {
       offset = cut[0]!.baseOffset;
     }
     expect(entries.length).toBe(list.length);
-    const asked = random.below(index + 2);
-    expect(entries.get(asked)).toBe(list.find((entry) => entry.index === asked));
+    const requested = random.below(index + 2);
+    expect(entries.get(requested)).toBe(list.find((entry) => entry.index === requested));
     const at = random.below(offset + 2);
     expect(entries.byOffset(at)).toBe(list.find((entry) => entry.baseOffset <= at && at < entry.nextOffset));
   }

@@ -53,15 +53,15 @@ class Log {
   ): { code: number; firstOffset: number; lastOffset: number; time: number } {
     stampBatch(batch, 0, this.endOffset, 0);
     const info = producerIdOf(batch, 0) < 0 ? null : infoOf(batch, 0, transactionVersion);
-    const verdict = info === null ? ({ kind: 'append' } as const) : this.state.check(info);
-    if (verdict.kind === 'refused')
-      return { code: verdict.errorCode, firstOffset: -1, lastOffset: -1, time: -1 };
-    if (verdict.kind === 'duplicate') {
+    const result = info === null ? ({ kind: 'append' } as const) : this.state.check(info);
+    if (result.kind === 'refused')
+      return { code: result.errorCode, firstOffset: -1, lastOffset: -1, time: -1 };
+    if (result.kind === 'duplicate') {
       return {
         code: 0,
-        firstOffset: verdict.firstOffset,
-        lastOffset: verdict.lastOffset,
-        time: verdict.timestamp,
+        firstOffset: result.firstOffset,
+        lastOffset: result.lastOffset,
+        time: result.timestamp,
       };
     }
     this.index++;
@@ -75,14 +75,14 @@ class Log {
 function expectScenario({ steps, abortedTransactions }: Scenario): void {
   const log = new Log();
   for (const step of steps) {
-    const answer = log.append(Buffer.from(step.hex, 'hex'), step.transactionVersion);
+    const response = log.append(Buffer.from(step.hex, 'hex'), step.transactionVersion);
     log.state.applyTo(log.index);
     // Restarts and new replicas use the snapshot, so it must have everything that the next steps need.
     log.state = ProducerState.decode(log.state.encode());
     const expected = step.result ?? step;
-    expect(`${step.step}: ${answer.code}`).toBe(`${step.step}: ${expected.code ?? 0}`);
-    if (answer.code === ErrorCode.NONE) {
-      expect(answer).toMatchObject({
+    expect(`${step.step}: ${response.code}`).toBe(`${step.step}: ${expected.code ?? 0}`);
+    if (response.code === ErrorCode.NONE) {
+      expect(response).toMatchObject({
         firstOffset: expected.firstOffset,
         lastOffset: expected.lastOffset,
         time: expected.logAppendTime,

@@ -110,8 +110,8 @@ test('uncommitted bytes are limited for each broker, and one append is always ac
   const world = new PartitionWorld({ uncommittedSizeBytesMax: 500 });
   const first = world.create(0);
   const second = world.create(1);
-  const large = world.ask(first, textBatch(`a=${'x'.repeat(1000)}`));
-  const refused = world.ask(second, textBatch('b=2'));
+  const large = world.request(first, textBatch(`a=${'x'.repeat(1000)}`));
+  const refused = world.request(second, textBatch('b=2'));
   expect(shown(refused.value!)).toBe('NOT_ENOUGH_REPLICAS');
   world.until(() => large.isThere);
   expect(shown(large.value!)).toBe('NONE 0');

@@ -8,13 +8,13 @@ function isStoringWithinTurn(valueSizeBytes: number): boolean {
   const batchOf = (sizeBytes: number): Buffer =>
     buildBatch({ records: [{ timestamp: 1, key: null, value: Buffer.alloc(sizeBytes) }] });
   world.append(partition, batchOf(1));
-  const answer = world.ask(partition, batchOf(valueSizeBytes));
+  const response = world.request(partition, batchOf(valueSizeBytes));
   let pendingSizeBytes = -1;
   world.machine.host.afterCall(() => {
     pendingSizeBytes = world.store.pendingSizeBytes;
   });
-  world.until(() => answer.isThere);
-  expect([answer.value!.baseOffset, pendingSizeBytes >= 0]).toEqual([1, true]);
+  world.until(() => response.isThere);
+  expect([response.value!.baseOffset, pendingSizeBytes >= 0]).toEqual([1, true]);
   return pendingSizeBytes > 0;
 }
 

@@ -3,7 +3,7 @@ import { errorName } from '../../../../protocol';
 import type { PartitionReplica } from '../../../../src/partition/replica/partition';
 import { textBatch, topicConfig } from '../../../support/fixtures';
 import { PartitionCluster } from '../../../support/partition-cluster';
-import { Answer, recordsIn, shown, TOPIC_ID } from '../../../support/partition-world';
+import { Reply, recordsIn, shown, TOPIC_ID } from '../../../support/partition-world';
 
 function started(config: Readonly<Record<string, string>> = {}): PartitionCluster {
   const cluster = new PartitionCluster();
@@ -24,8 +24,8 @@ test('acks=-1 and acks=1 wait for a majority of disks, which need not include th
   const cluster = started();
   holdDisk(cluster, 1);
   const leader = cluster.replica(1);
-  const all = cluster.ask(leader, textBatch('b=2'));
-  const one = cluster.ask(leader, textBatch('c=3'), { acks: 1 });
+  const all = cluster.request(leader, textBatch('b=2'));
+  const one = cluster.request(leader, textBatch('c=3'), { acks: 1 });
   cluster.pass(50);
   expect(shown(all.value!)).toBe('NONE 1');
   expect([shown(one.value!), leader.highWatermark]).toEqual(['NONE 2', 3]);
@@ -35,7 +35,7 @@ test('acks=1 is not acknowledged while only the leader has the record', () => {
   const cluster = started();
   holdDisk(cluster, 2);
   holdDisk(cluster, 3);
-  const one = cluster.ask(cluster.replica(1), textBatch('b=2'), { acks: 1 });
+  const one = cluster.request(cluster.replica(1), textBatch('b=2'), { acks: 1 });
   cluster.pass(500);
   expect(one.isThere).toBe(false);
 });
@@ -43,7 +43,8 @@ test('acks=1 is not acknowledged while only the leader has the record', () => {
 test('acks=1 does not wait for min.insync.replicas copies, and neither does its retry', () => {
   const cluster = started({ 'min.insync.replicas': '3' });
   holdDisk(cluster, 3);
-  const send = () => cluster.ask(cluster.replica(1), textBatch('b=2', { producer: '7/0/0' }), { acks: 1 });
+  const send = () =>
+    cluster.request(cluster.replica(1), textBatch('b=2', { producer: '7/0/0' }), { acks: 1 });
   const sent = [send(), send()];
   cluster.pass(50);
   sent.push(send());
@@ -69,7 +70,7 @@ test('if a replica fails while a batch waits for it, the append gets an error an
   const cluster = started({ 'min.insync.replicas': '3' });
   holdDisk(cluster, 3);
   const leader = cluster.replica(1);
-  const waiting = cluster.ask(leader, textBatch('b=2', { producer: '7/0/0' }));
+  const waiting = cluster.request(leader, textBatch('b=2', { producer: '7/0/0' }));
   cluster.pass(100);
   expect([waiting.isThere, leader.highWatermark]).toEqual([false, 2]);
   cluster.crash(3, 'process');
@@ -120,7 +121,7 @@ test('a follower serves consumers that may read from it, and wakes them after a 
   cluster.pass(100);
   expect(isWoken).toBe(false);
   const startMs = cluster.scheduler.nowMs;
-  cluster.ask(cluster.replica(1), textBatch('b=2'));
+  cluster.request(cluster.replica(1), textBatch('b=2'));
   cluster.until(() => isWoken);
   expect(cluster.scheduler.nowMs - startMs).toBeLessThan(20);
   expect(recordsIn(cluster.fetch(follower, 1, { readsFollowers: true }))).toBe('1:b=2');
@@ -131,10 +132,10 @@ test('a follower serves consumers that may read from it, and wakes them after a 
 });
 
 function latest(cluster: PartitionCluster, replica: PartitionReplica): string {
-  const answer = new Answer<{ errorCode: number; offset: number }>();
-  replica.listOffset({ timestamp: -1, isolation: 'read_uncommitted', currentLeaderEpoch: -1 }, answer.take);
-  cluster.until(() => answer.isThere);
-  return `${errorName(answer.value!.errorCode)} ${answer.value!.offset}`;
+  const response = new Reply<{ errorCode: number; offset: number }>();
+  replica.listOffset({ timestamp: -1, isolation: 'read_uncommitted', currentLeaderEpoch: -1 }, response.take);
+  cluster.until(() => response.isThere);
+  return `${errorName(response.value!.errorCode)} ${response.value!.offset}`;
 }
 
 // A new leader has the entries, but does not know which of them are committed.
@@ -164,7 +165,7 @@ test('an isolated leader does not answer the end of the log', () => {
 test('the end of an epoch tells a consumer where its records differ from the log', () => {
   const cluster = started();
   cluster.network.isolate(1);
-  cluster.ask(cluster.replica(1), textBatch('x=1 y=2'));
+  cluster.request(cluster.replica(1), textBatch('x=1 y=2'));
   const leader = cluster.elected(0, (id) => id !== 1);
   cluster.append(leader, textBatch('b=2'));
   expect(leader.endOffsetForEpoch(1)).toEqual({ epoch: 1, endOffset: 1 });
@@ -175,7 +176,7 @@ test('the end of an epoch tells a consumer where its records differ from the log
 test('during a transfer, earlier batches are acknowledged and parked fetches hear of the next leader', () => {
   const cluster = started();
   const leader = cluster.replica(1);
-  const taken = cluster.ask(leader, textBatch('b=2'));
+  const taken = cluster.request(leader, textBatch('b=2'));
   expect(leader.transferLeadership(2)).toBe(true);
   let leaderId = -1;
   cluster.node(1).partitions!.parkFetch(

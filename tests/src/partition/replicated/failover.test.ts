@@ -58,7 +58,7 @@ test('an isolated leader acknowledges nothing, steps down, and its uncommitted r
   const cluster = started();
   const old = cluster.replica(1);
   cluster.network.isolate(1);
-  const lost = cluster.ask(old, textBatch('x=1 y=2 z=3'));
+  const lost = cluster.request(old, textBatch('x=1 y=2 z=3'));
   const leader = cluster.elected(0, (id) => id !== 1);
   expect(shown(cluster.append(leader, textBatch('b=2')))).toBe('NONE 1');
   cluster.until(() => lost.isThere);

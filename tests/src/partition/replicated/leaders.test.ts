@@ -25,7 +25,7 @@ test.each(['EIO', 'ENOSPC'] as const)(
   (code) => {
     const cluster = started();
     cluster.pass(1000);
-    const waiting = cluster.ask(cluster.replica(1, 0), textBatch('a=1', { producer: '7/0/0' }));
+    const waiting = cluster.request(cluster.replica(1, 0), textBatch('a=1', { producer: '7/0/0' }));
     cluster.node(1).machine.disk.faults.failNext.push({ operation: 'write', path: /journal/, code });
     cluster.until(() => waiting.isThere);
     expect(shown(waiting.value!)).toBe('KAFKA_STORAGE_ERROR');

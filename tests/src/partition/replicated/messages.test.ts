@@ -44,7 +44,7 @@ describe('messages of a partition with three replicas', () => {
     cluster.network.silenceMs = 10_000;
     cluster.network.isolate(1);
     const before = cluster.network.messageCount;
-    const response = cluster.ask(leader, textBatch('a=1'));
+    const response = cluster.request(leader, textBatch('a=1'));
     cluster.pass(900);
     expect(cluster.network.messageCount - before).toBe(2);
     cluster.pass(1_000);

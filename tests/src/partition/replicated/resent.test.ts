@@ -26,7 +26,7 @@ function withUnfinishedBatch(
   }
   cluster.pass(20);
   for (const id of [3, 4, 5]) cluster.network.isolate(id);
-  cluster.ask(cluster.replica(1), textBatch('b=2', { producer: '0/0/1' }));
+  cluster.request(cluster.replica(1), textBatch('b=2', { producer: '0/0/1' }));
   cluster.until(() => cluster.replica(2).endOffset === 2);
   cluster.pass(10);
   cluster.crash(1);
@@ -47,14 +47,14 @@ function isAcknowledgedWithin(
   durationMs: number,
 ): boolean {
   const untilMs = cluster.scheduler.nowMs + durationMs;
-  const send = () => cluster.ask(leader, textBatch('b=2', { producer: '0/0/1' }));
-  let answer = send();
+  const send = () => cluster.request(leader, textBatch('b=2', { producer: '0/0/1' }));
+  let response = send();
   while (cluster.scheduler.nowMs < untilMs) {
-    if (answer.value?.errorCode === ErrorCode.NONE) return true;
-    if (answer.isThere) answer = send();
+    if (response.value?.errorCode === ErrorCode.NONE) return true;
+    if (response.isThere) response = send();
     cluster.pass(0.1);
   }
-  return answer.value?.errorCode === ErrorCode.NONE;
+  return response.value?.errorCode === ErrorCode.NONE;
 }
 
 // The new leader has the batch, but does not know whether any other replica has it. If it takes the batch for

@@ -125,7 +125,7 @@ test('committed offsets survive the compaction of their topic, and a restart', a
 async function committed(groupId: string, partitions: number): Promise<number[]> {
   const partitionIndexes = Array.from({ length: partitions }, (_, index) => index);
   for (;;) {
-    const { groups } = await broker.ask(OffsetFetchRequest, OffsetFetchResponse, 8, {
+    const { groups } = await broker.request(OffsetFetchRequest, OffsetFetchResponse, 8, {
       groups: [{ groupId, topics: [{ name: 't', partitionIndexes }] }],
     });
     const { errorCode, topics } = groups[0]!;

@@ -124,7 +124,7 @@ async function startOf(topic: string): Promise<number> {
 async function listed(name: string, timestamps: readonly number[]): Promise<number[]> {
   const offsets: number[] = [];
   for (const timestamp of timestamps) {
-    const { topics } = await broker.ask(ListOffsetsRequest, ListOffsetsResponse, 7, {
+    const { topics } = await broker.request(ListOffsetsRequest, ListOffsetsResponse, 7, {
       replicaId: -1,
       isolationLevel: 0,
       topics: [{ name, partitions: [{ partitionIndex: 0, timestamp }] }],
@@ -138,11 +138,11 @@ async function listed(name: string, timestamps: readonly number[]): Promise<numb
 
 /** Error code and low watermark. */
 async function deleteUpTo(name: string, offset: number): Promise<number[]> {
-  const answer = await broker.ask(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
+  const response = await broker.request(DeleteRecordsRequest, DeleteRecordsResponse, 2, {
     topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
     timeoutMs: 1_000,
   });
-  const { errorCode, lowWatermark } = answer.topics[0]!.partitions[0]!;
+  const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
   return [errorCode, Number(lowWatermark)];
 }
 
@@ -246,16 +246,16 @@ test('after DeleteRecords and a power cut at any moment, the partition knows its
   await produceOne('t', { ...producer, baseSequence: 0 });
   for (let count = 0; count < 9; count++) await produceOne('t');
   expect(await deleteUpTo('t', 7)).toEqual([0, 7]);
-  const judge = async (files: number): Promise<void> => {
+  const check = async (files: number): Promise<void> => {
     broker = await broker.restart('power');
     expect([await startOf('t'), filesOf(topicId)]).toEqual([7, files]);
     const known = await produceTo(broker, 't', batch(['x'], { ...producer, baseSequence: 5 }));
     expect(known).toMatchObject({ errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER });
   };
-  await judge(4);
+  await check(4);
   await pass(20 * minuteMs);
   expect(filesOf(topicId)).toBe(2);
-  await judge(2);
+  await check(2);
   expect(broker.lines).toEqual([]);
 });
 

@@ -14,7 +14,7 @@ import { createSchemaChecker } from '../../../../src/apis/schema-checker';
 import { validationFamilies } from '../../../../src/http/metrics/validation-metrics';
 import { frame } from '../../../../src/schema/framing';
 import { ClusterWorld } from '../../../support/cluster-world';
-import { decodeAnswer } from '../../../support/memory-client';
+import { decodeReply } from '../../../support/memory-client';
 
 const LEADER = 2;
 const json = (id: number, value: unknown): Buffer => frame(id, null, Buffer.from(JSON.stringify(value)));
@@ -24,7 +24,7 @@ async function create(name: string, settings: Readonly<Record<string, string>>) 
   const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }));
   const assignments = [{ partitionIndex: 0, brokerIds: [LEADER] }];
   const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs }];
-  const response = await cluster.ask(LEADER, CreateTopicsRequest, CreateTopicsResponse, 7, {
+  const response = await cluster.request(LEADER, CreateTopicsRequest, CreateTopicsResponse, 7, {
     topics,
     timeoutMs: 10_000,
   });
@@ -47,7 +47,7 @@ function produceRequest(name: string, values: readonly Buffer[], shape: BatchSha
 }
 
 async function produce(...args: Parameters<typeof produceRequest>) {
-  const { responses } = await cluster.ask(
+  const { responses } = await cluster.request(
     LEADER,
     ProduceRequest,
     ProduceResponse,
@@ -82,7 +82,7 @@ test("pipelined batches keep their order while the broker catches up, and a reje
   await cluster.untilTrue(() => client!.frames.length === sent + 3);
   const results = client!.frames
     .slice(sent)
-    .map((one) => decodeAnswer(ProduceResponse, 12, one).responses[0]!.partitionResponses[0]!);
+    .map((one) => decodeReply(ProduceResponse, 12, one).responses[0]!.partitionResponses[0]!);
   expect(results).toMatchObject([
     { errorCode: ErrorCode.NONE, baseOffset: 0 },
     {
@@ -124,7 +124,7 @@ test('a topic is described with only the validation settings that it has, and wr
     resourceName,
     configurationKeys: null,
   }));
-  const { results } = await cluster.ask(LEADER, DescribeConfigsRequest, DescribeConfigsResponse, 4, {
+  const { results } = await cluster.request(LEADER, DescribeConfigsRequest, DescribeConfigsResponse, 4, {
     resources,
   });
   const shown = results.map(({ configs }) => configs.filter(({ name }) => /schema|subject/.test(name)));

@@ -5,13 +5,13 @@ import { ruleOf } from '../../../support/acls';
 const codes: Readonly<Record<string, number>> = { read: 3, write: 4, describe: 8 };
 
 /** What alice may do, as `read topic orders`. */
-function judge(rules: readonly string[], ...questions: readonly string[]): unknown[] {
+function check(rules: readonly string[], ...requests: readonly string[]): unknown[] {
   const book = new RuleBook(
     rules.map(ruleOf).map(({ resourcePatternType: patternType, ...rule }) => ({ ...rule, patternType })),
   );
   const client = { principal: 'User:alice', host: '192.0.2.1' };
-  return questions.map((question) => {
-    const [operation, name] = question.split(' ') as [string, string];
+  return requests.map((request) => {
+    const [operation, name] = request.split(' ') as [string, string];
     return name === '?'
       ? book.allowsAny(client, codes[operation]!, 2)
       : (book.decide(client, codes[operation]!, 2, name)?.isAllowed ?? null);
@@ -19,32 +19,32 @@ function judge(rules: readonly string[], ...questions: readonly string[]): unkno
 }
 
 test('a rule for a name, for a prefix and for all', () => {
-  expect(judge(['allow alice read topic a'], 'read a', 'read ab', 'write a')).toEqual([true, null, false]);
-  expect(judge(['allow alice read topic ab*'], 'read ab', 'read abc', 'read a')).toEqual([true, true, null]);
-  expect(judge(['allow alice read topic *'], 'read a', 'read b')).toEqual([true, true]);
-  expect(judge(['allow * read topic a'], 'read a')).toEqual([true]);
+  expect(check(['allow alice read topic a'], 'read a', 'read ab', 'write a')).toEqual([true, null, false]);
+  expect(check(['allow alice read topic ab*'], 'read ab', 'read abc', 'read a')).toEqual([true, true, null]);
+  expect(check(['allow alice read topic *'], 'read a', 'read b')).toEqual([true, true]);
+  expect(check(['allow * read topic a'], 'read a')).toEqual([true]);
 });
 
 test('what is denied stays denied, and a rule for others denies', () => {
   const some = ['allow alice all topic a*', 'deny * write topic ab', 'allow carol read topic b'];
-  expect(judge(some, 'write a', 'write ab', 'read ab', 'read b')).toEqual([true, false, true, false]);
+  expect(check(some, 'write a', 'write ab', 'read ab', 'read b')).toEqual([true, false, true, false]);
 });
 
 test('who may read may describe; who may not read may still describe', () => {
-  expect(judge(['allow alice read topic a'], 'describe a')).toEqual([true]);
-  expect(judge(['allow alice describe topic a', 'deny alice read topic a'], 'describe a', 'read a')).toEqual([
+  expect(check(['allow alice read topic a'], 'describe a')).toEqual([true]);
+  expect(check(['allow alice describe topic a', 'deny alice read topic a'], 'describe a', 'read a')).toEqual([
     true,
     false,
   ]);
 });
 
 test('a right to any topic, unless a rule takes all of it away', () => {
-  expect(judge([], 'write ?')).toEqual([false]);
-  expect(judge(['allow alice write topic a'], 'write ?')).toEqual([true]);
-  expect(judge(['allow alice write topic a', 'deny alice write topic a'], 'write ?')).toEqual([false]);
-  expect(judge(['allow alice write topic ab*', 'deny * write topic a*'], 'write ?')).toEqual([false]);
-  expect(judge(['allow alice write topic *', 'deny alice write topic a'], 'write ?')).toEqual([true]);
-  expect(judge(['allow alice write topic a', 'deny * all topic *'], 'write ?')).toEqual([false]);
+  expect(check([], 'write ?')).toEqual([false]);
+  expect(check(['allow alice write topic a'], 'write ?')).toEqual([true]);
+  expect(check(['allow alice write topic a', 'deny alice write topic a'], 'write ?')).toEqual([false]);
+  expect(check(['allow alice write topic ab*', 'deny * write topic a*'], 'write ?')).toEqual([false]);
+  expect(check(['allow alice write topic *', 'deny alice write topic a'], 'write ?')).toEqual([true]);
+  expect(check(['allow alice write topic a', 'deny * all topic *'], 'write ?')).toEqual([false]);
 });
 
 test('a rule for one address', () => {

@@ -8,7 +8,7 @@ import {
 } from '../../../../protocol';
 import { createWorld, SimulatedMachine } from '../../../sim/host';
 import { bearerMessage, signedJwt } from '../../../support/jwt';
-import { decodeAnswer, elapse, type MemoryClient } from '../../../support/memory-client';
+import { decodeReply, elapse, type MemoryClient } from '../../../support/memory-client';
 import { exchange, handshakeApi } from '../../../support/sasl';
 import { type SimulatedBroker, startOn } from '../../../support/simulated-broker';
 import { waitUntil } from '../../../support/wait';
@@ -79,7 +79,7 @@ describe.each([0, 1])('after SaslHandshake v%i', (version) => {
   test('a failure after the verification closes the connection', async () => {
     const client = await pipeline(version, bearerMessage(token(), 'bob'));
     await until(() => client.isClosed);
-    const codes = client.frames.map((frame) => decodeAnswer(SaslAuthenticateResponse, 1, frame).errorCode);
+    const codes = client.frames.map((frame) => decodeReply(SaslAuthenticateResponse, 1, frame).errorCode);
     expect(codes).toEqual(version === 0 ? [] : [ErrorCode.SASL_AUTHENTICATION_FAILED]);
   });
 });
@@ -87,6 +87,6 @@ describe.each([0, 1])('after SaslHandshake v%i', (version) => {
 test("the session lifetime fits Java's nanoseconds, however late the token expires", async () => {
   const client = await pipeline(1, bearerMessage(token()));
   await until(() => client.frames.length > 0);
-  const { sessionLifetimeMs } = decodeAnswer(SaslAuthenticateResponse, 1, client.frames[0]!);
+  const { sessionLifetimeMs } = decodeReply(SaslAuthenticateResponse, 1, client.frames[0]!);
   expect(sessionLifetimeMs).toBe(100 * 365 * 86_400_000);
 });

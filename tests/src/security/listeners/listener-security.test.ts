@@ -63,14 +63,14 @@ const who = (session: ClientSession): string =>
   session.checkApi(3)?.reason ?? principalText(session.principal);
 
 test('a client is who its certificate says, as far as the listener asks for one', () => {
-  const asked = { 'ssl.client.auth': 'requested' };
-  const rules = { ...asked, 'ssl.principal.mapping.rules': 'RULE:^CN=(a.*)$/$1/U' };
+  const requested = { 'ssl.client.auth': 'requested' };
+  const rules = { ...requested, 'ssl.principal.mapping.rules': 'RULE:^CN=(a.*)$/$1/U' };
   expect(who(sessionOf('alice', {}))).toBe('User:ANONYMOUS');
-  expect(who(sessionOf(null, asked))).toBe('User:ANONYMOUS');
-  expect(who(sessionOf('alice', asked))).toBe('User:CN=alice');
+  expect(who(sessionOf(null, requested))).toBe('User:ANONYMOUS');
+  expect(who(sessionOf('alice', requested))).toBe('User:CN=alice');
   expect(who(sessionOf('alice', rules))).toBe('User:ALICE');
   expect(who(sessionOf('bob', rules))).toBe('no rule of ssl.principal.mapping.rules applies to CN=bob');
-  expect(() => sessionOf('bob', { ...asked, 'ssl.principal.mapping.rules': 'upper' })).toThrow(
+  expect(() => sessionOf('bob', { ...requested, 'ssl.principal.mapping.rules': 'upper' })).toThrow(
     'upper is not a rule',
   );
 });

@@ -27,9 +27,9 @@ test.each([
   const credential = credentialOf(MECHANISM, saltedPassword(MECHANISM, password, salt, 4096), salt, 4096);
   const { answer, first } = clientExchange(bob, 'of-client.');
   const { bare, nonce } = parseClientFirst(first)!;
-  const question = serverFirstText({ nonce: `${nonce}of-broker`, salt, iterations: 4096 });
-  const final = parseClientFinal(answer(Buffer.from(question))!)!;
-  const exchange = `${bare},${question},${final.withoutProof}`;
+  const request = serverFirstText({ nonce: `${nonce}of-broker`, salt, iterations: 4096 });
+  const final = parseClientFinal(answer(Buffer.from(request))!)!;
+  const exchange = `${bare},${request},${final.withoutProof}`;
   expect(isProven(MECHANISM, credential, exchange, final.proof)).toBe(isRight);
   const signature = serverSignature(MECHANISM, credential, exchange).toString('base64');
   const end = (): Buffer | null => answer(Buffer.from(`v=${signature}`));
@@ -39,9 +39,9 @@ test.each([
 
 test.each(['r=of-another,s=c2FsdA==,i=4096', 'r=nonce.more,s=c2FsdA==,i=999999999', 'e=other-error'])(
   'SCRAM: the question %s is refused',
-  (question) => {
+  (request) => {
     const { answer } = clientExchange(bob, 'nonce.');
-    expect(() => answer(Buffer.from(question))).toThrow('the broker does not follow SCRAM-SHA-256');
+    expect(() => answer(Buffer.from(request))).toThrow('the broker does not follow SCRAM-SHA-256');
   },
 );
 

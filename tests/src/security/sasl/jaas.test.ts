@@ -32,8 +32,8 @@ test.each([
   ['m required a="secret" b;', 'expected = after a word'],
   [`m required a="$\{secret}";`, 'a contains a variable that cannot be resolved'],
   ['', 'expected the class of a login module at the beginning'],
-])('refuses %s, and does not repeat secrets', (text, words) => {
-  expect(() => parseJaasLine(text)).toThrow(words);
+])('refuses %s, and does not repeat secrets', (text, message) => {
+  expect(() => parseJaasLine(text)).toThrow(message);
 });
 
 test('reads the sections of a file, with several modules', () => {

@@ -65,8 +65,8 @@ test.each([
     { 'listener.name.sasl_ssl.plain.sasl.jaas.config': `${PLAIN} user_one="secret";` },
     'listener.name.sasl_ssl.plain.sasl.jaas.config needs username and password: this broker logs in to the others with them',
   ],
-])('without such a user it does not start: %#', (settings, words) => {
-  expect(userOf(settings)).toBe(words);
+])('without such a user it does not start: %#', (settings, message) => {
+  expect(userOf(settings)).toBe(message);
 });
 
 describe('beside a PLAINTEXT controller listener', () => {

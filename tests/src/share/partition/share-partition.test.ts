@@ -48,8 +48,15 @@ class World {
   take(memberId: string, request: Partial<AcquireRequest> = {}): string {
     const fetchOffset = this.partition.fetchOffset();
     const read = this.log.filter(({ lastOffset }) => lastOffset >= fetchOffset);
-    const asked = { memberId, fetchOffset, recordCountMax: 100, batchSize: 100, isStrict: false, ...request };
-    return acquire(this.partition, asked, read, this.limits, this.nowMs)
+    const requested = {
+      memberId,
+      fetchOffset,
+      recordCountMax: 100,
+      batchSize: 100,
+      isStrict: false,
+      ...request,
+    };
+    return acquire(this.partition, requested, read, this.limits, this.nowMs)
       .map(({ deliveryCount, firstOffset, lastOffset }) => {
         const count = deliveryCount === 1 ? '' : `x${deliveryCount}`;
         return `${firstOffset}-${lastOffset}${count}`;
@@ -252,8 +259,8 @@ test('the log has deleted or compacted what no member holds', () => {
   world.settle('a', 2, 3, ACCEPT);
   expect(world.partition.startOffset).toBe(4);
   const compacted = [{ firstOffset: 6, lastOffset: 7 }];
-  const asked = { memberId: 'a', fetchOffset: 4, recordCountMax: 9, batchSize: 9, isStrict: false };
-  expect(acquire(world.partition, asked, compacted, limits, 0)).toMatchObject([
+  const requested = { memberId: 'a', fetchOffset: 4, recordCountMax: 9, batchSize: 9, isStrict: false };
+  expect(acquire(world.partition, requested, compacted, limits, 0)).toMatchObject([
     { firstOffset: 6, lastOffset: 7 },
   ]);
 });

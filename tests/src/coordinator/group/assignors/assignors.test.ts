@@ -148,8 +148,8 @@ test('simple leaves no partition without a member, and shares them evenly', () =
     if (Object.keys(members).length === 0) continue;
     const assigned = assign('simple', members, topics, isAlike);
     const counts = new Map<string, number>();
-    for (const place of [...assigned.values()].flatMap(namesIn))
-      counts.set(place, (counts.get(place) ?? 0) + 1);
+    for (const topicPartition of [...assigned.values()].flatMap(namesIn))
+      counts.set(topicPartition, (counts.get(topicPartition) ?? 0) + 1);
     for (const id of new Set(Object.values(members).flatMap(({ subscribed }) => subscribed))) {
       for (let partition = 0; partition < topics[id]!; partition++)
         expect(counts.get(`${id}-${partition}`)).toBeGreaterThan(0);

@@ -30,22 +30,24 @@ class Ledger {
   readonly committed = new Map<string, number>();
   movedCount = 0;
 
-  take(place: string, consumer: string): void {
-    const owner = this.owners.get(place);
+  take(topicPartition: string, consumer: string): void {
+    const owner = this.owners.get(topicPartition);
     assert(
       owner === undefined || owner === consumer,
-      `${place} is given to ${consumer}, but ${owner} has it`,
+      `${topicPartition} is given to ${consumer}, but ${owner} has it`,
     );
     if (owner === undefined) this.movedCount++;
-    this.owners.set(place, consumer);
+    this.owners.set(topicPartition, consumer);
   }
 
-  release(place: string, consumer: string): void {
-    if (this.owners.get(place) === consumer) this.owners.delete(place);
+  release(topicPartition: string, consumer: string): void {
+    if (this.owners.get(topicPartition) === consumer) this.owners.delete(topicPartition);
   }
 
   placesOf(consumer: string): string[] {
-    return [...this.owners].filter(([, owner]) => owner === consumer).map(([place]) => place);
+    return [...this.owners]
+      .filter(([, owner]) => owner === consumer)
+      .map(([topicPartition]) => topicPartition);
   }
 }
 
@@ -66,18 +68,18 @@ abstract class Consumer {
   abstract step(): void;
   abstract leave(): void;
 
-  /** Gives up what is not in `places`, then takes the rest. */
-  own(places: readonly string[]): void {
-    for (const place of this.ledger.placesOf(this.name)) {
-      if (!places.includes(place)) this.ledger.release(place, this.name);
+  /** Gives up what is not in `topicPartitions`, then takes the rest. */
+  own(topicPartitions: readonly string[]): void {
+    for (const topicPartition of this.ledger.placesOf(this.name)) {
+      if (!topicPartitions.includes(topicPartition)) this.ledger.release(topicPartition, this.name);
     }
-    for (const place of places) this.ledger.take(place, this.name);
+    for (const topicPartition of topicPartitions) this.ledger.take(topicPartition, this.name);
   }
 
   owned(): { topic: string; partitions: number[] }[] {
     const topics = new Map<string, number[]>();
-    for (const place of this.ledger.placesOf(this.name)) {
-      const [topic = '', partition] = place.split('/');
+    for (const topicPartition of this.ledger.placesOf(this.name)) {
+      const [topic = '', partition] = topicPartition.split('/');
       topics.set(topic, [...(topics.get(topic) ?? []), Number(partition)]);
     }
     return [...topics].map(([topic, partitions]) => ({ topic, partitions }));
@@ -85,11 +87,11 @@ abstract class Consumer {
 
   /** Goes on from the committed offsets, which must be the last ones that were acknowledged. */
   commit(): void {
-    const places = this.ledger.placesOf(this.name);
-    if (places.length === 0 || this.isBusy) return;
-    const positions = places.map((place) => {
-      const [topic = '', partition] = place.split('/');
-      return [topic, Number(partition), (this.ledger.committed.get(place) ?? 0) + 1] as const;
+    const topicPartitions = this.ledger.placesOf(this.name);
+    if (topicPartitions.length === 0 || this.isBusy) return;
+    const positions = topicPartitions.map((topicPartition) => {
+      const [topic = '', partition] = topicPartition.split('/');
+      return [topic, Number(partition), (this.ledger.committed.get(topicPartition) ?? 0) + 1] as const;
     });
     this.isBusy = true;
     this.world.commit({ memberId: this.memberId, generationId: this.epoch }, positions, ({ topics }) => {
@@ -97,9 +99,12 @@ abstract class Consumer {
       for (const [at, { partitions }] of topics.entries()) {
         const [topic, partition, offset] = positions[at]!;
         if (partitions[0]!.errorCode !== ErrorCode.NONE) continue;
-        const place = placeOf(topic, partition);
-        assert(offset > (this.ledger.committed.get(place) ?? 0), `${place} goes back to ${offset}`);
-        this.ledger.committed.set(place, offset);
+        const topicPartition = placeOf(topic, partition);
+        assert(
+          offset > (this.ledger.committed.get(topicPartition) ?? 0),
+          `${topicPartition} goes back to ${offset}`,
+        );
+        this.ledger.committed.set(topicPartition, offset);
       }
     });
   }
@@ -133,9 +138,9 @@ class NewConsumer extends Consumer {
       topicPartitions: owned,
     };
     const request = { memberId: this.name, memberEpoch: this.epoch, ...(this.isFull ? everything : {}) };
-    this.world.heartbeat(request, (answer) => {
+    this.world.heartbeat(request, (response) => {
       this.isBusy = false;
-      this.#learn(answer);
+      this.#learn(response);
     });
   }
 
@@ -172,12 +177,17 @@ class OldConsumer extends Consumer {
     if (this.isBusy) return;
     this.isBusy = true;
     const { classic } = this.world.coordinator;
-    const asked = { groupId: 'g', memberId: this.memberId, groupInstanceId: null, generationId: this.epoch };
+    const requested = {
+      groupId: 'g',
+      memberId: this.memberId,
+      groupInstanceId: null,
+      generationId: this.epoch,
+    };
     if (this.#next === 'join') {
       this.own([]);
       const metadata = encodeConsumerProtocolSubscription({ topics: [...this.topics] });
       const request = {
-        ...asked,
+        ...requested,
         clientId: this.name,
         clientHost: '/127.0.0.1',
         protocolType: 'consumer',
@@ -190,10 +200,10 @@ class OldConsumer extends Consumer {
       };
       classic.join(request, (joined) => this.#onJoined(joined));
     } else if (this.#next === 'sync') {
-      const request = { ...asked, protocolType: null, protocolName: null, assignments: this.#assign() };
+      const request = { ...requested, protocolType: null, protocolName: null, assignments: this.#assign() };
       classic.sync(request, (synced) => this.#onSynced(synced));
     } else {
-      classic.heartbeat(asked, (errorCode) => this.#go(errorCode, 'heartbeat'));
+      classic.heartbeat(requested, (errorCode) => this.#go(errorCode, 'heartbeat'));
     }
   }
 
@@ -220,11 +230,11 @@ class OldConsumer extends Consumer {
   #assign() {
     const { leader, members, memberId } = this.#joined!;
     if (leader !== memberId) return [];
-    const places = ['t', 'u'].flatMap((name) =>
+    const topicPartitions = ['t', 'u'].flatMap((name) =>
       (this.world.image.topicsByName.get(name)?.partitions ?? []).map(({ index }) => ({ name, index })),
     );
     return members.map((member, at) => {
-      const own = places.filter((_, place) => place % members.length === at);
+      const own = topicPartitions.filter((_, topicPartition) => topicPartition % members.length === at);
       const assignedPartitions = own.map(({ index, name }) => ({ topic: name, partitions: [index] }));
       return {
         memberId: member.memberId,
@@ -342,11 +352,11 @@ class Chaos {
   #checkWhole(): void {
     if (this.consumers.length === 0) return;
     const wanted = new Set(this.consumers.flatMap(({ topics }) => topics));
-    const places = [...wanted].flatMap((name) =>
+    const topicPartitions = [...wanted].flatMap((name) =>
       this.world.image.topicsByName.get(name)!.partitions.map(({ index }) => placeOf(name, index)),
     );
-    expect([...this.ledger.owners.keys()].sort()).toEqual(places.sort());
-    const fetched = this.world.ask<{
+    expect([...this.ledger.owners.keys()].sort()).toEqual(topicPartitions.sort());
+    const fetched = this.world.request<{
       topics: readonly {
         name: string;
         partitions: readonly { partitionIndex: number; committedOffset: number }[];
@@ -362,9 +372,9 @@ class Chaos {
         partitions.map((one) => [placeOf(name, one.partitionIndex), one.committedOffset] as const),
       ),
     );
-    for (const [place, offset] of this.ledger.committed) {
+    for (const [topicPartition, offset] of this.ledger.committed) {
       // A commit without an answer may have been kept.
-      expect(offsets.get(place)).toBeGreaterThanOrEqual(offset);
+      expect(offsets.get(topicPartition)).toBeGreaterThanOrEqual(offset);
     }
   }
 }

@@ -100,20 +100,20 @@ export class ConsumerWorld {
   }
 
   /** The response, which must have arrived when the call returns or when writes are done. */
-  ask<Answer>(call: (done: (answer: Answer) => void) => void): Answer {
-    let answer: Answer | undefined;
+  request<Reply>(call: (done: (response: Reply) => void) => void): Reply {
+    let response: Reply | undefined;
     call((value) => {
-      assert(answer === undefined, 'answered twice');
-      answer = value;
+      assert(response === undefined, 'answered twice');
+      response = value;
     });
-    if (answer === undefined) this.settle();
-    assert(answer !== undefined, 'no answer');
-    return answer;
+    if (response === undefined) this.settle();
+    assert(response !== undefined, 'no answer');
+    return response;
   }
 
   heartbeat(
     request: Partial<ConsumerHeartbeat> & Pick<ConsumerHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: ConsumerHeartbeatResponse) => void,
+    done: (response: ConsumerHeartbeatResponse) => void,
   ): void {
     this.coordinator.consumer.heartbeat(
       {

@@ -98,7 +98,7 @@ class Transcript {
     const isJoining = member.epoch === 0;
     const names = options.get('names') ?? (isJoining && !options.has('pattern') ? 't' : undefined);
     const has = options.get('has') ?? (member.isNew && member.epoch > 0 ? member.partitions : undefined);
-    const answer = this.world.ask<ConsumerHeartbeatResponse>((done) =>
+    const response = this.world.request<ConsumerHeartbeatResponse>((done) =>
       this.world.heartbeat(
         {
           memberId,
@@ -112,7 +112,7 @@ class Transcript {
         done,
       ),
     );
-    const { assignment, errorCode, errorMessage, memberEpoch } = answer;
+    const { assignment, errorCode, errorMessage, memberEpoch } = response;
     if (errorCode !== ErrorCode.NONE) return `${memberId} ${errorNameOf(errorCode)}: ${errorMessage}`;
     member.epoch = memberEpoch;
     member.isNew = assignment !== null;
@@ -124,7 +124,7 @@ class Transcript {
   #classic(memberId: string, call: string, options: Command['options']): string {
     const member = this.#member(memberId);
     const { classic } = this.world.coordinator;
-    const asked = { groupId: 'g', memberId, groupInstanceId: null, generationId: member.epoch };
+    const requested = { groupId: 'g', memberId, groupInstanceId: null, generationId: member.epoch };
     if (call === 'join') {
       const owned = partitionsIn(options.get('has') ?? '');
       const metadata = encodeConsumerProtocolSubscription({
@@ -132,7 +132,7 @@ class Transcript {
         ownedPartitions: owned.map(({ name, partitions }) => ({ topic: name, partitions: [...partitions] })),
       });
       const request = {
-        ...asked,
+        ...requested,
         clientId: memberId,
         clientHost: '/127.0.0.1',
         protocolType: 'consumer',
@@ -143,33 +143,33 @@ class Transcript {
         canSkipAssignment: false,
         reason: null,
       };
-      const joined = this.world.ask<JoinedGroup>((done) => classic.join(request, done));
+      const joined = this.world.request<JoinedGroup>((done) => classic.join(request, done));
       if (joined.errorCode !== ErrorCode.NONE) return `${memberId} join ${errorNameOf(joined.errorCode)}`;
       member.epoch = joined.generationId;
       return `${memberId} joined ${joined.generationId} leader ${joined.leader || '-'}`;
     }
     if (call === 'sync') {
-      const request = { ...asked, protocolType: null, protocolName: null, assignments: [] };
-      const synced = this.world.ask<SyncedGroup>((done) => classic.sync(request, done));
+      const request = { ...requested, protocolType: null, protocolName: null, assignments: [] };
+      const synced = this.world.request<SyncedGroup>((done) => classic.sync(request, done));
       if (synced.errorCode !== ErrorCode.NONE) return `${memberId} sync ${errorNameOf(synced.errorCode)}`;
       return `${memberId} synced, ${synced.assignment.length} bytes`;
     }
     if (call === 'heartbeat') {
-      return `${memberId} ${errorNameOf(this.world.ask((done) => classic.heartbeat(asked, done)))}`;
+      return `${memberId} ${errorNameOf(this.world.request((done) => classic.heartbeat(requested, done)))}`;
     }
     const members = [{ memberId, groupInstanceId: null, reason: null }];
-    const left = this.world.ask<LeftGroup>((done) => classic.leave({ groupId: 'g', members }, done));
+    const left = this.world.request<LeftGroup>((done) => classic.leave({ groupId: 'g', members }, done));
     return `${memberId} left ${errorNameOf(left.members[0]!.errorCode)}`;
   }
 
   #commit([memberId = '', ...positions]: readonly string[], options: Command['options']): readonly string[] {
     const generationId = Number(options.get('epoch') ?? this.#member(memberId).epoch);
-    const places = positions.map((word) => {
+    const topicPartitions = positions.map((word) => {
       const [, name, partition, offset] = /^(.+)\/(\d+):(\d+)$/.exec(word)!;
       return [name!, Number(partition), Number(offset)] as const;
     });
-    const committed = this.world.ask<CommittedOffsets>((done) =>
-      this.world.commit({ memberId, generationId }, places, done),
+    const committed = this.world.request<CommittedOffsets>((done) =>
+      this.world.commit({ memberId, generationId }, topicPartitions, done),
     );
     return committed.topics.flatMap(({ name, partitions }) =>
       partitions.map(
@@ -179,7 +179,7 @@ class Transcript {
   }
 
   #describe(): readonly string[] {
-    const [group] = this.world.ask<readonly DescribedConsumerGroup[]>((done) =>
+    const [group] = this.world.request<readonly DescribedConsumerGroup[]>((done) =>
       this.world.coordinator.consumer.describe(['g'], done),
     );
     const { assignmentEpoch, assignorName, errorCode, groupEpoch, groupState, members } = group!;

@@ -27,11 +27,11 @@ export class ShareGroupWorld extends ConsumerWorld {
 
   beat(
     request: Partial<ShareHeartbeat> & Pick<ShareHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: ShareHeartbeatResponse) => void,
+    done: (response: ShareHeartbeatResponse) => void,
   ): void {
     const client = { clientId: request.memberId, clientHost: '/127.0.0.1' };
-    const asked = { groupId: 'g', rackId: null, subscribedTopicNames: null };
-    this.coordinator.share.heartbeat({ ...client, ...asked, ...request }, done);
+    const requested = { groupId: 'g', rackId: null, subscribedTopicNames: null };
+    this.coordinator.share.heartbeat({ ...client, ...requested, ...request }, done);
   }
 }
 

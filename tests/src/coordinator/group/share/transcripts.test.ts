@@ -49,18 +49,18 @@ class Transcript {
         for (const [key, value] of options) this.world.setting('g', key, value);
         return [];
       case 'join':
-        return this.#ask(first, 0, rest);
+        return this.#request(first, 0, rest);
       case 'beat': {
         const topics = options.get('topics')?.split(',') ?? null;
         const epoch = options.get('epoch');
-        return words.flatMap((id) => this.#ask(id, Number(epoch ?? this.epochs.get(id)), topics));
+        return words.flatMap((id) => this.#request(id, Number(epoch ?? this.epochs.get(id)), topics));
       }
       case 'leave':
-        return this.#ask(first, -1, null);
+        return this.#request(first, -1, null);
       case 'describe':
         return this.#describe();
       case 'delete': {
-        const [deleted] = this.world.ask<readonly DeletedGroup[]>((done) =>
+        const [deleted] = this.world.request<readonly DeletedGroup[]>((done) =>
           this.world.coordinator.deleteGroups(['g'], done),
         );
         return [errorNameOf(deleted!.errorCode)];
@@ -76,18 +76,22 @@ class Transcript {
     }
   }
 
-  #ask(memberId: string, asked: number, subscribedTopicNames: readonly string[] | null): readonly string[] {
-    const answer = this.world.ask<ShareHeartbeatResponse>((done) =>
-      this.world.beat({ memberId, memberEpoch: asked, subscribedTopicNames }, done),
+  #request(
+    memberId: string,
+    requested: number,
+    subscribedTopicNames: readonly string[] | null,
+  ): readonly string[] {
+    const response = this.world.request<ShareHeartbeatResponse>((done) =>
+      this.world.beat({ memberId, memberEpoch: requested, subscribedTopicNames }, done),
     );
-    const { assignment, errorCode, errorMessage, memberEpoch } = answer;
+    const { assignment, errorCode, errorMessage, memberEpoch } = response;
     if (errorCode !== ErrorCode.NONE) return [`${memberId} ${errorNameOf(errorCode)}: ${errorMessage}`];
     this.epochs.set(memberId, memberEpoch);
     return [`${memberId} ${memberEpoch}${assignment === null ? '' : ` has ${assignmentText(assignment)}`}`];
   }
 
   #describe(): readonly string[] {
-    const [group] = this.world.ask<readonly DescribedShareGroup[]>((done) =>
+    const [group] = this.world.request<readonly DescribedShareGroup[]>((done) =>
       this.world.coordinator.share.describe(['g'], done),
     );
     const { assignmentEpoch, errorCode, groupEpoch, groupState, members } = group!;

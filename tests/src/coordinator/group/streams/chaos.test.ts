@@ -39,18 +39,21 @@ class Ledger {
   /** A thread gives up what it no longer has, and then takes the rest. */
   change(name: string, processId: string, tasks: TargetTasks): void {
     const running = placesIn(tasks, 'active');
-    const held = roles.flatMap((role) => placesIn(tasks, role)).map((place) => `${processId} ${place}`);
+    const held = roles
+      .flatMap((role) => placesIn(tasks, role))
+      .map((topicPartition) => `${processId} ${topicPartition}`);
     this.#change(this.runners, name, running);
     this.#change(this.holders, name, held);
   }
 
-  #change(owners: Map<string, string>, name: string, places: readonly string[]): void {
-    for (const [place, owner] of owners) if (owner === name && !places.includes(place)) owners.delete(place);
-    for (const place of places) {
-      const owner = owners.get(place);
-      assert(owner === undefined || owner === name, `${name} gets ${place}, but ${owner} has it`);
+  #change(owners: Map<string, string>, name: string, topicPartitions: readonly string[]): void {
+    for (const [topicPartition, owner] of owners)
+      if (owner === name && !topicPartitions.includes(topicPartition)) owners.delete(topicPartition);
+    for (const topicPartition of topicPartitions) {
+      const owner = owners.get(topicPartition);
+      assert(owner === undefined || owner === name, `${name} gets ${topicPartition}, but ${owner} has it`);
       if (owner === undefined) this.movedCount++;
-      owners.set(place, name);
+      owners.set(topicPartition, name);
     }
   }
 }
@@ -104,9 +107,9 @@ class Thread {
         ...(isJoining ? { processId: this.processId, topology: topologies.table! } : {}),
         ...(this.isFull ? { rebalanceTimeoutMs: 4 * SESSION_MS, ...tasks } : {}),
       },
-      (answer) => {
+      (response) => {
         this.isBusy = false;
-        this.#learn(answer);
+        this.#learn(response);
       },
     );
   }
@@ -139,9 +142,9 @@ class Thread {
       for (const [at, { partitions: results }] of topics.entries()) {
         const [, partition, offset] = positions[at]!;
         if (results[0]!.errorCode !== ErrorCode.NONE) continue;
-        const place = `t/${partition}`;
-        assert(offset > (committed.get(place) ?? 0), `${place} goes back to ${offset}`);
-        committed.set(place, offset);
+        const topicPartition = `t/${partition}`;
+        assert(offset > (committed.get(topicPartition) ?? 0), `${topicPartition} goes back to ${offset}`);
+        committed.set(topicPartition, offset);
       }
     });
   }

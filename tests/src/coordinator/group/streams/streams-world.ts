@@ -86,7 +86,7 @@ export class StreamsWorld extends ConsumerWorld {
 
   beat(
     request: Partial<StreamsHeartbeat> & Pick<StreamsHeartbeat, 'memberEpoch' | 'memberId'>,
-    done: (answer: StreamsHeartbeatResponse) => void,
+    done: (response: StreamsHeartbeatResponse) => void,
   ): void {
     const isJoining = request.memberEpoch === 0;
     this.coordinator.streams.heartbeat(

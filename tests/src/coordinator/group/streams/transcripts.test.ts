@@ -43,7 +43,7 @@ interface Member {
 }
 
 type Options = Command['options'];
-type Asked = Partial<Parameters<StreamsWorld['beat']>[0]>;
+type Requested = Partial<Parameters<StreamsWorld['beat']>[0]>;
 
 class Transcript {
   world = new StreamsWorld();
@@ -78,19 +78,19 @@ class Transcript {
         return this.#beat(words[0]!, options, { shutdownApplication: true });
       case 'leave':
         this.#member(words[0]!).epoch = words.includes('away') ? -2 : -1;
-        return this.#ask(words[0]!, { instanceId: options.get('instance') ?? null });
+        return this.#request(words[0]!, { instanceId: options.get('instance') ?? null });
       case 'commit':
         return this.#commit(words, options);
       case 'describe':
         return this.#describe();
       case 'list': {
-        const { groups } = this.world.ask<ListedGroups>((done) =>
+        const { groups } = this.world.request<ListedGroups>((done) =>
           this.world.coordinator.list({ states: words, types: [] }, done),
         );
         return groups.map(({ groupId, groupState, groupType }) => `${groupId} ${groupType} ${groupState}`);
       }
       case 'delete': {
-        const [deleted] = this.world.ask<readonly DeletedGroup[]>((done) =>
+        const [deleted] = this.world.request<readonly DeletedGroup[]>((done) =>
           this.world.coordinator.deleteGroups(['g'], done),
         );
         return [errorNameOf(deleted!.errorCode)];
@@ -115,7 +115,7 @@ class Transcript {
   #join(memberId: string, options: Options): readonly string[] {
     const [host, port] = (options.get('endpoint') ?? '').split(':');
     const [key, value] = (options.get('tags') ?? '').split(':');
-    return this.#ask(memberId, {
+    return this.#request(memberId, {
       instanceId: options.get('instance') ?? null,
       topology: topologies[options.get('topology') ?? 'words']!,
       processId: options.get('process') ?? `process-${memberId}`,
@@ -124,14 +124,14 @@ class Transcript {
     });
   }
 
-  #beat(memberId: string, options: Options, more: Asked = {}): readonly string[] {
+  #beat(memberId: string, options: Options, more: Requested = {}): readonly string[] {
     const member = this.#member(memberId);
     const { active, standby, warmup } = member.tasks;
     const isReported = member.isNew || options.has('has') || options.has('standby');
     const listed = (tasks: TargetTasks['active']) =>
       [...tasks].map(([subtopologyId, partitions]) => ({ subtopologyId, partitions }));
     const state = options.get('state');
-    return this.#ask(memberId, {
+    return this.#request(memberId, {
       memberEpoch: Number(options.get('epoch') ?? member.epoch),
       instanceId: options.get('instance') ?? null,
       ...(isReported
@@ -146,9 +146,9 @@ class Transcript {
     });
   }
 
-  #ask(memberId: string, request: Asked): readonly string[] {
+  #request(memberId: string, request: Requested): readonly string[] {
     const member = this.#member(memberId);
-    const answer = this.world.ask<StreamsHeartbeatResponse>((done) =>
+    const response = this.world.request<StreamsHeartbeatResponse>((done) =>
       this.world.beat(
         {
           memberId,
@@ -159,28 +159,28 @@ class Transcript {
         done,
       ),
     );
-    const { endpoints, errorCode, errorMessage, memberEpoch, status, tasks } = answer;
+    const { endpoints, errorCode, errorMessage, memberEpoch, status, tasks } = response;
     if (errorCode !== ErrorCode.NONE) return [`${memberId} ${errorNameOf(errorCode)}: ${errorMessage}`];
     member.epoch = memberEpoch;
-    member.endpointsEpoch = answer.endpointInformationEpoch;
+    member.endpointsEpoch = response.endpointInformationEpoch;
     member.isNew = tasks !== null;
     if (tasks !== null) member.tasks = tasks;
     return [
       `${memberId} ${memberEpoch}${tasks === null ? '' : ` has ${tasksText(tasks)}`}`,
       ...status.map(({ statusCode, statusDetail }) => `  ${StreamsStatus[statusCode]}: ${statusDetail}`),
-      ...answer.missingTopics.map(({ name, partitionCount }) => `  needs ${name} with ${partitionCount}`),
+      ...response.missingTopics.map(({ name, partitionCount }) => `  needs ${name} with ${partitionCount}`),
       ...(endpoints ?? []).map(endpointText),
     ];
   }
 
   #commit([memberId = '', ...positions]: readonly string[], options: Options): readonly string[] {
     const generationId = Number(options.get('epoch') ?? this.#member(memberId).epoch);
-    const places = positions.map((word) => {
+    const topicPartitions = positions.map((word) => {
       const [, name, partition, offset] = /^(.+)\/(\d+):(\d+)$/.exec(word)!;
       return [name!, Number(partition), Number(offset)] as const;
     });
-    const committed = this.world.ask<CommittedOffsets>((done) =>
-      this.world.commit({ memberId, generationId }, places, done),
+    const committed = this.world.request<CommittedOffsets>((done) =>
+      this.world.commit({ memberId, generationId }, topicPartitions, done),
     );
     return committed.topics.flatMap(({ name, partitions }) =>
       partitions.map(
@@ -190,7 +190,7 @@ class Transcript {
   }
 
   #describe(): readonly string[] {
-    const [group] = this.world.ask<readonly DescribedStreamsGroup[]>((done) =>
+    const [group] = this.world.request<readonly DescribedStreamsGroup[]>((done) =>
       this.world.coordinator.streams.describe(['g'], done),
     );
     const { assignmentEpoch, errorCode, groupEpoch, groupState, members, topology } = group!;

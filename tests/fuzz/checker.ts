@@ -8,7 +8,7 @@ import { DecodeError } from '../../protocol';
 import type { Kind, Read, Reading } from './corpus';
 import { readerSizeBytesMax, UNPACKED_SIZE_BYTES_MAX } from './readers';
 
-export interface Judgement {
+export interface Assessment {
   /** Why the bytes were refused; null: they were accepted. */
   readonly refusal: string | null;
   /** null: no bug. */
@@ -48,7 +48,7 @@ interface Attempt {
   readonly elapsedMs: number;
 }
 
-export function judge(kind: Kind, read: Read, bytes: Buffer, chance: number): Judgement {
+export function check(kind: Kind, read: Read, bytes: Buffer, chance: number): Assessment {
   let attempt = attemptOf(read, bytes, chance);
   let { allocatedSizeBytes, elapsedMs } = attempt;
   const elapsedMsMax = ELAPSED_MS_MAX[kind];
@@ -64,18 +64,19 @@ export function judge(kind: Kind, read: Read, bytes: Buffer, chance: number): Ju
   }
   const { reading, error } = attempt;
   const refusal = error instanceof DecodeError ? error.message : null;
-  const judged = (problem: string | null) => ({ refusal, problem, allocatedSizeBytes, elapsedMs });
-  if (reading === null && refusal === null) return judged(`threw ${describe(error)}`);
+  const checked = (problem: string | null) => ({ refusal, problem, allocatedSizeBytes, elapsedMs });
+  if (reading === null && refusal === null) return checked(`threw ${describe(error)}`);
   if (allocatedSizeBytes > allowed) {
-    return judged(`allocated ${allocatedSizeBytes} bytes for ${bytes.length}, ${allowed} are allowed`);
+    return checked(`allocated ${allocatedSizeBytes} bytes for ${bytes.length}, ${allowed} are allowed`);
   }
-  if (elapsedMs > elapsedMsMax) return judged(`took ${elapsedMs.toFixed(1)} ms, ${elapsedMsMax} are allowed`);
+  if (elapsedMs > elapsedMsMax)
+    return checked(`took ${elapsedMs.toFixed(1)} ms, ${elapsedMsMax} are allowed`);
   try {
     reading?.again?.();
   } catch (caught) {
-    return judged(`does not come back: ${describe(caught)}`);
+    return checked(`does not come back: ${describe(caught)}`);
   }
-  return judged(null);
+  return checked(null);
 }
 
 /** The allocation of `heapSize` itself. */

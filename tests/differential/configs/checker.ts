@@ -6,18 +6,18 @@ import { createInterface } from 'node:readline';
 import { fetchJars, virtualMachine } from '../../../compat-tests/jvm';
 import { isInstalled } from '../../../compat-tests/process';
 import { NoPeerError } from '../peer';
-import type { Values, Verdict } from './compare';
+import type { CheckResult, Values } from './compare';
 import { environment } from './faults';
 
-export interface Judge {
+export interface Checker {
   /** Of all keys that Kafka knows. */
   readonly defaults: Values;
-  judge(file: Buffer): Promise<Verdict>;
+  check(file: Buffer): Promise<CheckResult>;
   close(): void;
 }
 
 /** `folder` gets a file with the only names that the judge can resolve: it asks no name server. */
-export async function startJudge(folder: string): Promise<Judge> {
+export async function startChecker(folder: string): Promise<Checker> {
   for (const program of ['java', 'mvn']) {
     if (!isInstalled(program)) throw new NoPeerError(`${program} is not installed`);
   }
@@ -32,15 +32,15 @@ export async function startJudge(folder: string): Promise<Judge> {
   const child = spawn('java', options, { env, stdio: ['pipe', 'pipe', 'ignore'] });
   // It also ends when its input does, should this program be killed.
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  const next = async (): Promise<Verdict> => {
+  const next = async (): Promise<CheckResult> => {
     const { done, value } = await lines.next();
     if (done === true) throw new Error('the judge has ended');
-    return JSON.parse(value) as Verdict;
+    return JSON.parse(value) as CheckResult;
   };
   const { values: defaults } = await next();
   return {
     defaults: defaults!,
-    judge: (file) => {
+    check: (file) => {
       child.stdin.write(`${file.toString('base64')}\n`);
       return next();
     },

@@ -3,7 +3,14 @@ import type { Compaction } from '../../../storage/compact/compaction';
 import type { Log } from '../../../storage/log/log';
 import { type CompactionRequest, EntryKind, type LogEntry, type StoredLog } from '../../../storage/types';
 import { memoryDisk, openStore, type Queue, TOPIC } from '../../storage/store-fixture';
-import { ask, expectedBatches, fitting, judgeEntries, judgeRead, type ReadRequest } from './judge';
+import {
+  checkEntries,
+  expectedBatches,
+  fitting,
+  type ReadRequest,
+  request as send,
+  verifyRead,
+} from './checker';
 import { ModelLog } from './model';
 
 /** A log whose segments hold one batch each, of `k=v` words, and the model of it. */
@@ -80,24 +87,24 @@ class Bench {
   }
 
   entries(): readonly LogEntry[] {
-    let answer: readonly LogEntry[] = [];
+    let response: readonly LogEntry[] = [];
     this.log.readEntries(1, 1, (error, entries) => {
       if (error !== null) throw error;
-      answer = entries;
+      response = entries;
     });
     this.#queue.settle();
-    return answer;
+    return response;
   }
 
   bytes(request: ReadRequest): Buffer {
-    let answer = Buffer.alloc(0);
+    let response = Buffer.alloc(0);
     this.log.read(request, (error, result) => {
       if (error !== null) throw error;
-      answer = Buffer.concat(result.buffers);
+      response = Buffer.concat(result.buffers);
       result.release();
     });
     this.#queue.settle();
-    return answer;
+    return response;
   }
 }
 
@@ -105,35 +112,35 @@ test('an answer may be of an instant between two rounds that both came after its
   const bench = new Bench(['a=1 b=1 c=1', 'c=2', 'b=2', 'z=1']);
   const { model, log } = bench;
   const request = { offset: 0, endOffset: 4, sizeBytesMax: 1, atLeastOne: true };
-  const asked = ask(model, log);
+  const requested = send(model, log);
   bench.compact(4);
   const kept = bench.entries();
   const bytes = bench.bytes(request);
   const result = { buffers: [bytes], sizeBytes: bytes.length, release: () => {} };
   bench.compact(5);
   // Three records, then two, now one: the largest time is that of the last one left.
-  const shown = [asked.view[0]!, ...kept, ...bench.entries()].map(({ maxTimestamp }) => maxTimestamp);
+  const shown = [requested.view[0]!, ...kept, ...bench.entries()].map(({ maxTimestamp }) => maxTimestamp);
   expect(shown).toEqual([1002, 1001, 1000]);
-  judgeEntries(asked, 1, null, kept, false);
-  judgeRead(
-    asked,
+  checkEntries(requested, 1, null, kept, false);
+  verifyRead(
+    requested,
     request,
-    fitting(asked, request, expectedBatches(asked, 0, 4), result),
+    fitting(requested, request, expectedBatches(requested, 0, 4), result),
     null,
     result,
     false,
   );
 
   // For a later question the same answer is too old, and content that was never shown is always wrong.
-  expect(() => judgeEntries(ask(model, log), 1, null, kept, false)).toThrow('entry 1: maxTimestamp 1001');
+  expect(() => checkEntries(send(model, log), 1, null, kept, false)).toThrow('entry 1: maxTimestamp 1001');
   const other = [{ ...kept[0]!, maxTimestamp: 1002 }];
-  expect(() => judgeEntries(asked, 1, null, other, false)).toThrow('entry 1: ');
+  expect(() => checkEntries(requested, 1, null, other, false)).toThrow('entry 1: ');
 });
 
 test('an answer may be of an instant between two segments of one round', () => {
   const bench = new Bench(['a=1 b=1', 'a=2 c=1 d=1', 'b=2 c=2', 'z=1']);
   const { model, log } = bench;
-  const asked = ask(model, log);
+  const requested = send(model, log);
   let kept: readonly LogEntry[] | null = null;
   bench.compact(7, () => {
     const [first, second] = (log as Log).segments;
@@ -141,6 +148,6 @@ test('an answer may be of an instant between two segments of one round', () => {
   });
   expect(kept!.map(({ index }) => index)).toEqual([2]);
   expect(kept![0]!.bytes.equals(bench.entries()[0]!.bytes)).toBe(false);
-  judgeEntries(asked, 1, null, kept!, false);
-  expect(() => judgeEntries(ask(model, log), 1, null, kept!, false)).toThrow('entry 2: ');
+  checkEntries(requested, 1, null, kept!, false);
+  expect(() => checkEntries(send(model, log), 1, null, kept!, false)).toThrow('entry 2: ');
 });

@@ -22,7 +22,7 @@ import { plainListener } from '../support/sasl';
 import { loadCorpus } from './corpus';
 import { mutate } from './mutate';
 
-export interface StrangersReport {
+export interface UnauthenticatedReport {
   readonly frames: number;
   readonly connections: number;
   readonly answers: number;
@@ -81,7 +81,7 @@ function* framesOf(random: SeededRandom, others: readonly Buffer[]): Iterable<Bu
 }
 
 /** A connection whose other end is this test. */
-class Stranger implements Stream {
+class UnauthenticatedClient implements Stream {
   readonly remoteAddress = '192.0.2.1';
   readonly remotePort = 1;
   readonly localAddress = '192.0.2.2';
@@ -174,11 +174,11 @@ async function startTarget(seed: number, lines: string[]): Promise<Target> {
   return { broker: broker!, world, served, accept };
 }
 
-export async function runStrangers(
+export async function runUnauthenticated(
   seed: number,
   framesMax: number,
   set: VectorSet,
-): Promise<StrangersReport> {
+): Promise<UnauthenticatedReport> {
   const random = new SeededRandom(seed);
   const others = loadCorpus(set).request.map(({ bytes }) => framed(bytes));
   const lines: string[] = [];
@@ -189,15 +189,15 @@ export async function runStrangers(
   let [frames, connections, answers, sizeBytesPerConnectionMax] = [0, 0, 0, 0];
   const before = heldSizeBytes();
   while (frames < framesMax && problems.size === 0) {
-    const strangers = Array.from({ length: AT_ONCE }, () => new Stranger(++connections));
-    for (const stranger of strangers) {
-      stranger.open(accept);
+    const outsiders = Array.from({ length: AT_ONCE }, () => new UnauthenticatedClient(++connections));
+    for (const outsider of outsiders) {
+      outsider.open(accept);
       for (const frame of framesOf(random, others)) {
-        if (stranger.isClosed || random.chance(0.05)) break;
+        if (outsider.isClosed || random.chance(0.05)) break;
         frames++;
-        for (let at = 0; at < frame.length && !stranger.isClosed; ) {
+        for (let at = 0; at < frame.length && !outsider.isClosed; ) {
           const piece = frame.subarray(at, at + 1 + random.below(random.chance(0.5) ? 20 : 100_000));
-          if (stranger.send(piece) < piece.length) break;
+          if (outsider.send(piece) < piece.length) break;
           at += piece.length;
         }
         // What it sends next may depend on the answer.
@@ -209,12 +209,12 @@ export async function runStrangers(
     sizeBytesPerConnectionMax = Math.max(sizeBytesPerConnectionMax, perConnection);
     for (const connection of counters.connections as Iterable<Pick<Connection, 'info'>>)
       if (connection.info.session.principal !== anonymous) problems.add('a stranger is logged in');
-    for (const stranger of strangers) answers += stranger.answers;
+    for (const outsider of outsiders) answers += outsider.answers;
     for (const key of served) if (!LOGIN_KEYS.includes(key)) problems.add(`API key ${key} was served`);
     if (metadata.image.endOffset !== endOffset) problems.add('the metadata has changed');
     // Those that are still open say nothing more.
     await turn(world, 2 * IDLE_MS);
-    if (strangers.some(({ isClosed }) => !isClosed)) problems.add('a silent client is kept');
+    if (outsiders.some(({ isClosed }) => !isClosed)) problems.add('a silent client is kept');
     // A line for each stranger would make every collection longer than the last.
     lines.length = 0;
   }

@@ -6,7 +6,7 @@ import type { Read } from './corpus';
 const isTrigger = (bytes: Buffer): boolean =>
   bytes.length > 20 && bytes.indexOf('ffffffff0f', 12, 'hex') >= 0;
 
-export const plantedFaults = {
+export const injectedFaults = {
   /** Reads past the end without a check. */
   throws: (read) => (bytes, chance) => {
     if (isTrigger(bytes)) bytes.readInt32BE(bytes.length);
@@ -60,7 +60,7 @@ export const plantedFaults = {
   },
 } as const satisfies Readonly<Record<string, (read: Read) => Read>>;
 
-export type PlantedFault = keyof typeof plantedFaults;
+export type InjectedFault = keyof typeof injectedFaults;
 
 /** Keeps a reference, so that the compiler cannot remove the allocation. */
 const kept: { last: unknown } = { last: null };

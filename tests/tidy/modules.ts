@@ -2,38 +2,39 @@
  * Rules about folders: arrows inside a room run one way, nothing imports itself through others.
  */
 import { dirname } from 'node:path/posix';
-import { doors, floors } from './layers';
+import { layers, libraries } from './layers';
 import type { Problem, Source } from './source';
 
 /** The folder of a file. Files that lie in `src/` itself are rooms of their own, and so are the doors. */
 export function folderOf(path: string): string {
   const folder = dirname(path);
-  return folder === 'src' || isDoor(path) ? path : folder;
+  return folder === 'src' || isEntryPoint(path) ? path : folder;
 }
 
-const isDoor = (path: string): boolean => doors.some((door) => path === `${door}/index.ts`);
+const isEntryPoint = (path: string): boolean =>
+  libraries.some((entryPoint) => path === `${entryPoint}/index.ts`);
 
 /** Inside a room of several folders, a file imports from its own folder and from those below it. */
 export function checkFloors(source: Source): readonly Problem[] {
   const own = floorOf(source.path);
-  if (own === null || isDoor(source.path)) return [];
+  if (own === null || isEntryPoint(source.path)) return [];
   const problems: Problem[] = [];
   const report = (line: number, words: string) => problems.push({ path: source.path, line, words });
-  if (own.level === -1) report(1, `the folder ${own.name} has no place in the floors of ${own.room}`);
+  if (own.level === -1) report(1, `the folder ${own.name} has no place in the floors of ${own.module}`);
   for (const { target, line } of source.imports) {
     const other = target === null ? null : floorOf(`${target}.ts`);
-    if (other === null || other.room !== own.room || other.level <= own.level) continue;
+    if (other === null || other.module !== own.module || other.level <= own.level) continue;
     report(line, `${own.name} is below ${other.name} and may not import from it`);
   }
   return problems;
 }
 
-function floorOf(path: string): { room: string; name: string; level: number } | null {
-  const room = Object.keys(floors).find((each) => path.startsWith(`${each}/`));
-  if (room === undefined) return null;
-  const folder = dirname(path).slice(room.length + 1);
+function floorOf(path: string): { module: string; name: string; level: number } | null {
+  const module = Object.keys(layers).find((each) => path.startsWith(`${each}/`));
+  if (module === undefined) return null;
+  const folder = dirname(path).slice(module.length + 1);
   const name = folder === '' ? '.' : folder;
-  return { room, name: `${room}/${folder}`, level: floors[room]!.indexOf(name) };
+  return { module, name: `${module}/${folder}`, level: layers[module]!.indexOf(name) };
 }
 
 /** Files, and then folders, that import each other through however many others. Types count. */

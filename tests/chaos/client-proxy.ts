@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream';
 
 const KNOCK_AGAIN_MS = 20;
 
-export class Door {
+export class ClientProxy {
   readonly #brokerPort: number;
   readonly #server: Server;
   readonly #guests = new Set<Socket>();

@@ -15,7 +15,7 @@ export interface ReadRequest {
  * The state at the time of a question. An answer may come after a change, and is
  * judged only where both states agree.
  */
-export interface Asked {
+export interface Requested {
   readonly model: ModelLog;
   readonly truncationCount: number;
   readonly startOffset: number;
@@ -28,7 +28,7 @@ export interface Asked {
   readonly stateCount: number;
 }
 
-export function ask(model: ModelLog, log: StoredLog): Asked {
+export function request(model: ModelLog, log: StoredLog): Requested {
   const { truncationCount, startOffset, endOffset } = model;
   const view = viewOf(model, log);
   const { stateCount } = model.content;
@@ -40,22 +40,22 @@ export function ask(model: ModelLog, log: StoredLog): Asked {
  * and its answer, or while the caller keeps the answer: it must match one of the states, not
  * necessarily the first or the last.
  */
-function* viewsSince({ model, log, view, stateCount }: Asked): Generator<readonly (LogEntry | null)[]> {
+function* viewsSince({ model, log, view, stateCount }: Requested): Generator<readonly (LogEntry | null)[]> {
   yield view;
   if (model.isCompacted) yield* model.content.viewsSince(stateCount, model, log);
 }
 
 /** Compaction replaced a segment since the question was asked. */
-function isSwapped({ model, log, view }: Asked): boolean {
+function isSwapped({ model, log, view }: Requested): boolean {
   return model.isCompacted && viewOf(model, log).some((entry, at) => at < view.length && entry !== view[at]);
 }
 
-const isUnchanged = ({ model, truncationCount, startOffset }: Asked): boolean =>
+const isUnchanged = ({ model, truncationCount, startOffset }: Requested): boolean =>
   model.truncationCount === truncationCount && model.startOffset === startOffset && model.deletion === null;
 
 /** Batches from the one that contains `offset` on, as far as they end at or below `endOffset`. */
 export function expectedBatches(
-  { model, view }: Pick<Asked, 'model' | 'view'>,
+  { model, view }: Pick<Requested, 'model' | 'view'>,
   offset: number,
   endOffset: number,
 ): LogEntry[] {
@@ -75,16 +75,17 @@ export function viewOf(model: ModelLog, log: StoredLog): readonly (LogEntry | nu
 
 /** What a read must have found: compactions between question and answer may show or not. */
 export function fitting(
-  asked: Asked,
+  requested: Requested,
   request: ReadRequest,
   expected: readonly LogEntry[],
   result: ReadResult | null,
 ): readonly LogEntry[] {
-  const { model } = asked;
+  const { model } = requested;
   if (!model.isCompacted || result === null || model.deletion !== null) return expected;
   let candidate = expected;
-  for (const view of viewsSince(asked)) {
-    if (view !== asked.view) candidate = expectedBatches({ model, view }, request.offset, request.endOffset);
+  for (const view of viewsSince(requested)) {
+    if (view !== requested.view)
+      candidate = expectedBatches({ model, view }, request.offset, request.endOffset);
     const { reason, count } = compareBatches(candidate, result.buffers, result.sizeBytes);
     if (reason === null && (count > 0 || mayBeEmpty(request, candidate))) return candidate;
   }
@@ -108,28 +109,28 @@ function positionOf(entries: readonly LogEntry[], offset: number): number {
 }
 
 /** The caller releases the result. `isFaulty`: reads may fail, because the run injects such faults. */
-export function judgeRead(
-  asked: Asked,
+export function verifyRead(
+  requested: Requested,
   request: ReadRequest,
   expected: readonly LogEntry[],
   error: Error | null,
   result: ReadResult,
   isFaulty: boolean,
 ): void {
-  const { model } = asked;
+  const { model } = requested;
   const title = (): string =>
     `${name(model.key)}: read [${request.offset}, ${request.endOffset}) of ${request.sizeBytesMax} bytes`;
   if (error !== null) {
-    if (isExcused(asked, error, isFaulty)) return;
-    const isOutside = request.offset < asked.startOffset || request.offset > asked.endOffset;
+    if (isExcused(requested, error, isFaulty)) return;
+    const isOutside = request.offset < requested.startOffset || request.offset > requested.endOffset;
     check(error instanceof OffsetOutOfRangeError && isOutside, () => `${title()}: ${error.message}`);
     return;
   }
-  const isInside = request.offset >= asked.startOffset && request.offset <= asked.endOffset;
-  if (isUnchanged(asked)) check(isInside, () => `${title()}: answered outside the log`);
+  const isInside = request.offset >= requested.startOffset && request.offset <= requested.endOffset;
+  if (isUnchanged(requested)) check(isInside, () => `${title()}: answered outside the log`);
   const mismatch = compareBatches(expected, result.buffers, result.sizeBytes);
-  const isJudged = asked.truncationCount === model.truncationCount && model.deletion === null;
-  if (isJudged) {
+  const isChecked = requested.truncationCount === model.truncationCount && model.deletion === null;
+  if (isChecked) {
     check(mismatch.reason === null, () => `${title()}: ${mismatch.reason}`);
     // A damaged length may make the first batch seem too large
     // for the answer: then only `atLeastOne` gets the error.
@@ -164,8 +165,8 @@ function compareBatches(
     if (end > joined.length) return { reason: `batch at ${entry.baseOffset} is cut`, count };
     if (joined.compare(entry.bytes, 0, entry.bytes.length, at, end) !== 0) {
       const first = entry.bytes.findIndex((byte, number) => joined[at + number] !== byte);
-      const place = `batch at ${entry.baseOffset} (index ${entry.index})`;
-      return { reason: `${place} has other bytes from byte ${first} on`, count };
+      const location = `batch at ${entry.baseOffset} (index ${entry.index})`;
+      return { reason: `${location} has other bytes from byte ${first} on`, count };
     }
     at = end;
     count++;
@@ -173,25 +174,25 @@ function compareBatches(
   return { reason: null, count };
 }
 
-export function judgeEntries(
-  asked: Asked,
+export function checkEntries(
+  requested: Requested,
   fromIndex: number,
   error: Error | null,
   entries: readonly LogEntry[],
   isFaulty: boolean,
   batchSizeBytesMax = Number.POSITIVE_INFINITY,
 ): void {
-  const { model } = asked;
+  const { model } = requested;
   const title = (): string => `${name(model.key)}: entries from ${fromIndex}`;
-  if (asked.truncationCount !== model.truncationCount || model.deletion !== null) return;
+  if (requested.truncationCount !== model.truncationCount || model.deletion !== null) return;
   if (error !== null) {
-    const isFreed = error instanceof OffsetOutOfRangeError && fromIndex < asked.log.firstIndex;
-    if (isFreed || isExcused(asked, error, isFaulty)) return;
+    const isFreed = error instanceof OffsetOutOfRangeError && fromIndex < requested.log.firstIndex;
+    if (isFreed || isExcused(requested, error, isFaulty)) return;
     check(false, () => `${title()}: ${error.message}`);
   }
   if (fromIndex <= model.lastIndex) check(entries.length > 0, () => `${title()}: nothing`);
   let wrong: string | null = null;
-  for (const view of viewsSince(asked)) {
+  for (const view of viewsSince(requested)) {
     const reason = wrongEntry(view, fromIndex, entries, batchSizeBytesMax);
     if (reason === null) return;
     wrong ??= reason;
@@ -219,36 +220,36 @@ function wrongEntry(
   return null;
 }
 
-export function judgeBatch(
-  asked: Asked,
+export function verifyBatch(
+  requested: Requested,
   title: string,
   expected: LogEntry | undefined,
   error: Error | null,
   bytes: Buffer | null,
   isFaulty: boolean,
 ): void {
-  if (!isUnchanged(asked) || isSwapped(asked)) return;
+  if (!isUnchanged(requested) || isSwapped(requested)) return;
   if (error !== null) {
-    if (isExcused(asked, error, isFaulty)) return;
-    check(false, () => `${name(asked.model.key)}: ${title}: ${error.message}`);
+    if (isExcused(requested, error, isFaulty)) return;
+    check(false, () => `${name(requested.model.key)}: ${title}: ${error.message}`);
   }
   const isSame = expected === undefined ? bytes === null : bytes !== null && expected.bytes.equals(bytes);
   check(isSame, () => {
     const actual = bytes === null ? 'nothing' : `the batch at ${Number(bytes.readBigInt64BE(0))}`;
     const wanted = expected === undefined ? 'nothing' : `the batch at ${expected.baseOffset}`;
-    return `${name(asked.model.key)}: ${title}: ${actual}, expected ${wanted}`;
+    return `${name(requested.model.key)}: ${title}: ${actual}, expected ${wanted}`;
   });
 }
 
 /** Errors that a correct engine may return here. */
-function isExcused(asked: Asked, error: Error, isFaulty: boolean): boolean {
-  if (asked.model.isDamaged && error instanceof CorruptEntryError) return true;
+function isExcused(requested: Requested, error: Error, isFaulty: boolean): boolean {
+  if (requested.model.isDamaged && error instanceof CorruptEntryError) return true;
   if (isFaulty && 'code' in error && (error.code === 'EIO' || error.code === 'STORAGE_FAILED')) return true;
-  return !isUnchanged(asked) && error instanceof OffsetOutOfRangeError;
+  return !isUnchanged(requested) && error instanceof OffsetOutOfRangeError;
 }
 
 /** Checks what a log knows without reading: bounds, terms, sizes. */
-export function judgeShape(model: ModelLog, stored: StoredLog): void {
+export function verifyShape(model: ModelLog, stored: StoredLog): void {
   const title = name(model.key);
   check(stored.lastIndex === model.lastIndex, () => {
     return `${title}: last index ${stored.lastIndex}, expected ${model.lastIndex}`;
@@ -274,11 +275,11 @@ export function judgeShape(model: ModelLog, stored: StoredLog): void {
   check(firstNeeded < 0 || firstIndex <= firstNeeded + 1, () => {
     return `${title}: first index ${firstIndex} is behind the start offset ${model.startOffset}`;
   });
-  judgeTerms(model, stored);
-  judgeSize(model, stored);
+  verifyTerms(model, stored);
+  verifySize(model, stored);
 }
 
-function judgeTerms(model: ModelLog, stored: StoredLog): void {
+function verifyTerms(model: ModelLog, stored: StoredLog): void {
   const title = name(model.key);
   const lastTerm = model.termAt(model.lastIndex);
   check(stored.lastTerm === lastTerm, () => `${title}: last term ${stored.lastTerm}, expected ${lastTerm}`);
@@ -310,7 +311,7 @@ function judgeTerms(model: ModelLog, stored: StoredLog): void {
 }
 
 /** The size lies between the bytes above the start offset and the bytes of all entries that still exist. */
-function judgeSize(model: ModelLog, stored: StoredLog): void {
+function verifySize(model: ModelLog, stored: StoredLog): void {
   let least = 0;
   let most = 0;
   const view = viewOf(model, stored);

@@ -15,7 +15,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const FIND_COORDINATOR_KEY = 10;
 
 /** @param nameOfTopic  Resolves a topic id; undefined if it is unknown. */
-export function factsOf(
+export function infoOf(
   apiKey: number,
   body: unknown,
   nameOfTopic: (topicId: string) => string | undefined,

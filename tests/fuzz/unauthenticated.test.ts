@@ -1,8 +1,8 @@
 import { activeVectorSet } from '../oracle/vectors';
-import { runStrangers, UNAUTHENTICATED_SIZE_BYTES_MAX } from './strangers';
+import { runUnauthenticated, UNAUTHENTICATED_SIZE_BYTES_MAX } from './unauthenticated';
 
 test('who has not logged in is served nothing else, takes little memory, and is closed when silent', async () => {
-  const report = await runStrangers(1, 5_000, activeVectorSet());
+  const report = await runUnauthenticated(1, 5_000, activeVectorSet());
   expect(report.problems).toEqual([]);
   expect(report.answers).toBeGreaterThan(500);
   expect(report.sizeBytesPerConnectionMax).toBeLessThan(UNAUTHENTICATED_SIZE_BYTES_MAX);

@@ -233,11 +233,11 @@ export interface Words {
   has(flag: string): boolean;
 }
 
-export function commandWords(): Words {
-  const words = process.argv.slice(2);
+export function commandArgs(): Words {
+  const args = process.argv.slice(2);
   return {
-    after: (flag, otherwise) => words[words.indexOf(flag) + 1 || words.length] ?? otherwise,
-    has: (flag) => words.includes(flag),
+    after: (flag, otherwise) => args[args.indexOf(flag) + 1 || args.length] ?? otherwise,
+    has: (flag) => args.includes(flag),
   };
 }
 
