@@ -46,7 +46,7 @@ export type Rule =
   | 'votes and terms are saved first'
   | 'write caching has limits';
 
-/** A planted bug: one rule broken in one place. */
+/** A mutant: one rule broken in one place. */
 export interface Mutant {
   /** What the broken program does. */
   readonly name: string;

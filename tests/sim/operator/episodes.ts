@@ -217,7 +217,10 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     if (!(await needsRemedy())) return;
     site.count('fenced');
     await this.#remedies.recover([server]);
-    if (await needsRemedy()) await this.#remedies.recover(fenced());
+    if (!(await needsRemedy())) return;
+    // Without a majority the emptied node has not received the metadata log, so it is still lost.
+    const stillEmpty = server.broker === null ? [server] : [];
+    await this.#remedies.recover([...new Set([...fenced(), ...stillEmpty])]);
   }
 
   #isOnlyVoter({ nodeId }: Server): boolean {
