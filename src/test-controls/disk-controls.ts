@@ -12,7 +12,7 @@ interface Operation {
   readonly name: string;
   /** null for an operation on the disk itself. */
   readonly file: DiskFile | null;
-  readonly words: readonly unknown[];
+  readonly args: readonly unknown[];
   run(done: Callback): void;
 }
 
@@ -53,7 +53,7 @@ export class ControlledDisk {
       giveBack: real.giveBack?.bind(real),
     };
     for (const name of onDisk)
-      own[name] = this.#controlled(name, null, real[name].bind(real) as (...words: unknown[]) => void);
+      own[name] = this.#controlled(name, null, real[name].bind(real) as (...args: unknown[]) => void);
     this.disk = own as unknown as Disk;
   }
 
@@ -102,12 +102,16 @@ export class ControlledDisk {
   #controlled(
     name: string,
     file: DiskFile | null,
-    call: (...words: unknown[]) => void,
-  ): (...words: unknown[]) => void {
-    return (...words) => {
-      const done = words.pop() as Callback;
-      const run = (end: Callback): void => call(...words, end);
-      const begin = (): void => this.#begin({ name, file, words, run }, done);
+    call: (...args: unknown[]) => void,
+  ): (...args: unknown[]) => void {
+    return (...args) => {
+      // Reads and writes have an optional argument after the callback.
+      const [done, ...rest] = args.splice(args.findIndex((one) => typeof one === 'function')) as [
+        Callback,
+        ...unknown[],
+      ];
+      const run = (end: Callback): void => call(...args, end, ...rest);
+      const begin = (): void => this.#begin({ name, file, args, run }, done);
       if (this.#held === null) begin();
       else this.#held.push(begin);
     };
@@ -131,7 +135,7 @@ export class ControlledDisk {
   }
 
   #run(operation: Operation, end: Callback): void {
-    const [from, to] = operation.words;
+    const [from, to] = operation.args;
     const isKeptForLater = operation.name === 'rename' && isRecycledFile(String(to));
     if (this.sharesFiles && isKeptForLater)
       this.#real.remove(String(from), () => end(failure(operation, 'ENOENT')));
@@ -140,20 +144,20 @@ export class ControlledDisk {
 
   /** Existing bytes can be overwritten, and deletions free up space. */
   #runWhenFull(operation: Operation, end: Callback): void {
-    const { file, name, words } = operation;
+    const { file, name, args } = operation;
     if (name === 'space')
       return operation.run((error, space) =>
         end(error, error === null ? { ...(space as DiskSpace), usableBytes: this.#freedBytes } : undefined),
       );
     if (name === 'remove')
-      return this.#sizeOf(String(words[0]), (sizeBytes) =>
+      return this.#sizeOf(String(args[0]), (sizeBytes) =>
         this.#run(operation, (error, value) => {
           if (error === null) this.#freedBytes += sizeBytes;
           end(error, value);
         }),
       );
     if (name !== 'write') return this.#run(operation, end);
-    const [position, buffers] = words as [number, readonly Uint8Array[]];
+    const [position, buffers] = args as [number, readonly Uint8Array[]];
     const endPosition = buffers.reduce((sum, { length }) => sum + length, position);
     file!.size((_error, sizeBytes) => {
       const addedBytes = Math.max(0, endPosition - (sizeBytes ?? 0));
@@ -173,7 +177,7 @@ export class ControlledDisk {
   #file(real: DiskFile): DiskFile {
     const own: Record<string, unknown> = { path: real.path };
     for (const name of onFile)
-      own[name] = this.#controlled(name, real, real[name].bind(real) as (...words: unknown[]) => void);
+      own[name] = this.#controlled(name, real, real[name].bind(real) as (...args: unknown[]) => void);
     return own as unknown as DiskFile;
   }
 }
@@ -184,5 +188,5 @@ const INJECTED = 'injected by a test';
 export const isInjected = (error: unknown): boolean =>
   error instanceof Error && error.message.includes(`(${INJECTED})`);
 
-const failure = ({ file, name, words }: Operation, code: 'EIO' | 'ENOENT' | 'ENOSPC'): DiskError =>
-  new DiskError(code, name, file?.path ?? String(words[0] ?? ''), INJECTED);
+const failure = ({ file, name, args }: Operation, code: 'EIO' | 'ENOENT' | 'ENOSPC'): DiskError =>
+  new DiskError(code, name, file?.path ?? String(args[0] ?? ''), INJECTED);
