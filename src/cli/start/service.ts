@@ -30,9 +30,9 @@ export function serviceOf(
   logger: Logger,
 ): ServiceName | null {
   if (args.service !== undefined) return args.service;
-  const { dataDir, nodes, port, processes, registryPort, restPort, seed = [] } = args;
+  const { config, dataDir, nodes, port, processes, registryPort, restPort, seed = [] } = args;
   const hasBrokerOption =
-    (dataDir ?? nodes ?? port ?? processes ?? registryPort ?? restPort ?? seed[0]) !== undefined;
+    (config ?? dataDir ?? nodes ?? port ?? processes ?? registryPort ?? restPort ?? seed[0]) !== undefined;
   if (args.env !== '' || hasBrokerOption) return null;
   const { problem, service, warning } = detectService(variablesOf(env));
   if (problem !== undefined) throw new UsageError(problem);

@@ -1,5 +1,5 @@
 /** The variables of `confluentinc/cp-schema-registry` and `confluentinc/cp-kafka-rest`. */
-import { settingOf } from './variables';
+import { REST_PROXY_SIGN, settingOf } from './variables';
 
 /** What runs without a broker of its own. */
 export type ServiceName = 'registry' | 'rest-proxy';
@@ -14,7 +14,7 @@ const services = {
   },
   'rest-proxy': {
     prefix: 'KAFKA_REST_',
-    sign: /^KAFKA_REST_(?:(?:CLIENT_)?BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT)$/,
+    sign: REST_PROXY_SIGN,
     javaOptions: 'KAFKAREST_OPTS',
   },
 } as const;

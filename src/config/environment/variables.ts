@@ -67,6 +67,9 @@ export function variableFor(prefix: string, setting: string): string {
   return `${prefix}${name.toUpperCase()}`;
 }
 
+/** The variables that `confluentinc/cp-kafka-rest` requires. */
+export const REST_PROXY_SIGN = /^KAFKA_REST_(?:(?:CLIENT_)?BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT)$/;
+
 export interface NamedSettings {
   readonly settings: Map<string, string>;
   readonly variableOf: Map<string, string>;
@@ -80,10 +83,13 @@ export function settingsOf(
   toSetting: (name: string) => string = settingOf,
 ): NamedSettings {
   const found: NamedSettings = { settings: new Map(), variableOf: new Map(), unknown: [] };
+  const hasProxy = [...variables.keys()].some((name) => REST_PROXY_SIGN.test(name));
   for (const [name, value] of variables) {
     if (!name.startsWith(prefix) || isLeftAlone(name, value)) continue;
     const setting = toSetting(name.slice(prefix.length));
-    if (brokerKeys.has(setting) || isForeignKey(setting)) addSetting(found, setting, value, name);
+    // In an `env_file` that is shared with Confluent's proxy, KAFKA_REST_PORT must not open a port of the broker.
+    if (hasProxy && name.startsWith('KAFKA_REST_')) found.unknown.push(name);
+    else if (brokerKeys.has(setting) || isForeignKey(setting)) addSetting(found, setting, value, name);
     else found.unknown.push(name);
   }
   return found;

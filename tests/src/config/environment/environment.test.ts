@@ -90,3 +90,10 @@ test('a backslash at the end of a line continues the value of a variable', () =>
   const { settings } = readEnvironment({ ...sourcesOf([]), variables }, null);
   expect(settings.get('sasl.jaas.config')).toBe('Module required user="a\\b" other="c";');
 });
+
+test('KAFKA_REST_PORT opens the HTTP API, unless it belongs to the variables of a REST Proxy', () => {
+  const portOf = (...more: readonly string[]): string | undefined =>
+    readEnvironment(sourcesOf(['KAFKA_REST_PORT=8082', ...more]), null).settings.get('rest.port');
+  expect(portOf()).toBe('8082');
+  expect(portOf('KAFKA_REST_BOOTSTRAP_SERVERS=kafka:9092')).toBeUndefined();
+});
