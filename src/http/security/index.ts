@@ -37,6 +37,10 @@ export function httpSecurityOf(name: HttpPortName, services: Services): HttpSecu
     ...(users?.verifyToken ? ['bearer tokens'] : []),
     ...(tls?.settings.clientCertificates === 'required' ? ['client certificates'] : []),
   ];
+  if (methods.length === 0 && protocol === 'SSL' && listener.securityProtocol.startsWith('SASL_'))
+    throw new RefusedSettingError(
+      `${name}.security.protocol=SSL would drop the authentication of listener ${listener.name}: use SASL_SSL, or require client certificates`,
+    );
   if (methods.length === 0 && config.listeners.some((one) => authenticates(one, services)))
     logger.warn(`The ${name} port accepts anonymous clients, as its ${name}.security.* settings request`);
   return new HttpSecurity({

@@ -88,6 +88,8 @@ export async function setMode(call: Call): Promise<unknown> {
       RegistryErrorCode.INVALID_MODE,
       `Invalid mode: expected one of ${MODES.join(', ')}`,
     );
+  // An import chooses ids, which all subjects of a context share.
+  if (mode === 'IMPORT') call.require('alter-config', null);
   checkModeMutable(call);
   await call.registry.write(
     text === undefined

@@ -262,8 +262,10 @@ const operations = {
   async committed({ consumer }: Instance, { body }: InstanceInput) {
     const partitions = partitionsOf(requiredBody(body, ['partitions'], RestErrorCode.PARTITION_NOT_FOUND));
     const committed = new Map((await consumer.committed()).map((one) => [partitionKey(one), one]));
-    const offsets = partitions.flatMap(({ partition, topic }) => {
-      const found = committed.get(partitionKey({ topic, partition }));
+    // Once for each partition: repeats would multiply its metadata.
+    const distinct = new Map(partitions.map((one) => [partitionKey(one), one]));
+    const offsets = [...distinct].flatMap(([key, { partition, topic }]) => {
+      const found = committed.get(key);
       return found === undefined
         ? []
         : [{ topic, partition, offset: found.offset, metadata: found.metadata ?? '' }];

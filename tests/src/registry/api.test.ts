@@ -464,6 +464,8 @@ describe("Confluent's API", () => {
       ['GET /subjects/mine-alias/versions/1', 'error 40301'],
       ['GET /subjects/mine-too/versions/1', 'error 40401'],
       ['POST /subjects/mine-new/versions', person(), 'error 40301'],
+      ['PUT /mode/mine', { mode: 'READWRITE' }, { mode: 'READWRITE' }],
+      ['PUT /mode/mine?force=true', { mode: 'IMPORT' }, 'error 40301'],
       ['GET /apis/registry/v3/ids/globalIds/1', expect.stringMatching(/^status 403/)],
     ];
     await play(steps, () =>

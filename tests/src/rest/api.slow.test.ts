@@ -227,6 +227,9 @@ describe('consumer instances', () => {
     expect(await values()).toEqual([1, 2]);
     await call('POST /offsets', { offsets: at({ offset: 1, metadata: 'm' }) });
     expect(await call('GET /offsets', { partitions })).toEqual({ offsets: at({ offset: 2, metadata: 'm' }) });
+    expect(await call('GET /offsets', { partitions: [...partitions, ...partitions] })).toEqual({
+      offsets: at({ offset: 2, metadata: 'm' }),
+    });
     await call('POST /positions', { offsets: at({ offset: 2 }) });
     expect(await values()).toEqual([2]);
     await call('POST /positions', { timestamps: at({ timestamp: '1970-01-01T00:00:02Z' }) });

@@ -220,6 +220,7 @@ test.each<[string, Record<string, string>, string, Record<string, string>, numbe
 
 test.each([
   [{ 'registry.security.listener': 'NONE' }, 'there is no such listener for clients'],
+  [{ ...USERS, 'registry.security.protocol': 'SSL' }, 'would drop the authentication'],
   [{ ...OPEN, 'registry.security.protocol': 'SASL_PLAINTEXT' }, 'PLAIN has no users'],
   [{ 'http.cors.allowed.origins': 'example.com' }, 'http.cors.allowed.origins: example.com is not'],
 ])('%j is refused', (settings, message) => {
