@@ -14,6 +14,8 @@ const onlyNamed = [
   'metadata.log.dir',
   'sasl.jaas.config',
   'unclean.leader.election.enable',
+  // Also a setting of the registry and the proxy when they run alone.
+  'ssl.protocol',
 ];
 
 /** A setting of one group type, or of all types in the code that they share. */
