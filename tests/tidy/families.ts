@@ -82,7 +82,7 @@ export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): 
   const problems: Problem[] = [];
   for (const path of sources.keys()) {
     if (!/^tests\/(?:protocol|storage|raft|src)\/.*\.test\.ts$/.test(path)) continue;
-    const module = roomOf(path.replace(/^tests\//, '').replace(/\.test\.ts$/, '.ts')) ?? '';
+    const module = roomOf(path.replace(/^tests\//, '').replace(/(?:\.slow)?\.test\.ts$/, '.ts')) ?? '';
     const isOfRoom = (file: string): boolean => {
       const other = roomOf(file);
       return (

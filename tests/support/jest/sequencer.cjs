@@ -6,22 +6,22 @@ const { default: JestSequencer } = require('@jest/test-sequencer');
 const SLOWEST = [
   'differential/walk/walk.slow',
   'src/cli/commands/commands.slow',
-  'src/main',
+  'src/main.slow',
   'docs/embedding.slow',
-  'src/test-controls/controls',
+  'src/test-controls/controls.slow',
   'sim/brokers.slow',
   'protocol/batch/compression/compression',
-  'src/embedded',
+  'src/embedded.slow',
   'src/broker/moves/throttle',
   'src/partition/replicated/chaos.slow',
   'src/broker/full-disk.slow',
-  'src/broker/full-disk-cluster',
+  'src/broker/full-disk-cluster.slow',
   'src/broker/bootstrap-servers',
   'src/coordinator/transaction/chaos',
   'fuzz/fuzz.slow',
   'fuzz/unauthenticated',
   'sim/storage/storage.slow',
-  'sim/inspect',
+  'sim/inspect.slow',
 ].map((name) => join(__dirname, '../..', `${name}.test.ts`));
 
 const rankOf = ({ path }) => (SLOWEST.includes(path) ? SLOWEST.indexOf(path) : SLOWEST.length);
