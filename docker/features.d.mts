@@ -1,7 +1,7 @@
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild';
 
 /**
- * Builds the features without writing them. `plugin` links other bundles to them.
+ * Builds the features and the console's page without writing them. `plugin` links other bundles to them.
  *
  * @param options  Must have `absWorkingDir`, `outdir`, `inject`, and `plugins` that resolve `bundle:FILE`.
  */

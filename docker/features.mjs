@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
+import { buildPage } from './page.mjs';
 
 const FORMATS = {
   avro: 'src/schema/avro/index.ts',
@@ -129,5 +130,6 @@ export async function buildFeatures(shared) {
     STANDALONE,
     await buildFeature('standalone', STANDALONE, (file) => ofBroker.has(file), options),
   );
-  return { plugin, results: [...features.values()].map(({ result }) => result) };
+  const results = [...features.values()].map(({ result }) => result);
+  return { plugin, results: [...results, await buildPage(shared)] };
 }

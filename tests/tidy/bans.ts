@@ -2,7 +2,7 @@
  * Words that a file may not contain, each with a sample that must be caught and one that must not: a rule that cannot
  * fail protects nothing.
  */
-import { isWithin, libraries, worldFiles } from './layers';
+import { isWithin, libraries, page, worldFiles } from './layers';
 import { lineAt, type Problem, type Source } from './source';
 
 export interface Ban {
@@ -21,6 +21,7 @@ export interface Ban {
 const product = ['protocol/', 'storage/', 'raft/', 'src/'];
 const all = [...product, 'tests/', 'compat-tests/'];
 const mayWait = [
+  page,
   'src/handlers/',
   'src/server/',
   'src/http/',
@@ -38,7 +39,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,
     where: product,
-    except: ['src/host/node/host.ts', 'src/rest/', ...worldFiles.main],
+    except: ['src/host/node/host.ts', 'src/rest/', page, ...worldFiles.main],
     bad: [
       'const nowMs = Date.now();',
       'const at = new Date();',
@@ -64,6 +65,7 @@ export const bans: readonly Ban[] = [
     except: [
       'src/host/node/',
       'src/rest/',
+      page,
       ...worldFiles.http,
       ...worldFiles.disk,
       ...worldFiles.lock,
@@ -225,7 +227,7 @@ const mutator = '\\.(?:set|add|push|delete|clear|splice|unshift|pop|shift)\\(';
 
 /** Changes to what a module-level constant holds. */
 export function checkModuleMutations(source: Source): readonly Problem[] {
-  if (!isWithin(source.path, product) || isWithin(source.path, lazyLibraries)) return [];
+  if (!isWithin(source.path, product) || isWithin(source.path, [...lazyLibraries, page])) return [];
   const problems: Problem[] = [];
   for (const [, name] of source.code.matchAll(
     /^(?:export )?const (\w+)\b[^=]*= (?!new \w+Array\b|Buffer\.)/gm,

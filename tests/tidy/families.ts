@@ -74,8 +74,8 @@ export function handlerHeader(
   return null;
 }
 
-/** Tested in a separate process, so no test imports them. */
-const processRooms: readonly string[] = ['main', 'cli/start'];
+/** Tested in a separate process or in a browser, so no test imports them. */
+const processRooms: readonly string[] = ['main', 'cli/start', 'console-page'];
 
 /** A test in the folder of a room must reach at least one file of that room. */
 export function checkTestsReachTheirRoom(sources: ReadonlyMap<string, Source>): readonly Problem[] {
@@ -127,7 +127,12 @@ export function checkDeadFiles(
   entries: readonly string[],
 ): readonly Problem[] {
   // The build puts globals.ts into each bundle.
-  const product = reachable(sources, ['src/main.ts', 'src/embedded.ts', 'src/host/node/globals.ts']);
+  const product = reachable(sources, [
+    'src/main.ts',
+    'src/embedded.ts',
+    'src/host/node/globals.ts',
+    'src/console-page/main.tsx',
+  ]);
   const tests = [...sources.keys()].filter((path) => path.endsWith('.test.ts'));
   const rest = reachable(sources, [...tests, ...entries]);
   const problems: Problem[] = [];
@@ -155,5 +160,5 @@ function reachable(sources: ReadonlyMap<string, Source>, from: readonly string[]
 }
 
 function resolveTarget(sources: ReadonlyMap<string, Source>, target: string): string | undefined {
-  return [`${target}.ts`, `${target}/index.ts`, target].find((path) => sources.has(path));
+  return [`${target}.ts`, `${target}.tsx`, `${target}/index.ts`, target].find((path) => sources.has(path));
 }

@@ -177,6 +177,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'http',
     'broker',
   ],
+  // The console's page. It runs in a browser, and imports only the types of the console's API.
+  'console-page': ['console'],
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text'],
   // A broker in a process of its own.
@@ -297,6 +299,9 @@ export const worldFiles = {
   http: ['src/http/', 'src/apis/'],
 } as const;
 
+/** Runs in a browser tab, which has its own clock, timers and state. */
+export const page = 'src/console-page/';
+
 const everywhere = ['protocol/', 'storage/', 'raft/', 'src/'];
 
 /** Modules from outside the project to the places (files, or folders ending in `/`) that may import them. */
@@ -398,6 +403,10 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@bufbuild/protobuf/reflect': ['src/schema/protobuf/'],
   '@bufbuild/protobuf/wire': ['src/schema/protobuf/'],
   '@bufbuild/protobuf/wkt': ['src/schema/protobuf/'],
+  preact: [page],
+  'preact/hooks': [page],
+  '@preact/signals': [page],
+  'bundle:console-page.js': ['src/console/'],
   // Lists that people write.
   yaml: ['src/test-controls/'],
   yargs: ['src/main.ts', 'src/cli/commands/', 'src/cli/parse/'],

@@ -48,7 +48,7 @@ export function checkCircles(sources: ReadonlyMap<string, Source>): readonly Pro
     files.set(path, fromFile);
     folders.set(folder, fromFolder);
     for (const { target } of imports) {
-      const other = [`${target}.ts`, `${target}/index.ts`].find((each) => sources.has(each));
+      const other = [`${target}.ts`, `${target}.tsx`, `${target}/index.ts`].find((each) => sources.has(each));
       if (other === undefined) continue;
       fromFile.add(other);
       if (folderOf(other) !== folder) fromFolder.add(folderOf(other));

@@ -35,7 +35,7 @@ import {
 const folders = ['protocol', 'storage', 'raft', 'src', 'docker', 'tests', 'compat-tests'];
 
 const sources: ReadonlyMap<string, Source> = new Map(
-  listFiles(folders, ['.ts']).map((path) => [path, readSource(path)]),
+  listFiles(folders, ['.ts', '.tsx']).map((path) => [path, readSource(path)]),
 );
 
 const map = (files: Readonly<Record<string, string>>): ReadonlyMap<string, Source> =>
