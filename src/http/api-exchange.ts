@@ -4,6 +4,8 @@ import { type ApiRequest, type ApiResponse, RejectedRequestError } from './api';
 
 export interface ApiLimits {
   readonly connectionsMax: number;
+  /** In progress. A request whose client has disconnected frees its connection at once, but counts here until it ends. */
+  readonly requestsMax: number;
   /** For all request bodies that are being read or handled, and again for all responses that wait for their reader. */
   readonly bufferedBytesMax: number;
   /** For receiving a body that is read whole. */
@@ -17,6 +19,7 @@ const SMALL_BODY_BYTES = 64 * 1024;
 const EMPTY = Buffer.alloc(0);
 
 export class ApiMemory {
+  requestCount = 0;
   requestBytes = 0;
   #unsentBytes = 0;
   /** Oldest first. */
@@ -60,6 +63,7 @@ export class Exchange implements ApiRequest {
     this.#request = request;
     this.#response = response;
     this.#memory = memory;
+    memory.requestCount++;
     response.on('close', () => {
       this.#isClosed = true;
       memory.removeUnsent(this);
@@ -125,8 +129,17 @@ export class Exchange implements ApiRequest {
     if (!this.#maybeReserve(sizeBytes)) throw this.#overloaded();
   }
 
-  /** Returns the request's memory. */
+  /** @throws RejectedRequestError */
+  checkRequestCount(): void {
+    const { limits, requestCount } = this.#memory;
+    if (requestCount <= limits.requestsMax) return;
+    const message = `The limit of ${limits.requestsMax} requests in progress is reached; retry later`;
+    throw new RejectedRequestError(503, message);
+  }
+
+  /** Returns the request's memory. Called once. */
   release(): void {
+    this.#memory.requestCount--;
     this.#maybeReserve(0);
   }
 

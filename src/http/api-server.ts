@@ -31,6 +31,7 @@ export interface ApiServer {
 
 export const defaultApiLimits: ApiLimits = {
   connectionsMax: 2048,
+  requestsMax: 3072,
   bufferedBytesMax: 64 * 1024 * 1024,
   bodyTimeoutMs: 60_000,
   idleTimeoutMs: 360_000,
@@ -91,6 +92,7 @@ async function serve<Client>(
   client: Client,
 ): Promise<void> {
   try {
+    exchange.checkRequestCount();
     await exchange.send(await api.handle(exchange, client));
   } catch (error) {
     const isRejection = error instanceof RejectedRequestError;

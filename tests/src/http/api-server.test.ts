@@ -115,6 +115,24 @@ describe('the server', () => {
     await waitUntil('another body is read', () => held.length === 2);
   });
 
+  test('requests that their clients have abandoned count against the limit until they end', async () => {
+    const held: { readonly request: ApiRequest; end(): void }[] = [];
+    await start(
+      (request) =>
+        request.target === '/quick'
+          ? text(200, 'done')
+          : new Promise((resolve) => held.push({ request, end: () => resolve(text(200, '')) })),
+      { requestsMax: 2 },
+    );
+    const clients = [send(get('/')), send(get('/'))];
+    await waitUntil('both requests have started', () => held.length === 2);
+    for (const client of clients) client.destroy();
+    await waitUntil('the disconnects are noticed', () => held.every(({ request }) => request.signal.aborted));
+    expect(await receive(send(get('/quick')), 'retry later')).toMatch(/^HTTP\/1.1 503.*limit of 2 requests/s);
+    held[0]!.end();
+    expect(await receive(send(get('/quick')), 'done')).toContain('200 OK');
+  });
+
   test('an exception is logged, and the client learns no details', async () => {
     await start(() => Promise.reject(new Error('secret')));
     expect(await receive(send(get('/')), 'server log')).toMatch(/^HTTP\/1.1 500(?!.*secret)/s);
