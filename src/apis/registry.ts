@@ -14,7 +14,12 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
 
   constructor(services: StoreServices) {
     const [store, worker] = [new ReplicatedStore(services), new SchemaWorker()];
-    super({ store, settings: settingsOf(services.config), runOnWorker: worker.run });
+    super({
+      store,
+      settings: settingsOf(services.config),
+      runOnWorker: worker.run,
+      nowMs: () => services.host.monotonic.nowMs(),
+    });
     this.#store = store;
     this.#worker = worker;
   }
@@ -29,7 +34,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
       catchUp: () => own.catchUp(),
       write: (command: Parameters<Registry['write']>[0]) => own.write(command, 0),
     };
-    return new Registry({ store, settings: this.settings, runOnWorker: this.runOnWorker });
+    return new Registry({ store, settings: this.settings, runOnWorker: this.runOnWorker, nowMs: this.nowMs });
   }
 
   metrics(): RegistryMetrics {

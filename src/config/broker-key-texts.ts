@@ -207,6 +207,7 @@ max.incremental.fetch.session.cache.slots Maximum number of cached fetch session
 max.incremental.fetch.session.partitions Maximum number of partitions in all cached fetch sessions together.
 max.metadata.memory.bytes Memory limit for ACLs, SCRAM users, delegation tokens, quotas and the configs of everything but topics; -1: 7.5% of the heap limit.
 max.producer.memory.bytes Memory limit for the state of idempotent and transactional producers in partitions; -1: 10% of the heap limit.
+max.registry.memory.bytes Memory limit for the schemas, subjects and configs of the schema registry; -1: 5% of the heap limit.
 max.request.memory.bytes Memory limit for large requests in progress, once decoded, and their responses; -1: 15% of the heap limit.
 max.request.partition.size.limit Maximum number of partitions in a DescribeTopicPartitions response.
 max.share.session.memory.bytes Memory limit for the partitions of share sessions; -1: 2.5% of the heap limit.
@@ -254,11 +255,13 @@ quota.window.num Number of samples kept for the rates of clients.
 quota.window.size.seconds Length of a sample of the rates of clients.
 registry.compatibility.level Compatibility level of subjects for which the registry's /config sets none.
 registry.compatibility.strict Whether the registry also rejects changes that Confluent's accepts although they corrupt data, such as another decimal scale.
+registry.contexts.max Maximum number of contexts in the schema registry, besides the default one.
 registry.host Address of the schema registry's port; empty for all interfaces. By default, that of the client listeners.
 registry.mode.mutability Whether clients may change the registry's mode, for instance to IMPORT.
 registry.port HTTP port of the schema registry; -1 turns it off.
 registry.security.listener Listener whose TLS settings and users the schema registry uses; by default the best protected one.
 registry.security.protocol Security protocol of the schema registry, if it differs from that of registry.security.listener. SASL stands for passwords and bearer tokens.
+registry.subjects.max Maximum number of subjects in the schema registry, including soft-deleted ones.
 registry.topic.replication.factor Replicas of _schemas. With fewer brokers it gets fewer, and grows as brokers join.
 remote.fetch.max.wait.ms How long a fetch waits for tiered storage.
 remote.list.offsets.request.timeout.ms How long a search for offsets waits for tiered storage.

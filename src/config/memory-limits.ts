@@ -3,7 +3,7 @@ import type { Host } from '../host/host';
 import type { BrokerConfig } from './broker-config';
 
 /**
- * The default of each setting, as a share of the heap limit. The last quarter is for reserves, caches and the garbage
+ * The default of each setting, as a share of the heap limit. The rest is for reserves, caches and the garbage
  * collector.
  */
 const HEAP_SHARES = {
@@ -15,6 +15,7 @@ const HEAP_SHARES = {
   'max.share.state.memory.bytes': 0.025,
   'max.share.session.memory.bytes': 0.025,
   'max.request.memory.bytes': 0.15,
+  'max.registry.memory.bytes': 0.05,
 } as const;
 
 export type MemoryLimitKey = keyof typeof HEAP_SHARES;
@@ -29,7 +30,8 @@ const WARNING_INTERVAL_MS = 60_000;
 
 export type HeapHost = Pick<Host, 'heapLimitBytes' | 'monotonic'>;
 
-export const heapLimitOf = (host: HeapHost): number => host.heapLimitBytes?.() ?? DEFAULT_HEAP_LIMIT_BYTES;
+export const heapLimitOf = (host: Pick<Host, 'heapLimitBytes'>): number =>
+  host.heapLimitBytes?.() ?? DEFAULT_HEAP_LIMIT_BYTES;
 
 export interface MemoryLimitOptions {
   readonly config: BrokerConfig;
@@ -37,14 +39,20 @@ export interface MemoryLimitOptions {
   readonly logger: { warn(message: string): void };
 }
 
+/** The part of the options that a limit uses, which a process without a broker can supply too. */
+interface LimitInputs extends Pick<MemoryLimitOptions, 'logger'> {
+  readonly config: Pick<BrokerConfig, 'int'>;
+  readonly host: Pick<Host, 'heapLimitBytes'> & { readonly monotonic: Pick<Host['monotonic'], 'nowMs'> };
+}
+
 /** One limit. The owner of the state counts the bytes, and checks only growth that clients request, never a replay. */
 export class MemoryLimit {
   readonly #key: MemoryLimitKey;
-  readonly #options: MemoryLimitOptions;
+  readonly #options: LimitInputs;
   #defaultBytes: number | null = null;
   #nextWarningMs = Number.NEGATIVE_INFINITY;
 
-  constructor(key: MemoryLimitKey, options: MemoryLimitOptions) {
+  constructor(key: MemoryLimitKey, options: LimitInputs) {
     this.#key = key;
     this.#options = options;
   }

@@ -32,6 +32,8 @@ export interface RegistryOptions {
   readonly store: SchemaStore;
   readonly settings: RegistrySettings;
   readonly runOnWorker: JobRunner;
+  /** A monotonic clock. */
+  nowMs(): number;
 }
 
 /** A parsed schema cannot come from another thread, so it gets all the time that the event loop can spare. */
@@ -42,6 +44,8 @@ const PARSED_ENTRY_STEPS = 1000;
 const PRINTED_CACHE_LENGTH_MAX = 8 * 1024 * 1024;
 /** A registration is checked again when another broker changed its subject meanwhile. */
 const REGISTER_ATTEMPTS_MAX = 100;
+/** After this time a registration starts no further attempt, nor its first if it has waited for others so long. */
+const REGISTER_TIMEOUT_MS = 10_000;
 
 type Success = Exclude<WriteResult, { kind: 'error' }>;
 
@@ -49,13 +53,15 @@ export class Registry implements Schemas {
   readonly settings: RegistrySettings;
   readonly #store: SchemaStore;
   readonly runOnWorker: JobRunner;
+  readonly nowMs: () => number;
   readonly #matcher = new Matcher();
   readonly #parsed = new BoundedCache<StoredSchema, ParsedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
   readonly #printed = new BoundedCache<StoredSchema, string>(PRINTED_CACHE_LENGTH_MAX);
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
 
-  constructor({ store, settings, runOnWorker }: RegistryOptions) {
+  constructor({ store, settings, runOnWorker, nowMs }: RegistryOptions) {
+    this.nowMs = nowMs;
     this.settings = settings;
     this.#store = store;
     this.runOnWorker = runOnWorker;
@@ -176,7 +182,8 @@ export class Registry implements Schemas {
     checkRuleSet(readRuleSet(input.ruleSet));
     checkSubject(subject, 'schema');
     // Concurrent registrations of one subject would make each other's checks stale.
-    const run = () => this.#register(subject, input, options);
+    const deadlineMs = this.nowMs() + REGISTER_TIMEOUT_MS;
+    const run = () => this.#register(subject, input, options, deadlineMs);
     const registration = this.#queues.get(subject)?.then(run, run) ?? run();
     this.#queues.set(subject, registration);
     try {
@@ -186,8 +193,17 @@ export class Registry implements Schemas {
     }
   }
 
-  async #register(subject: string, input: SchemaInput, options: RegisterOptions): Promise<SubjectVersion> {
+  async #register(
+    subject: string,
+    input: SchemaInput,
+    options: RegisterOptions,
+    deadlineMs: number,
+  ): Promise<SubjectVersion> {
     for (let attempt = 0; attempt < REGISTER_ATTEMPTS_MAX; attempt++) {
+      if (this.nowMs() >= deadlineMs) {
+        const message = `Other writes to subject '${subject}' took more than ${REGISTER_TIMEOUT_MS} ms`;
+        throw new RegistryError(RegistryErrorCode.TIMEOUT, message);
+      }
       const plan = await this.submit(subject, input, options).plan();
       if ('existing' in plan) return plan.existing;
       const result = await this.write(plan.command);

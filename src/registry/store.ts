@@ -2,7 +2,7 @@
  * The interface between the registry's routes and its storage.
  *
  * A store feeds the records of `_schemas` to `RegistryState.apply(record, offset)`. Its single writer runs
- * `decide(state, command, nowMs)` on a state that includes all earlier writes, and appends the records as one batch.
+ * `decide(state, command, writer)` on a state that includes all earlier writes, and appends the records as one batch.
  */
 import type { WriteCommand, WriteResult } from './state/commands';
 import type { RegistryView } from './state/view';

@@ -39,8 +39,8 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
     name: 'the highest schema id is lost with its schema',
     rule: 'nothing is issued twice',
     file: 'src/registry/state/batch.ts',
-    find: '[maxIdsRecord(maxIds)]',
-    replace: '[]',
+    find: 'this.state.maxId(context));',
+    replace: '0);',
     simulation,
   },
 ];

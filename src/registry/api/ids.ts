@@ -108,9 +108,9 @@ export function listSchemas(call: Call): unknown {
     call.flag('latestOnly'),
     call.text('ruleType'),
   ];
-  const versions = [...state.subjects()]
+  const versions = state
+    .sortedSubjects()
     .filter((subject) => (matches(subject) || aliases?.has(subject)) && access.sees('read', subject))
-    .sort()
     .flatMap((subject) => {
       const visible = state.versions(subject).filter(({ isDeleted }) => deleted || !isDeleted);
       return latestOnly ? visible.slice(-1) : visible;

@@ -40,6 +40,7 @@ const missing = (
 /** Matches subjects with the `subjectPrefix` parameter. A prefix stays within its context, unless it starts with `:*:`. */
 export function prefixFilter(call: Call, fallback: string): (subject: string) => boolean {
   const text = call.text('subjectPrefix') ?? (call.hasContext ? '' : fallback);
+  if (text === ALL_CONTEXTS) return () => true;
   if (text.startsWith(ALL_CONTEXTS))
     return (subject) => splitSubject(subject).name.startsWith(text.slice(ALL_CONTEXTS.length));
   if (text.startsWith(':.') && !text.includes(':', 2))
@@ -54,11 +55,13 @@ export function prefixFilter(call: Call, fallback: string): (subject: string) =>
 export function listSubjects(call: Call): unknown {
   const { state, access } = call;
   const [deletedOnly, deleted] = [call.flag('deletedOnly'), call.flag('deleted')];
-  const subjects = [...state.subjects()].filter(prefixFilter(call, ALL_CONTEXTS)).filter((subject) => {
+  const matches = prefixFilter(call, ALL_CONTEXTS);
+  const subjects = state.sortedSubjects().filter((subject) => {
+    if (!matches(subject)) return false;
     const isLive = state.latest(subject) !== null;
     return (deletedOnly ? !isLive : isLive || deleted) && access.sees('describe', subject);
   });
-  return call.page(subjects.sort());
+  return call.page(subjects);
 }
 
 export function listVersions(call: Call): unknown {

@@ -4,11 +4,13 @@
  * own, and no id is issued twice.
  */
 import { baseOffsetOf, buildBatch } from '../../../protocol/batch';
+import { MemoryLimit } from '../../config/memory-limits';
 import { SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import type { RegistryMetrics } from '../../schema-log/schema-log';
 import type { Decision, WriteCommand, WriteResult } from '../state/commands';
 import { decide } from '../state/decide';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
+import type { RegistryLimits } from '../state/limits';
 import type { RegistryView } from '../state/view';
 import type { SchemaStore } from '../store';
 import { Follower, REQUEST_TIMEOUT_MS, requestAt } from './follower';
@@ -36,11 +38,22 @@ interface Attempt {
   isCommitted: boolean;
 }
 
+const limitsOf = (services: StoreServices): RegistryLimits => ({
+  get subjectsMax() {
+    return services.config.int('registry.subjects.max');
+  },
+  get contextsMax() {
+    return services.config.int('registry.contexts.max');
+  },
+  memory: new MemoryLimit('max.registry.memory.bytes', services),
+});
+
 export class ReplicatedStore implements SchemaStore {
   readonly #services: StoreServices;
   readonly #client: LogClient;
   readonly #topic: SchemasTopic;
   readonly #follower: Follower;
+  readonly #limits: RegistryLimits;
   /** The read that has not started yet, which all callers until then share. */
   #nextRead: Promise<void> | null = null;
   #lastRead: Promise<unknown> = Promise.resolve();
@@ -53,6 +66,7 @@ export class ReplicatedStore implements SchemaStore {
 
   constructor(services: StoreServices) {
     this.#services = services;
+    this.#limits = limitsOf(services);
     this.#client = new LogClient(services);
     this.#topic = new SchemasTopic(services, this.#client);
     this.#follower = new Follower(this.#client, this.#topic, (current) => this.#onChange(current));
@@ -80,7 +94,11 @@ export class ReplicatedStore implements SchemaStore {
   write(command: WriteCommand, idFloor = this.#services.host.idFloors?.schemaId ?? 0): Promise<WriteResult> {
     const { brokerTime } = this.#services.host;
     const decideNow = (): Decision =>
-      decide(this.#follower.current.state, command, brokerTime.nowMs(), idFloor);
+      decide(this.#follower.current.state, command, {
+        nowMs: brokerTime.nowMs(),
+        idFloor,
+        limits: this.#limits,
+      });
     const deadlineMs = this.#client.nowMs + WRITE_TIMEOUT_MS;
     const write = this.#lastWrite.then(() => this.#write(decideNow, deadlineMs));
     this.#lastWrite = write.catch(() => this.#failedWrites++);

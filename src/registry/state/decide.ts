@@ -3,23 +3,23 @@ import { RecordBatch } from './batch';
 import type { Decision, WriteCommand, WriteResult } from './commands';
 import { checkUnreferenced, deleteSubject, deleteVersion } from './delete';
 import { notPermitted, RegistryError, RegistryErrorCode } from './errors';
+import { checkSetting, type RegistryLimits } from './limits';
 import { contextOf, isInScope, splitSubject } from './names';
 import { configRecord, modeRecord } from './records';
-import { register } from './register';
+import { register, type WriterContext } from './register';
 import { checkWritable, modeInScope } from './scopes';
 import type { RegistryState } from './state';
 import type { SubjectConfig } from './types';
 
 type Command<Kind> = Extract<WriteCommand, { kind: Kind }>;
 
-/** @param idFloor  A new id is above this one, which clients may have cached before the state was reset. */
-export function decide(state: RegistryState, command: WriteCommand, nowMs: number, idFloor = 0): Decision {
+export function decide(state: RegistryState, command: WriteCommand, writer: WriterContext): Decision {
   const batch = new RecordBatch(state);
   try {
     const result =
       command.kind === 'register'
-        ? register(state, command, batch, { nowMs, idFloor })
-        : change(state, command, batch);
+        ? register(state, command, batch, writer)
+        : change(state, command, batch, writer.limits);
     return { records: batch.finish(), result };
   } catch (error) {
     if (!(error instanceof RegistryError)) throw error;
@@ -31,6 +31,7 @@ function change(
   state: RegistryState,
   command: Exclude<WriteCommand, Command<'register'>>,
   batch: RecordBatch,
+  limits: RegistryLimits,
 ): WriteResult {
   switch (command.kind) {
     case 'delete-version':
@@ -38,13 +39,14 @@ function change(
     case 'delete-subject':
       return { kind: 'deleted', versions: deleteSubject(state, command, batch) };
     case 'update-config':
-      return { kind: 'configured', config: updateConfig(state, command, batch) };
+      return { kind: 'configured', config: updateConfig(state, command, batch, limits) };
     case 'delete-config':
       checkWritable(state, command.subject);
       if (state.config(command.subject) !== null)
         batch.remove({ keytype: 'CONFIG', subject: command.subject });
       break;
     case 'set-mode':
+      checkSetting(state, limits, command.subject, [state.mode(command.subject), command.mode]);
       setMode(state, command, batch);
       break;
     case 'delete-mode':
@@ -60,12 +62,14 @@ function updateConfig(
   state: RegistryState,
   command: Command<'update-config'>,
   batch: RecordBatch,
+  limits: RegistryLimits,
 ): SubjectConfig {
   checkWritable(state, command.subject);
   const unset: readonly string[] = command.unset;
   const kept = Object.entries(state.config(command.subject) ?? {}).filter(([name]) => !unset.includes(name));
   const changed = Object.entries(command.config).filter(([, value]) => value !== undefined);
   const config: SubjectConfig = Object.fromEntries([...kept, ...changed]);
+  checkSetting(state, limits, command.subject, [state.config(command.subject), config]);
   batch.put(configRecord(command.subject, config));
   return config;
 }

@@ -53,6 +53,6 @@ export function checkSubject(subject: string, use: 'schema' | 'setting'): void {
   const isReserved =
     name === '__GLOBAL' || name === '__EMPTY' || (use === 'schema' && context === GLOBAL_CONTEXT);
   if (!isReserved && !subject.startsWith(ALL_CONTEXTS) && !/\p{Cc}|\p{Cs}/u.test(subject)) return;
-  const message = `Invalid subject ${JSON.stringify(subject)}: it is reserved or has control characters`;
+  const message = `Invalid subject ${JSON.stringify(subject.slice(0, 300))}: it is reserved or has control characters`;
   throw new RegistryError(RegistryErrorCode.INVALID_SUBJECT, message);
 }

@@ -5,15 +5,14 @@
 import { readConfig, readMetadata, readReferences, readRuleSet } from './content';
 import { isInt32, isObject, type JsonFields } from './fields';
 import { normalizeGuid } from './guid';
-import { contextOf, normalizeSubject } from './names';
+import { contextOf, DEFAULT_CONTEXT, normalizeSubject } from './names';
 import type { SchemaContent, SchemasRecord, SubjectConfig } from './types';
 
 export type RecordKey =
   | { readonly keytype: 'SCHEMA'; readonly subject: string; readonly version: number }
   | { readonly keytype: 'CONFIG' | 'MODE' | 'CLEAR_SUBJECT'; readonly subject: string | null }
   | { readonly keytype: 'DELETE_SUBJECT'; readonly subject: string }
-  | { readonly keytype: 'CONTEXT'; readonly context: string }
-  | { readonly keytype: 'NOOP' };
+  | { readonly keytype: 'CONTEXT' | 'NOOP'; readonly context: string };
 
 export interface SchemaValue {
   readonly id: number;
@@ -34,7 +33,11 @@ export function printKey(key: RecordKey): string {
     case 'CONTEXT':
       return JSON.stringify({ keytype, tenant: TENANT, context: key.context, magic: 0 });
     case 'NOOP':
-      return JSON.stringify({ keytype, magic: 0 });
+      return JSON.stringify({
+        keytype,
+        context: key.context === DEFAULT_CONTEXT ? undefined : key.context,
+        magic: 0,
+      });
     default:
       return JSON.stringify({ keytype, subject: key.subject ?? undefined, magic: 0 });
   }
@@ -82,9 +85,9 @@ export const deleteSubjectRecord = (subject: string, version: number): SchemasRe
 export const contextRecord = (context: string): SchemasRecord =>
   record({ keytype: 'CONTEXT', context }, { tenant: TENANT, context });
 
-/** Keeps the highest ids when their own records are compacted away. Other registries skip this record. */
-export const maxIdsRecord = (maxIds: ReadonlyMap<string, number>): SchemasRecord =>
-  record({ keytype: 'NOOP' }, { maxIds: Object.fromEntries(maxIds) });
+/** Keeps a context's highest id when its own records are compacted away. Other registries skip this record. */
+export const maxIdRecord = (context: string, id: number): SchemasRecord =>
+  record({ keytype: 'NOOP', context }, { maxIds: { [context]: id } });
 
 /** The readers below throw if a record is malformed. */
 export function parseFields(text: string): JsonFields {
@@ -116,7 +119,7 @@ export function readKey({ keytype, subject = null, version, context }: JsonField
       check(typeof context === 'string' && contextOf(`:${context}:`) === context);
       return { keytype, context };
     case 'NOOP':
-      return { keytype };
+      return { keytype, context: typeof context === 'string' ? context : DEFAULT_CONTEXT };
     default:
       return null;
   }
@@ -155,7 +158,8 @@ export function readDeleteSubjectValue({ version }: JsonFields): number {
   return version;
 }
 
-export function readMaxIds({ maxIds }: JsonFields): readonly (readonly [string, number])[] {
-  if (!isObject(maxIds)) return [];
-  return Object.entries(maxIds).filter((entry): entry is [string, number] => isInt32(entry[1]));
+/** 0 if the record has none. */
+export function readMaxId({ maxIds }: JsonFields, context: string): number {
+  const id = isObject(maxIds) ? maxIds[context] : null;
+  return isInt32(id) ? id : 0;
 }

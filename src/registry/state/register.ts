@@ -5,6 +5,7 @@ import { isSameContent } from './content';
 import { checkUnreferenced } from './delete';
 import { invalidSchema, notPermitted, RegistryError, RegistryErrorCode } from './errors';
 import { guidOf } from './guid';
+import { checkNewVersion, type RegistryLimits } from './limits';
 import { contextOf, DEFAULT_CONTEXT, referencedSubject } from './names';
 import { contextRecord, schemaRecord } from './records';
 import { checkRegisterMode, configInScope, modeInScope } from './scopes';
@@ -67,11 +68,18 @@ function chooseId(state: RegistryView, { subject, content, id }: RegisterCommand
   return chosen;
 }
 
+export interface WriterContext {
+  readonly nowMs: number;
+  /** A new id is above this one, which clients may have cached before the state was reset. */
+  readonly idFloor: number;
+  readonly limits: RegistryLimits;
+}
+
 export function register(
   state: RegistryState,
   command: RegisterCommand,
   batch: RecordBatch,
-  { nowMs, idFloor }: { readonly nowMs: number; readonly idFloor: number },
+  { nowMs, idFloor, limits }: WriterContext,
 ): WriteResult {
   const { subject, content } = command;
   if (command.basis !== null && command.basis !== basisOf(state, subject, content.references))
@@ -105,6 +113,7 @@ export function register(
     timestampMs: nowMs,
   });
   if (sizeOf(record) > RECORD_SIZE_BYTES_MAX) throw schemaTooLarge();
+  checkNewVersion(state, limits, subject, { id, content });
   batch.put(record);
   for (const old of holders) {
     if (old.isDeleted && old.version < version && state.referrers(subject, old.version).length === 0)

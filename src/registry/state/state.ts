@@ -3,6 +3,7 @@ import { isInt32, type JsonFields } from './fields';
 import { guidOf } from './guid';
 import { contextOf, DEFAULT_CONTEXT, isInScope, referencedSubject } from './names';
 import * as records from './records';
+import { contextBytes, schemaBytes, settingBytes, versionBytes } from './sizes';
 import { KeySpellings } from './spellings';
 import type { SchemasRecord, StoredSchema, SubjectConfig, SubjectVersion } from './types';
 import type { RegistryView } from './view';
@@ -16,7 +17,7 @@ interface SchemaEntry {
 interface Ids {
   readonly schemas: Map<number, SchemaEntry>;
   max: number;
-  /** The maximum according to the latest NOOP record. */
+  /** The maximum according to the context's NOOP record. */
   recordedMax: number;
 }
 
@@ -27,6 +28,8 @@ const versionKey = (subject: string, version: number): string => `${version}:${s
 export class RegistryState implements RegistryView {
   #revision = 0;
   #skippedRecords = 0;
+  #sizeBytes = 0;
+  #schemaCount = 0;
   /** Redpanda's sequence number in the last record that had one and counted. */
   #sequence = -1;
   #spellings = new KeySpellings();
@@ -37,6 +40,10 @@ export class RegistryState implements RegistryView {
   readonly #contexts = new Set<string>();
   readonly #configs = new Map<string | null, SubjectConfig>();
   readonly #modes = new Map<string | null, string>();
+  /** Sorted on first use, and from then on kept in order. */
+  #sortedSubjects: string[] | null = null;
+  /** null after a change. */
+  #sortedContexts: readonly string[] | null = null;
 
   get revision(): number {
     return this.#revision;
@@ -48,9 +55,12 @@ export class RegistryState implements RegistryView {
   }
 
   get counts(): { readonly subjects: number; readonly schemas: number } {
-    let schemas = 0;
-    for (const ids of this.#ids.values()) schemas += ids.schemas.size;
-    return { subjects: this.#subjects.size, schemas };
+    return { subjects: this.#subjects.size, schemas: this.#schemaCount };
+  }
+
+  /** An estimate of the memory in use. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
   }
 
   get spellings(): Pick<KeySpellings, 'of' | 'leftovers'> {
@@ -61,6 +71,10 @@ export class RegistryState implements RegistryView {
   reset(): void {
     this.#revision++;
     this.#skippedRecords = 0;
+    this.#sizeBytes = 0;
+    this.#schemaCount = 0;
+    this.#sortedSubjects = null;
+    this.#sortedContexts = null;
     this.#sequence = -1;
     this.#spellings = new KeySpellings();
     const indexes = [this.#ids, this.#byGuid, this.#referrers];
@@ -125,10 +139,10 @@ export class RegistryState implements RegistryView {
       case 'SCHEMA':
         return this.#putVersion(key.subject, key.version, records.readSchemaValue(value), timestampMs);
       case 'CONFIG':
-        this.#configs.set(key.subject, records.readConfigValue(value));
+        this.#set(this.#configs, key.subject, records.readConfigValue(value));
         break;
       case 'MODE':
-        this.#modes.set(key.subject, records.readModeValue(value));
+        this.#set(this.#modes, key.subject, records.readModeValue(value));
         break;
       case 'DELETE_SUBJECT':
         this.#softDelete(key.subject, records.readDeleteSubjectValue(value));
@@ -138,13 +152,10 @@ export class RegistryState implements RegistryView {
         break;
       case 'CONTEXT':
         this.#contexts.add(key.context);
+        this.#sortedContexts = null;
         break;
       case 'NOOP':
-        for (const ids of this.#ids.values()) ids.recordedMax = 0;
-        for (const [context, id] of records.readMaxIds(value)) {
-          this.#noteId(context, id);
-          this.#idsOf(context).recordedMax = id;
-        }
+        this.#recordMaxId(key.context, records.readMaxId(value, key.context));
     }
     return true;
   }
@@ -155,17 +166,37 @@ export class RegistryState implements RegistryView {
       case 'SCHEMA':
         return this.#removeVersion(key.subject, key.version);
       case 'CONFIG':
-        return this.#configs.delete(key.subject);
+        return this.#set(this.#configs, key.subject, null);
       case 'MODE':
-        return this.#modes.delete(key.subject);
+        return this.#set(this.#modes, key.subject, null);
       case 'CONTEXT':
+        this.#sortedContexts = null;
         return this.#contexts.delete(key.context);
       case 'NOOP':
-        for (const ids of this.#ids.values()) ids.recordedMax = 0;
+        this.#recordMaxId(key.context, 0);
         return false;
       default:
         return false;
     }
+  }
+
+  /** Sets or removes a config or a mode. Returns whether the scope had one. */
+  #set<Value extends object | string>(
+    settings: Map<string | null, Value>,
+    scope: string | null,
+    value: Value | null,
+  ): boolean {
+    const before = settings.get(scope) ?? null;
+    this.#sizeBytes += settingBytes(scope, value) - settingBytes(scope, before);
+    if (value === null) settings.delete(scope);
+    else settings.set(scope, value);
+    return before !== null;
+  }
+
+  #recordMaxId(context: string, id: number): void {
+    if (id > 0) this.#noteId(context, id);
+    const ids = this.#ids.get(context);
+    if (ids !== undefined) ids.recordedMax = id;
   }
 
   #idsOf(context: string): Ids {
@@ -173,6 +204,7 @@ export class RegistryState implements RegistryView {
     if (ids === undefined) {
       ids = { schemas: new Map(), max: 0, recordedMax: 0 };
       this.#ids.set(context, ids);
+      if (context !== DEFAULT_CONTEXT) this.#sizeBytes += contextBytes(context);
     }
     return ids;
   }
@@ -201,13 +233,20 @@ export class RegistryState implements RegistryView {
     if (entry === undefined) this.#addSchema(schema, added);
     else entry.versions.push(added);
     const versions = this.#subjects.get(subject);
-    if (versions === undefined) this.#subjects.set(subject, [added]);
-    else versions.splice(positionOf(versions, version), 0, added);
+    if (versions === undefined) {
+      this.#subjects.set(subject, [added]);
+      this.#sortedSubjects?.splice(sortedIndexOf(this.#sortedSubjects, subject), 0, subject);
+    } else versions.splice(positionOf(versions, version), 0, added);
+    this.#sizeBytes += versionBytes(subject);
     return true;
   }
 
   #addSchema(schema: StoredSchema, version: SubjectVersion): void {
-    this.#idsOf(schema.context).schemas.set(schema.id, { schema, versions: [version] });
+    const { schemas } = this.#idsOf(schema.context);
+    if (schemas.size === 0) this.#sortedContexts = null;
+    schemas.set(schema.id, { schema, versions: [version] });
+    this.#schemaCount++;
+    this.#sizeBytes += schemaBytes(schema.context, schema);
     const sameGuid = this.#byGuid.get(schema.guid);
     if (sameGuid === undefined) this.#byGuid.set(schema.guid, [schema]);
     else sameGuid.push(schema);
@@ -220,13 +259,20 @@ export class RegistryState implements RegistryView {
     if (removed === null) return false;
     const versions = this.#subjects.get(subject)!;
     versions.splice(positionOf(versions, version), 1);
-    if (versions.length === 0) this.#subjects.delete(subject);
+    if (versions.length === 0) {
+      this.#subjects.delete(subject);
+      this.#sortedSubjects?.splice(sortedIndexOf(this.#sortedSubjects, subject), 1);
+    }
+    this.#sizeBytes -= versionBytes(subject);
     const { schema } = removed;
     const { schemas } = this.#idsOf(schema.context);
     const holders = schemas.get(schema.id)!.versions;
     holders.splice(holders.indexOf(removed), 1);
     if (holders.length > 0) return true;
     schemas.delete(schema.id);
+    if (schemas.size === 0) this.#sortedContexts = null;
+    this.#schemaCount--;
+    this.#sizeBytes -= schemaBytes(schema.context, schema);
     const sameGuid = this.#byGuid.get(schema.guid)!;
     sameGuid.splice(sameGuid.indexOf(schema), 1);
     if (sameGuid.length === 0) this.#byGuid.delete(schema.guid);
@@ -287,14 +333,30 @@ export class RegistryState implements RegistryView {
     return this.#subjects.keys();
   }
 
+  sortedSubjects(): readonly string[] {
+    this.#sortedSubjects ??= [...this.#subjects.keys()].sort();
+    return this.#sortedSubjects;
+  }
+
   referrers(subject: string, version: number): readonly SubjectVersion[] {
     const schemas = this.#referrers.get(versionKey(subject, version)) ?? NONE;
     return [...schemas].flatMap(({ context, id }) => this.versionsById(context, id));
   }
 
   contexts(): readonly string[] {
-    const inUse = [...this.#ids].filter(([, { schemas }]) => schemas.size > 0).map(([context]) => context);
-    return [...new Set([DEFAULT_CONTEXT, ...this.#contexts, ...inUse])].sort();
+    if (this.#sortedContexts === null) {
+      const all = new Set([DEFAULT_CONTEXT, ...this.#contexts]);
+      for (const [context, { schemas }] of this.#ids) if (schemas.size > 0) all.add(context);
+      this.#sortedContexts = [...all].sort();
+    }
+    return this.#sortedContexts;
+  }
+
+  /** Whether `contexts` lists it. */
+  hasContext(context: string): boolean {
+    return (
+      context === DEFAULT_CONTEXT || this.#contexts.has(context) || !!this.#ids.get(context)?.schemas.size
+    );
   }
 
   hasContextRecord(context: string): boolean {
@@ -305,13 +367,10 @@ export class RegistryState implements RegistryView {
     return this.#ids.get(context)?.max ?? 0;
   }
 
-  /** The highest ids that no schema has any more, and whether the latest NOOP record has all of them. */
-  vacantMaxIds(): { readonly maxIds: Map<string, number>; readonly areRecorded: boolean } {
-    const vacant = [...this.#ids].filter(([, { schemas, max }]) => max > 0 && !schemas.has(max));
-    return {
-      maxIds: new Map(vacant.map(([context, { max }]) => [context, max])),
-      areRecorded: vacant.every(([, { max, recordedMax }]) => max === recordedMax),
-    };
+  /** The contexts whose highest id is neither that of a schema nor in their NOOP record. */
+  *contextsWithUnrecordedId(): Iterable<string> {
+    for (const [context, { max, recordedMax, schemas }] of this.#ids)
+      if (max > recordedMax && !schemas.has(max)) yield context;
   }
 
   config(scope: string | null): SubjectConfig | null {
@@ -340,11 +399,17 @@ const referenceKeys = ({ context, references }: StoredSchema): readonly string[]
   references.map(({ subject, version }) => versionKey(referencedSubject(context, subject), version));
 
 /** The index of the first version that is not below `version`. */
-function positionOf(versions: readonly SubjectVersion[], version: number): number {
-  let [low, high] = [0, versions.length];
+const positionOf = (versions: readonly SubjectVersion[], version: number): number =>
+  partitionPoint(versions, (each) => each.version < version);
+
+const sortedIndexOf = (names: readonly string[], name: string): number =>
+  partitionPoint(names, (each) => each < name);
+
+function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (versions[middle]!.version < version) low = middle + 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -17,6 +17,8 @@ export interface RegistryView {
   latest(subject: string): SubjectVersion | null;
   /** Unsorted, including subjects whose versions are all soft-deleted. */
   subjects(): Iterable<string>;
+  /** The same, sorted. Valid until the next record is applied. */
+  sortedSubjects(): readonly string[];
   /** The versions that refer to this one, including soft-deleted ones. */
   referrers(subject: string, version: number): readonly SubjectVersion[];
   /** Sorted, including the default context `.`. */

@@ -6,6 +6,7 @@ import { randomOctets } from '../../client/random';
 import type { WriteCommand, WriteResult } from '../../registry/state/commands';
 import { decide } from '../../registry/state/decide';
 import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
+import type { RegistryLimits } from '../../registry/state/limits';
 import type { RegistryView } from '../../registry/state/view';
 import type { SchemaStore } from '../../registry/store';
 import type { Logger } from '../../telemetry/logger';
@@ -29,7 +30,7 @@ export class KafkaStore implements SchemaStore {
   /** @param checkMayWrite  Rejects with a RegistryError if this registry must not write. */
   constructor(
     private readonly cluster: Cluster,
-    private readonly options: TopicOptions,
+    private readonly options: TopicOptions & { readonly limits: RegistryLimits },
     private readonly checkMayWrite: () => Promise<void>,
     private readonly logger: Logger,
   ) {
@@ -75,7 +76,11 @@ export class KafkaStore implements SchemaStore {
     const log = this.#log;
     while (performance.now() < deadlineMs) {
       await log.catchUp();
-      const { records, result } = decide(log.state, command, Date.now(), log.idFloor);
+      const { records, result } = decide(log.state, command, {
+        nowMs: Date.now(),
+        idFloor: log.idFloor,
+        limits: this.options.limits,
+      });
       if (records.length === 0 || (await log.append(records))) return result;
       // Without jitter one writer could lose every time.
       await pause((CONFLICT_PAUSE_MS_MAX * randomOctets(1)[0]!) / 256);

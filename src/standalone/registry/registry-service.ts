@@ -1,8 +1,11 @@
 /** The schema registry alone, in place of Confluent's. */
 import { registryApi } from '../../apis/registry-api';
 import { SchemaWorker } from '../../apis/schema-worker';
+import { MemoryLimit } from '../../config/memory-limits';
+import { heapLimitBytes } from '../../host/node/heap';
 import { Registry } from '../../registry/registry';
 import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
+import type { RegistryLimits } from '../../registry/state/limits';
 import { COMPATIBILITY_LEVELS } from '../../registry/state/types';
 import type { Logger } from '../../telemetry/logger';
 import { clusterFactoryOf } from '../common/kafka-connection';
@@ -38,6 +41,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     isStrict: settings.boolean('compatibility.strict', false),
     isModeMutable: settings.boolean('mode.mutability', true),
   };
+  const limits = limitsOf(settings, logger);
   const electionOptions = electionOptionsOf(settings);
   const { isEligible } = electionOptions;
   const preferred = settings.choice(
@@ -56,12 +60,17 @@ export async function createRegistryService(settings: Settings, logger: Logger):
   };
   const store = new KafkaStore(
     connect({ clientId: 'pyralog-registry', timeoutMs }),
-    topicOptions,
+    { ...topicOptions, limits },
     checkMayWrite,
     logger,
   );
   const worker = new SchemaWorker();
-  const registry = new Registry({ store, settings: registrySettings, runOnWorker: worker.run });
+  const registry = new Registry({
+    store,
+    settings: registrySettings,
+    runOnWorker: worker.run,
+    nowMs: () => performance.now(),
+  });
   const api = registryApi(registry, () => store.clusterId);
   const forwarding = {
     isEligible,
@@ -87,6 +96,19 @@ export async function createRegistryService(settings: Settings, logger: Logger):
       worker.close();
       await election.stop();
     },
+  };
+}
+
+function limitsOf(settings: Settings, logger: Logger): RegistryLimits {
+  const key = 'max.registry.memory.bytes';
+  const configured = settings.integer([key], -1, -1, Number.MAX_SAFE_INTEGER);
+  // Unlike in a broker, the schemas have the heap to themselves.
+  const bytes = configured < 0 ? Math.floor(heapLimitBytes() / 4) : configured;
+  const host = { monotonic: { nowMs: () => performance.now() } };
+  return {
+    subjectsMax: settings.integer(['registry.subjects.max'], 100_000, 0),
+    contextsMax: settings.integer(['registry.contexts.max'], 1_000, 0),
+    memory: new MemoryLimit(key, { config: { int: () => bytes }, host, logger }),
   };
 }
 

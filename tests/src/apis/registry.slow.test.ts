@@ -131,6 +131,11 @@ test("another registry's topic is taken over with its ids, backed up, and releas
   await produce(first, key, { subject: 'old', version: 1, id: 41, schema: schemaOf('old'), deleted: false });
   await before.stop();
 
+  const full = await start({ storage, registry: true, config: { 'max.registry.memory.bytes': 1 } });
+  expect(await call(full, '/subjects')).toEqual(['old']);
+  expect((await register(full, 'new')).message).toContain('max.registry.memory.bytes is 1,');
+  await full.stop();
+
   const broker = await start({ storage, registry: true });
   expect(await call(broker, '/schemas/ids/41')).toMatchObject({ schema: schemaOf('old') });
   expect(await register(broker, 'new')).toMatchObject({ id: 42 });

@@ -96,8 +96,11 @@ test('the defaults with a reserve of a quarter fit into the heap together', () =
   const host = { monotonic: broker.machine.host.monotonic, heapLimitBytes: () => 1_000 };
   const options = { config: defaultBrokerConfig(), host, logger: { warn() {} } };
   const keys = [...brokerKeys.keys()].filter(isMemoryLimitKey) as MemoryLimitKey[];
-  const sum = keys.reduce((bytes, key) => bytes + new MemoryLimit(key, options).bytes, 0);
-  expect(1.25 * sum).toBeLessThan(950);
+  const sumOf = (pattern: RegExp): number =>
+    keys.reduce((bytes, key) => bytes + (pattern.test(key) ? new MemoryLimit(key, options).bytes : 0), 0);
+  expect(1.25 * sumOf(/^max\.(?!registry)/)).toBeLessThan(950);
+  // The optional registry fits too, because topics and requests have no reserve.
+  expect(1.25 * sumOf(/^max/) - 0.25 * sumOf(/^max\.(topic|request)/)).toBeLessThan(950);
 });
 
 test('a default is a share of the heap limit, and the message names the setting', () => {

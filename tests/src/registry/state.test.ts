@@ -1,4 +1,7 @@
 import { createHash } from 'node:crypto';
+import { MemoryLimit } from '../../../src/config/memory-limits';
+import { Registry } from '../../../src/registry/registry';
+import type { WriteCommand } from '../../../src/registry/state/commands';
 import { guidOf } from '../../../src/registry/state/guid';
 import type { SchemasRecord } from '../../../src/registry/state/types';
 import { compact, MemoryStore, recordOf, TestRegistry } from './support/memory-store';
@@ -136,5 +139,110 @@ describe('the records of _schemas', () => {
     await registry.call('DELETE /subjects/a/versions/1');
     const { state } = new MemoryStore(compact(registry.store.log));
     expect(state.schemaById('.', 1)?.guid).toBe('00112233-4455-6677-8899-aabbccddeeff');
+  });
+});
+
+describe('limits', () => {
+  const register = (registry: TestRegistry, subject: string, schema = '"int"') =>
+    registry.call(`POST /subjects/${subject}/versions`, { schema });
+  const accepted = expect.objectContaining({ id: expect.any(Number) });
+
+  function limitMemory({ store }: TestRegistry, bytes: number): void {
+    const options = { config: { int: () => bytes }, host: { monotonic: { nowMs: () => 0 } } };
+    const memory = new MemoryLimit('max.registry.memory.bytes', { ...options, logger: { warn() {} } });
+    store.limits = { ...store.limits, memory };
+  }
+
+  test('a topic above the memory limit loads, and accepts only what does not grow it', async () => {
+    const registry = new TestRegistry([schemaRecord('a', 1, 1, '"int"'), schemaRecord('b', 1, 2, '"long"')]);
+    limitMemory(registry, 1500);
+    expect(await registry.call('GET /subjects')).toEqual(['a', 'b']);
+    expect(await register(registry, 'a')).toEqual(accepted);
+    expect((await registry.send('POST /subjects/c/versions', { schema: '"int"' })).text).toMatch(
+      /42205.*max.registry.memory.bytes is 1500/,
+    );
+    expect(await registry.call('PUT /config/c', { compatibility: 'NONE' })).toBe('error 42205');
+    expect(await registry.call('PUT /mode/c', { mode: 'READONLY' })).toBe('error 42205');
+    await erase(registry, 'b');
+    expect(await register(registry, '0')).toEqual(accepted);
+    expect(await registry.call('GET /subjects')).toEqual(['0', 'a']);
+  });
+
+  test('an existing subject may use the reserve above the memory limit', async () => {
+    const registry = new TestRegistry([...'abcdef'].map((name, at) => schemaRecord(name, 1, at, '"int"')));
+    limitMemory(registry, registry.store.state.sizeBytes);
+    expect(await register(registry, 'new', '"long"')).toBe('error 42205');
+    expect(await register(registry, 'a', '"long"')).toEqual(accepted);
+  });
+
+  test('deleting returns all the memory that was counted', async () => {
+    const registry = new TestRegistry();
+    const metadata = { properties: { owner: 'x'.repeat(1000) } };
+    await registry.call('PUT /config/a', { defaultMetadata: metadata });
+    await registry.call('PUT /mode/a', { mode: 'READWRITE' });
+    await register(registry, 'a');
+    await register(registry, 'a', '"long"');
+    expect(registry.store.state.sizeBytes).toBeGreaterThan(3 * 2000);
+    await erase(registry, 'a');
+    expect(registry.store.state.sizeBytes).toBe(0);
+  });
+
+  test('new subjects and contexts are limited in number, and existing ones go on', async () => {
+    const registry = new TestRegistry();
+    registry.store.limits = { ...registry.store.limits, subjectsMax: 2, contextsMax: 1 };
+    expect(await register(registry, ':.one:a')).toEqual(accepted);
+    expect(await register(registry, ':.two:a')).toBe('error 42205');
+    expect(await register(registry, ':.one:b')).toEqual(accepted);
+    expect(await register(registry, 'c')).toBe('error 42205');
+    expect(await register(registry, ':.one:a', '"long"')).toEqual(accepted);
+    await erase(registry, ':.one:a');
+    await erase(registry, ':.one:b');
+    await registry.call('DELETE /contexts/.one');
+    expect(await register(registry, ':.two:a')).toEqual(accepted);
+  });
+
+  test.each([
+    ['context', `:.${'c'.repeat(255)}:a`],
+    ['subject', 'é'.repeat(2049)],
+  ])('a long %s name is rejected unless the topic has it', async (_kind, subject) => {
+    const registry = new TestRegistry();
+    expect(await register(registry, subject)).toBe('error 42208');
+    expect(await registry.call(`PUT /config/${subject}`, {})).toBe('error 42208');
+    const taken = new TestRegistry([schemaRecord(subject, 1, 1, '"int"')]);
+    expect(await register(taken, subject, '"long"')).toEqual(accepted);
+  });
+
+  test('the highest ids of erased contexts outlive compaction in records of constant size', async () => {
+    const registry = new TestRegistry();
+    const contexts = Array.from({ length: 20 }, (_, at) => `.c${at}`);
+    for (const context of contexts) {
+      await register(registry, `:${context}:a`);
+      await erase(registry, `:${context}:a`);
+    }
+    const log = compact(registry.store.log);
+    const { state } = new MemoryStore(log);
+    expect(contexts.filter((context) => state.maxId(context) !== 1)).toEqual([]);
+    expect(Math.max(...log.map(({ value }) => value!.length))).toBeLessThan(50);
+  });
+
+  test('a registration that has waited too long behind others of its subject times out', async () => {
+    const { registry, store } = new TestRegistry();
+    let nowMs = 0;
+    const slow = {
+      state: store.state,
+      catchUp: () => store.catchUp(),
+      write(command: WriteCommand) {
+        nowMs += 6000;
+        return store.write(command);
+      },
+    };
+    const queued = new Registry({ ...registry, store: slow, nowMs: () => nowMs });
+    const results = ['"int"', '"long"', '"float"'].map((schema) =>
+      queued.register('a', { schema }).then(
+        ({ version }) => version,
+        ({ errorCode }) => errorCode,
+      ),
+    );
+    expect(await Promise.all(results)).toEqual([1, 2, 50002]);
   });
 });

@@ -8,6 +8,7 @@ import { DEFAULT_SETTINGS, type RegistrySettings } from '../../../../src/registr
 import type { WriteCommand, WriteResult } from '../../../../src/registry/state/commands';
 import { decide } from '../../../../src/registry/state/decide';
 import { RegistryError, RegistryErrorCode } from '../../../../src/registry/state/errors';
+import type { RegistryLimits } from '../../../../src/registry/state/limits';
 import { RegistryState } from '../../../../src/registry/state/state';
 import type { SchemasRecord } from '../../../../src/registry/state/types';
 import type { SchemaStore } from '../../../../src/registry/store';
@@ -19,6 +20,7 @@ export const NOW_MS = 1_700_000_000_000;
 export class MemoryStore implements SchemaStore {
   readonly state = new RegistryState();
   hasWriter = true;
+  limits: RegistryLimits = { subjectsMax: 100_000, contextsMax: 1_000, memory: { check: () => null } };
   #offset = 0;
 
   constructor(readonly log: SchemasRecord[] = []) {
@@ -37,7 +39,11 @@ export class MemoryStore implements SchemaStore {
 
   async write(command: WriteCommand): Promise<WriteResult> {
     this.#replay();
-    const { records, result } = decide(this.state, JSON.parse(JSON.stringify(command)), NOW_MS);
+    const { records, result } = decide(this.state, JSON.parse(JSON.stringify(command)), {
+      nowMs: NOW_MS,
+      idFloor: 0,
+      limits: this.limits,
+    });
     for (const record of records) this.log.push(record);
     this.#replay();
     return result;
@@ -53,7 +59,7 @@ export function compact(log: readonly SchemasRecord[]): SchemasRecord[] {
 /** Everything that clients can observe. */
 export function describeState(state: RegistryState): object {
   return {
-    versions: [...state.subjects()].sort().map((subject) => state.versions(subject)),
+    versions: state.sortedSubjects().map((subject) => state.versions(subject)),
     configs: new Map(state.configs()),
     modes: new Map([...state.modeScopes()].map((scope) => [scope, state.mode(scope)])),
     maxIds: state.contexts().map((context) => [context, state.maxId(context)]),
@@ -83,6 +89,7 @@ export class TestRegistry {
     this.store = new MemoryStore(log);
     this.registry = new Registry({
       store: this.store,
+      nowMs: () => 0,
       settings: { ...DEFAULT_SETTINGS, ...settings },
       runOnWorker: (job) => {
         this.workerJobs++;
