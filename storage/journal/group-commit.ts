@@ -63,8 +63,8 @@ export interface Checkpoints {
   readonly isCaptured: boolean;
   /** Called when memory matches the journal, once the writes already formed are stored. */
   capture(isAtOnce: boolean): void;
-  /** Entries of this total size became durable. */
-  stored(sizeBytes: number): void;
+  /** So many journal records, with entries of this total size, became durable. */
+  stored(sizeBytes: number, recordCount: number): void;
   /** Nothing is in flight; the journal ends at `place`. */
   idle(position: JournalPosition): void;
   /** Data that the snapshot refers to left memory before it reached its segment. */
@@ -471,7 +471,7 @@ export class GroupCommit implements LogCommit {
     const { checkpoints, lazyWriter, memory, writer } = this.#parts;
     memory.stored(sequence);
     this.#gathering.stored(recordCount);
-    checkpoints.stored(pendingSizeBytes);
+    checkpoints.stored(pendingSizeBytes, recordCount);
     this.pendingSizeBytes -= pendingSizeBytes;
     let counted: readonly Log[] = NOTHING;
     for (const { index, log } of parts) {

@@ -17,6 +17,16 @@ import { encodeManifest, MANIFEST_NEW_PATH, MANIFEST_PATH } from './manifest';
 
 /** Recovery replays at most this many journal files' worth of entries. */
 const REPLAYED_FILES = 16;
+/**
+ * After a crash a partition reads the header of every entry after its saved state, and has no leader meanwhile.
+ * So entries are counted too: one per this many bytes of a journal file, 32,768 by default.
+ */
+const FILE_BYTES_PER_ENTRY = 2048;
+/** A checkpoint syncs the files of every log that has changed. These two limit its share of the disk. */
+const ENTRIES_PER_LOG = 256;
+const COUNT_INTERVAL_MS = 10_000;
+/** Spares most writes a look at the clock. */
+const RECORDS_PER_CHECK = 64;
 /** A hundred logs or so, which take a millisecond or two. */
 const SLICE_SIZE_BYTES = 32 << 10;
 /** Pause between two slices of a snapshot, in which the event loop does other work. */
@@ -54,6 +64,8 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   #isWanted = false;
   /** Bytes of entries that became durable since the last snapshot. */
   #sizeBytesSince = 0;
+  #recordsSinceCheck = 0;
+  #nextCountMs: number;
   #capture: Capture | null = null;
   #phase: 'idle' | 'captured' | 'syncing' | 'writing' = 'idle';
   /** Up to this position, all data that the snapshot refers to is in the segments. */
@@ -77,6 +89,7 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
     this.#options = options;
     this.#manifestSequence = manifestSequence;
     this.#owner = owner;
+    this.#nextCountMs = options.timers.nowMs() + COUNT_INTERVAL_MS;
   }
 
   get isWanted(): boolean {
@@ -127,9 +140,24 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
   }
 
   /** Large batches do not fill the journal, but still have to be replayed. */
-  stored(sizeBytes: number): void {
+  stored(sizeBytes: number, recordCount: number): void {
     this.#sizeBytesSince += sizeBytes;
     if (this.#sizeBytesSince >= REPLAYED_FILES * this.#options.journal.fileSizeBytes) this.#isWanted = true;
+    this.#recordsSinceCheck += recordCount;
+    if (this.#recordsSinceCheck >= RECORDS_PER_CHECK) this.#countEntries();
+  }
+
+  /** Also counts entries from before the last start, and those of logs that had no state at the last checkpoint. */
+  #countEntries(): void {
+    this.#recordsSinceCheck = 0;
+    const nowMs = this.#options.timers.nowMs();
+    if (nowMs < this.#nextCountMs) return;
+    this.#nextCountMs = nowMs + COUNT_INTERVAL_MS;
+    const logs = this.#owner.liveLogs();
+    let count = 0;
+    for (const log of logs) count += log.lastIndex - Math.max(log.savedState?.index ?? 0, log.firstIndex - 1);
+    const countMax = this.#options.journal.fileSizeBytes / FILE_BYTES_PER_ENTRY;
+    if (count >= Math.max(countMax, ENTRIES_PER_LOG * logs.length)) this.#isWanted = true;
   }
 
   /** @param isAtOnce  The store is closing, so there is no other work to yield to. */

@@ -128,7 +128,10 @@ export class Wires {
           new Promise<void>((resolve, reject) => {
             if (server.listening) return resolve();
             server.once('error', reject);
-            server.listen(port, '127.0.0.1', resolve);
+            server.listen(port, '127.0.0.1', () => {
+              server.off('error', reject);
+              resolve();
+            });
           }),
       ),
     );
