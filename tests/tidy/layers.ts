@@ -177,8 +177,9 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'http',
     'broker',
   ],
-  // The console's page. It runs in a browser, and imports only the types of the console's API.
-  'console-page': ['console'],
+  console: [],
+  // The console's page. It runs in a browser, and takes only the API's types from the console.
+  'console-page': ['text', 'console'],
   // Parses a command line and explains usage errors; runs nothing.
   'cli/parse': ['text'],
   // A broker in a process of its own.
@@ -253,6 +254,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   'src/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['metrics', '.', 'security'],
   'src/registry': ['state', '.', 'routing', 'apicurio', 'api', 'validation', 'replicated'],
+  'src/console-page': ['core', 'ui', 'records', 'views', '.'],
   'src/share': ['partition', '.'],
   'src/handlers': ['fetch', '.', 'access'],
   'src/cli/kafka-tools': [

@@ -1,0 +1,49 @@
+/** The state of a view is in the URL's fragment: `#/topics/orders?q=key:7`. */
+import { signal } from '@preact/signals';
+
+/** null and the empty string leave a parameter out. */
+export type Parameters = Readonly<Record<string, string | number | null>>;
+
+function decoded(segment: string): string {
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    return segment;
+  }
+}
+
+function current(): { path: readonly string[]; query: URLSearchParams } {
+  const [, path = '', query] = /^#?\/?([^?]*)(.*)$/s.exec(location.hash)!;
+  return { path: (path || 'topics').split('/').map(decoded), query: new URLSearchParams(query) };
+}
+
+export const route = signal(current());
+addEventListener('hashchange', () => {
+  route.value = current();
+});
+
+export const parameter = (name: string): string => route.value.query.get(name) ?? '';
+
+export function link(path: readonly string[], parameters: Parameters = {}): string {
+  const query = Object.entries(parameters)
+    .filter(([, value]) => value !== null && value !== '')
+    .map(
+      ([name, value]) => `${name}=${encodeURIComponent(value!).replace(/%3A|%2C|%40/g, decodeURIComponent)}`,
+    );
+  return `#/${path.map(encodeURIComponent).join('/')}${query.length === 0 ? '' : '?'}${query.join('&')}`;
+}
+
+/** The current view with other parameters. */
+export const linkHere = (changes: Parameters): string =>
+  link(route.value.path, { ...Object.fromEntries(route.value.query), ...changes });
+
+export function go(href: string): void {
+  location.hash = href;
+  route.value = current();
+}
+
+/** Like `go`, without an entry in the browser's history. */
+export function replace(href: string): void {
+  location.replace(href);
+  route.value = current();
+}

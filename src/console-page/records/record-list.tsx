@@ -1,0 +1,168 @@
+/** A list of records with its panel and its status line, for a topic, a search and the history of a key. */
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { bytes, counted, dateTime, integer } from '../core/format';
+import { go, link, linkHere, parameter, replace } from '../core/router';
+import { nowMs } from '../core/session';
+import { Bar } from '../ui/chart';
+import { Button, Segments } from '../ui/controls';
+import { Empty, Failed, Loading, Notice } from '../ui/states';
+import { Table } from '../ui/table';
+import { hasChanges, recordColumns, type View } from './columns';
+import { addressOf, type Feed, parseAddress } from './feed';
+import { RecordPanel } from './record-panel';
+
+function SearchStatus({ feed }: { feed: Feed }) {
+  const { rows, progress, isLoading, hasMore } = feed.state.value;
+  const fraction = hasMore ? (progress?.fraction ?? 0) : 1;
+  return (
+    <>
+      <strong>{integer(rows.length)} found</strong>
+      {hasMore && <Bar share={fraction} />}
+      <span>
+        {hasMore
+          ? `${isLoading ? 'Searching' : 'Paused'} at ${Math.floor(100 * fraction)}%`
+          : 'Searched everything'}
+        {progress && `: ${counted(progress.scannedRecords, 'record')}, ${bytes(progress.scannedBytes)}`}
+      </span>
+      {isLoading && <Button onClick={() => feed.stop()}>Stop</Button>}
+      {!isLoading && hasMore && !feed.state.value.isCut && (
+        <Button onClick={() => void feed.more()}>Continue search</Button>
+      )}
+    </>
+  );
+}
+
+function Footer({ feed, view }: { feed: Feed; view: View }) {
+  const { rows, hasMore, hiddenCount, skipped } = feed.state.value;
+  const views: [View, string][] = [
+    ['values', 'Values'],
+    ['fields', 'Fields'],
+  ];
+  if (view === 'changes' || hasChanges(rows)) views.push(['changes', 'Changes']);
+  return (
+    <footer class="status">
+      {feed.source.kind === 'records' ? (
+        <span>
+          {counted(rows.length, 'record')}
+          {hasMore && ' loaded'}
+        </span>
+      ) : (
+        <SearchStatus feed={feed} />
+      )}
+      {hiddenCount > 0 && (
+        <a href={linkHere({ hidden: 1 })}>{integer(hiddenCount)} aborted or markers not shown</a>
+      )}
+      {skipped > 0 && (
+        <span class="caution">{integer(skipped)} live records skipped: they arrive too fast</span>
+      )}
+      <div class="actions">
+        <Segments
+          label="Columns"
+          value={view}
+          options={views}
+          onChange={(chosen) => replace(linkHere({ view: chosen }))}
+        />
+      </div>
+    </footer>
+  );
+}
+
+/** What follows the last row. */
+function End({ feed, empty }: { feed: Feed; empty: ComponentChildren }) {
+  const { rows, error, isLoading, isCut, hasMore, progress } = feed.state.value;
+  const last = rows.at(-1);
+  if (error !== null) return <Failed error={error} retry={() => void feed.more()} />;
+  if (last === undefined) {
+    if (!hasMore) return <>{empty}</>;
+    if (isLoading || progress === null) return <Loading />;
+    return (
+      <Empty icon="search" title="No match so far">
+        <p>The search has paused before the end. Continue it below.</p>
+      </Empty>
+    );
+  }
+  if (!isCut) return null;
+  return (
+    <p class="none">
+      Live records have replaced the older rows.{' '}
+      <a
+        href={link(['topics', last.topic], { partition: parameter('partition'), at: `@${last.timestampMs}` })}
+      >
+        Browse from {dateTime(last.timestampMs)}
+      </a>
+    </p>
+  );
+}
+
+interface RecordListProps {
+  feed: Feed;
+  empty: ComponentChildren;
+  showsTopic?: boolean;
+  /** The link that searches for a term; by default it is added to this view's search. */
+  searchLink?: (term: string) => string;
+}
+
+const withTerm = (term: string): string => {
+  const query = parameter('q');
+  return linkHere({
+    q: ` ${query} `.includes(` ${term} `) ? query : `${query} ${term}`.trim(),
+    at: null,
+    order: null,
+  });
+};
+
+export function RecordList({ feed, empty, showsTopic = false, searchLink = withTerm }: RecordListProps) {
+  const { rows, waiting, problems, liveError, error } = feed.state.value;
+  const address = parseAddress(parameter('record'));
+  const [isAtTop, setAtTop] = useState(true);
+  useLayoutEffect(() => feed.hold(!isAtTop || address !== null), [feed, isAtTop, address === null]);
+
+  const chosen = (['values', 'fields', 'changes'] as const).find((each) => each === parameter('view'));
+  const view = chosen ?? (!showsTopic && hasChanges(rows) ? 'changes' : 'values');
+  const columns = useMemo(() => recordColumns(rows, view, showsTopic, nowMs.peek()), [rows, view]);
+  const showNewest = (): void => {
+    document.querySelector('.table.main')!.scrollTop = 0;
+    feed.showWaiting();
+  };
+  return (
+    <>
+      {problems.length > 0 && (
+        <Notice>
+          {problems.slice(0, 5).join(' ')}
+          {problems.length > 5 && ` And ${problems.length - 5} more.`}
+        </Notice>
+      )}
+      {liveError !== null && liveError.code !== 'offline' && (
+        <Notice>No live records: {liveError.message}</Notice>
+      )}
+      <div class="split">
+        <div class="list">
+          {waiting.length > 0 && (
+            <button type="button" class="button primary newer" onClick={showNewest}>
+              ↑ {counted(waiting.length, 'new record')}
+            </button>
+          )}
+          <Table
+            key={JSON.stringify(feed.source)}
+            label="Records"
+            rows={rows}
+            columns={columns}
+            keyOf={addressOf}
+            hrefOf={(row) => linkHere({ record: addressOf(row) })}
+            classOf={(row) => row.kind}
+            selected={parameter('record')}
+            onScroll={(position) => {
+              setAtTop(position.isAtTop);
+              if (position.isNearEnd && feed.source.kind === 'records' && error === null) void feed.more();
+            }}
+          >
+            <End feed={feed} empty={empty} />
+          </Table>
+        </div>
+        {address && <RecordPanel address={address} onSearch={(term) => go(searchLink(term))} />}
+      </div>
+      <Footer feed={feed} view={view} />
+    </>
+  );
+}

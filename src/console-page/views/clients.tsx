@@ -1,0 +1,174 @@
+import { useMemo } from 'preact/hooks';
+import type { Client } from '../../console/api';
+import { bytes, counted, integer, NONE, sum } from '../core/format';
+import { linkHere, parameter } from '../core/router';
+import { useCall } from '../core/use-call';
+import { Badge, FilterBox, filtered } from '../ui/controls';
+import { Ago, Facts, Header, Panel, TopicLink } from '../ui/layout';
+import { Await, Empty } from '../ui/states';
+import { type Column, Table } from '../ui/table';
+import { Events } from '../ui/timeline';
+
+const keyOf = ({ clientId, principal, address }: Client): string => `${clientId},${principal},${address}`;
+const nameOf = ({ clientId }: Client): string => clientId || '(no client id)';
+const errorsOf = (client: Client): number => sum(client.requests, ({ errors }) => errors);
+const requestsOf = (client: Client): number => sum(client.requests, ({ count }) => count);
+const topicsOf = (traffic: Client['writes']): string => traffic.map(({ topic }) => topic).join(', ');
+
+const COLUMNS: readonly Column<Client>[] = [
+  {
+    title: 'Client',
+    sortBy: (row) => row.clientId,
+    cell: (row) => (
+      <>
+        <b>{nameOf(row)}</b> {row.connections === 0 && <Badge>disconnected</Badge>}
+      </>
+    ),
+  },
+  { title: 'Library', width: 170, sortBy: (row) => row.software ?? '', cell: (row) => row.software ?? NONE },
+  {
+    title: 'Principal',
+    width: 150,
+    isOptional: true,
+    sortBy: (row) => row.principal,
+    cell: (row) => row.principal,
+  },
+  {
+    title: 'Address',
+    width: 120,
+    isOptional: true,
+    sortBy: (row) => row.address,
+    cell: (row) => row.address,
+  },
+  { title: 'Writes', width: 160, isOptional: true, cell: (row) => topicsOf(row.writes) },
+  { title: 'Reads', width: 160, isOptional: true, cell: (row) => topicsOf(row.reads) },
+  {
+    title: 'Requests',
+    width: 92,
+    isNumber: true,
+    sortBy: requestsOf,
+    cell: (row) => integer(requestsOf(row)),
+  },
+  {
+    title: 'Errors',
+    width: 76,
+    isNumber: true,
+    sortBy: errorsOf,
+    cell: (row) => (errorsOf(row) === 0 ? 0 : <Badge tone="warning">{integer(errorsOf(row))}</Badge>),
+  },
+  {
+    title: 'Last seen',
+    width: 104,
+    isNumber: true,
+    isOptional: true,
+    sortBy: (row) => row.lastSeenMs,
+    cell: (row) => <Ago atMs={row.lastSeenMs} />,
+  },
+];
+
+const REQUEST_COLUMNS: readonly Column<Client['requests'][number]>[] = [
+  { title: 'API', width: 140, cell: (row) => row.api },
+  { title: 'Count', width: 72, isNumber: true, cell: (row) => integer(row.count) },
+  { title: 'Errors', width: 60, isNumber: true, cell: (row) => integer(row.errors) },
+  { title: 'Last error', cell: (row) => row.lastError },
+];
+
+function Traffic({ title, rows }: { title: string; rows: Client['writes'] }) {
+  if (rows.length === 0) return null;
+  const columns: Column<Client['writes'][number]>[] = [
+    { title, cell: (row) => <TopicLink topic={row.topic} /> },
+    { title: 'Bytes', width: 90, isNumber: true, cell: (row) => bytes(row.bytes) },
+    { title: 'Last', width: 104, isNumber: true, cell: (row) => <Ago atMs={row.lastAtMs} /> },
+  ];
+  return (
+    <div class="card">
+      <Table label={title} rows={rows} columns={columns} keyOf={(row) => row.topic} />
+    </div>
+  );
+}
+
+function ClientPanel({ client }: { client: Client }) {
+  const { clientId, software, principal, address, connections, brokers, advertised, requests } = client;
+  return (
+    <Panel label="Client" parameter="client" title={nameOf(client)}>
+      <Facts
+        of={{
+          Library: software ?? 'not reported',
+          Principal: principal,
+          Address: address,
+          Connections: connections === 0 ? 'none' : `${connections} to broker ${brokers.join(', ')}`,
+          'Told to use': advertised.join(', '),
+          'First seen': <Ago atMs={client.firstSeenMs} />,
+          'Last seen': <Ago atMs={client.lastSeenMs} />,
+        }}
+      />
+      <Traffic title="Writes to" rows={client.writes} />
+      <Traffic title="Reads from" rows={client.reads} />
+      <div class="card">
+        <Table
+          label="Requests"
+          rows={requests.toSorted((a, b) => b.count - a.count)}
+          columns={REQUEST_COLUMNS}
+          keyOf={(row) => row.api}
+        />
+      </div>
+      <section aria-label="Events">
+        <header>
+          <h3>Rejected records and other events</h3>
+        </header>
+        <Events filter={{ clientId, limit: 50 }} empty="None." />
+      </section>
+    </Panel>
+  );
+}
+
+function List({ clients }: { clients: readonly Client[] }) {
+  const query = parameter('q');
+  const textOf = (row: Client) =>
+    `${keyOf(row)} ${row.software ?? ''} ${topicsOf(row.writes)} ${topicsOf(row.reads)}`;
+  const rows = useMemo(() => filtered(clients, query, textOf), [clients, query]);
+  const selected = clients.find((row) => keyOf(row) === parameter('client'));
+  return (
+    <>
+      <div class="split">
+        <Table
+          label="Clients"
+          rows={rows}
+          columns={COLUMNS}
+          sort="Client"
+          keyOf={keyOf}
+          hrefOf={(row) => linkHere({ client: keyOf(row) })}
+          selected={selected ? keyOf(selected) : ''}
+        >
+          {clients.length > 0 && rows.length === 0 && <Empty icon="search" title="No client matches" />}
+          {clients.length === 0 && (
+            <Empty icon="clients" title="No client has connected">
+              <p>Each producer and consumer appears here with its library, its requests and its errors.</p>
+            </Empty>
+          )}
+        </Table>
+        {selected && <ClientPanel client={selected} />}
+      </div>
+      <footer class="status">
+        {counted(rows.length, 'client')} ·{' '}
+        {counted(
+          sum(rows, (row) => row.connections),
+          'connection',
+        )}
+      </footer>
+    </>
+  );
+}
+
+export function Clients() {
+  const loaded = useCall('clients', {}, 3000);
+  return (
+    <>
+      <Header title="Clients" />
+      <div class="toolbar">
+        <FilterBox label="Filter by client id, library, principal, address or topic" />
+      </div>
+      <Await of={loaded}>{({ clients }) => <List clients={clients} />}</Await>
+    </>
+  );
+}

@@ -1,0 +1,49 @@
+import type { EventKind } from '../../console/api';
+import { linkHere, parameter, replace } from '../core/router';
+import { useCall } from '../core/use-call';
+import { FilterBox, filtered, Select, Toggle } from '../ui/controls';
+import { Header, Scroller } from '../ui/layout';
+import { Await } from '../ui/states';
+import { EVENT_NAMES, Timeline } from '../ui/timeline';
+
+const LIMIT = 500;
+
+export function AllEvents() {
+  const kind = parameter('kind');
+  const loaded = useCall(
+    'events',
+    { limit: LIMIT, ...(kind === '' ? {} : { kinds: [kind as EventKind] }) },
+    3000,
+  );
+  return (
+    <>
+      <Header title="Events" />
+      <div class="toolbar">
+        <FilterBox label="Filter events" />
+        <Select
+          label="Kind"
+          value={kind}
+          options={[['', 'All kinds'], ...Object.entries(EVENT_NAMES)]}
+          onChange={(chosen) => replace(linkHere({ kind: chosen }))}
+        />
+        <Toggle name="problems" label="Only warnings and errors" />
+      </div>
+      <Await of={loaded}>
+        {({ events }) => {
+          const important = events.filter(({ level }) => level !== 'info' || parameter('problems') === '');
+          const shown = filtered(important, parameter('q'), (event) => Object.values(event).join(' '));
+          return (
+            <Scroller label="Events">
+              <div class="card">
+                <Timeline events={shown} about={{}} empty="No such event since the broker started." />
+              </div>
+              {events.length === LIMIT && (
+                <p class="muted">Only the last {LIMIT} events of this kind were filtered.</p>
+              )}
+            </Scroller>
+          );
+        }}
+      </Await>
+    </>
+  );
+}

@@ -1,0 +1,581 @@
+/**
+ * The API between the console's page and the broker. Types only, without those of Node: the page imports this file.
+ *
+ * Every request is `POST console/api/NAME`, relative to the page, with a JSON body and the header
+ * `x-pyralog-console`, whose value is the token from `login`, or `anonymous`. A name of `Calls` returns one JSON value.
+ * A name of `Streams` returns JSON lines until it is done or the page aborts it. A status other than 200 has a
+ * `Failure` as its body. Times are Unix milliseconds on the broker's clock, which tests can move.
+ */
+
+export interface Calls {
+  /** Needs no login. The page polls it: it also reports a restart and the state of the test controls. */
+  session: Call<Empty, Session>;
+  login: Call<{ user: string; password: string }, { token: string; expiresAtMs: number }>;
+  logout: Call<Empty, Empty>;
+
+  overview: Call<Empty, Overview>;
+  /** Newest first. At most one of `topic`, `group`, `transaction` and `clientId` is usually set. */
+  events: Call<EventFilter, { events: BrokerEvent[] } & Gathered>;
+  explain: Call<
+    { topic: string } | { group: string } | { transaction: string } | { disk: true },
+    { lines: string[] }
+  >;
+
+  topics: Call<Empty, { topics: TopicSummary[] } & Gathered>;
+  topic: Call<{ topic: string }, TopicDetail>;
+  'topic/create': Call<
+    { topic: string; partitions?: number; replicationFactor?: number; configs?: Record<string, string> },
+    Change
+  >;
+  /** null resets a setting to its default. `partitions` is the new total. */
+  'topic/alter': Call<
+    { topic: string; configs?: Record<string, string | null>; partitions?: number },
+    Change
+  >;
+  /** Deletes all records and keeps the topic. */
+  'topic/empty': Call<{ topic: string }, Change>;
+  'topic/delete': Call<{ topic: string }, Change>;
+
+  records: Call<RecordsRequest, RecordPage>;
+  record: Call<RecordAddress, RecordDetail>;
+  produce: Call<ProduceRequest, Change & { records: RecordAddress[] }>;
+
+  groups: Call<Empty, { groups: GroupSummary[] } & Gathered>;
+  group: Call<{ group: string }, GroupDetail>;
+  'group/reset': Call<ResetRequest, ResetResult>;
+  'group/delete': Call<{ group: string }, Change>;
+
+  clients: Call<Empty, { clients: Client[] } & Gathered>;
+
+  /** Fails with `unavailable` if `Session.hasSchemas` is false. */
+  subjects: Call<Empty, { subjects: SubjectSummary[] }>;
+  subject: Call<{ subject: string }, SubjectDetail>;
+
+  /** Runs a command of `pyralog test` (docs/testing.md), and returns what `POST /test/COMMAND` returns. */
+  test: Call<
+    { command: string; args: Record<string, unknown> },
+    Change & { result: Record<string, unknown> }
+  >;
+}
+
+export interface Streams {
+  /** Records from `cursor` on, oldest first, as they arrive. An idle stream sends an empty line every few seconds. */
+  tail: Stream<TailRequest, TailLine>;
+  search: Stream<SearchRequest, SearchLine>;
+  /** The records of one key, newest first: a search that starts in the key's partition, with complete `change`s. */
+  history: Stream<RecordAddress & { cursor?: string }, SearchLine>;
+  /** The lines of `pyralog consume --json`, oldest first in each partition, as an attachment. Save them unparsed. */
+  download: Stream<DownloadRequest, unknown>;
+}
+
+export interface Call<Request, Response> {
+  request: Request;
+  response: Response;
+}
+
+export interface Stream<Request, Line> {
+  request: Request;
+  /** A stream that fails after its start ends with a `Failure`. */
+  line: Line | Failure;
+}
+
+export type Empty = Record<string, never>;
+
+export interface Failure {
+  error: {
+    /** In this order, the statuses 400, 401, 403, 403, 404, 409, 429, 503 and 500. */
+    code:
+      | 'invalid'
+      | 'login-required'
+      | 'forbidden'
+      | 'read-only'
+      | 'not-found'
+      | 'conflict'
+      | 'busy'
+      | 'unavailable'
+      | 'internal';
+    message: string;
+  };
+}
+
+export interface Change {
+  /** The `pyralog` command that has the same effect. */
+  command: string;
+}
+
+export interface Gathered {
+  /** Brokers that did not respond or are too old, so that their part is missing. */
+  missingBrokers: number[];
+}
+
+export interface Session {
+  version: string;
+  clusterId: string;
+  nodeId: number;
+  /** Changes when the broker restarts. */
+  startedAtMs: number;
+  nowMs: number;
+  isReadOnly: boolean;
+  needsLogin: boolean;
+  /** Such as `User:ANONYMOUS`; null until the user has logged in. */
+  principal: string | null;
+  hasSchemas: boolean;
+  /** null without --test-controls, or if this browser may not use them. */
+  tests: TestState | null;
+}
+
+export interface TestState {
+  isFrozen: boolean;
+  /** How far the broker's clock is ahead of real time. */
+  movedMs: number;
+  faults: { id: number; rule: Record<string, unknown>; seen: number; hits: number; isOver: boolean }[];
+}
+
+// Records
+
+export interface RecordAddress {
+  topic: string;
+  partition: number;
+  offset: number;
+}
+
+/** A key, a value or a header's value. null stands for Kafka's null; an empty one has `sizeBytes` 0. */
+export interface Payload {
+  /** `json`, `avro`, `protobuf` and `json-schema` have JSON in `text`; never pass it through `JSON.parse`. */
+  format: 'text' | 'json' | 'avro' | 'protobuf' | 'json-schema' | 'binary';
+  /** Hex digits if `binary`. */
+  text: string;
+  /** `text` is only the beginning: 1,000 characters in lists, and 1,000,000 in `record`. */
+  isTruncated: boolean;
+  sizeBytes: number;
+  schemaId?: number;
+  /** Why a payload with a schema id was not decoded. */
+  problem?: string;
+  /** The stored bytes. Only in `record`, and only up to 1 MiB. */
+  base64?: string;
+}
+
+export interface RecordRow extends RecordAddress {
+  timestampMs: number;
+  /** `aborted`, `commit` and `abort` appear only with `showHidden`. `open`: its transaction has not ended. */
+  kind: 'record' | 'open' | 'aborted' | 'commit' | 'abort';
+  key: Payload | null;
+  value: Payload | null;
+  /** In lists the first 20, with values of up to 200 characters. */
+  headers: { name: string; value: Payload | null }[];
+  headerCount: number;
+  change?: DataChange;
+}
+
+export interface RecordDetail extends RecordRow {
+  batch: {
+    baseOffset: number;
+    lastOffset: number;
+    recordCount: number;
+    sizeBytes: number;
+    compression: string;
+    timestampType: 'CreateTime' | 'LogAppendTime';
+    leaderEpoch: number;
+    /** null without idempotence. */
+    producer: { id: number; epoch: number; sequence: number; isTransactional: boolean } | null;
+  };
+}
+
+/** A Debezium change event. */
+export interface DataChange {
+  operation: 'create' | 'update' | 'delete' | 'snapshot' | 'truncate' | 'message';
+  /** Such as `public.orders`. */
+  table: string;
+  /** Such as `id=7`. */
+  key: string;
+  /** `previous-record`: the event has no `before`, so the key's previous record was used (`record` and `history`). */
+  comparedWith: 'before' | 'previous-record' | 'nothing';
+  /** Values are JSON, with decimals and dates decoded; null if that side is unknown. Lists have 8 fields at most. */
+  fields: { name: string; before: string | null; after: string | null; isChanged: boolean }[];
+}
+
+export interface RecordSelection {
+  topic: string;
+  /** By default all. */
+  partitions?: number[];
+  /** Include aborted records and transaction markers. */
+  showHidden?: boolean;
+}
+
+export interface RecordsRequest extends RecordSelection {
+  /** By default `newest`: backwards from `position`, which is included. `oldest` reads forwards from it. */
+  order?: 'newest' | 'oldest';
+  /** As on the command line: `start`, `end`, `42`, `+10`, `-10`, `@-15m`, `@2026-05-01T12:00Z`. */
+  position?: string;
+  /** `RecordPage.next`; replaces `position`. */
+  cursor?: string;
+  /** By default 100, at most 500. */
+  limit?: number;
+}
+
+export interface RecordPage {
+  records: RecordRow[];
+  /** null at the end. A page may be short, or even empty, and still have a successor. */
+  next: string | null;
+  /** The end of the partitions when the page was read, for `tail`. */
+  tailCursor: string;
+  /** Aborted records and markers that were skipped. */
+  hiddenCount: number;
+  /** Partitions that could not be read, with the reason. */
+  problems: string[];
+}
+
+export interface TailRequest extends RecordSelection {
+  /** By default the end. */
+  cursor?: string;
+  /** As in `search`. */
+  query?: string;
+}
+
+export interface TailLine {
+  records: RecordRow[];
+  /** Offsets that were passed over because records arrive faster than the page takes them. */
+  skipped: number;
+  /** Resumes the stream, for instance when a hidden tab is shown again. */
+  cursor: string;
+}
+
+export interface SearchRequest {
+  /**
+   * Terms that must all match: `word`, `"two words"` and `/regex/` anywhere; `key:7` (equal), `key~7` (contains),
+   * `key:/regex/`, and the same for `value`, `header.NAME`, `key.PATH` and `value.PATH`; `>`, `>=`, `<`, `<=` for paths,
+   * `offset`, `partition` and `time`; `value:null`; `-term` negates. Values and path segments may be JSON strings:
+   * `value."a b".0:"x y"`.
+   */
+  query: string;
+  /** Empty: every topic that the user may read, except internal ones. */
+  topics: string[];
+  partitions?: number[];
+  showHidden?: boolean;
+  /** `SearchProgress.next`. */
+  cursor?: string;
+  /** Matches after which the search pauses; by default 100, at most 500. */
+  limit?: number;
+}
+
+/** Matches come newest first within a partition. The last line has `end`. */
+export interface SearchLine {
+  records: RecordRow[];
+  progress: SearchProgress;
+}
+
+export interface SearchProgress {
+  /** Of this request alone. */
+  scannedBytes: number;
+  scannedRecords: number;
+  /** From 0 to 1, by offsets, including earlier requests of the same search. */
+  fraction: number;
+  /** `limit` and `budget` (of bytes) can be continued with `next`. */
+  end?: 'done' | 'limit' | 'budget';
+  next?: string;
+  /** What could not be searched, with the reason. */
+  problems?: string[];
+}
+
+export interface DownloadRequest {
+  topic: string;
+  partitions?: number[];
+  query?: string;
+  /** Positions; by default `start` and `end`. `to` is exclusive. */
+  from?: string;
+  to?: string;
+}
+
+/** `schema`: JSON, encoded with that schema or with the latest version of that subject. */
+export type PayloadInput =
+  | null
+  | { text: string }
+  | { base64: string }
+  | { text: string; schema: { id: number } | { subject: string } };
+
+export type ProduceRequest = { topic: string } & (
+  | {
+      partition?: number;
+      key: PayloadInput;
+      value: PayloadInput;
+      headers: { name: string; value: PayloadInput }[];
+    }
+  /** The lines of a download; at most 8 MiB. */
+  | { lines: string }
+);
+
+// Topics
+
+export interface TopicSummary {
+  topic: string;
+  isInternal: boolean;
+  partitions: number;
+  replicationFactor: number;
+  /** End minus start offsets. Not a number of records: compaction and markers leave gaps. */
+  offsetSpan: number;
+  /** Of the leaders' logs. */
+  sizeBytes: number;
+  /** null if it is empty. */
+  lastWriteMs: number | null;
+  isCompacted: boolean;
+  /** Partitions without a leader, or with replicas that are out of sync. */
+  unhealthyPartitions: number;
+}
+
+export interface TopicDetail extends Gathered {
+  topic: string;
+  topicId: string;
+  isInternal: boolean;
+  partitions: {
+    partition: number;
+    /** null: none. */
+    leader: number | null;
+    replicas: number[];
+    inSyncReplicas: number[];
+    /** These are null without a leader. */
+    startOffset: number | null;
+    endOffset: number | null;
+    sizeBytes: number | null;
+  }[];
+  /** null without DescribeConfigs. */
+  configs: { name: string; value: string | null; isDefault: boolean; documentation: string | null }[] | null;
+  /** null without Describe on the cluster. */
+  writers: TopicClient[] | null;
+  readers: TopicClient[] | null;
+  groups: { group: string; lag: number }[];
+}
+
+export interface TopicClient extends Traffic {
+  clientId: string;
+  principal: string;
+  address: string;
+}
+
+export interface Traffic {
+  bytes: number;
+  lastAtMs: number;
+}
+
+// Groups
+
+export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
+
+export interface GroupSummary {
+  group: string;
+  type: GroupType;
+  state: string;
+  members: number;
+  topics: string[];
+  /** In offsets; null: unknown. */
+  lag: number | null;
+}
+
+export interface GroupDetail extends Gathered {
+  group: string;
+  type: GroupType;
+  state: string;
+  assignor: string;
+  coordinator: number;
+  epoch: number | null;
+  members: {
+    memberId: string;
+    instanceId: string | null;
+    clientId: string;
+    host: string;
+    assigned: { topic: string; partitions: number[] }[];
+    /** What it is to get, if that differs. */
+    target: { topic: string; partitions: number[] }[] | null;
+  }[];
+  partitions: GroupPartition[];
+  lag: number;
+  lagMs: number | null;
+  /** Samples of the total lag, oldest first, taken whenever a page requests this group or the list. */
+  trend: { atMs: number; lag: number }[];
+  /** Newest first. */
+  timeline: BrokerEvent[];
+}
+
+export interface GroupPartition {
+  topic: string;
+  partition: number;
+  /** null: nothing is committed. */
+  offset: number | null;
+  endOffset: number | null;
+  /** 0 if only markers or aborted records are left; `note` then says so. */
+  lag: number | null;
+  /** The age of the first unread record; null if unknown, as without Read on the topic. */
+  lagMs: number | null;
+  /** The offset of the first unread record, for `record`. */
+  nextOffset: number | null;
+  memberIds: string[];
+  note: string | null;
+}
+
+export interface ResetRequest {
+  group: string;
+  /** A position, as in `RecordsRequest`. */
+  to: string;
+  /** By default the topics that the group has offsets for. */
+  topic?: string;
+  partitions?: number[];
+  /** false only previews. */
+  execute: boolean;
+}
+
+export interface ResetResult extends Change {
+  partitions: { topic: string; partition: number; from: number | null; to: number; endOffset: number }[];
+  /** Why it cannot be executed now, such as active members. */
+  obstacle: string | null;
+}
+
+// Events
+
+export type EventKind =
+  | 'rebalance'
+  | 'group-stable'
+  | 'member-joined'
+  | 'member-left'
+  | 'group'
+  | 'records-rejected'
+  | 'leader-changed'
+  | 'topic'
+  | 'transaction'
+  | 'authentication-failed'
+  | 'access-denied'
+  | 'connection-closed'
+  | 'console-change'
+  | 'broker';
+
+export interface BrokerEvent {
+  /** Of the last occurrence. */
+  atMs: number;
+  nodeId: number;
+  kind: EventKind;
+  level: 'info' | 'warn' | 'error';
+  /** A sentence with the cause. */
+  message: string;
+  /** Repeats are merged. */
+  count: number;
+  group?: string;
+  topic?: string;
+  partition?: number;
+  transaction?: string;
+  clientId?: string;
+  principal?: string;
+  /** The generation or epoch of a group, or the leader epoch. */
+  epoch?: number;
+}
+
+export interface EventFilter {
+  topic?: string;
+  group?: string;
+  transaction?: string;
+  clientId?: string;
+  kinds?: EventKind[];
+  /** By default 200, at most 1,000. */
+  limit?: number;
+}
+
+// Clients
+
+/** The connections, on all brokers, with one client id, principal and address. Needs Describe on the cluster. */
+export interface Client {
+  clientId: string;
+  principal: string;
+  address: string;
+  /** Such as `librdkafka 2.3.0`; null if the client does not say. */
+  software: string | null;
+  /** 0: it has disconnected. */
+  connections: number;
+  brokers: number[];
+  /** The addresses that the brokers advertise on the listeners that it uses. */
+  advertised: string[];
+  firstSeenMs: number;
+  lastSeenMs: number;
+  requests: { api: string; count: number; errors: number; lastError: string | null }[];
+  writes: ({ topic: string } & Traffic)[];
+  reads: ({ topic: string } & Traffic)[];
+}
+
+// Schemas
+
+export interface SubjectSummary {
+  subject: string;
+  type: 'AVRO' | 'PROTOBUF' | 'JSON';
+  latestVersion: number;
+  versions: number;
+  compatibility: string;
+}
+
+export interface SubjectDetail {
+  subject: string;
+  compatibility: string;
+  /** Oldest first. `schema` is indented, so that versions can be compared by line. */
+  versions: {
+    version: number;
+    id: number;
+    type: SubjectSummary['type'];
+    schema: string;
+    references: { name: string; subject: string; version: number }[];
+  }[];
+}
+
+// Overview
+
+export interface Overview extends Gathered {
+  clusterId: string;
+  /** How to connect. `registry` and `rest` are ports of this broker, or null. */
+  connect: {
+    listeners: { name: string; address: string; protocol: string }[];
+    registry: number | null;
+    rest: number | null;
+  };
+  /** These count what the user may describe. */
+  topics: number;
+  partitions: number;
+  groups: number;
+  brokers: BrokerSummary[];
+  problems: Problem[];
+  moves: { topic: string; partition: number; replicas: number[]; adding: number[]; removing: number[] }[];
+  /** Open ones. */
+  transactions: {
+    transaction: string;
+    state: string;
+    producerId: number;
+    startedAtMs: number | null;
+    timeoutMs: number;
+    partitions: { topic: string; partition: number }[];
+  }[];
+  /** Rates of the cluster per second, oldest first. Sampled while a page is open; null without Describe on it. */
+  throughput:
+    | { atMs: number; bytesIn: number; bytesOut: number; recordsIn: number; requests: number }[]
+    | null;
+}
+
+export interface BrokerSummary {
+  nodeId: number;
+  address: string;
+  rack: string | null;
+  isUp: boolean;
+  isController: boolean;
+  leaders: number;
+  replicas: number;
+  /** null if it did not respond, or without Describe on the cluster. */
+  status: {
+    version: string;
+    startedAtMs: number;
+    connections: number;
+    logBytes: number;
+    diskTotalBytes: number;
+    diskFreeBytes: number;
+  } | null;
+}
+
+export interface Problem {
+  level: 'warn' | 'error';
+  message: string;
+  /** What the page links to. */
+  topic?: string;
+  group?: string;
+  clientId?: string;
+}
