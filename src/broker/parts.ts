@@ -233,7 +233,7 @@ export class BrokerParts {
         const { committedImage: image, deletedTopics } = this.#machine!;
         return { nodeId: config.nodeId, image, deletedTopics };
       },
-      whenLed: (topicId, index, done) => this.#leaders.whenLed(topicId, index, done),
+      leaders: this.#leaders,
       schedule: () => driver.schedule(),
     });
     this.#topics = new HostedTopics({

@@ -4,7 +4,15 @@
  */
 import type { LogKey, LogStore, StoredLog } from '../../storage';
 import type { Host } from '../host/host';
-import { type LocalMetadata, markedName, statusOf, strayMark, withoutMark } from '../metadata/strays';
+import type { LeaderTable } from '../metadata/leaders';
+import {
+  type LocalMetadata,
+  markedName,
+  mayHaveRestarted,
+  statusOf,
+  strayMark,
+  withoutMark,
+} from '../metadata/strays';
 import { randomUuid } from '../metadata/topic-id';
 import { copyLog } from '../partition/copies/local-copy';
 import type { Logger } from '../telemetry/logger';
@@ -14,8 +22,7 @@ export interface StrayLogsOptions {
   readonly host: Pick<Host, 'random'>;
   readonly logger: Logger;
   readonly metadata: () => LocalMetadata;
-  /** See `LeaderTable`. */
-  readonly whenLed: (topicId: string, index: number, done: () => void) => void;
+  readonly leaders: Pick<LeaderTable, 'get' | 'whenLed'>;
   /** Schedules a flush of the store at the end of the turn. */
   readonly schedule: () => void;
 }
@@ -43,17 +50,24 @@ export class StrayLogs {
 
   /** The same for one log that is not open. */
   review(log: StoredLog, isLed = false): void {
-    const { metadata, schedule, store, whenLed } = this.#options;
+    const { leaders, metadata, schedule, store } = this.#options;
     const status = statusOf(log, metadata());
     if (status === 'assigned') return;
     if (status === 'moved' && !isLed) {
       this.#moved.add(log);
-      whenLed(log.key.topicId, log.key.partition, () => {
+      leaders.whenLed(log.key.topicId, log.key.partition, () => {
         if (this.#moved.delete(log) && !store.isClosing) this.review(log, true);
       });
+    } else if (status === 'stray' || (status === 'moved' && this.#mayHaveRestarted(log))) {
+      this.#setAside(log, this.#topicName(log));
     } else if (status === 'obsolete' || status === 'moved') store.delete(log.key);
-    else if (status === 'stray') this.#setAside(log, this.#topicName(log));
     schedule();
+  }
+
+  #mayHaveRestarted({ key }: StoredLog): boolean {
+    const { leaders, metadata } = this.#options;
+    const partition = metadata().image.topicsById.get(key.topicId)!.partitions[key.partition]!;
+    return mayHaveRestarted(partition, leaders.get(key.topicId, key.partition)?.leaderEpoch ?? -1);
   }
 
   /** Sets a closed log aside, whatever the metadata says: it may have records that the other replicas lack. */

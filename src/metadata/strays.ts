@@ -24,6 +24,12 @@ export interface LocalMetadata {
   readonly deletedTopics: Pick<DeletedTopics, 'has'>;
 }
 
+/**
+ * An unclean election raises the leader epoch by this much: the lost replicas may have held elections that no other
+ * broker heard of, and clients remember their epochs.
+ */
+export const ELECTIONS_UNHEARD_MAX = 1_000;
+
 const MARK = 'stray:';
 
 /** @param topicName  '' if the metadata does not know the topic. */
@@ -62,6 +68,13 @@ export function statusOf(log: LogSummary, { deletedTopics, image, nodeId }: Loca
 /** `cluster recover` has continued the partition from another copy, which may lack records of this log. */
 export const predatesRecovery = (log: LogSummary, { transition }: PartitionImage): boolean =>
   recoveryFloor(transition?.floor?.term ?? 0, log.lastTerm) !== null;
+
+/**
+ * A leader of this epoch may come from an unclean election or a recovery that the metadata does not show yet. It is no
+ * proof that the records of a log that has moved away still exist.
+ */
+export const mayHaveRestarted = ({ transition }: PartitionImage, leaderEpoch: number): boolean =>
+  leaderEpoch >= (transition?.floor?.term ?? 0) + ELECTIONS_UNHEARD_MAX;
 
 /** The current replicas have committed an entry at or after the end of this log. */
 function hasMovedAway(log: LogSummary, partition: PartitionImage): boolean {

@@ -2,6 +2,7 @@
 import { ErrorCode } from '../../../protocol';
 import { refused } from '../api-error';
 import { servesMoves, UPGRADE_ADVICE } from '../features';
+import { ELECTIONS_UNHEARD_MAX } from '../strays';
 import { AS_CREATED, originOf, partitionRecord } from '../transitions';
 import type { Result } from '../types';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -14,9 +15,6 @@ export interface PartitionRestart {
   /** The highest leader epoch that the replicas know. */
   readonly leaderEpoch: number;
 }
-
-/** The lost replicas may have held elections that no other broker heard of, and clients remember their epochs. */
-const ELECTIONS_UNHEARD_MAX = 1_000;
 
 /** The empty replicas become the first voters of a new Raft group. Logs of the old one become strays. */
 export function restartPartition(
