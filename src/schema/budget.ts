@@ -35,6 +35,13 @@ export class Budget {
 export const payloadBudget = (sizeBytes: number): Budget =>
   new Budget(20_000 + 64 * sizeBytes, 'the payload');
 
+/** V8 hashes a longer string by its length alone. */
+const HASHED_LENGTH_MAX = 16_383;
+
+/** The steps for finding a key in a map or set. A very long one may be compared with every other key. */
+export const lookUpSteps = (key: string, keyCount: number): number =>
+  (key.length >> 9) * (key.length > HASHED_LENGTH_MAX ? 1 + keyCount : 1);
+
 /** @param what  For instance `the schema`. @throws LimitError */
 export function checkDepth(depth: number, what: string, depthMax = DEPTH_MAX): void {
   if (depth > depthMax)

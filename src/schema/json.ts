@@ -1,7 +1,7 @@
 /** JSON values that keep the order of keys and the digits of numbers, which `JSON.parse` does not. */
 import { InputError } from '../text/encoding';
 import { type JsonNode, JsonParser } from '../text/json-syntax';
-import { type Budget, checkDepth, DEPTH_MAX } from './budget';
+import { type Budget, checkDepth, DEPTH_MAX, lookUpSteps } from './budget';
 
 export class JsonNumber {
   /** @param text  As written, in JSON's syntax. */
@@ -34,6 +34,8 @@ export class JsonSyntaxError extends Error {
 export interface JsonOptions {
   /** Java's line and block comments before the end of the value, which Avro schemas may have. */
   readonly allowsComments?: boolean;
+  /** Reads `NaN` and `Infinity`, which Python writes, as strings: Jackson prints them in quotes. */
+  readonly allowsNonFinite?: boolean;
   /** Ignores whatever follows the first value, as Jackson does by default. */
   readonly allowsTrailingText?: boolean;
   /** By default 400, as one level of a schema is up to four levels of JSON. At most 999. */
@@ -92,10 +94,28 @@ class StandardParser extends JsonParser {
   override value(depth = 0): JsonNode {
     this.budget.spend(STEPS_PER_VALUE);
     checkDepth(depth, 'the JSON', this.options.depthMax ?? 4 * DEPTH_MAX);
-    const node = super.value(depth);
+    const node = (this.options.allowsNonFinite ? this.#nonFinite() : null) ?? super.value(depth);
     if (node.kind === 'number' && node.end - node.start > NUMBER_LENGTH_MAX)
       throw new InputError(this.line, `a number exceeds the limit of ${NUMBER_LENGTH_MAX} characters`);
     return node;
+  }
+
+  #nonFinite(): JsonNode | null {
+    const byte = this.peek();
+    if (byte !== 0x4e && byte !== 0x49 && byte !== 0x2b && byte !== 0x2d) return null;
+    const word = /^(?:NaN|[+-]?Infinity)/.exec(this.source.toString('latin1', this.at, this.at + 9))?.[0];
+    if (word === undefined) return null;
+    this.at += word.length;
+    const source = Buffer.from(`"${word.replace('+', '')}"`);
+    return {
+      kind: 'string',
+      source,
+      start: 0,
+      end: source.length,
+      children: [],
+      isPlain: false,
+      isVerbatim: true,
+    };
   }
 }
 
@@ -112,7 +132,7 @@ export function parseJson(text: string | Buffer, budget: Budget, options: JsonOp
     parser.allowsComments = false;
     if (!options.allowsTrailingText && parser.peek() !== undefined)
       throw parser.unexpected('the end of the input');
-    return valueOfNode(node);
+    return valueOfNode(node, budget);
   } catch (error) {
     throw error instanceof InputError ? new JsonSyntaxError(error.message) : error;
   }
@@ -123,16 +143,19 @@ function stringOfNode({ end, isVerbatim, source, start }: JsonNode): string {
   return JSON.parse(source.toString('utf8', start, end)) as string;
 }
 
-function valueOfNode(node: JsonNode): JsonValue {
+function valueOfNode(node: JsonNode, budget: Budget): JsonValue {
   const { children, end, kind, source, start } = node;
   if (kind === 'string') return stringOfNode(node);
   if (kind === 'number') return new JsonNumber(source.toString('latin1', start, end));
   if (kind === 'null') return null;
   if (kind === 'boolean') return source[start] === 0x74;
-  if (kind === 'array') return children.map(valueOfNode);
+  if (kind === 'array') return children.map((child) => valueOfNode(child, budget));
   const members = new Map<string, JsonValue>();
-  for (let at = 0; at < children.length; at += 2)
-    members.set(stringOfNode(children[at]!), valueOfNode(children[at + 1]!));
+  for (let at = 0; at < children.length; at += 2) {
+    const key = stringOfNode(children[at]!);
+    budget.spend(lookUpSteps(key, members.size));
+    members.set(key, valueOfNode(children[at + 1]!, budget));
+  }
   return members;
 }
 
@@ -144,6 +167,10 @@ export function quoteJson(text: string): string {
     hex === undefined ? all : `\\u${hex.toUpperCase()}`,
   );
 }
+
+/** Unlike `join`, concatenation does not copy, so nested text is not copied once for each level. */
+export const withCommas = (parts: readonly string[]): string =>
+  parts.length === 0 ? '' : parts.reduce((text, part) => `${text},${part}`);
 
 export interface PrintOptions {
   /** Sorts the keys of every object by UTF-16 code units, as Java does. */
@@ -164,13 +191,13 @@ export function printJson(value: JsonValue, budget: Budget, options: PrintOption
   budget.spend(3);
   if (value === null || typeof value === 'boolean') return String(value);
   if (value instanceof JsonNumber) return options.printNumber?.(value) ?? value.text;
-  if (isJsonArray(value)) return `[${value.map((item) => printJson(item, budget, options)).join(',')}]`;
+  if (isJsonArray(value)) return `[${withCommas(value.map((item) => printJson(item, budget, options)))}]`;
   const keys = [...value.keys()];
   if (options.sortsKeys) keys.sort();
   const members = keys.map(
     (key) => `${printJson(key, budget)}:${printJson(value.get(key)!, budget, options)}`,
   );
-  return `{${members.join(',')}}`;
+  return `{${withCommas(members)}}`;
 }
 
 /** What `JSON.parse` would have returned: numbers are rounded to doubles. */

@@ -6,7 +6,7 @@ import { avroFormat } from '../../src/schema/avro';
 import { Writer } from '../../src/schema/avro/writer';
 import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from '../../src/schema/budget';
 import { LimitError } from '../../src/schema/errors';
-import { parseJson } from '../../src/schema/json';
+import { parseJson, printJson } from '../../src/schema/json';
 
 const large = (): Budget => new Budget(BACKGROUND_STEPS);
 const parse = (schema: unknown, budget = large()) =>
@@ -90,7 +90,13 @@ function hostileCases(): Record<string, (budget: Budget) => unknown> {
     string,
     string,
   ];
+  let nested: unknown = { type: 'int', text: '€'.repeat(600_000) };
+  for (let level = 0; level < 98; level++) nested = record(`R${level}`, [['null', nested], 'int']);
+  const parsedNested = parse(nested);
+  const deep = parseJson(`${'['.repeat(390)}"${'€'.repeat(600_000)}"${',1]'.repeat(390)}`, large());
   const cases: Record<string, (budget: Budget) => unknown> = {
+    'print nested JSON': (budget) => Buffer.byteLength(printJson(deep, budget)),
+    'print nested types': (budget) => Buffer.byteLength(parsedNested.print('plain', budget)),
     'JSON numbers': (budget) => parseJson(numbers, budget),
     'JSON objects': (budget) => parseJson(objects, budget),
     parse: (budget) => parse(wide, budget),

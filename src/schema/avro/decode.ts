@@ -19,7 +19,7 @@ import { checkCount } from './validate';
 
 const TEXT_LENGTH_MAX = 128 * 1024 * 1024;
 /** A byte holds 2.4 decimal digits. */
-const DECIMAL_BYTES_MAX = Math.floor(DIGITS_MAX / 2.41);
+const DECIMAL_BYTES_MAX = Math.ceil(DIGITS_MAX / 2.4);
 
 /** @throws PayloadError, LimitError */
 export function decode(type: AvroType, payload: Buffer, style: JsonStyle, budget: Budget): string {

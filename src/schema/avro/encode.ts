@@ -2,7 +2,7 @@
 import { type Budget, checkDepth } from '../budget';
 import { PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
-import { isJsonArray, isJsonObject, type JsonValue } from '../json';
+import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
 import { expected, utf8Of, writeScalar } from './encode-scalar';
 import { kindOfType, kindOfValue } from './json-kinds';
 import { Mismatch, within } from './mismatch';
@@ -90,7 +90,7 @@ class Encoder {
     const { writer } = this;
     const start = writer.at;
     let first: Mismatch | null = null;
-    this.budget.spend(4 + (union.branches.length >> 1));
+    this.budget.spend(4 + 2 * union.branches.length);
     for (const { index, inner, isLikely } of candidatesOf(union, value, notation)) {
       try {
         writer.int(index);
@@ -120,6 +120,10 @@ interface Candidate {
   readonly isLikely: boolean;
 }
 
+/** The order in which a number tries the branches, so that it is rounded only if none of them holds it. */
+const FOR_INTEGERS: readonly AvroType['kind'][] = ['int', 'long', 'double', 'float'];
+const FOR_FRACTIONS: readonly AvroType['kind'][] = ['double', 'float', 'int', 'long'];
+
 /** The branch that a wrapper names; then those of the value's JSON kind; then the rest, for instance for `"NaN"`. */
 function* candidatesOf(
   { branches, indexes }: UnionType,
@@ -132,8 +136,13 @@ function* candidatesOf(
   }
   if (notation === 'wire' && value !== null) return;
   const kind = kindOfValue(value);
+  const ordered = [...branches.entries()];
+  if (notation === 'readable' && value instanceof JsonNumber) {
+    const order = value.isInteger ? FOR_INTEGERS : FOR_FRACTIONS;
+    ordered.sort(([, left], [, right]) => order.indexOf(left.kind) - order.indexOf(right.kind));
+  }
   for (const isLikely of [true, false]) {
-    for (const [index, branch] of branches.entries()) {
+    for (const [index, branch] of ordered) {
       const matches = notation === 'default' || kindOfType(branch) === kind;
       if (matches === isLikely) yield { index, inner: value, isLikely };
     }

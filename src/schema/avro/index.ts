@@ -15,8 +15,10 @@ import { decode } from './decode';
 import { encode } from './encode';
 import { Parser } from './parse';
 import { print } from './print';
+import { Reader } from './reader';
 import { type AvroType, excerpt, isNamed } from './types';
 import { Validator } from './validate';
+import { Writer } from './writer';
 
 export const avroFormat: SchemaFormat = {
   parse(source, { budget, isNew }) {
@@ -75,7 +77,7 @@ class AvroSchema implements ParsedSchema {
   }
 
   codec(): PayloadCodec {
-    this.#codec ??= codecOf(this.root);
+    this.#codec ??= this.root.kind === 'bytes' ? rawCodecOf(this.root) : codecOf(this.root);
     return this.#codec;
   }
 }
@@ -87,5 +89,23 @@ function codecOf(root: AvroType): PayloadCodec {
     validate: (bytes, start, end, budget) => validator.validate(bytes, start, end, budget),
     decode: (payload, style, budget) => decode(root, payload, style, budget),
     encode: (value, style, budget) => encode(root, value, style, budget),
+  };
+}
+
+/** Confluent's serializers write a value of the top-level type `bytes` without its length. */
+function rawCodecOf(root: AvroType): PayloadCodec {
+  return {
+    recordName: null,
+    validate: () => null,
+    decode(payload, style, budget) {
+      const writer = new Writer();
+      writer.bytes(payload);
+      return decode(root, writer.finish(), style, budget);
+    },
+    encode(value, style, budget) {
+      const reader = new Reader();
+      reader.reset(encode(root, value, style, budget));
+      return reader.bytes.subarray(reader.skipBytes());
+    },
   };
 }

@@ -1,7 +1,14 @@
 /** Prints a schema as Confluent stores it. Ids and GUIDs depend on every byte. */
 import { type Budget, checkDepth } from '../budget';
 import { SchemaError } from '../errors';
-import { type JsonNumber, type JsonObject, type JsonValue, type PrintOptions, printJson } from '../json';
+import {
+  type JsonNumber,
+  type JsonObject,
+  type JsonValue,
+  type PrintOptions,
+  printJson,
+  withCommas,
+} from '../json';
 import { normalizeDefault } from './defaults';
 import { hasConfluentLogicalType } from './logical-types';
 import { doubleJson } from './numbers';
@@ -52,7 +59,7 @@ class Printer {
     this.budget.spend(24);
     if (isNamed(type)) return this.#named(type, namespace, depth);
     if (type.kind === 'union')
-      return `[${type.branches.map((branch) => this.type(branch, namespace, depth)).join(',')}]`;
+      return `[${withCommas(type.branches.map((branch) => this.type(branch, namespace, depth)))}]`;
     if (type.kind !== 'array' && type.kind !== 'map')
       return type.properties.size === 0
         ? `"${type.kind}"`
@@ -87,7 +94,7 @@ class Printer {
     if (type.kind === 'record') {
       checkDepth(depth, 'the schema');
       this.#open.add(name.full);
-      text += `,"fields":[${type.fields.map((field) => this.#field(field, name.namespace, depth)).join(',')}]`;
+      text += `,"fields":[${withCommas(type.fields.map((field) => this.#field(field, name.namespace, depth)))}]`;
       this.#open.delete(name.full);
     } else if (type.kind === 'enum') {
       text +=

@@ -4,6 +4,9 @@ import { Mismatch, within } from './mismatch';
 import { Reader } from './reader';
 import type { AvroType, CollectionType, RecordType } from './types';
 
+/** Checking short strings for UTF-8 is the slowest use of a byte. */
+const BYTES_PER_STEP = 32;
+
 /** Validates one payload at a time, and allocates nothing for a valid one. */
 export class Validator {
   readonly #reader = new Reader();
@@ -12,6 +15,7 @@ export class Validator {
 
   /** @throws LimitError */
   validate(bytes: Buffer, start: number, end: number, budget: Budget): string | null {
+    budget.spend(Math.floor((end - start) / BYTES_PER_STEP));
     const reader = this.#reader;
     reader.reset(bytes, start, end);
     try {

@@ -13,7 +13,7 @@ import {
   TRUE_SCHEMA,
 } from './node';
 import type { Pair } from './pair';
-import { hasKeyword } from './shape';
+import { hasDefault } from './shape';
 
 type ContentModel = 'open' | 'closed' | SchemaNode;
 
@@ -93,7 +93,7 @@ export function compareObjects(pair: Pair, writerNode: SchemaNode, readerNode: S
       schema !== undefined &&
       writer.properties.has(name) &&
       !writer.required.has(name) &&
-      !hasKeyword(schema, 'default')
+      !hasDefault(schema)
     )
       pair.report('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`);
   }
@@ -126,16 +126,15 @@ function compareAddedProperty(
   isRequired: boolean,
   path: string,
 ): void {
-  const hasDefault = hasKeyword(reader, 'default');
   if (writer === 'open') {
     if (pair.isAny(reader)) return;
-    const property = hasDefault ? 'REQUIRED_PROPERTY_WITH_DEFAULT' : 'REQUIRED_PROPERTY';
+    const property = hasDefault(reader) ? 'REQUIRED_PROPERTY_WITH_DEFAULT' : 'REQUIRED_PROPERTY';
     pair.report(`${isRequired ? property : 'OPTIONAL_PROPERTY'}_ADDED_TO_OPEN_CONTENT_MODEL`, path);
     return;
   }
   if (writer !== 'closed' && !pair.include(writer, reader, path))
     pair.report('PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL', path);
-  if (isRequired && !hasDefault) pair.report('REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL', path);
+  if (isRequired && !hasDefault(reader)) pair.report('REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL', path);
 }
 
 export function compareDependencies(pair: Pair, writer: ObjectRules, reader: ObjectRules): void {

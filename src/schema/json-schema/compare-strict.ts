@@ -14,7 +14,7 @@ import {
   TRUE_SCHEMA,
 } from './node';
 import type { Pair } from './pair';
-import { hasKeyword } from './shape';
+import { hasDefault } from './shape';
 
 const isEquivalent = (pair: Pair, one: SchemaNode, other: SchemaNode): boolean =>
   pair.accepts(one, other) && pair.accepts(other, one);
@@ -114,7 +114,7 @@ export function compareObjectsStrictly(pair: Pair, writerNode: SchemaNode, reade
   const [writer, reader] = [writerNode.object ?? NO_OBJECT_RULES, readerNode.object ?? NO_OBJECT_RULES];
   budget.spend(4 * (writer.properties.size + reader.properties.size + reader.required.size));
   for (const name of reader.required) {
-    const isWaived = isLenient && hasKeyword(reader.properties.get(name) ?? TRUE_SCHEMA, 'default');
+    const isWaived = isLenient && hasDefault(reader.properties.get(name) ?? TRUE_SCHEMA);
     if (!writer.required.has(name) && !isWaived) pair.report('REQUIRED_ATTRIBUTE_ADDED', `required/${name}`);
   }
   const others = undeclared(writerNode, 'object');

@@ -3,13 +3,14 @@ import type { Budget } from '../budget';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue } from '../json';
 import type { ArrayRules, Draft, NumberRules, ObjectRules, SchemaNode, StringRules, TypeName } from './node';
 import { isIntegral, isZero } from './numbers';
-import { Pattern } from './pattern';
+import type { Pattern } from './pattern';
 import { valueKey } from './values';
 
 export interface KeywordContext {
   readonly budget: Budget;
   /** The node of a subschema at `path` below this schema. Its keywords are read later. */
   subschema(json: JsonObject | boolean, path: string): SchemaNode;
+  pattern(source: string): Pattern;
   /** Throws for a new schema. A stored one loads without the keyword. */
   invalid(path: string, problem: string): undefined;
 }
@@ -271,7 +272,7 @@ class KeywordReader {
   }
 
   #pattern(source: string, path: string): Pattern {
-    const pattern = new Pattern(source, this.context.budget);
+    const pattern = this.context.pattern(source);
     if (pattern.syntaxError !== null)
       this.context.invalid(path, `is not a valid regular expression: ${pattern.syntaxError}`);
     return pattern;

@@ -5,6 +5,7 @@ import type { SchemaSource } from '../format';
 import { isJsonObject, type JsonObject, JsonSyntaxError, type JsonValue, parseJson } from '../json';
 import { readKeywords } from './keywords';
 import { FALSE_SCHEMA, newResource, type Reference, type Resource, SchemaNode, TRUE_SCHEMA } from './node';
+import { Pattern } from './pattern';
 import { DEFAULT_BASE_URI, draftOfUri, Resources } from './resources';
 import { clip } from './values';
 
@@ -24,6 +25,8 @@ class Loader {
   readonly #resources: Resources;
   readonly #documents = new Map<SchemaSource, Resource>();
   readonly #nodes = new Map<JsonObject, SchemaNode>();
+  /** Generated schemas repeat one long pattern for each date or UUID. */
+  readonly #patterns = new Map<string, Pattern>();
   /** Nodes whose keywords have not been read. A list instead of recursion, since references form long chains. */
   readonly #pending: { readonly node: SchemaNode; readonly json: JsonObject; readonly path: string }[] = [];
 
@@ -49,7 +52,7 @@ class Loader {
   #parse(text: string, what: string): JsonObject | boolean {
     let json: JsonValue;
     try {
-      json = parseJson(text, this.budget, { allowsTrailingText: true });
+      json = parseJson(text, this.budget, { allowsNonFinite: true, allowsTrailingText: true });
     } catch (error) {
       throw error instanceof JsonSyntaxError
         ? new SchemaError(`${what} is not JSON: ${error.message}`)
@@ -93,10 +96,16 @@ class Loader {
     return node;
   }
 
+  #patternOf(source: string): Pattern {
+    if (!this.#patterns.has(source)) this.#patterns.set(source, new Pattern(source, this.budget));
+    return this.#patterns.get(source)!;
+  }
+
   #read(node: SchemaNode, json: JsonObject, path: string): void {
     readKeywords(node, json, {
       budget: this.budget,
       subschema: (value, below) => this.#nodeOf(value, node.resource, `${path}/${below}`),
+      pattern: (source) => this.#patternOf(source),
       invalid: (below, problem) => this.#invalid(`${path}/${below}`, problem),
     });
     for (const reference of node.references) this.#resolve(reference, node.resource, path);

@@ -4,9 +4,8 @@
  * charging their worst case would reject ordinary payloads.
  */
 import { findWithin, PatternTooExpensiveError, StepBudget } from '../../text/regex/backtracking';
-import { CODE_POINT_MAX, ofRanges, type Range } from '../../text/regex/char-set';
+import { CODE_POINT_MAX, ofRanges } from '../../text/regex/char-set';
 import {
-  type Anchor,
   type ParsedPattern,
   PatternError,
   parseJavaPattern,
@@ -15,11 +14,14 @@ import {
 } from '../../text/regex/java-parser';
 import type { Budget } from '../budget';
 import { LimitError } from '../errors';
+import { Automaton, countStates } from './automaton';
 import { clip } from './values';
 
 const PARSE_STEPS_PER_CHARACTER = 100;
 /** Larger patterns backtrack, because writing out their repetitions would cost more than most matches. */
 const STATES_MAX = 1_000;
+/** If backtracking runs out of stack, an automaton of up to this size is built for the one match. */
+const TRANSIENT_STATES_MAX = 100_000;
 /** One step of the backtracking matcher, in steps of a budget. */
 const BACKTRACKING_STEPS = 2;
 
@@ -89,11 +91,16 @@ export class Pattern {
       return findWithin(steps, { ...parsed, root }, text, true).length > 0;
     } catch (error) {
       if (!(error instanceof PatternTooExpensiveError)) throw error;
-      throw new LimitError('depth', `the pattern ${clip(this.source)} exceeds the limit on backtracking`);
     } finally {
-      // Throws in place of the error above if the budget was the cause.
+      // Throws if the budget was the cause of the error above.
       budget.spend((allowed - steps.stepsLeft) * BACKTRACKING_STEPS);
     }
+    budget.spend(this.source.length);
+    const stateCount = countStates(parsed.root);
+    if (stateCount > TRANSIENT_STATES_MAX)
+      throw new LimitError('depth', `the pattern ${clip(this.source)} exceeds the limit on backtracking`);
+    budget.spend(2 * stateCount);
+    return new Automaton(parsed.root).test(text, budget);
   }
 }
 
@@ -106,124 +113,3 @@ const anyText = (isLazy: boolean): RegexNode => ({
   isLazy,
   body: ANY_CHARACTER,
 });
-
-const SIMPLE_ANCHORS: readonly Anchor[] = ['start', 'end', 'finalTerminator'];
-
-/** An upper bound on the states of the automaton; infinite if it cannot express the pattern. */
-function countStates(node: RegexNode): number {
-  switch (node.kind) {
-    case 'set':
-      return node.set.kind === 'ranges' ? 1 : Number.POSITIVE_INFINITY;
-    case 'anchor':
-      return SIMPLE_ANCHORS.includes(node.anchor) && !node.isUnix ? 1 : Number.POSITIVE_INFINITY;
-    case 'sequence':
-    case 'alternatives':
-      return node.items.reduce((sum, item) => sum + countStates(item), 1);
-    case 'capture':
-      return countStates(node.body);
-    case 'repeat':
-      return (countStates(node.body) + 1) * Math.max(1, Number.isFinite(node.max) ? node.max : node.min + 1);
-    default:
-      return Number.POSITIVE_INFINITY;
-  }
-}
-
-/** Consumes a character of `ranges`, tests an anchor, or only branches. The final state has no successor. */
-class State {
-  /** The last position at which this state was reached, counted over all matches. */
-  reachedAt = -1;
-
-  constructor(
-    readonly next: State[],
-    readonly ranges: readonly Range[] | null = null,
-    readonly anchor: Anchor | null = null,
-  ) {}
-}
-
-/** Returns the first state of `node`, whose last states lead to `next`. */
-function build(node: RegexNode, next: State): State {
-  switch (node.kind) {
-    case 'set':
-      return new State([next], node.set.kind === 'ranges' ? node.set.ranges : []);
-    case 'anchor':
-      return new State([next], null, node.anchor);
-    case 'sequence':
-      return node.items.reduceRight((rest, item) => build(item, rest), next);
-    case 'alternatives':
-      return new State(node.items.map((item) => build(item, next)));
-    case 'repeat': {
-      let first = next;
-      if (Number.isFinite(node.max)) {
-        for (let count = node.min; count < node.max; count++)
-          first = new State([build(node.body, first), next]);
-      } else {
-        first = new State([next]);
-        first.next.push(build(node.body, first));
-      }
-      for (let count = 0; count < node.min; count++) first = build(node.body, first);
-      return first;
-    }
-    default:
-      return 'body' in node ? build(node.body, next) : next;
-  }
-}
-
-function contains(ranges: readonly Range[], character: number): boolean {
-  let low = 0;
-  for (let high = ranges.length; low < high; ) {
-    const middle = (low + high) >> 1;
-    if (ranges[middle]![1] < character) low = middle + 1;
-    else high = middle;
-  }
-  return low < ranges.length && ranges[low]![0] <= character;
-}
-
-function isAtAnchor(anchor: Anchor, text: string, at: number): boolean {
-  if (anchor === 'start') return at === 0;
-  if (at === text.length) return true;
-  if (anchor === 'end' || at < text.length - 2) return false;
-  // Java's `$` also matches before a final line terminator.
-  const rest = text.slice(at);
-  return rest === '\n' ? text[at - 1] !== '\r' : /^(?:\r\n|[\r\x85\u2028\u2029])$/.test(rest);
-}
-
-/** Thompson's construction: each character visits each state at most once. */
-class Automaton {
-  readonly #final = new State([]);
-  readonly #start: State;
-  #position = 0;
-
-  constructor(root: RegexNode) {
-    this.#start = build(root, this.#final);
-  }
-
-  test(text: string, budget: Budget): boolean {
-    let pending: State[] = [];
-    let following: State[] = [];
-    for (let at = 0; at <= text.length; ) {
-      const position = ++this.#position;
-      const character = text.codePointAt(at) ?? -1;
-      let visitCount = 0;
-      for (let state: State | undefined = this.#start; state !== undefined; state = pending.pop()) {
-        visitCount++;
-        if (state.reachedAt === position) continue;
-        state.reachedAt = position;
-        if (state === this.#final) {
-          budget.spend(visitCount);
-          return true;
-        }
-        if (state.ranges !== null) {
-          if (contains(state.ranges, character)) following.push(state.next[0]!);
-        } else if (state.anchor === null || isAtAnchor(state.anchor, text, at)) {
-          for (const next of state.next) pending.push(next);
-        }
-      }
-      budget.spend(1 + (visitCount >> 1));
-      const emptied = pending;
-      pending = following;
-      following = emptied;
-      at += character > 0xffff ? 2 : 1;
-    }
-    return false;
-  }
-}

@@ -54,6 +54,8 @@ export class Resources {
   readonly #byUri = new Map<string, Resource>();
   readonly #byName = new Map<string, Resource>();
   readonly #byRoot = new Map<JsonValue, Resource>();
+  /** The document that contains a subschema with its own `$id`. */
+  readonly #documents = new Map<Resource, Resource>();
 
   constructor(private readonly budget: Budget) {}
 
@@ -99,14 +101,19 @@ export class Resources {
     if (resource === undefined) return null;
     const fragment = decodeFragment(encoded);
     if (fragment.startsWith('/')) {
-      // Like Confluent, also look for an entry of `$defs` in `definitions`.
+      // Up to draft 7, Confluent follows a bare pointer from the document's root, whatever `$id` surrounds it.
+      const document = address === '' && from.draft < 2019 ? this.#documents.get(from) : undefined;
       const found =
-        this.#follow(fragment, resource) ??
-        this.#follow(fragment.replace(/^\/\$defs\//, '/definitions/'), resource);
+        this.#pointedTo(fragment, resource) ?? (document ? this.#pointedTo(fragment, document) : null);
       return found && { ...found, anchor: null };
     }
     const json = fragment === '' ? resource.json : resource.anchors.get(fragment);
     return json === undefined ? null : { json, resource, anchor: fragment };
+  }
+
+  /** Like Confluent, also looks for an entry of `$defs` in `definitions`. */
+  #pointedTo(pointer: string, root: Resource): Location | null {
+    return this.#follow(pointer, root) ?? this.#follow(pointer.replace(/^\/\$defs\//, '/definitions/'), root);
   }
 
   #follow(pointer: string, root: Resource): Location | null {
@@ -147,6 +154,7 @@ export class Resources {
         const draft = draftOfUri(json.get('$schema')) ?? outer.draft;
         resource = newResource(this.resolveUri(address, outer.uri), draft, json);
         this.#byRoot.set(json, resource);
+        if (json !== outer.json) this.#documents.set(resource, this.#documents.get(outer) ?? outer);
         this.addUri(resource.uri, resource);
       }
       if (fragment !== '') resource.anchors.set(fragment, json);

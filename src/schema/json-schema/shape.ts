@@ -28,8 +28,11 @@ export const isCombinator = (kind: Kind): kind is Combinator =>
 
 const RULE_KINDS = ['array', 'object', 'number', 'string'] as const;
 
-export const hasKeyword = ({ json }: SchemaNode, keyword: string): boolean =>
-  isJsonObject(json) && json.has(keyword);
+/** From 2019-09 on, Confluent takes a default of null for none. */
+export function hasDefault({ json, resource }: SchemaNode): boolean {
+  const value = isJsonObject(json) ? json.get('default') : undefined;
+  return value !== undefined && (value !== null || resource.draft < 2019);
+}
 
 export class Shapes {
   readonly #ofNode = new Map<SchemaNode, Shape>();

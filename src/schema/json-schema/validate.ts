@@ -3,7 +3,7 @@
  * `$ref` and `allOf` can block the caller. A compiling validator such as Ajv can be interrupted neither while it
  * compiles nor while it validates, and it sees numbers only as doubles.
  */
-import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
+import { type Budget, checkDepth, DEPTH_MAX, lookUpSteps } from '../budget';
 import { isJsonArray, type JsonArray, JsonNumber, type JsonObject, type JsonValue } from '../json';
 import {
   type ArrayRules,
@@ -103,10 +103,16 @@ class Validation {
         ? null
         : this.#checkRest(unevaluated, value as JsonArray | JsonObject, evaluated!));
     if (evaluated !== null) this.budget.spend(3 + 2 * evaluated.size);
-    if (failure === null && outer !== null) for (const key of evaluated!) outer.add(key);
+    if (failure === null && outer !== null)
+      for (const key of evaluated!) outer.add(this.#charged(key, outer));
     if (entersScope) this.#scope.pop();
     this.#depth--;
     return failure;
+  }
+
+  #charged(key: Key, evaluated: ReadonlySet<Key>): Key {
+    if (typeof key === 'string') this.budget.spend(lookUpSteps(key, evaluated.size));
+    return key;
   }
 
   #fail(reason: string | null, isOfType = false): Failure | null {
@@ -126,6 +132,7 @@ class Validation {
     }
     if (constKey === undefined && enumKeys === undefined) return null;
     const key = valueKey(value, this.budget);
+    this.budget.spend(lookUpSteps(key, enumKeys?.size ?? 0));
     if (constKey !== undefined && key !== constKey) return this.#fail('must equal the value of const', true);
     return enumKeys === undefined || enumKeys.has(key)
       ? null
@@ -200,8 +207,9 @@ class Validation {
     if (rules.isUnique) {
       const keys = new Set<string>();
       for (let at = 0; at < items.length; at++) {
-        this.budget.spend(4);
-        if (keys.add(valueKey(items[at]!, this.budget)).size <= at)
+        const key = valueKey(items[at]!, this.budget);
+        this.budget.spend(4 + lookUpSteps(key, at));
+        if (keys.add(key).size <= at)
           return this.#fail('repeats an earlier item, but items must be unique')!.at(at);
       }
     }
@@ -219,8 +227,9 @@ class Validation {
     const { dependentRequired, dependentSchemas, propertyNames } = rules;
     const problem = sizeProblem(members.size, rules.minProperties, rules.maxProperties, 'properties');
     if (problem !== null) return this.#fail(problem);
+    const nameCount = rules.properties.size + dependentRequired.size + dependentSchemas.size + members.size;
     for (const [name, value] of members) {
-      this.budget.spend(2);
+      this.budget.spend(2 + lookUpSteps(name, nameCount));
       for (const schema of schemasOfProperty(rules, name, this.budget)) {
         const failure = this.check(schema, value, null);
         if (failure !== null) return failure.at(name);
@@ -244,7 +253,7 @@ class Validation {
   ): Failure | null {
     if (names === undefined) return null;
     for (const name of names) {
-      this.budget.spend(1);
+      this.budget.spend(1 + lookUpSteps(name, members.size));
       if (!members.has(name))
         return this.#fail(cause === null ? 'is required' : `is required when ${clip(cause)} is present`)!.at(
           name,
@@ -255,7 +264,7 @@ class Validation {
 
   #checkRest(schema: SchemaNode, value: JsonArray | JsonObject, evaluated: Set<Key>): Failure | null {
     for (const [key, member] of value.entries()) {
-      if (evaluated.has(key)) continue;
+      if (evaluated.has(this.#charged(key, evaluated))) continue;
       const failure = this.check(schema, member, null);
       if (failure !== null) return failure.at(key);
       evaluated.add(key);

@@ -17,20 +17,15 @@ import type { PayloadCodec } from '../format';
 import { printLibraryJson, toLibraryJson } from './json-mapping';
 import {
   defaultJsonName,
-  fieldsIn,
   isMapEntry,
   type Message,
   type Option,
   optionWord,
   type ProtoFile,
-  scopesOf,
   VARINT,
 } from './model';
 import { checkPayload, type Layout, layoutsOf } from './payload-check';
 import { toDescriptor } from './to-descriptor';
-
-/** What the library's types cost for each field. They are built later, by the first payload that needs them. */
-const STEPS_PER_FIELD = 150;
 
 /** The only options that affect payloads: `FieldOptions.packed` and `MessageOptions.map_entry`. */
 function wireOptions(options: readonly Option[]): Uint8Array | undefined {
@@ -81,6 +76,7 @@ function prepareNames(message: DescriptorProto): void {
   message.nestedType.forEach(prepareNames);
 }
 
+/** Costs less than parsing the files did, and only JSON needs it. */
 function createTypes(files: readonly ProtoFile[]): Registry {
   const descriptors = files.map((file) => toDescriptor(file, wireOptions, new Budget(Infinity)));
   for (const { messageType } of descriptors) messageType.forEach(prepareNames);
@@ -110,10 +106,6 @@ export class Codecs {
   ) {
     this.#files = withDependencies(file);
     this.#layouts = layoutsOf(this.#files, budget);
-    for (const scope of this.#files.flatMap(scopesOf)) {
-      const valueCount = scope.enums.reduce((sum, { values }) => sum + values.length, 0);
-      budget.spend(STEPS_PER_FIELD * (1 + fieldsIn(scope).length + valueCount));
-    }
   }
 
   /** @throws PayloadError */

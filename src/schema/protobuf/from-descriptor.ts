@@ -7,6 +7,7 @@ import {
   type EnumDescriptorProto,
   EnumOptionsSchema,
   EnumValueOptionsSchema,
+  ExtensionRangeOptionsSchema,
   type FieldDescriptorProto,
   FieldDescriptorProto_Label,
   FieldDescriptorProto_Type,
@@ -187,6 +188,7 @@ const fieldOptions = optionReader(
   'field_meta',
   'ctype packed jstype deprecated debug_redact retention targets edition_defaults feature_support',
 );
+const rangeOptions = optionReader(ExtensionRangeOptionsSchema, null, 'declaration verification');
 const enumOptions = optionReader(EnumOptionsSchema, 'enum_meta', 'allow_alias deprecated');
 const valueOptions = optionReader(
   EnumValueOptionsSchema,
@@ -290,8 +292,8 @@ function readMessage(source: DescriptorProto, isProto3: boolean, depth: number):
   );
   for (const { start, end } of source.reservedRange) message.reserved.push([range(start, end - 1)]);
   for (const name of source.reservedName) message.reserved.push([toByteString(name)]);
-  for (const { start, end } of source.extensionRange)
-    message.extensionRanges.push({ ranges: [range(start, end - 1)], options: [] });
+  for (const { start, end, options } of source.extensionRange)
+    message.extensionRanges.push({ ranges: [range(start, end - 1)], options: rangeOptions(options) });
   append(message.options, messageOptions(source.options));
   reader.finish(message, source.enumType, source.extension);
   return message;

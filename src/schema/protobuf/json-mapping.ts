@@ -84,7 +84,10 @@ function convertMessage(value: unknown, type: DescMessage, conversion: Conversio
       ? conversion.registry.getExtension(key.slice(1, -1))
       : fieldOf(type, key, conversion);
     if (field === undefined) return member;
+    // Names come from the schema, so the size of the payload does not account for them.
+    conversion.budget.spend(key.length >> 3);
     const convert = (item: unknown): unknown => {
+      if (field.enum !== undefined && typeof item === 'string') conversion.budget.spend(item.length >> 3);
       if (field.message !== undefined) return convertMessage(item, field.message, conversion);
       return field.scalar === undefined ? item : conversion.scalar(item, field.scalar);
     };
@@ -148,7 +151,7 @@ function decimalToText(value: unknown): unknown {
 
 /** Makes objects of maps, but keeps the digits of numbers. */
 function toMembers(value: JsonValue, budget: Budget, depth: number): unknown {
-  budget.spend(40 + (typeof value === 'string' ? value.length >> 4 : 0));
+  budget.spend(40 + (typeof value === 'string' ? value.length >> 1 : 0));
   checkDepth(depth, 'the payload', 2 * DEPTH_MAX);
   if (isJsonArray(value)) return value.map((item) => toMembers(item, budget, depth + 1));
   if (!isJsonObject(value)) return value;
@@ -174,8 +177,10 @@ export function toLibraryJson(
     budget,
     isInput: true,
     fieldsByKey: new Map(),
-    scalar: (item, scalar) =>
-      item instanceof JsonNumber && LONGS.has(scalar) ? integerText(item.text) : item,
+    scalar(item, scalar) {
+      const text = item instanceof JsonNumber ? item.text : item;
+      return LONGS.has(scalar) && typeof text === 'string' ? integerText(text) : item;
+    },
     decimal: style === 'readable' ? decimalFromText : null,
   });
   return withDoubles(converted) as LibraryJson;

@@ -49,8 +49,12 @@ const ESCAPES = 'abfnrtv\\\'"?';
 const ESCAPE =
   /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|((?:u[\da-fA-F]{4})(?:\\u[\da-fA-F]{4})?)|U([\da-fA-F]{8})|(.?))/gs;
 
-/** Resolves the escapes of a byte string. Returns null if one is invalid. */
-export function unescapeBytes(text: string): string | null {
+/**
+ * Resolves the escapes of a byte string. Returns null if one is invalid.
+ *
+ * @param isLenient  Reads an unknown escape as its character, as Confluent and Karapace do.
+ */
+export function unescapeBytes(text: string, isLenient = false): string | null {
   let isValid = true;
   const bytes = text.replace(
     ESCAPE,
@@ -61,10 +65,10 @@ export function unescapeBytes(text: string): string | null {
       if (point !== undefined && Number.parseInt(point, 16) <= 0x10ffff)
         return toByteString(String.fromCodePoint(Number.parseInt(point, 16)));
       isValid &&= !!letter && ESCAPES.includes(letter);
-      return ESCAPED[ESCAPES.indexOf(letter ?? '')] ?? '';
+      return ESCAPED[ESCAPES.indexOf(letter ?? '')] ?? letter ?? '';
     },
   );
-  return isValid ? bytes : null;
+  return isValid || isLenient ? bytes : null;
 }
 
 const octalEscape = (byte: string): string => `\\${byte.charCodeAt(0).toString(8).padStart(3, '0')}`;

@@ -158,6 +158,8 @@ class Reader {
     else if (wireType !== LENGTH_DELIMITED) this.#number(wireType, end);
     else {
       const valueEnd = this.#delimited(end);
+      // The library converts to base64 one byte at a time, and escapes can make a string six times as long.
+      if (this.options.willDecode && !field?.message) this.budget.spend(valueEnd - this.at);
       if (field?.message) this.message(field.message, valueEnd, 0, depth + 1);
       else if (field?.isText) this.#text(valueEnd);
       else if (field?.isPackable) {

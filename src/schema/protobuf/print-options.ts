@@ -49,6 +49,7 @@ export class OptionPrinter {
   #assignments(options: readonly Option[], scope: string): Lines[] {
     return (this.resolver === null ? options : this.#normalize(options, scope)).map(({ path, value }) => {
       const name = path.map((part) => (part.isExtension ? `(${part.name})` : part.name)).join('.');
+      this.budget.spend(name.length >> 3);
       const lines =
         value.kind === 'list'
           ? this.#brackets(value.items.map((item) => this.#value(item, scope)))
@@ -60,7 +61,10 @@ export class OptionPrinter {
   #value(value: Value, scope: string): Lines {
     const isNormalized = this.resolver !== null;
     this.budget.spend(20);
-    if (value.kind === 'word') return [isNormalized ? normalizeNumber(value.text) : value.text];
+    if (value.kind === 'word') {
+      this.budget.spend(value.text.length >> 3);
+      return [isNormalized ? normalizeNumber(value.text) : value.text];
+    }
     if (value.kind === 'string') {
       this.budget.spend(value.bytes.length >> 1);
       return [quote(value.bytes)];

@@ -118,7 +118,7 @@ class Printer {
     const lowestNumber = (oneof: Oneof): number => members.get(oneof)![0]!.number;
     const oneofs = message.oneofs.filter((oneof) => !this.isNormalized || members.get(oneof)!.length > 0);
     return this.#block(head, [
-      this.#ranges('reserved', message.reserved, FIELD_NUMBER_MAX),
+      this.#reserved(message.reserved, FIELD_NUMBER_MAX),
       this.options.statements(message.options, message.fullName),
       fieldsOf(null, false),
       this.#sorted(oneofs, (a, b) => lowestNumber(a) - lowestNumber(b)).flatMap((oneof) =>
@@ -129,11 +129,7 @@ class Printer {
         ]),
       ),
       fieldsOf(null, true),
-      this.#ranges(
-        'extensions',
-        message.extensionRanges.map(({ ranges }) => [...ranges]),
-        FIELD_NUMBER_MAX,
-      ),
+      this.#extensionRanges(message),
       this.#extends(message),
       this.#types(message),
     ]);
@@ -167,15 +163,16 @@ class Printer {
     return this.options.declaration(`${type} ${field.name} = ${number}`, options, scope.fullName, ';');
   }
 
+  #range(item: Range | string, max: number): string {
+    this.budget.spend(10);
+    if (typeof item === 'string') return quote(item);
+    const { first, last, isSingle } = item;
+    if (isSingle || (this.isNormalized && first === last)) return String(first);
+    return `${first} to ${last === FIELD_NUMBER_MAX || last >= max ? 'max' : last}`;
+  }
+
   /** The normalized form has one statement for each range or name. */
-  #ranges(keyword: string, statements: Reserved, max: number): Lines {
-    const print = (item: Range | string): string => {
-      this.budget.spend(10);
-      if (typeof item === 'string') return quote(item);
-      const { first, last, isSingle } = item;
-      if (isSingle || (this.isNormalized && first === last)) return String(first);
-      return `${first} to ${last === FIELD_NUMBER_MAX || last >= max ? 'max' : last}`;
-    };
+  #reserved(statements: Reserved, max: number): Lines {
     const compare = (a: Range | string, b: Range | string): number =>
       firstNumber(a) - firstNumber(b) || compareText(String(a), String(b));
     const lists = this.isNormalized
@@ -184,12 +181,25 @@ class Printer {
           .sort(compare)
           .map((item) => [item])
       : statements;
-    return lists.map((items) => `${keyword} ${items.map(print).join(', ')};`);
+    return lists.map((items) => `reserved ${items.map((item) => this.#range(item, max)).join(', ')};`);
+  }
+
+  /** The normalized form has one statement for each range, with the options repeated. */
+  #extensionRanges({ extensionRanges, fullName }: Message): Lines {
+    const statements = this.isNormalized
+      ? extensionRanges
+          .flatMap(({ ranges, options }) => ranges.map((range) => ({ ranges: [range], options })))
+          .sort((a, b) => a.ranges[0]!.first - b.ranges[0]!.first)
+      : extensionRanges;
+    return statements.flatMap(({ ranges, options }) => {
+      const list = ranges.map((range) => this.#range(range, FIELD_NUMBER_MAX)).join(', ');
+      return this.options.declaration(`extensions ${list}`, options, fullName, ';');
+    });
   }
 
   #enum(type: Enum): Lines {
     const values = this.#sorted(type.values, (a, b) => a.number - b.number || compareText(a.name, b.name));
-    const lines = this.#ranges('reserved', type.reserved, INT32_MAX).concat(
+    const lines = this.#reserved(type.reserved, INT32_MAX).concat(
       this.options.statements(type.options, type.fullName),
       values.flatMap(({ name, number, options }) =>
         this.options.declaration(`${name} = ${number}`, options, type.fullName, ';'),

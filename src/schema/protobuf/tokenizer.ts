@@ -78,7 +78,7 @@ export class Tokenizer {
     if (this.kind !== 'string') throw this.unexpected(what);
     let bytes = '';
     while (this.kind === 'string') {
-      const part = unescapeBytes(this.text.slice(1, -1));
+      const part = unescapeBytes(this.text.slice(1, -1), !this.problems.isNew);
       if (part === null) throw this.error('a string has an invalid escape');
       bytes += part;
       this.next();
@@ -139,7 +139,7 @@ export class Tokenizer {
     this.#end++;
     if (first !== '"' && first !== "'") return 'symbol';
     for (let next = source[this.#end++]; next !== first; next = source[this.#end++]) {
-      if (next === undefined || next === '\n' || (next === '\0' && this.problems.isNew))
+      if (next === undefined || ((next === '\n' || next === '\0') && this.problems.isNew))
         throw this.error('a string is not closed');
       if (next === '\\') this.#end++;
       if (next === '\\' || next < ' ' || next === '"' || next === "'") this.budget.spend(6);

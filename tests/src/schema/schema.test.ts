@@ -19,14 +19,24 @@ describe('JSON values', () => {
     expect(toPlain(json('{"__proto__":[1,null]}'))).toEqual(JSON.parse('{"__proto__":[1,null]}'));
   });
 
-  test.each(['[1,]', '{"a":1, }', '# c\n1', '/* c */1', '1 1', '01', '', '\ufeff1'])('reject %j', (text) => {
-    expect(() => json(text)).toThrow(/^line 1: invalid JSON/);
-  });
+  test.each(['[1,]', '{"a":1, }', '# c\n1', '/* c */1', '1 1', '01', '', '\ufeff1', 'NaN'])(
+    'reject %j',
+    (text) => {
+      expect(() => json(text)).toThrow(/^line 1: invalid JSON/);
+    },
+  );
 
   test('have limits', () => {
     expect(() => json('['.repeat(5000))).toThrow('limit of 400 levels');
     expect(() => json('1'.repeat(1001))).toThrow('limit of 1000 characters');
     expect(() => parseJson(`[${'0,'.repeat(100)}0]`, new Budget(500))).toThrow('limit of 500 steps');
+  });
+
+  test('charge for keys that are too long to be hashed', () => {
+    const withKeys = (length: number) =>
+      `{${Array.from({ length: 40 }, (_, at) => `"${String(at).padStart(length)}":0`)}}`;
+    expect(parseJson(withKeys(16_000), new Budget(90_000))).toHaveProperty('size', 40);
+    expect(() => parseJson(withKeys(16_400), new Budget(90_000))).toThrow('steps of work');
   });
 });
 
@@ -189,8 +199,11 @@ describe('Avro', () => {
     [list, '0200', '{"f":{"R":{"f":null}}}', '{"f":{"f":null}}'],
     ['["int","long"]', '020a', '{"long":5}', null],
     ['["string",{"type":"map","values":"string"}]', '02020c737472696e670000', '{"map":{"string":""}}', null],
-    [decimal(9, 2), '04fb2e', '"û."', '"-12.34"'],
-    [logical('bytes', 'big-decimal'), '06020f06', '"\\u0002\\u000f\\u0006"', '"0.015"'],
+    ['"bytes"', '6162', '"ab"', null],
+    ['"bytes"', '', '""', null],
+    [arrayOf('"bytes"'), '0204616200', '["ab"]', null],
+    [decimal(9, 2), 'fb2e', '"û."', '"-12.34"'],
+    [logical('bytes', 'big-decimal'), '020f06', '"\\u0002\\u000f\\u0006"', '"0.015"'],
     [logical('int', 'date'), '01', '-1', '"1969-12-31"'],
     [logical('int', 'time-millis'), '01', '-1', null],
     [logical('long', 'timestamp-nanos'), '01', '-1', '"1969-12-31T23:59:59.999999999Z"'],
@@ -212,7 +225,27 @@ describe('Avro', () => {
   test('the readable style takes defaults, time zones and decimals as numbers', () => {
     expect(encode(record(field('["null","int"]', ',"default":1')), '{}')).toBe('0202');
     expect(encode(logical('long', 'timestamp-millis'), '"1970-01-01T01:00:00.001+01:00"')).toBe('02');
-    expect(encode(decimal(9, 2), '1e-1')).toBe('020a');
+    expect(encode(decimal(9, 2), '1e-1')).toBe('0a');
+  });
+
+  test.each([
+    ['["double","long"]', '9007199254740993', '{"long":9007199254740993}'],
+    ['["float","double"]', '0.123456789012', '{"double":0.123456789012}'],
+    ['["int","double"]', '1.0', '{"double":1.0}'],
+    ['["float","int","double"]', '4294967297', '{"double":4.294967297E9}'],
+    [decimal(1000, 0), '9'.repeat(1000), `"${'9'.repeat(1000)}"`],
+  ])('%s keeps every digit of a plain number', (schema, text, decoded) => {
+    expect(codecOf(schema).decode(Buffer.from(encode(schema, text), 'hex'), 'readable', budget())).toBe(
+      decoded,
+    );
+  });
+
+  test('validation charges for the size of a payload', () => {
+    const bytes = Buffer.concat([Buffer.from('808004', 'hex'), Buffer.alloc(2 ** 15)]);
+    expect(codecOf('"string"').validate(bytes, 0, bytes.length, budget())).toBeNull();
+    expect(() => codecOf('"string"').validate(bytes, 0, bytes.length, new Budget(500))).toThrow(
+      'steps of work',
+    );
   });
 
   test.each([
@@ -233,7 +266,7 @@ describe('Avro', () => {
     [list, '0204', 'field f.f: union branch 2 does not exist; there are 2'],
     ['{"type":"map","values":"boolean"}', '0202610200', 'field a: a boolean must be 0 or 1, not 2'],
     ['"string"', '06eda080', 'the string is not valid UTF-8'],
-    ['"bytes"', 'feffffff0f', 'the length 2147483647 exceeds the 0 bytes that remain'],
+    ['"string"', 'feffffff0f', 'the length 2147483647 exceeds the 0 bytes that remain'],
     ['"int"', '8080808010', 'an int exceeds 32 bits'],
     ['"int"', '0000', '1 byte follows the value'],
     [arrayOf('"int"'), 'feffffff0f', '2147483647 items exceed the 0 bytes that remain'],

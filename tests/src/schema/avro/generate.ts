@@ -241,6 +241,8 @@ export class SchemaGenerator {
 
 /** A valid payload with blocks of every form; null if the type has no value that is small enough. */
 export function generatePayload(random: SeededRandom, root: AvroType): Buffer | null {
+  // Serializers write top-level bytes as they are, not in Avro's encoding.
+  if (root.kind === 'bytes') return null;
   let steps = 2000;
   const write = (writer: Writer, type: AvroType, depth: number): void => {
     if (depth > 30 || (type.kind === 'union' && type.branches.length === 0)) steps = 0;

@@ -2,7 +2,11 @@ import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from '../../../
 import type { SchemaSource } from '../../../../src/schema/format';
 import { parseJson } from '../../../../src/schema/json';
 import { jsonSchemaFormat } from '../../../../src/schema/json-schema';
+import { Automaton, countStates } from '../../../../src/schema/json-schema/automaton';
+import { findWithin, StepBudget } from '../../../../src/text/regex/backtracking';
+import { type ParsedPattern, PatternError, parseJavaPattern } from '../../../../src/text/regex/java-parser';
 import { createTarget } from '../../../fuzz/contents/json-schema-compatibility';
+import { generatePattern, generateText } from '../../../fuzz/contents/patterns';
 import { SeededRandom } from '../../../sim/random';
 
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' };
@@ -62,6 +66,12 @@ describe('printing', () => {
       `{"1":{"a":2,"b":3},"b":"\\u001F/é","z":${numbers}}`,
     );
   });
+
+  test('NaN and the infinities become strings', () => {
+    expect(parse('{"examples":[NaN,-Infinity,+Infinity,-1]}').print('plain', ample())).toBe(
+      '{"examples":["NaN","-Infinity","Infinity",-1]}',
+    );
+  });
 });
 
 describe('loading', () => {
@@ -90,6 +100,23 @@ describe('loading', () => {
     );
     expect(problemOf(stored, {})).toBeNull();
     expect(problemOf(stored, { a: 1 })).toMatch(/^field a: .* cannot be resolved$/);
+  });
+
+  test('up to draft 7, a pointer below another $id also finds the definitions of the root', () => {
+    const nested = object({ b: { $ref: '#/definitions/name' } }, { $id: '/properties/a' });
+    const schema = object(
+      { a: nested },
+      { $id: 'https://shop.invalid/order', definitions: { name: STRING } },
+    );
+    expect(problemOf(parse(schema), { a: { b: 1 } })).toBe('field a.b: expected string, found number');
+    expect(() => parse({ ...DRAFT_2020, ...schema })).toThrow('refers to #/definitions/name');
+  });
+
+  test('a pattern that occurs many times is parsed once', () => {
+    const source = sourceOf({ allOf: Array(100).fill({ pattern: '[0-9]'.repeat(60) }) });
+    expect(jsonSchemaFormat.parse(source, { isNew: true, budget: new Budget(INLINE_STEPS) }).type).toBe(
+      'JSON',
+    );
   });
 
   test('resolves registered references by name, by $id and through other references', () => {
@@ -139,6 +166,10 @@ describe('payloads', () => {
     [{ maxLength: 1 }, '"\u{1f600}"', '"ab"', 'must have at most 1 characters'],
     [{ pattern: '^\\p{Letter}+$' }, '"é"', '"1"', 'must match the pattern'],
     [{ pattern: '^(?!b)\\w{2,3}$' }, '"ab"', '"ba"', 'must match the pattern'],
+    [{ pattern: '^((?!ab).)*$' }, `"${'a'.repeat(2000)}"`, `"${'a'.repeat(2000)}b"`, 'must match'],
+    [{ pattern: '^(?=.*\\d)(\\p{L}|[^\\P{N}])+$' }, `"${'é'.repeat(2000)}1"`, '"é"', 'must match'],
+    [{ pattern: '^(.|\\n){1,1000}$' }, `"${'a'.repeat(1000)}"`, `"${'a'.repeat(1001)}"`, 'must match'],
+    [{ pattern: '(?<!a)(b)\\1' }, '"bb"', '"abb"', 'must match'],
     [
       { format: 'date-time' },
       '"2024-02-29T01:02:03Z"',
@@ -206,9 +237,44 @@ describe('payloads', () => {
   test.each([
     [doubling(STRING, (next) => ({ allOf: [next, next] })), '"a"', 'exceeds the limit of'],
     [{ $ref: '#' }, '1', 'nested deeper than the limit'],
-    [{ pattern: '^(?!x)(a+)+$' }, `"${'a'.repeat(40)}!"`, 'exceeds the limit of'],
+    [{ pattern: '^(?<!x)(a+)+$' }, `"${'a'.repeat(40)}!"`, 'exceeds the limit of'],
+    [{ pattern: '(?=.*(?=.*(?=.*!)))' }, `"${'a'.repeat(2000)}"`, 'exceeds the limit of'],
+    [{ pattern: '^(a\\b|a)+$' }, `"${'a'.repeat(2000)}"`, 'exceeds the limit on backtracking'],
   ])('schema %# that would take for ever ends with the limit', (schema, payload, message) => {
     expect(() => problemOf(parse(schema), payload)).toThrow(message);
+  });
+
+  test('the automaton and the backtracking matcher agree on generated patterns', () => {
+    const random = new SeededRandom(1);
+    const outcomes = new Set<boolean>();
+    for (let count = 0; count < 300; count++) {
+      const [source, text] = [generatePattern(random), generateText(random)];
+      let parsed: ParsedPattern;
+      try {
+        parsed = parseJavaPattern(source);
+      } catch (error) {
+        if (error instanceof PatternError) continue;
+        throw error;
+      }
+      if (!Number.isFinite(countStates(parsed.root))) continue;
+      const isFound = findWithin(new StepBudget(100_000), parsed, text, false).length > 0;
+      expect([source, text, new Automaton(parsed.root).test(text, ample())]).toEqual([source, text, isFound]);
+      outcomes.add(isFound);
+    }
+    expect(outcomes.size).toBe(2);
+  });
+
+  test('each comparison with a long name is charged', () => {
+    const name = 'a'.repeat(20_000);
+    const schema = parse({
+      allOf: Array(100).fill({ $ref: '#/$defs/a' }),
+      $defs: { a: { required: [name] } },
+    });
+    const bytes = Buffer.from(textOf({ [name]: 1 }));
+    expect(problemOf(schema, bytes)).toBeNull();
+    expect(() => schema.codec([], ample()).validate(bytes, 0, bytes.length, new Budget(10_000))).toThrow(
+      'steps',
+    );
   });
 
   test('nested repetitions and uniqueItems take steps in proportion to the payload', () => {
@@ -260,6 +326,14 @@ describe('compatibility', () => {
     [{ $ref: '#' }, {}, '', 'TYPE_CHANGED #/'],
   ])('pair %# has the findings of each direction', (one, other, forward, backward) => {
     expect([findings(one, other), findings(other, one)]).toEqual([forward, backward]);
+  });
+
+  test.each([
+    [{}, ''],
+    [DRAFT_2020, 'REQUIRED_ATTRIBUTE_ADDED #/required/a'],
+  ])('with %j, requiring a property whose default is null gives %j', (draft, expected) => {
+    const version = (required: string[]) => object({ a: { default: null } }, { ...draft, required });
+    expect(findings(version([]), version(['a']))).toBe(expected);
   });
 
   test('LENIENT lets optional properties come and go, but not required ones', () => {

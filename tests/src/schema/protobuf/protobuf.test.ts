@@ -109,6 +109,15 @@ service Orders {
     expect(print(descriptor, 'plain')).toContain('  repeated .shop.Order.LinesEntry lines = 3;');
   });
 
+  test('extension ranges keep their options', () => {
+    const text = 'message M { extensions 8, 5 to 6 [verification = UNVERIFIED]; }';
+    const lines = (...ranges: string[]) =>
+      `\nmessage M {\n${ranges.map((range) => `  extensions ${range} [verification = UNVERIFIED];\n`).join('')}}\n`;
+    expect(print(text, 'plain')).toBe(lines('8, 5 to 6'));
+    expect(print(text, 'normalized')).toBe(lines('5 to 6', '8'));
+    expect(print(print(text, 'serialized'), 'plain')).toBe(lines('8', '5 to 6'));
+  });
+
   test('a descriptor may have relative names and no field types', () => {
     // message A { optional B b = 1; } message B {}
     const descriptor = hex('220f 0a0141 120a 0a0162 1801 2001 320142  2203 0a0142').toString('base64');
@@ -167,6 +176,15 @@ describe('parsing', () => {
   test('a stored schema loads although it breaks the rules', () => {
     const text = proto3('package a-b; message M { Gone a = 1; int32 b = 1; reserved 1, "a"; }');
     expect(parse(text, {}, false).print('plain', budget())).toContain('package a-b;');
+  });
+
+  test.each([
+    ['"\\d+"', 'invalid escape', '"d+"'],
+    ['"a\nb"', 'not closed', '"a\\nb"'],
+  ])('the string %j loads only in a stored schema', (literal, message, printed) => {
+    const text = `option (a) = ${literal};`;
+    expect(() => parse(text)).toThrow(message);
+    expect(parse(text, {}, false).print('plain', budget())).toContain(printed);
   });
 
   test.each([
@@ -289,6 +307,7 @@ describe('payloads', () => {
     ['{"f":0.1}', '{"f":0.1}'],
     ['{"n":-9007199254740993}', '{"n":"-9007199254740993"}'],
     ['{"n":1.5e3}', '{"n":"1500"}'],
+    ['{"n":"1.5e3"}', '{"n":"1500"}'],
     ['{"d":-12.80}', '{"d":"-12.80"}'],
     ['{"d":{"value":"AIA=","scale":4}}', '{"d":"0.0128"}'],
     ['{"at":"2024-01-02T03:04:05.000000006Z"}', '{"at":"2024-01-02T03:04:05.000000006Z"}'],
@@ -332,6 +351,22 @@ describe('payloads', () => {
   ])('the bytes %j give %j', (bytes, problem) => {
     const framed = hex(`ff ${bytes} ff`);
     expect(codec(1).validate(framed, 1, framed.length - 1, payloadBudget(framed.length))).toBe(problem);
+  });
+
+  test('a message with 2,000 fields can be prepared for validation on the event loop', () => {
+    const fields = Array.from({ length: 2000 }, (_, at) => `bool f${at} = ${at + 1};`);
+    const wide = parse(proto3(`message M { ${fields.join(' ')} }`)).codec([0], new Budget(INLINE_STEPS));
+    expect(wide.validate(hex('0801'), 0, 2, payloadBudget(2))).toBeNull();
+  });
+
+  test.each([
+    ['bytes', 'bytes a = 1;', `0a 904e ${'00'.repeat(10_000)}`],
+    ['field names', `repeated M a = 1 [json_name = "${'a'.repeat(10_000)}"];`, '0a00'.repeat(10)],
+    ['enum values', `enum E { ${'A'.repeat(900)} = 0; } repeated E a = 1;`, `0a64 ${'00'.repeat(100)}`],
+  ])('decoding charges for long %s', (_, body, bytes) => {
+    const long = parse(proto3(`message M { ${body} }`)).codec([0], budget());
+    expect(long.decode(hex(bytes), 'wire', budget()).length).toBeGreaterThan(10_000);
+    expect(() => long.decode(hex(bytes), 'wire', new Budget(5_000))).toThrow(LimitError);
   });
 
   test('a missing required field is named', () => {
