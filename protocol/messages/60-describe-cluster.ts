@@ -1,6 +1,7 @@
 import {
   array,
   bool,
+  bytes,
   int8,
   int16,
   int32,
@@ -9,6 +10,7 @@ import {
   since,
   string,
   struct,
+  tagged,
   type ValueOf,
   withDefault,
 } from '../schema';
@@ -26,6 +28,7 @@ export const DescribeClusterRequest = message({
     includeClusterAuthorizedOperations: bool,
     endpointType: since(1, int8, 1), // 1 brokers, 2 controllers
     includeFencedBrokers: since(2, bool, false),
+    reportQuery: tagged(11_000, withDefault(nullable(bytes), null)), // only Pyralog: src/telemetry/reports.ts
   },
 });
 export type DescribeClusterRequest = ValueOf<typeof DescribeClusterRequest>;
@@ -53,6 +56,7 @@ export const DescribeClusterResponse = message({
       }),
     ),
     clusterAuthorizedOperations: withDefault(int32, -2147483648), // bit set; int32 minimum: not asked for
+    report: tagged(11_000, withDefault(nullable(bytes), null)), // only Pyralog
   },
 });
 export type DescribeClusterResponse = ValueOf<typeof DescribeClusterResponse>;

@@ -20,6 +20,7 @@ import { authorizerOf } from '../security/authorizer/authorizer';
 import { ListenerSecurity } from '../security/listeners/listener-security';
 import type { Caller } from '../security/principal';
 import { type BoundListener, createServer, type Server } from '../server/server';
+import { EventLog } from '../telemetry/events';
 import { type LogLevel, LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import { DiskHealth, failureNotice } from './disk-health';
@@ -47,7 +48,6 @@ export interface BrokerOptions {
   /** Replaces the host and the handlers with versions that a test can control. */
   readonly controls?:
     | {
-        logger(real: Logger): Logger;
         host(real: Host, nodeId: number): Host;
         handlers(real: readonly Handler[]): readonly Handler[];
         /** A stop succeeds even if the disk has failed, because the data is about to be replaced or recovered. */
@@ -122,7 +122,8 @@ const RESPONSES_GRACE_MS = 500;
 export async function startBroker(given: BrokerOptions): Promise<RunningBroker> {
   const live = new LiveBrokerConfig(given.config);
   const { controls } = given;
-  const levels = new LogLevels(controls?.logger(given.logger) ?? given.logger, given.logLevel);
+  const events: EventLog = new EventLog(given.config.nodeId, () => host.brokerTime.nowMs());
+  const levels = new LogLevels(given.logger, given.logLevel, events);
   const options = {
     ...given,
     host: controls?.host(given.host, given.config.nodeId) ?? given.host,
@@ -156,6 +157,7 @@ export async function startBroker(given: BrokerOptions): Promise<RunningBroker> 
     driver,
     live,
     levels,
+    events,
     trouble,
     replicasPerTurn,
     loadSchemaChecker: options.loadSchemaChecker,

@@ -52,6 +52,7 @@ import type { ScramUsers } from '../security/sasl/scram-decoys';
 import type { BoundListener } from '../server/server';
 import { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import { BrokerCounters } from '../telemetry/counters';
+import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import { Availability } from './availability';
 import { CatchUp } from './catch-up';
@@ -62,6 +63,7 @@ import type { DiskHealth } from './disk-health';
 import { Generations } from './generations';
 import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
+import { leaderRecorder } from './leader-events';
 import { LinkAccess } from './link-access';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
@@ -79,6 +81,7 @@ export interface BrokerPartsOptions {
   readonly driver: PartitionDriver;
   readonly live: LiveBrokerConfig;
   readonly levels: LogLevels;
+  readonly events: EventLog;
   readonly trouble: DiskHealth;
   /** See `BrokerOptions`. */
   readonly replicasPerTurn: number | undefined;
@@ -149,6 +152,7 @@ export class BrokerParts {
     this.#linkAccess =
       this.#cluster &&
       new LinkAccess({ ...options, cluster: this.#cluster, logger: levels.named('cluster') });
+    const recordLeader = this.#cluster && leaderRecorder(this.#cluster.links, options.events);
     this.#registry = new PartitionRegistry({
       host,
       store,
@@ -164,6 +168,7 @@ export class BrokerParts {
       onLeadershipChanged: (partition) => {
         this.#coordinators.shares.onLeadershipChanged(partition);
         this.#clusterServices?.onLeadershipChanged(partition);
+        recordLeader?.(partition);
       },
       confirmTarget: (partition, done) =>
         this.#clusterServices === null ? done(false) : this.#clusterServices.confirmTarget(partition, done),
@@ -602,7 +607,7 @@ export class BrokerParts {
   }
 
   #newServices(): BrokerServices {
-    const { authorizer, config, host, levels, security } = this.#options;
+    const { authorizer, config, events, host, levels, security, trouble } = this.#options;
     const cluster = this.#cluster;
     const { brokers, groups, shareStates, shares, transactions } = this.#coordinators;
     const metadata = (): BrokerMetadata => this.#metadata!;
@@ -615,6 +620,9 @@ export class BrokerParts {
       logger: levels.named('server'),
       logLevels: levels,
       counters,
+      events,
+      startedAtMs: host.brokerTime.nowMs(),
+      diskProblem: () => trouble.words,
       clientMetrics: new ClientMetrics({
         clientSizeBytesMax: config.int('telemetry.client.bytes'),
         sizeBytesMax: config.int('telemetry.total.bytes'),

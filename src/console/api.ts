@@ -438,7 +438,6 @@ export type EventKind =
   | 'group'
   | 'records-rejected'
   | 'leader-changed'
-  | 'topic'
   | 'transaction'
   | 'authentication-failed'
   | 'access-denied'

@@ -6,6 +6,7 @@ import { thisBroker } from '../security/principal';
 import { delayed } from './delayed';
 import type { Handled, Handler, RequestContext } from './handler';
 import { PendingResponse } from './pending-response';
+import { noteRejectedRecords } from './rejected-records';
 import { withoutRepeats } from './repeated-partitions';
 import { findTopic, leaderEndpoints, type TopicReference, topicMissing } from './topics';
 import {
@@ -194,6 +195,12 @@ class Produce {
       into[at] = { ...this.#reply(partition, notAppended(errorCode, -1)), errorMessage };
       return;
     }
+    const { activity } = this.#context.connection;
+    if (activity !== undefined) {
+      const traffic = activity.writes?.get(topic.name) ?? activity.track('writes', topic.name);
+      traffic.bytes += (data.records ?? empty).length;
+      traffic.atMs = activity.atMs;
+    }
     this.#pending++;
     this.#unorderedCount++;
     partition.append(
@@ -259,7 +266,12 @@ class Produce {
   }
 
   #finished(): Response | null | 'close' {
-    if (this.#acks === 0) return this.#hasFailed ? 'close' : null;
+    if (this.#acks === 0) {
+      if (!this.#hasFailed) return null;
+      // The server notes the errors of responses, and there is none.
+      noteRejectedRecords(this.#request, { responses: this.#response }, this.#context);
+      return 'close';
+    }
     if (this.#leaderIds === null) return { responses: this.#response };
     return { responses: this.#response, nodeEndpoints: leaderEndpoints(this.#context, this.#leaderIds) };
   }

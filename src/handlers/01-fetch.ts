@@ -466,6 +466,13 @@ class Fetch {
     if (partition === undefined || outcome === null) return refused(requested.partition, missing);
     const { errorCode, divergingEpoch } = outcome;
     partition.traffic.bytesOut += outcome.sizeBytes;
+    const { activity } = this.#context.connection;
+    if (activity !== undefined) {
+      const { topicName } = partition;
+      const traffic = activity.reads?.get(topicName) ?? activity.track('reads', topicName);
+      traffic.bytes += outcome.sizeBytes;
+      traffic.atMs = activity.atMs;
+    }
     const response: PartitionResponse = {
       partitionIndex: requested.partition,
       errorCode:

@@ -4,6 +4,7 @@ import {
   type SaslHandshakeRequest,
   type SaslHandshakeResponse,
 } from '../../protocol';
+import { logEvent } from '../telemetry/events';
 import type { Handler } from './handler';
 
 type Response = InputOf<typeof SaslHandshakeResponse>;
@@ -25,7 +26,12 @@ export const saslHandshake: Handler<SaslHandshakeRequest, Response> = {
     const { closes, errorCode, mechanisms } = sasl.handshake(mechanism, header.apiVersion);
     if (closes) {
       const { remoteAddress } = connection;
-      broker.logger.warn(`Closing the connection from ${remoteAddress}: ${mechanism} is not enabled`);
+      logEvent(
+        broker.logger,
+        'warn',
+        { kind: 'authentication-failed' },
+        `Closing the connection from ${remoteAddress}: ${mechanism} is not enabled`,
+      );
     }
     return { response: { errorCode, mechanisms }, closes };
   },

@@ -5,6 +5,7 @@ import {
   type SaslAuthenticateResponse,
 } from '../../protocol';
 import type { TokenResponse } from '../security/listeners/session';
+import { logEvent } from '../telemetry/events';
 import { asIs, delayed } from './delayed';
 import type { Handler } from './handler';
 
@@ -32,10 +33,20 @@ export const saslAuthenticate: Handler<SaslAuthenticateRequest, Response> = {
     const responseOf = (reply: TokenResponse): Response | Promise<Response> => {
       const { errorCode, errorMessage, failure, lifetimeMs, rejection, token } = reply;
       if (rejection !== undefined)
-        broker.logger.warn(`Rejected the token from ${connection.remoteAddress}: ${rejection}`);
+        logEvent(
+          broker.logger,
+          'warn',
+          { kind: 'authentication-failed', clientId: connection.activity?.shortClientId ?? '' },
+          `Rejected the token from ${connection.remoteAddress}: ${rejection}`,
+        );
       const response = { errorCode, errorMessage, authBytes: token, sessionLifetimeMs: lifetimeMs };
       if (failure === null) return response;
-      broker.logger.warn(`Closing the connection from ${connection.remoteAddress}: ${failure}`);
+      logEvent(
+        broker.logger,
+        'warn',
+        { kind: 'authentication-failed', clientId: connection.activity?.shortClientId ?? '' },
+        `Closing the connection from ${connection.remoteAddress}: ${failure}`,
+      );
       return delayed((respond) => {
         broker.host.monotonic.after(
           sasl.failureDelayMs,

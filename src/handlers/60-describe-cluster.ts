@@ -6,6 +6,7 @@ import {
 } from '../../protocol';
 import { clusterOperations } from './authorized-operations';
 import type { Handler, RequestContext } from './handler';
+import { report } from './report';
 import { reachableBrokers } from './topics';
 import { controllerAddress, isAtController } from './voters';
 
@@ -20,13 +21,20 @@ const controllerEndpoints = 2;
  * Behaviour: lists the brokers that have the client's listener. On a controller's listener a request for
  * controller endpoints gets the voters and the nodes with `process.roles=controller`, which
  * `--bootstrap-controller` of Kafka's tools needs; elsewhere it gets MISMATCHED_ENDPOINT_TYPE. An unknown type is
- * UNSUPPORTED_ENDPOINT_TYPE.
+ * UNSUPPORTED_ENDPOINT_TYPE. A tagged field of Pyralog's own requests a report for `explain` or the console.
  * Versions: v1 endpoint type; v2 fenced brokers.
  */
 export const describeCluster: Handler<DescribeClusterRequest, Response> = {
   apiKey: 60,
   handle(request, context) {
-    const { endpointType } = request;
+    const { endpointType, reportQuery } = request;
+    if (reportQuery) {
+      const respond = (text: Buffer | null): Response => ({
+        ...describeCluster.errorResponse(request, text ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST, context),
+        report: text,
+      });
+      return { response: report(reportQuery, context).then(respond) };
+    }
     if (endpointType === controllerEndpoints && !isAtController(context)) {
       return {
         response: describeCluster.errorResponse(request, ErrorCode.MISMATCHED_ENDPOINT_TYPE, context),

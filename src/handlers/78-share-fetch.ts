@@ -271,8 +271,16 @@ class ShareFetching {
   #responseOf({ acquired, buffers, partition, refusal, topicId }: Fetched): PartitionResponse {
     const errorCode = refusal?.errorCode ?? ErrorCode.NONE;
     const replica = this.#context.broker.partitions.get(topicId, partition);
-    if (replica !== undefined)
-      replica.traffic.bytesOut += buffers.reduce((sum, { length }) => sum + length, 0);
+    if (replica !== undefined) {
+      const sizeBytes = buffers.reduce((sum, { length }) => sum + length, 0);
+      replica.traffic.bytesOut += sizeBytes;
+      const { activity } = this.#context.connection;
+      if (activity !== undefined) {
+        const traffic = activity.reads?.get(replica.topicName) ?? activity.track('reads', replica.topicName);
+        traffic.bytes += sizeBytes;
+        traffic.atMs = activity.atMs;
+      }
+    }
     return {
       partitionIndex: partition,
       errorCode,

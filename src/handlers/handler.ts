@@ -1,4 +1,5 @@
 /** The interface of a handler, and the services it may use. */
+
 import type { ErrorCode } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import type { GroupCoordinator } from '../coordinator/group/all/coordinator';
@@ -17,8 +18,10 @@ import type { ListenerSecurity } from '../security/listeners/listener-security';
 import type { ClientSession } from '../security/listeners/session';
 import type { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { SharePartitions } from '../share/share-partitions';
+import type { ClientActivity } from '../telemetry/client-activity';
 import type { ClientMetrics } from '../telemetry/client-metrics/client-metrics';
 import type { BrokerCounters } from '../telemetry/counters';
+import type { EventLog } from '../telemetry/events';
 import type { LogLevels } from '../telemetry/levels';
 import type { Logger } from '../telemetry/logger';
 import type { FetchSessions } from './fetch/fetch-sessions';
@@ -40,6 +43,8 @@ export interface ConnectionInfo {
   readonly localAddress: string;
   readonly localPort: number;
   readonly session: ClientSession;
+  /** Set when the connection is admitted; the broker's own connections have none. */
+  activity?: ClientActivity | undefined;
 }
 
 export interface BrokerServices {
@@ -64,6 +69,10 @@ export interface BrokerServices {
   readonly logger: Logger;
   readonly logLevels: LogLevels;
   readonly counters: BrokerCounters;
+  readonly events: EventLog;
+  readonly startedAtMs: number;
+  /** Why the disk takes no writes; null if it does. */
+  diskProblem(): string | null;
   readonly security: ListenerSecurity;
   readonly quotas: ClientQuotas;
   readonly tokens: DelegationTokens;

@@ -6,6 +6,7 @@
  *
  * Every method that the event loop calls catches its exceptions, and closes this connection only.
  */
+
 import { type Frame, peekApi } from '../../protocol';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
@@ -13,6 +14,7 @@ import { PendingResponse } from '../handlers/pending-response';
 import type { Stream, StreamHandler } from '../host/host';
 import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
+import { logEvent } from '../telemetry/events';
 import { charge } from './charge';
 import { softwareOf } from './client-software';
 import type { ServerContext } from './context';
@@ -302,7 +304,9 @@ export class Connection
 
   #start(slot: Slot): void {
     slot.startedUs = elapsedUs(slot, this.lastActiveMs);
-    const { sasl } = this.info.session;
+    const { activity, session } = this.info;
+    if (activity !== undefined) activity.atMs = this.lastActiveMs;
+    const { sasl } = session;
     const isCharged = !this.#isPending || this.isAuthenticated;
     try {
       if (sasl?.takesBareTokens === true) return this.#takeToken(slot, sasl);
@@ -569,10 +573,15 @@ export class Connection
   #logClose(reason: string, level: 'warn' | 'error' = 'warn'): void {
     if (this.#isCloseLogged) return;
     this.#isCloseLogged = true;
-    const { id, listenerName, remoteAddress, remotePort } = this.info;
-    this.#context.logger[level](
-      { connection: id, listener: listenerName },
+    const { activity, id, listenerName, remoteAddress, remotePort } = this.info;
+    const clientId = activity?.shortClientId ?? '';
+    logEvent(
+      this.#context.logger,
+      level,
+      // The text of an unexpected error may name anything.
+      level === 'error' ? { kind: 'broker' } : { kind: 'connection-closed', clientId },
       `Closing the connection from ${remoteAddress}:${remotePort}: ${logText(reason)}`,
+      { connection: id, listener: listenerName },
     );
   }
 }

@@ -11,12 +11,15 @@ import {
   type InputOf,
   isServedVersion,
   type Message,
+  type ProduceRequest,
+  type ProduceResponse,
   peekApi,
   requestHeaderVersion,
 } from '../../protocol';
 import { unsupportedApiVersions } from '../handlers/18-api-versions';
 import { guarded } from '../handlers/access/table';
 import type { BrokerServices, ConnectionInfo, Handled, Handler, RequestContext } from '../handlers/handler';
+import { noteRejectedRecords } from '../handlers/rejected-records';
 import { releaseOf } from '../handlers/releases';
 import { errorText, logText } from './log-text';
 import { permissionsAt } from './permissions';
@@ -53,6 +56,7 @@ export interface Dispatcher {
   encode(request: StartedRequest, response: unknown): readonly Uint8Array[] | null;
 }
 
+const PRODUCE_KEY = 0;
 export const API_VERSIONS_KEY = 18;
 
 export function dispatcher(
@@ -114,6 +118,11 @@ export function dispatcher(
     const permissions = permissionsOf(connection, api.name);
     const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
     services.counters.requests[apiKey]! += 1;
+    const { activity } = connection;
+    if (activity !== undefined) {
+      activity.requests[apiKey]! += 1;
+      activity.clientId = header.clientId ?? '';
+    }
     if (!isServed) {
       return {
         api,
@@ -148,6 +157,13 @@ export function dispatcher(
     }
   };
 
+  const noteErrors = ({ api, body, context }: StartedRequest, response: unknown): void => {
+    context.connection.activity?.failed(api.key, services.counters.lastErrorCode);
+    services.counters.lastErrorCode = ErrorCode.NONE;
+    if (api.key === PRODUCE_KEY)
+      noteRejectedRecords(body as ProduceRequest, response as ProduceResponse, context);
+  };
+
   const encode = (request: StartedRequest, response: unknown): readonly Uint8Array[] => {
     const { api, context, responseVersion } = request;
     const { correlationId } = context.header;
@@ -158,6 +174,7 @@ export function dispatcher(
       response as InputOf<Message>,
     );
     countErrors(api, response);
+    if (services.counters.lastErrorCode !== ErrorCode.NONE) noteErrors(request, response);
     return encoded;
   };
 

@@ -212,6 +212,7 @@ class RunningServer implements Server {
   #admit(connection: Connection): void {
     this.#connections.add(connection);
     this.#context.counters.opened(connection.info.listenerName);
+    connection.info.activity = this.#context.counters.clients.opened(connection, connection.lastActiveMs);
     this.#context.unauthenticated.add(connection);
     this.#planIdleSweep();
   }
@@ -222,7 +223,10 @@ class RunningServer implements Server {
 
   #forget(connection: Connection): void {
     if (!this.#connections.delete(connection)) return this.#admission.withdraw(connection);
-    this.#context.counters.closed(connection.info.listenerName);
+    const { activity, listenerName } = connection.info;
+    this.#context.counters.closed(listenerName);
+    // Requests over HTTP open many short connections, which would displace those of Kafka clients.
+    this.#context.counters.clients.close(activity!, listenerName !== IN_PROCESS_LISTENER);
     this.#context.unauthenticated.remove(connection);
     this.#context.connectionEnded(connection.info);
     this.#admission.release(connection);
@@ -277,7 +281,7 @@ function infoOf(
   session: ClientSession,
 ): ConnectionInfo {
   const addresses = { remoteAddress, remotePort, localAddress, localPort };
-  return { id, listenerName: name, securityProtocol, ...addresses, session };
+  return { id, listenerName: name, securityProtocol, ...addresses, session, activity: undefined };
 }
 
 function inProcessInfo(id: number, { principal, clientAddress }: Caller): ConnectionInfo {
@@ -292,5 +296,6 @@ function inProcessInfo(id: number, { principal, clientAddress }: Caller): Connec
     localAddress: '127.0.0.1',
     localPort: 0,
     session: inProcessSession(principal),
+    activity: undefined,
   };
 }

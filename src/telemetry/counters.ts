@@ -2,6 +2,7 @@
  * Counters of the broker: plain numbers in objects that the hot paths use anyway. Only the metrics endpoint
  * reads them. They start at 0 with the process.
  */
+import { ClientActivities } from './client-activity';
 import type { SchemaValidationCounts } from './schema-validation';
 
 /** Traffic of one partition. Bytes are those of record batches. */
@@ -180,6 +181,9 @@ export class BrokerCounters {
   links = new LinkTraffic();
   /** Open connections. */
   connections: Iterable<ConnectionDetails> = [];
+  readonly clients = new ClientActivities();
+  /** The code that `refused` got last. Its reader resets it. */
+  lastErrorCode = 0;
   readonly listeners = new Map<string, { opened: number; closed: number }>();
   readonly rates = new Rates();
   /** From a decision of this controller until it is committed. */
@@ -222,6 +226,7 @@ export class BrokerCounters {
   }
 
   refused(apiKey: number, errorCode: number): void {
+    this.lastErrorCode = errorCode;
     this.errors[apiKey] ??= new Map();
     const ofApi = this.errors[apiKey];
     ofApi.set(errorCode, (ofApi.get(errorCode) ?? 0) + 1);

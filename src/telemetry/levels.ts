@@ -1,8 +1,12 @@
 /** Log levels that can be changed at run time (KIP-412). They are lost at a restart. */
+import type { EventLevel, EventLog } from './events';
 import type { Logger } from './logger';
 
 export const logLevels = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] as const;
 export type LogLevel = (typeof logLevels)[number];
+
+/** Positions in `logLevels`. */
+const RANKS: Readonly<Record<EventLevel, number>> = { debug: 1, info: 2, warn: 3, error: 4 };
 
 /** Its level applies to all loggers without their own. */
 export const ROOT_LOGGER = 'root';
@@ -12,9 +16,14 @@ export class LogLevels {
   /** Levels by logger; null uses the root's. */
   readonly #levels = new Map<string, LogLevel | null>();
   readonly #initial: LogLevel;
+  readonly #events: EventLog | null;
 
-  /** @param sink  Receives all lines that pass. If its own level is higher, it drops some of them. */
-  constructor(sink: Logger, initial: LogLevel = 'INFO') {
+  /**
+   * @param sink  Receives all lines that pass. If its own level is higher, it drops some of them.
+   * @param events  Receives all events, and all other lines from INFO up, whatever the levels are.
+   */
+  constructor(sink: Logger, initial: LogLevel = 'INFO', events: EventLog | null = null) {
+    this.#events = events;
     this.#sink = sink;
     this.#initial = initial;
     this.#levels.set(ROOT_LOGGER, initial);
@@ -45,19 +54,27 @@ export class LogLevels {
   }
 
   #gated(name: string, sink: Logger): Logger {
-    const gate = (method: 'debug' | 'info' | 'warn' | 'error', severity: LogLevel): Logger['info'] => {
-      const rank = logLevels.indexOf(severity);
-      return (first: string | object, message?: string): void => {
-        if (rank < logLevels.indexOf(this.level(name))) return;
-        if (typeof first === 'string') sink[method](first);
-        else sink[method](first, message ?? '');
-      };
+    const write = (level: EventLevel, message: string, fields: object | undefined): void => {
+      if (RANKS[level] < logLevels.indexOf(this.level(name))) return;
+      if (fields === undefined) sink[level](message);
+      else sink[level](fields, message);
     };
+    const gate =
+      (level: EventLevel): Logger['info'] =>
+      (first: string | object, second?: string): void => {
+        const message = typeof first === 'string' ? first : (second ?? '');
+        if (level !== 'debug') this.#events?.add(level, { kind: 'broker' }, message);
+        write(level, message, typeof first === 'string' ? undefined : first);
+      };
     return {
-      debug: gate('debug', 'DEBUG'),
-      info: gate('info', 'INFO'),
-      warn: gate('warn', 'WARN'),
-      error: gate('error', 'ERROR'),
+      debug: gate('debug'),
+      info: gate('info'),
+      warn: gate('warn'),
+      error: gate('error'),
+      event: (level, subject, message, fields) => {
+        this.#events?.add(level, subject, message);
+        write(level, message, fields);
+      },
       child: (bindings) => this.#gated(name, sink.child(bindings)),
     };
   }

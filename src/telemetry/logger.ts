@@ -1,6 +1,8 @@
 /** Logging: readable lines on a terminal, else one JSON object per line. */
+
 import { pino } from 'pino';
 import { printable } from '../text/printable';
+import type { EventLevel, EventSubject } from './events';
 import { type LineTarget, LogOutput } from './output';
 
 type Log = { (message: string): void; (fields: object, message: string): void };
@@ -11,6 +13,8 @@ export interface Logger {
   readonly info: Log;
   readonly warn: Log;
   readonly error: Log;
+  /** Call it through `logEvent`. Absent where no events are kept. */
+  event?(level: EventLevel, subject: EventSubject, message: string, fields?: object): void;
   child(bindings: Record<string, string | number>): Logger;
 }
 

@@ -4,19 +4,17 @@
  * only forward commands to it.
  */
 import type { RunningBroker } from '../broker/broker';
+import { type ExplainSubject, explain } from '../client/explain';
 import type { BrokerConfig } from '../config/broker-config';
 import type { Handler } from '../handlers/handler';
 import type { Host } from '../host/host';
 import type { IdFloors } from '../host/id-floors';
-import type { Logger } from '../telemetry/logger';
-import { isRunning, runningOf } from './common/control-client';
+import { controlClient, isRunning, runningOf } from './common/control-client';
 import { TestControlError } from './common/errors';
 import { ControlledDisk, isInjected } from './disk-controls';
-import { explainDisk, explainGroup, explainTopic, explainTransaction } from './explain';
 import { durationMs } from './fault-rule';
 import { Faults, type OrderedFault } from './faults';
 import { faultyHandlers } from './faulty-handlers';
-import { History } from './history';
 import { IdLedger } from './id-ledger';
 import { MovedTime } from './moved-time';
 import { ControlledPorts, controlledNetwork } from './network-controls';
@@ -26,6 +24,8 @@ import { Recorder } from './recording/recorder';
 import { type Replayed, type ReplayMode, replay } from './recording/replay';
 import type { TestWorld } from './storage';
 import { type FaultWait, type LagWait, type StableWait, Waits } from './waits';
+
+const EXPLAIN_TIMEOUT_MS = 10_000;
 
 export { TestControlError };
 
@@ -38,7 +38,6 @@ export interface Subject {
 
 /** Wraps the hosts and handlers of brokers to put them under test control. See `BrokerOptions`. */
 export interface Controlled {
-  logger(real: Logger): Logger;
   host(real: Host, nodeId: number): Host;
   handlers(real: readonly Handler[]): readonly Handler[];
   readonly ignoresDiskFailure: boolean;
@@ -59,7 +58,6 @@ const stateName = /^[A-Za-z0-9][\w. -]{0,99}$/;
 
 export class TestControls implements Controlled {
   readonly #faults = new Faults();
-  readonly #history = new History(() => this.now());
   readonly #recorder = new Recorder(() => this.#host.monotonic.nowMs());
   readonly #waits = new Waits({
     faults: this.#faults,
@@ -121,14 +119,8 @@ export class TestControls implements Controlled {
     const recorded = real.map((handler) => this.#recorder.handler(handler));
     return faultyHandlers(recorded, {
       faults: this.#faults,
-      history: this.#history,
       clock: this.#host.monotonic,
     });
-  }
-
-  /** See `Controlled`. */
-  logger(real: Logger): Logger {
-    return this.#history.logger(real);
   }
 
   /** Must be called once the brokers are ready. */
@@ -280,13 +272,13 @@ export class TestControls implements Controlled {
    * space.
    */
   async explain(subject: Subject): Promise<readonly string[]> {
-    const context = { brokers: runningOf(this.#brokers.brokers), history: this.#history, nowMs: this.now() };
-    const { disk, group, topic, transaction } = subject;
-    if (group !== undefined) return explainGroup(context, group);
-    if (topic !== undefined) return explainTopic(context, topic);
-    if (transaction !== undefined) return explainTransaction(context, transaction);
-    if (disk === true) return explainDisk(context);
-    throw new TestControlError('explain: specify a group, a topic, a transaction, or disk');
+    const brokers = runningOf(this.#brokers.brokers);
+    const name = (['group', 'topic', 'transaction'] as const).find((one) => subject[one] !== undefined);
+    if (name === undefined && subject.disk !== true)
+      throw new TestControlError('explain: specify a group, a topic, a transaction, or disk');
+    const cluster = controlClient(brokers, EXPLAIN_TIMEOUT_MS);
+    const named = name === undefined ? { disk: true } : { [name]: String(subject[name]) };
+    return explain(cluster, named as ExplainSubject).finally(() => cluster.close());
   }
 
   /** Unix milliseconds, as the brokers see them. */
@@ -420,7 +412,6 @@ export class TestControls implements Controlled {
     for (const disk of disks) disk.detach();
     await this.#quiet(disks);
     this.#disks.clear();
-    this.#history.clear();
     this.#clock.close();
     this.#clock.setAhead(name === null ? 0 : (this.#aheadMs.get(name) ?? 0));
     const floors = this.#ledger.seal();

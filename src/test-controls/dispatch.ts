@@ -1,9 +1,10 @@
 /** Dispatches a test command and its arguments to the controls, and returns a result for JSON. */
+
+import { counted } from '../text/counted';
 import { nearest } from '../text/suggest';
 import { type Kind, words } from './commands';
 import { TestControlError } from './common/errors';
 import type { TestControls } from './controls';
-import { counted } from './counted';
 
 const isTextOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
 

@@ -3,8 +3,8 @@ import { type Api, apis, type Fields } from '../../protocol';
 import type { BrokerConfig } from '../config/broker-config';
 import { releaseOf } from '../handlers/releases';
 import { checkTopicName } from '../metadata/topic-names';
+import { counted } from '../text/counted';
 import { infoOf } from './common/request-info';
-import { counted } from './counted';
 import type { Fault, FaultRule } from './fault-rule';
 
 const INT32_MAX = 2 ** 31 - 1;

@@ -7,12 +7,10 @@ import { isControlRequest } from './common/control-client';
 import { infoOf, type RequestInfo } from './common/request-info';
 import type { Fault } from './fault-rule';
 import type { Faults } from './faults';
-import type { History } from './history';
-import { FETCH_KEY, fetchedPartitions, PRODUCE_KEY, refusePartitions } from './partition-errors';
+import { FETCH_KEY, fetchedPartitions, refusePartitions } from './partition-errors';
 
 export interface FaultyOptions {
   readonly faults: Faults;
-  readonly history: History;
   readonly clock: MonotonicClock;
 }
 
@@ -21,33 +19,7 @@ type Reply = unknown;
 const SHARE_FETCH_KEY = 78;
 
 export function faultyHandlers(handlers: readonly Handler[], options: FaultyOptions): readonly Handler[] {
-  return handlers.map((handler) => {
-    const own = faulty(handler, options);
-    return handler.apiKey === PRODUCE_KEY ? noted(own, options) : own;
-  });
-}
-
-/** Records why records were rejected, without delaying the response. */
-function noted(handler: Handler, { history }: FaultyOptions): Handler {
-  const note = (clientId: string | null, { metadata }: BrokerServices, respond: Reply): void => {
-    const nameOfTopic = (topicId: string): string => metadata.image.topicsById.get(topicId)?.name ?? topicId;
-    if (typeof respond === 'object' && respond !== null)
-      history.refusedRecords(clientId, respond as Parameters<History['refusedRecords']>[1], nameOfTopic);
-  };
-  return {
-    ...handler,
-    handle: (body, context) => {
-      const handled = withPromise(handler.handle(body, context));
-      const { clientId } = context.header;
-      if (handled.response instanceof Promise)
-        handled.response.then(
-          (response) => note(clientId, context.broker, response),
-          () => {},
-        );
-      else note(clientId, context.broker, handled.response);
-      return handled;
-    },
-  };
+  return handlers.map((handler) => faulty(handler, options));
 }
 
 function faulty(handler: Handler, options: FaultyOptions): Handler {

@@ -11,7 +11,7 @@ import {
   type TopicPartition,
 } from '../client/offsets';
 import { Reader } from '../client/reader';
-import { counted } from './counted';
+import { counted } from '../text/counted';
 
 /** `state` describes what was seen, whether or not the condition holds. */
 export interface Observation {

@@ -85,7 +85,17 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'server',
   ],
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
-  client: ['protocol', 'protocol/batch', 'version', 'text', 'schema', 'host', 'host/node', 'security'],
+  client: [
+    'protocol',
+    'protocol/batch',
+    'version',
+    'text',
+    'schema',
+    'host',
+    'host/node',
+    'security',
+    'telemetry',
+  ],
   // Virtual time and fault injection. Wraps the host and the handlers, which know nothing of it.
   'test-controls': [
     ...ground,

@@ -1,9 +1,11 @@
 /** All commands except `start`, by name. Loaded on demand, to keep `start` fast. */
+
 import type { Argv } from 'yargs';
 import { aclCommand } from './acl';
 import { certificatesCommand, runCertificates } from './certificates';
 import { clusterCommand } from './cluster';
 import { consumeCommand, runConsume } from './consume';
+import { explainCommand, runExplain } from './explain';
 import { groupCommand } from './group';
 import { healthCommand, runHealth } from './health';
 import { logCommand } from './log';
@@ -37,6 +39,7 @@ const commands: Readonly<Record<string, Command>> = {
   consume: { declare: consumeCommand, run: runConsume },
   certificates: { declare: certificatesCommand, run: runCertificates },
   health: { declare: healthCommand, run: runHealth },
+  explain: { declare: explainCommand, run: runExplain },
   log: { declare: logCommand, run: null },
   stray: { declare: strayCommand, run: null },
   test: { declare: testCommand, run: null },

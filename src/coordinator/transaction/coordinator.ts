@@ -6,6 +6,7 @@ import { MemoryLimit } from '../../config/memory-limits';
 import type { Host, Timer } from '../../host/host';
 import type { Outcome, Rejection, RespondWhen } from '../../replicated/machine';
 import type { MachineLog } from '../../replicated/runtime';
+import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import { coordinatorErrorOf } from '../errors';
 import { inOrder } from '../in-order';
@@ -462,7 +463,10 @@ export class LocalTransactionCoordinator implements TransactionCoordinator {
       },
       ({ errorCode }) => {
         if (errorCode !== ErrorCode.NONE) return;
-        this.#options.logger.info(
+        logEvent(
+          this.#options.logger,
+          'info',
+          { kind: 'transaction', transaction: transactionalId },
           `The transaction of transactional id ${JSON.stringify(transactionalId)} was open for more than ${timeoutMs} ms and is aborted`,
         );
       },

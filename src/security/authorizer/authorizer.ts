@@ -1,5 +1,7 @@
 /** Authorizes requests like Kafka's StandardAuthorizer (KIP-801). */
+
 import type { BrokerConfig } from '../../config/broker-config';
+import { logEvent } from '../../telemetry/events';
 import type { Logger } from '../../telemetry/logger';
 import { type Principal, principalText, thisBroker } from '../principal';
 import { RefusedSettingError } from '../refused-setting';
@@ -31,6 +33,13 @@ export interface AuthorizerOptions {
   /** The current ACLs; the same object as long as they do not change. */
   rules(): AclSet;
 }
+
+/** The field of an event that names a resource of this type. */
+const EVENT_FIELDS: Readonly<Record<number, string>> = {
+  [Resource.topic]: 'topic',
+  [Resource.group]: 'group',
+  [Resource.transactionalId]: 'transaction',
+};
 
 const SUPPORTED_CLASS = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
@@ -111,8 +120,12 @@ export class Authorizer {
     name: string,
     rule: AclRule | null,
   ): void {
+    const field = EVENT_FIELDS[type];
     const resource = `${resourceNames[type]}:LITERAL:${name}`;
-    this.#options.logger.info(
+    logEvent(
+      this.#options.logger,
+      'info',
+      { kind: 'access-denied', principal, ...(field === undefined ? {} : { [field]: name }) },
       `Principal = ${principal} is Denied operation = ${operationNames[operation]} from host = ${host} on resource = ${resource} for request = ${request} based on rule ${rule === null ? 'DefaultDeny' : `of ${rule.principal}`}`,
     );
   }

@@ -2,6 +2,7 @@
  * The client with which the controls inspect their own brokers. It needs no socket or credentials, and faults and
  * recordings ignore its requests, so inspecting a broker does not change the outcome of a test.
  */
+
 import type { RunningBroker } from '../../broker/broker';
 import { Cluster } from '../../client/cluster';
 import type { Address } from '../../client/connection';
@@ -14,6 +15,7 @@ import {
 } from '../../config/in-process-listener';
 import type { RequestContext } from '../../handlers/handler';
 import { brokerCaller } from '../../security/principal';
+import { CONSOLE_CLIENT_ID } from '../../telemetry/reports';
 import { TestControlError } from './errors';
 
 const CLIENT_ID = 'pyralog-test-controls';
@@ -27,8 +29,10 @@ export function runningOf(brokers: readonly RunningBroker[]): readonly RunningBr
   return running;
 }
 
+/** The console counts too: an open page must not use up a fault or appear in a recording. */
 export const isControlRequest = ({ connection, header }: RequestContext): boolean =>
-  connection.listenerName === IN_PROCESS_LISTENER && header.clientId === CLIENT_ID;
+  connection.listenerName === IN_PROCESS_LISTENER &&
+  (header.clientId === CLIENT_ID || header.clientId === CONSOLE_CLIENT_ID);
 
 /** The caller closes the client. @param brokers  At least one, all running. */
 export function controlClient(brokers: readonly RunningBroker[], timeoutMs: number): Cluster {

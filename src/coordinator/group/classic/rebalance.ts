@@ -2,6 +2,7 @@
 
 import { ErrorCode } from '../../../../protocol';
 import { assert } from '../../../assert';
+import { logEvent } from '../../../telemetry/events';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
 import { aboveFloor } from '../epoch-floor';
@@ -50,8 +51,17 @@ function endSession(context: GroupContext, group: ClassicGroup, member: ClassicM
   // The next event of the group restarts the session or ends the wait.
   if (isAliveWaiting(member)) return nothingToWrite;
   removeMember(context, group, member);
-  context.logger.info(`Group ${group.groupId}: the session of member ${member.memberId} has ended.`);
-  return afterLoss(context, group, `the session of ${member.memberId} ended`);
+  logEvent(
+    context.logger,
+    'info',
+    { kind: 'member-left', group: group.groupId, clientId: member.clientId },
+    `Group ${group.groupId}: the session of member ${member.memberId} has ended.`,
+  );
+  return afterLoss(
+    context,
+    group,
+    `the session of ${member.memberId} ended after ${member.sessionTimeoutMs} ms without a heartbeat`,
+  );
 }
 
 export function expirePending(context: GroupContext, group: ClassicGroup, memberId: string): Step {
@@ -101,7 +111,12 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
   if (group.phase !== null) deadlines.cancel(group.phase);
   const isInitial = group.state === 'Empty';
   group.changeState('PreparingRebalance', context.nowMs());
-  logger.info(`Group ${group.groupId} rebalances after generation ${group.generationId}: ${reason}.`);
+  logEvent(
+    logger,
+    'info',
+    { kind: 'rebalance', group: group.groupId, epoch: group.generationId },
+    `Group ${group.groupId} rebalances after generation ${group.generationId}: ${reason}.`,
+  );
   if (isInitial) {
     group.hasNewMember = false;
     const delayMs = settings.initialRebalanceDelayMs;
@@ -147,7 +162,14 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   assert(group.state === 'PreparingRebalance');
   if (group.phase !== null) deadlines.cancel(group.phase);
   for (const member of [...group.members.values()]) {
-    if (member.parkedJoin === null && member.groupInstanceId === null) removeMember(context, group, member);
+    if (member.parkedJoin !== null || member.groupInstanceId !== null) continue;
+    removeMember(context, group, member);
+    logEvent(
+      logger,
+      'debug',
+      { kind: 'member-left', group: group.groupId, clientId: member.clientId },
+      `Group ${group.groupId}: member ${member.memberId} was removed, because it did not rejoin within the rebalance timeout.`,
+    );
   }
   if (!electLeader(group) && group.members.size > 0) {
     // Only static members are left, and none of them joined: they have until their sessions expire.
@@ -159,11 +181,21 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
   context.issuedIds?.note('groupEpoch', group.generationId);
   const { groupId, generationId } = group;
   if (group.members.size === 0) {
-    logger.info(`Group ${groupId} is empty as of generation ${generationId}.`);
+    logEvent(
+      logger,
+      'info',
+      { kind: 'group-stable', group: groupId, epoch: generationId },
+      `Group ${groupId} is empty as of generation ${generationId}.`,
+    );
     // If the write fails, a restart restores the removed members, whose sessions then expire.
     return { records: [groupRecord(group)], settled: () => {} };
   }
-  logger.info(`Group ${groupId} has generation ${generationId} with ${group.members.size} members.`);
+  logEvent(
+    logger,
+    'info',
+    { kind: 'group-stable', group: groupId, epoch: generationId },
+    `Group ${groupId} has generation ${generationId} with ${group.members.size} members.`,
+  );
   for (const member of group.members.values()) {
     member.isNew = false;
     renewSession(context, group, member);

@@ -6,6 +6,7 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
 import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
@@ -69,6 +70,17 @@ export function advance(
     if (mustAssign || hash !== group.topicsHash) {
       epoch = nextGroupEpoch(context, epoch);
       records.push(epochRecord(groupId, epoch, hash));
+      const cause = isNew
+        ? `${changed.memberId} joined`
+        : mustAssign
+          ? `the subscription or assignor of ${changed.memberId} changed`
+          : 'a subscribed topic was created, deleted or got more partitions';
+      logEvent(
+        context.logger,
+        'debug',
+        { kind: 'rebalance', group: groupId, epoch: group.epoch },
+        `Group ${groupId} rebalances after epoch ${group.epoch}: ${cause}.`,
+      );
     }
   }
 

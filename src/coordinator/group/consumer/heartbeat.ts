@@ -2,9 +2,11 @@
  * ConsumerGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its
  * assignment.
  */
+
 import { ErrorCode } from '../../../../protocol';
 import { randomUuid, uuidToBase64 } from '../../../metadata/topic-id';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import { ClassicGroup } from '../classic/group';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
@@ -46,7 +48,12 @@ function goodbye(
   if (left instanceof GroupError) return left;
   const { logger } = table.context;
   const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
-  logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
+  logEvent(
+    logger,
+    'info',
+    { kind: 'member-left', group: groupId },
+    `Group ${groupId}: member ${memberId} has left${forHowLong}.`,
+  );
   const response = {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -100,7 +107,13 @@ function stay(
     replayed: () => {
       const present = table.groups.get(groupId);
       if (!(present instanceof ConsumerGroup)) return;
-      if (memberEpoch === 0) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
+      if (memberEpoch === 0)
+        logEvent(
+          context.logger,
+          'info',
+          { kind: 'member-joined', group: groupId },
+          `Group ${groupId}: member ${memberId} has joined.`,
+        );
       if (found.isUpgrade) timeouts.scheduleTimeouts(table, present);
       timeouts.renewSession(table, present, member);
       if (advanced.hasMoved) timeouts.scheduleRevocation(table, present, member);
@@ -132,7 +145,12 @@ function groupFor(table: GroupTable, { groupId, memberEpoch }: ConsumerHeartbeat
   }
   const upgrade = upgraded(table.context, group);
   if (upgrade instanceof GroupError) return upgrade;
-  table.context.logger.info(`Group ${groupId} becomes a consumer group.`);
+  logEvent(
+    table.context.logger,
+    'info',
+    { kind: 'group', group: groupId },
+    `Group ${groupId} becomes a consumer group.`,
+  );
   // Its members learn of the rebalance when they retry.
   group.respondToWaiting(ErrorCode.REBALANCE_IN_PROGRESS);
   return { ...upgrade, isUpgrade: true };

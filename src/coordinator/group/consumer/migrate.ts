@@ -3,6 +3,7 @@
  * member with that protocol joins, and downgraded to a classic group when the last one leaves. In between,
  * its other members use the classic protocol with the consumer group.
  */
+
 import assert from 'node:assert/strict';
 import {
   type ConsumerProtocolAssignment,
@@ -14,6 +15,7 @@ import {
 } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import type { Assignment } from '../assignors/assignment';
 import { ClassicGroup } from '../classic/group';
 import { isUnfinished } from '../classic/kind';
@@ -197,7 +199,12 @@ export function writtenAssignment(
 export function startClassic({ context, groups }: GroupTable, groupId: string): void {
   const group = groups.get(groupId);
   if (!(group instanceof ClassicGroup)) return;
-  context.logger.info(`Group ${groupId} is a classic group again.`);
+  logEvent(
+    context.logger,
+    'info',
+    { kind: 'group', group: groupId },
+    `Group ${groupId} is a classic group again.`,
+  );
   for (const member of group.members.values()) renewSession(context, group, member);
   if (!isUnfinished(group)) return;
   const step = prepareRebalance(context, group, 'it was a consumer group before');

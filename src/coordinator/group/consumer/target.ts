@@ -1,7 +1,9 @@
 /** The target assignment of a consumer group for its current epoch. */
+
 import type { BrokerConfig } from '../../../config/broker-config';
 import { listElements } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { assignors } from '../assignors/assignors';
 import { inHashOrder, stringHash } from '../assignors/hash-order';
@@ -75,7 +77,10 @@ export function newTargets(
     targetRecord(group.groupId, memberId, target),
   );
   records.push(targetEpochRecord(group.groupId, epoch, nowMs));
-  context.logger.info(
+  logEvent(
+    context.logger,
+    'info',
+    { kind: 'group-stable', group: group.groupId, epoch },
     `Group ${group.groupId}: epoch ${epoch}, assigned by ${name} to ${members.size} members.`,
   );
   return { targets: assigned, records };

@@ -1,4 +1,5 @@
 import { ErrorCode } from '../../../../protocol';
+import { logEvent } from '../../../telemetry/events';
 import { type Change, type GroupContext, nothingToWrite, type Step } from '../context';
 import type { GroupTable } from '../group';
 import type { TimeoutKind } from './deadlines';
@@ -32,7 +33,14 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
 
   renewSession(table: GroupTable, group: Group, member: Member): void {
     const timeoutMs = this.#policy.sessionTimeoutMs(table.context, group.groupId, member);
-    this.expireAfter(table, group, member.memberId, 'session', timeoutMs, 'its session has ended');
+    this.expireAfter(
+      table,
+      group,
+      member.memberId,
+      'session',
+      timeoutMs,
+      `its session has ended after ${timeoutMs} ms without a heartbeat`,
+    );
   }
 
   /** Starts the revocation timeout, or cancels it if the member has nothing left to revoke. */
@@ -68,7 +76,12 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
   #expire(table: GroupTable, group: Group, memberId: string, reason: string): Step {
     const member = group.members.get(memberId);
     if (member === undefined || table.groups.get(group.groupId) !== group) return nothingToWrite;
-    table.context.logger.info(`Group ${group.groupId}: member ${memberId} was removed, because ${reason}.`);
+    logEvent(
+      table.context.logger,
+      'info',
+      { kind: 'member-left', group: group.groupId },
+      `Group ${group.groupId}: member ${memberId} was removed, because ${reason}.`,
+    );
     return {
       ...this.#policy.removeMember(table, group, member),
       settled: (errorCode) => {

@@ -6,6 +6,7 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import { NO_START } from '../../share-state/types';
 import { type Assignment, NOTHING, sameAssignment } from '../assignors/assignment';
 import type { Change, GroupContext } from '../context';
@@ -75,7 +76,12 @@ function goodbye(table: GroupTable, request: ShareHeartbeat): Change<HeartbeatRe
   if (!(group instanceof ShareGroup)) return unknownGroup(groupId);
   const member = knownMember(group, memberId, null);
   if (member instanceof GroupError) return member;
-  table.context.logger.info(`Group ${groupId}: member ${memberId} has left.`);
+  logEvent(
+    table.context.logger,
+    'info',
+    { kind: 'member-left', group: groupId },
+    `Group ${groupId}: member ${memberId} has left.`,
+  );
   const answer = { ...heartbeatError(ErrorCode.NONE, null), memberId, memberEpoch };
   return { ...removeMember(table.context, group, member), response: { answer, toBegin: null } };
 }
@@ -143,7 +149,13 @@ function stay(
     replayed: () => {
       const kept = table.groups.get(groupId);
       if (!(kept instanceof ShareGroup)) return;
-      if (memberEpoch === 0) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
+      if (memberEpoch === 0)
+        logEvent(
+          context.logger,
+          'info',
+          { kind: 'member-joined', group: groupId },
+          `Group ${groupId}: member ${memberId} has joined.`,
+        );
       timeouts.renewSession(table, kept, member);
       kept.checkedImage = image;
       if (toBegin !== null) kept.waitForStates(nowMs);

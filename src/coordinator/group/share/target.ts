@@ -1,5 +1,7 @@
 /** The target assignment of a share group for its current epoch. */
+
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { inCopiedOrder, stringHash } from '../assignors/hash-order';
 import { assignSimply } from '../assignors/simple';
@@ -57,6 +59,11 @@ export function newTargets(
     targetRecord(group.groupId, memberId, target),
   );
   records.push(targetEpochRecord(group.groupId, epoch, nowMs));
-  context.logger.info(`Group ${group.groupId}: epoch ${epoch}, assigned to ${members.size} members.`);
+  logEvent(
+    context.logger,
+    'info',
+    { kind: 'group-stable', group: group.groupId, epoch },
+    `Group ${group.groupId}: epoch ${epoch}, assigned to ${members.size} members.`,
+  );
   return { targets: assigned, records };
 }

@@ -1,6 +1,8 @@
 /** StreamsGroupHeartbeat: a member joins, renews its session, updates its metadata or leaves, and gets its tasks. */
+
 import { ErrorCode } from '../../../../protocol';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import type { Change } from '../context';
 import type { GroupTable } from '../group';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
@@ -63,7 +65,12 @@ function goodbye(
   const left = leave(table, group, request);
   if (left instanceof GroupError) return left;
   const forHowLong = memberEpoch === LEAVE_GROUP_STATIC_EPOCH ? ' temporarily' : '';
-  table.context.logger.info(`Group ${groupId}: member ${memberId} has left${forHowLong}.`);
+  logEvent(
+    table.context.logger,
+    'info',
+    { kind: 'member-left', group: groupId },
+    `Group ${groupId}: member ${memberId} has left${forHowLong}.`,
+  );
   return {
     records: left.records,
     response: { ...emptyResponse, memberId, memberEpoch },
@@ -112,7 +119,13 @@ function stay(
     replayed: () => {
       const present = table.groups.get(groupId);
       if (!(present instanceof StreamsGroup)) return;
-      if (isJoining) context.logger.info(`Group ${groupId}: member ${memberId} has joined.`);
+      if (isJoining)
+        logEvent(
+          context.logger,
+          'info',
+          { kind: 'member-joined', group: groupId },
+          `Group ${groupId}: member ${memberId} has joined.`,
+        );
       learn(present, request, advanced);
       present.softState.moveEndpoints(endpointsEpoch);
       timeouts.renewSession(table, present, advanced.member);

@@ -1,9 +1,11 @@
 /** The target assignment of a streams group for its current epoch. */
+
 import { ResourceType } from '../../../config/config-entry';
 import { groupConfigValue } from '../../../config/group-config';
 import { listElements } from '../../../config/keys';
 import { configsOf } from '../../../metadata/image';
 import type { MachineRecord } from '../../../replicated/machine';
+import { logEvent } from '../../../telemetry/events';
 import type { GroupContext } from '../context';
 import { groupSetting } from '../modern/settings';
 import { changedTargets, inAssignorOrder } from '../modern/target';
@@ -77,7 +79,10 @@ export function newTargets(
     targetRecord(groupId, memberId, target),
   );
   records.push(targetEpochRecord(groupId, epoch, nowMs));
-  context.logger.info(
+  logEvent(
+    context.logger,
+    'info',
+    { kind: 'group-stable', group: groupId, epoch },
     `Group ${groupId}: epoch ${epoch}, assigned by ${ASSIGNOR} to ${members.size} members.`,
   );
   return { targets, records };

@@ -1,0 +1,199 @@
+/** Makes the reports of `telemetry/reports.ts`, with the permissions of the client. */
+import type { DiskSpace } from '../../storage';
+import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
+import { principalText } from '../security/principal';
+import { PartitionTraffic } from '../telemetry/counters';
+import type { BrokerEvent } from '../telemetry/events';
+import type { EventQuery, GroupReport, PartitionReport, Reports, StatusReport } from '../telemetry/reports';
+import { version } from '../version';
+import { delayed } from './delayed';
+import type { RequestContext } from './handler';
+import { reportClients } from './report-clients';
+import { explainDisk, explainShares, explainTopic, ledReplicas } from './report-replicas';
+
+const EVENTS_DEFAULT = 200;
+const EVENTS_MAX = 1_000;
+/** A commit marker follows each transaction, and a few producers may end theirs together. */
+const NEAR_END_OFFSETS_MAX = 5;
+
+type Reporters = {
+  readonly [Name in keyof Reports]: (
+    query: Reports[Name]['query'],
+    context: RequestContext,
+  ) => Reports[Name]['report'] | Promise<Reports[Name]['report']>;
+};
+
+const seesCluster = ({ permissions }: RequestContext, operation: number = Operation.describe): boolean =>
+  permissions.sees(operation, Resource.cluster, CLUSTER_NAME);
+
+const diskSpace = ({ broker }: RequestContext): Promise<DiskSpace> =>
+  delayed((respond) =>
+    broker.host.disk.space(
+      respond((error, space) => (error === null ? space : { totalBytes: -1, usableBytes: -1 })),
+    ),
+  );
+
+const reporters: Reporters = {
+  events: reportEvents,
+  clients: ({ topic }, context) => (seesCluster(context) ? reportClients(topic, context) : null),
+  status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
+  partitions: reportPartitions,
+  groups: reportGroups,
+  'explain-topic': ({ topic }, context) => explainTopic(topic ?? '', context),
+  'explain-shares': ({ group }, context) => explainShares(group ?? '', context),
+  'explain-disk': async (_query, context) =>
+    seesCluster(context)
+      ? explainDisk(await diskSpace(context), context)
+      : [`broker ${context.broker.nodeId}: its disk usage needs Describe on the cluster`],
+};
+
+/** @param text  JSON: the query with the report's `name`. Returns null if it is not a valid query. */
+export async function report(text: Buffer, context: RequestContext): Promise<Buffer | null> {
+  const query = queryOf(text);
+  if (query === null) return null;
+  return Buffer.from(JSON.stringify(await reporters[query.name](query as never, context)));
+}
+
+function queryOf(text: Buffer): { readonly name: keyof Reports } | null {
+  try {
+    const { name, kinds, limit, ...names } = JSON.parse(text.toString());
+    const isValid =
+      typeof name === 'string' &&
+      Object.hasOwn(reporters, name) &&
+      (kinds === undefined || (Array.isArray(kinds) && kinds.length <= 100)) &&
+      (limit === undefined || (Number.isInteger(limit) && limit >= 0)) &&
+      Object.values(names).every((value) => typeof value === 'string');
+    return isValid ? { name, kinds, limit, ...names } : null;
+  } catch {
+    return null;
+  }
+}
+
+function reportEvents(query: EventQuery, context: RequestContext): BrokerEvent[] {
+  const { clientId, group, kinds, limit = EVENTS_DEFAULT, topic, transaction } = query;
+  const isAbout = (event: BrokerEvent, named: string | undefined, wanted: string | undefined): boolean =>
+    wanted === undefined || named === wanted || (event.kind === 'broker' && mentions(event.message, wanted));
+  return context.broker.events
+    .all()
+    .filter(
+      (event) =>
+        (kinds === undefined || kinds.includes(event.kind)) &&
+        (clientId === undefined || event.clientId === clientId) &&
+        isAbout(event, event.topic, topic) &&
+        isAbout(event, event.group, group) &&
+        isAbout(event, event.transaction, transaction) &&
+        seesEvent(event, context),
+    )
+    .slice(0, Math.min(limit, EVENTS_MAX));
+}
+
+/** Log lines name a partition as `orders-3`, and quote the ids of groups and transactions. */
+function mentions(message: string, name: string): boolean {
+  const at = message.indexOf(`${name}-`);
+  const isPartition =
+    at >= 0 && !/[\w.-]/.test(message[at - 1] ?? '') && /\d/.test(message[at + name.length + 1] ?? '');
+  return isPartition || message.includes(`"${name}"`);
+}
+
+function seesEvent(event: BrokerEvent, context: RequestContext): boolean {
+  const { connection, permissions } = context;
+  const { group, kind, principal, topic, transaction } = event;
+  const sees = (type: number, name: string | undefined): boolean =>
+    name === undefined || permissions.sees(Operation.describe, type, name);
+  if (!sees(Resource.topic, topic) || !sees(Resource.group, group)) return false;
+  if (!sees(Resource.transactionalId, transaction)) return false;
+  const isOwn = principal === principalText(connection.session.principal);
+  switch (kind) {
+    // The reason may quote a record.
+    case 'records-rejected':
+      return isOwn || permissions.sees(Operation.read, Resource.topic, topic!);
+    // A plain log line may name anything, so it is for those who can change ACLs.
+    case 'broker':
+      return seesCluster(context, Operation.alter);
+    case 'authentication-failed':
+    case 'access-denied':
+    case 'connection-closed':
+    case 'console-change':
+      return seesCluster(context);
+    default:
+      return true;
+  }
+}
+
+async function reportStatus(context: RequestContext): Promise<StatusReport> {
+  const { totalBytes, usableBytes } = await diskSpace(context);
+  const { counters, partitions, startedAtMs } = context.broker;
+  const traffic = new PartitionTraffic();
+  traffic.add(counters.deletedTraffic);
+  let logBytes = 0;
+  for (const partition of partitions.all()) {
+    traffic.add(partition.traffic);
+    logBytes += partition.sizeBytes;
+  }
+  const { bytesIn, bytesOut, messagesIn: recordsIn } = traffic;
+  const requests = counters.requests.reduce((sum, count) => sum + count, 0);
+  return {
+    version,
+    startedAtMs,
+    connections: counters.connectionsOpened - counters.connectionsClosed,
+    logBytes,
+    diskTotalBytes: totalBytes,
+    diskFreeBytes: usableBytes,
+    totals: { bytesIn, bytesOut, recordsIn, requests },
+  };
+}
+
+function reportPartitions({ topic }: { topic?: string }, context: RequestContext): PartitionReport[] {
+  return ledReplicas(topic, context).map((replica) => [
+    replica.topicName,
+    replica.index,
+    replica.startOffset,
+    replica.highWatermark,
+    replica.lastStableOffset,
+    replica.sizeBytes,
+    replica.log.segments.findLast(({ maxTimestamp }) => maxTimestamp >= 0)?.maxTimestamp ?? -1,
+  ]);
+}
+
+function reportGroups(
+  query: { topic?: string },
+  { broker, permissions }: RequestContext,
+): Promise<GroupReport[]> {
+  const { topicsByName } = broker.metadata.image;
+  const reports: GroupReport[] = [];
+  const positions: { report: GroupReport; topic: string; partition: number; offset: number; at: number }[] =
+    [];
+  const partitions: [topicId: string, index: number][] = [];
+  const known = new Map<string, number>();
+  for (const { groupId: group, memberCount: members, offsets, state, type } of broker.groups.views()) {
+    if (!permissions.sees(Operation.describe, Resource.group, group)) continue;
+    const topics = [...offsets.keys()].filter(
+      (topic) =>
+        (query.topic ?? topic) === topic && permissions.sees(Operation.describe, Resource.topic, topic),
+    );
+    // The offsets of a share group are elsewhere.
+    if (query.topic !== undefined && topics.length === 0 && type !== 'share') continue;
+    const report: GroupReport = { group, type, state, members, topics, lag: null, nearEnd: [] };
+    reports.push(report);
+    for (const topic of topics) {
+      const id = topicsByName.get(topic)?.id;
+      if (id === undefined) continue;
+      for (const [partition, { offset }] of offsets.get(topic)!) {
+        const key = `${id} ${partition}`;
+        if (!known.has(key)) known.set(key, partitions.push([id, partition]) - 1);
+        if (offset >= 0) positions.push({ report, topic, partition, offset, at: known.get(key)! });
+      }
+    }
+  }
+  const withLags = (ends: readonly number[]): GroupReport[] => {
+    for (const { at, offset, partition, report, topic } of positions) {
+      const end = ends[at]!;
+      if (end < 0) continue;
+      report.lag = (report.lag ?? 0) + Math.max(0, end - offset);
+      if (end > offset && end - offset <= NEAR_END_OFFSETS_MAX)
+        report.nearEnd.push([topic, partition, offset, end]);
+    }
+    return reports;
+  };
+  return delayed((respond) => broker.endOffsets(partitions, respond(withLags)));
+}

@@ -1,0 +1,111 @@
+/** What each client connection has sent and fetched. The request path only increments fields here. */
+
+/** Bytes of record batches between one connection and one topic. */
+export class TopicTraffic {
+  bytes = 0;
+  /** On the monotonic clock, as are all times here. */
+  atMs = 0;
+}
+
+/** Higher API keys are private or unknown, and not counted. */
+const API_KEYS = 96;
+/** For all open connections together. Further pairs of connection and topic are not counted. */
+const TOPIC_PAIRS_MAX = 50_000;
+const CLOSED_MAX = 500;
+const CLOSED_TOPIC_PAIRS_MAX = 10_000;
+const CLIENT_ID_LENGTH_MAX = 256;
+
+export class ClientActivity {
+  /** Of the last request; null before the first one. */
+  clientId: string | null = null;
+  atMs = 0;
+  /** By API key. */
+  readonly requests = new Float64Array(API_KEYS);
+  /** By API key: the responses that had an error code. */
+  errors: Map<number, { count: number; lastErrorCode: number }> | null = null;
+  /** By topic name. Look a topic up here first, and call `track` only if it is missing. */
+  writes: Map<string, TopicTraffic> | null = null;
+  reads: Map<string, TopicTraffic> | null = null;
+
+  constructor(
+    private readonly all: ClientActivities,
+    readonly openedMs: number,
+  ) {}
+
+  get topicPairs(): number {
+    return (this.writes?.size ?? 0) + (this.reads?.size ?? 0);
+  }
+
+  /** Copied if it is long, because a slice would keep the whole string in memory. */
+  get shortClientId(): string {
+    const id = this.clientId ?? '';
+    return id.length <= CLIENT_ID_LENGTH_MAX ? id : Buffer.from(id.slice(0, CLIENT_ID_LENGTH_MAX)).toString();
+  }
+
+  track(direction: 'writes' | 'reads', topic: string): TopicTraffic {
+    const { all } = this;
+    if (all.topicPairs >= TOPIC_PAIRS_MAX || !all.open.has(this)) return all.untracked;
+    all.topicPairs++;
+    const traffic = new TopicTraffic();
+    this[direction] ??= new Map();
+    this[direction].set(topic, traffic);
+    return traffic;
+  }
+
+  failed(apiKey: number, errorCode: number): void {
+    this.errors ??= new Map();
+    const errors = this.errors.get(apiKey) ?? { count: 0, lastErrorCode: 0 };
+    errors.count++;
+    errors.lastErrorCode = errorCode;
+    this.errors.set(apiKey, errors);
+  }
+}
+
+export interface ClientConnection {
+  readonly info: {
+    readonly listenerName: string;
+    readonly remoteAddress: string;
+    readonly localAddress: string;
+    readonly localPort: number;
+    readonly session: { readonly principal: { readonly type: string; readonly name: string } };
+  };
+  readonly software: { readonly name: string; readonly version: string } | null;
+}
+
+/** The open connections of a broker, and the last closed ones. */
+export class ClientActivities {
+  readonly open = new Map<ClientActivity, ClientConnection>();
+  /** Oldest first. */
+  readonly closed = new Map<ClientActivity, ClientConnection>();
+  /** Takes the counts that exceed the limit. */
+  readonly untracked = new TopicTraffic();
+  topicPairs = 0;
+  #closedTopicPairs = 0;
+
+  opened(connection: ClientConnection, nowMs: number): ClientActivity {
+    const activity = new ClientActivity(this, nowMs);
+    this.open.set(activity, connection);
+    return activity;
+  }
+
+  /** @param isKept  false for a connection that is of no further interest. */
+  close(activity: ClientActivity, isKept: boolean): void {
+    const connection = this.open.get(activity);
+    if (connection === undefined) return;
+    this.open.delete(activity);
+    this.topicPairs -= activity.topicPairs;
+    if (!isKept || activity.clientId === null) return;
+    activity.clientId = activity.shortClientId;
+    // Only these fields, so that the connection and its buffers can be collected.
+    const { listenerName, localAddress, localPort, remoteAddress, session } = connection.info;
+    const { principal } = session;
+    const info = { listenerName, localAddress, localPort, remoteAddress, session: { principal } };
+    this.closed.set(activity, { info, software: connection.software });
+    this.#closedTopicPairs += activity.topicPairs;
+    for (const oldest of this.closed.keys()) {
+      if (this.closed.size <= CLOSED_MAX && this.#closedTopicPairs <= CLOSED_TOPIC_PAIRS_MAX) break;
+      this.closed.delete(oldest);
+      this.#closedTopicPairs -= oldest.topicPairs;
+    }
+  }
+}

@@ -1,0 +1,126 @@
+/** What happened on one broker and why: a bounded history in memory, for `explain` and the console. */
+import type { Logger } from './logger';
+
+export type EventKind =
+  | 'rebalance'
+  | 'group-stable'
+  | 'member-joined'
+  | 'member-left'
+  | 'group'
+  | 'records-rejected'
+  | 'leader-changed'
+  | 'transaction'
+  | 'authentication-failed'
+  | 'access-denied'
+  | 'connection-closed'
+  | 'console-change'
+  /** Any other log line. */
+  | 'broker';
+
+/** What an event is about. It decides who may see the event. */
+export interface EventSubject {
+  readonly kind: EventKind;
+  readonly group?: string;
+  readonly topic?: string;
+  readonly partition?: number;
+  readonly transaction?: string;
+  readonly clientId?: string;
+  readonly principal?: string;
+  /** The generation or epoch of a group, or the leader epoch. */
+  readonly epoch?: number;
+}
+
+export interface BrokerEvent extends EventSubject {
+  /** Of the last occurrence. */
+  readonly atMs: number;
+  readonly nodeId: number;
+  readonly level: 'info' | 'warn' | 'error';
+  readonly message: string;
+  readonly count: number;
+}
+
+export type EventLevel = 'debug' | 'info' | 'warn' | 'error';
+
+/** Logs a line, and records it as an event whatever the log level. `fields` go to the log only. */
+export function logEvent(
+  logger: Logger,
+  level: EventLevel,
+  subject: EventSubject,
+  message: string,
+  fields?: object,
+): void {
+  if (logger.event !== undefined) logger.event(level, subject, message, fields);
+  else if (fields === undefined) logger[level](message);
+  else logger[level](fields, message);
+}
+
+/** The limits hold for each kind, so that a flood of one kind does not displace the others. */
+const EVENTS_MAX = 500;
+const CHARACTERS_MAX = 128 * 1024;
+const MESSAGE_LENGTH_MAX = 500;
+
+/** A client can repeat these at will, so equal ones are merged. The others form timelines. */
+const MERGED: readonly EventKind[] = [
+  'records-rejected',
+  'leader-changed',
+  'authentication-failed',
+  'access-denied',
+  'connection-closed',
+  'broker',
+];
+const FAILURES: readonly EventKind[] = ['records-rejected', 'access-denied'];
+
+interface Entry {
+  readonly event: BrokerEvent;
+  readonly sequence: number;
+  readonly characters: number;
+}
+
+export class EventLog {
+  /** The entries of a kind are in the order of their last occurrence. */
+  readonly #rings = new Map<EventKind, { entries: Map<string | number, Entry>; characters: number }>();
+  #sequence = 0;
+
+  constructor(
+    private readonly nodeId: number,
+    private readonly nowMs: () => number,
+  ) {}
+
+  add(level: EventLevel, subject: EventSubject, text: string): void {
+    const { clientId = '', group = '', kind, principal = '', topic = '', transaction = '' } = subject;
+    // Copied, because a slice would keep the whole string in memory.
+    const message =
+      text.length <= MESSAGE_LENGTH_MAX ? text : `${Buffer.from(text.slice(0, MESSAGE_LENGTH_MAX))}…`;
+    const ring = this.#rings.get(kind) ?? { entries: new Map<string | number, Entry>(), characters: 0 };
+    this.#rings.set(kind, ring);
+    const { entries } = ring;
+    const sequence = this.#sequence++;
+    const description = [message, topic, group, transaction, clientId, principal].join('\0');
+    const key = MERGED.includes(kind) ? description : sequence;
+    const earlier = entries.get(key);
+    const event: BrokerEvent = {
+      ...subject,
+      atMs: this.nowMs(),
+      nodeId: this.nodeId,
+      level: FAILURES.includes(kind) ? 'warn' : level === 'debug' ? 'info' : level,
+      message,
+      count: (earlier?.event.count ?? 0) + 1,
+    };
+    if (earlier === undefined) ring.characters += description.length;
+    else entries.delete(key);
+    entries.set(key, { event, sequence, characters: description.length });
+    while (entries.size > EVENTS_MAX || ring.characters > CHARACTERS_MAX) {
+      const [oldest, { characters }] = entries.entries().next().value!;
+      entries.delete(oldest);
+      ring.characters -= characters;
+    }
+  }
+
+  /** Newest first. */
+  all(): BrokerEvent[] {
+    return [...this.#rings.values()]
+      .flatMap(({ entries }) => [...entries.values()])
+      .sort((left, right) => right.sequence - left.sequence)
+      .map(({ event }) => event);
+  }
+}

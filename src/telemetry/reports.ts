@@ -1,0 +1,91 @@
+/**
+ * What only one broker knows, as JSON in Pyralog's tagged fields of DescribeCluster. A broker reports on itself, and
+ * only what the client may see. Brokers of several versions share these types: add fields, and change none.
+ */
+import type { BrokerEvent, EventKind } from './events';
+
+/** The id of the console's own clients, which reports leave out. */
+export const CONSOLE_CLIENT_ID = 'pyralog-console';
+
+export interface Reports {
+  events: { query: EventQuery; report: BrokerEvent[] };
+  /** null without Describe on the cluster, as is `status`. */
+  clients: { query: { topic?: string }; report: ConnectionsReport[] | null };
+  status: { query: object; report: StatusReport | null };
+  /** The partitions that the broker leads. */
+  partitions: { query: { topic?: string }; report: PartitionReport[] };
+  /** The groups that the broker coordinates; with `topic`, only their lag in that topic. */
+  groups: { query: { topic?: string }; report: GroupReport[] };
+  'explain-topic': { query: { topic: string }; report: [partition: number, lines: string[]][] };
+  'explain-shares': {
+    query: { group: string };
+    report: [topic: string, partition: number, lines: string[]][];
+  };
+  'explain-disk': { query: object; report: string[] };
+}
+
+export interface EventQuery {
+  topic?: string;
+  group?: string;
+  transaction?: string;
+  clientId?: string;
+  kinds?: readonly EventKind[];
+  limit?: number;
+}
+
+/** The connections with one client id, principal and address. */
+export interface ConnectionsReport {
+  clientId: string;
+  principal: string;
+  address: string;
+  software: string | null;
+  connections: number;
+  brokers: number[];
+  advertised: string[];
+  firstSeenMs: number;
+  lastSeenMs: number;
+  requests: { api: string; count: number; errors: number; lastError: string | null }[];
+  writes: TrafficReport[];
+  reads: TrafficReport[];
+}
+
+export interface TrafficReport {
+  topic: string;
+  bytes: number;
+  lastAtMs: number;
+}
+
+export interface StatusReport {
+  version: string;
+  startedAtMs: number;
+  connections: number;
+  logBytes: number;
+  /** -1: unknown. */
+  diskTotalBytes: number;
+  diskFreeBytes: number;
+  /** Since the start. */
+  totals: { bytesIn: number; bytesOut: number; recordsIn: number; requests: number };
+}
+
+/** `lastWriteMs` is the largest timestamp in the newest segment that has records, or -1. */
+export type PartitionReport = [
+  topic: string,
+  partition: number,
+  startOffset: number,
+  highWatermark: number,
+  lastStableOffset: number,
+  sizeBytes: number,
+  lastWriteMs: number,
+];
+
+export interface GroupReport {
+  group: string;
+  type: 'classic' | 'consumer' | 'share' | 'streams';
+  state: string;
+  members: number;
+  topics: string[];
+  /** null: the group has no offsets, or the ends of its partitions are unknown. */
+  lag: number | null;
+  /** The partitions in which so little is left that it may be only transaction markers. */
+  nearEnd: [topic: string, partition: number, offset: number, endOffset: number][];
+}
