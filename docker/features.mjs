@@ -13,6 +13,7 @@ const FORMATS = {
 };
 const APIS = 'src/apis/apis.ts';
 const STANDALONE = 'src/standalone/standalone.ts';
+const CONSOLE = 'src/console/console.ts';
 const BROKER = 'src/cli/start/start.ts';
 
 /** Where an import of a project file leads, relative to the root; null for other imports. */
@@ -31,12 +32,15 @@ const linkFeatures = (root, features) => ({
   name: 'link-features',
   setup({ onLoad, onResolve }) {
     // Only these names can lead to a feature; a callback for every import would slow the build.
-    onResolve({ filter: /^\..*\/(?:apis|standalone|avro|protobuf|json-schema|index)$/ }, (request) => {
-      const source = sourceOf(root, request);
-      if (!features.has(source) || request.kind === 'entry-point') return null;
-      if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
-      return { errors: [{ text: `${source} is a bundle of its own: load it with import()` }] };
-    });
+    onResolve(
+      { filter: /^\..*\/(?:apis|console|standalone|avro|protobuf|json-schema|index)$/ },
+      (request) => {
+        const source = sourceOf(root, request);
+        if (!features.has(source) || request.kind === 'entry-point') return null;
+        if (request.kind === 'dynamic-import') return { path: source, namespace: 'feature' };
+        return { errors: [{ text: `${source} is a bundle of its own: load it with import()` }] };
+      },
+    );
     onLoad({ filter: /^/, namespace: 'feature' }, ({ path }) => {
       const { name, borrowed } = features.get(path);
       const files = [...borrowed];
@@ -97,7 +101,7 @@ async function buildFeature(name, entry, isBorrowed, options) {
 
 /** The source files of the broker, without those of features. */
 async function modulesOfBroker(root) {
-  const empty = [APIS, STANDALONE, ...Object.values(FORMATS)].map((entry) => [
+  const empty = [APIS, CONSOLE, STANDALONE, ...Object.values(FORMATS)].map((entry) => [
     entry,
     { name: '', borrowed: [] },
   ]);
@@ -130,6 +134,7 @@ export async function buildFeatures(shared) {
     STANDALONE,
     await buildFeature('standalone', STANDALONE, (file) => ofBroker.has(file), options),
   );
+  features.set(CONSOLE, await buildFeature('console', CONSOLE, (file) => ofBroker.has(file), options));
   const results = [...features.values()].map(({ result }) => result);
   return { plugin, results: [...results, await buildPage(shared)] };
 }

@@ -3,9 +3,11 @@
  * Pyralog inside a Node program: `import { Broker } from 'pyralog'`. Programs see only the declarations
  * generated from this file, so public ones must not refer to types of other files.
  */
+
 import { addressText } from '../protocol';
 import { EmbeddedNodes, InvalidOptionsError } from './embedded/nodes';
 import { type AdminServer, startAdmin } from './http/server';
+import { loadConsole } from './launch/console';
 import { TestControls } from './test-controls/controls';
 import { say as sayTo } from './test-controls/dispatch';
 
@@ -288,7 +290,7 @@ export class Broker {
       const { config, logger } = nodes.brokers[0]!.services;
       return new Broker(
         nodes,
-        await startAdmin(at, () => nodes.brokers, { config, logger, tests: endpoint }),
+        await startAdmin(at, () => nodes.brokers, { config, logger, tests: endpoint, loadConsole }),
         controls,
       );
     } catch (error) {

@@ -36,6 +36,8 @@ export function checkBrokerTogether(value: (key: string) => string | null): stri
     );
   }
   problems.push(...directNetworksProblems(value(DIRECT_NETWORKS) ?? ''));
+  const proxies = 'console.trusted.proxies';
+  problems.push(...directNetworksProblems(value(proxies) ?? '', proxies));
   const drained = value(DRAINED_BROKERS) ?? '';
   if (!listElements(drained).every((id) => /^\d+$/.test(id)))
     problems.push(`Invalid value ${drained} for configuration ${DRAINED_BROKERS}: expected broker ids`);

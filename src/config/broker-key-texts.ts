@@ -46,6 +46,8 @@ config.providers Names of the providers that resolve variables in settings.
 connection.failed.authentication.delay.ms Delay before a connection that failed authentication is closed.
 connections.max.idle.ms Idle time after which a connection is closed; negative for never.
 connections.max.reauth.ms Age at which an authenticated connection must authenticate again; 0 for never.
+console.mode Whether the admin port serves the console. auto is on, unless clients need a certificate or a token, or admin.token is set and the console has no login.
+console.trusted.proxies IPv4 addresses or CIDR ranges of proxies that may reach the console of a broker with TLS, SASL or only loopback listeners.
 controlled.shutdown.enable Whether a stop hands leadership over first.
 controller.listener.names Names of the listeners for cluster metadata; clients cannot use them.
 controller.performance.always.log.threshold.ms Duration from which a controller event is logged.

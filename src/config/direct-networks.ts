@@ -28,12 +28,12 @@ export function parseRange(text: string): Range | null {
   return { isExcluded: not === '!', first: value - (value % size), size };
 }
 
-export function directNetworksProblems(value: string): readonly string[] {
+export function directNetworksProblems(value: string, key = DIRECT_NETWORKS): readonly string[] {
   return listElements(value)
     .filter((text) => parseRange(text) === null)
     .map(
       (text) =>
-        `Invalid value ${text} for configuration ${DIRECT_NETWORKS}: expected an IPv4 address or CIDR range, with ! in front to exclude it`,
+        `Invalid value ${text} for configuration ${key}: expected an IPv4 address or CIDR range, with ! in front to exclude it`,
     );
 }
 

@@ -27,7 +27,7 @@ const unsupported: ReadonlyMap<string, readonly [reason: string, accepted?: RegE
 const RESTRICTING = new RegExp(
   `^(?:${[
     'authorizer\\.class\\.name|allow\\.everyone\\.if\\.no\\.acl\\.found|admin\\.(?:token|allowed\\.hosts)',
-    '(?:registry|rest)\\.security\\.(?:listener|protocol)|http\\.allowed\\.hosts',
+    '(?:registry|rest)\\.security\\.(?:listener|protocol)|http\\.allowed\\.hosts|console\\.mode',
     'ssl\\.(?:client\\.auth|enabled\\.protocols|cipher\\.suites|principal\\.mapping\\.rules)',
     'ssl\\.truststore\\.(?:location|certificates)',
     'sasl\\.(?:enabled\\.mechanisms|server\\..*)',

@@ -1,4 +1,5 @@
 /** The admin port: an HTTP server for the routes of `router.ts`. */
+
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import type { RunningBroker } from '../broker/broker';
@@ -6,6 +7,7 @@ import type { BrokerConfig } from '../config/broker-config';
 import type { Logger } from '../telemetry/logger';
 import { type AccessPolicy, adminTokenOf, checkPermissions } from './auth';
 import { clientFor } from './client';
+import { type ConsoleServer, consolePolicyOf } from './console-policy';
 import { hostPolicyOf } from './host-check';
 import { listenAtAll, portOf } from './listen';
 import { ProcessWatch } from './metrics/process-metrics';
@@ -30,7 +32,17 @@ export interface AdminOptions {
   readonly logger: Logger;
   /** null without --test-controls. */
   readonly tests: TestEndpoint | null;
+  /** Called at the first request for the console. Without it the port has none. */
+  readonly loadConsole?: LoadConsole;
 }
+
+export interface ConsoleContext
+  extends Pick<RouteContext, 'brokers' | 'tests'>,
+    Pick<AccessPolicy, 'hosts' | 'token'> {
+  readonly logger: Logger;
+}
+
+export type LoadConsole = (context: ConsoleContext) => Promise<ConsoleServer>;
 
 /**
  * @param brokers  The brokers of this process; empty until they serve. Health and most metrics are the first one's.
@@ -39,7 +51,7 @@ export interface AdminOptions {
 export async function startAdmin(
   at: { readonly host: string; readonly port: number },
   brokers: () => readonly RunningBroker[],
-  { config, logger, tests }: AdminOptions,
+  { config, loadConsole, logger, tests }: AdminOptions,
 ): Promise<AdminServer> {
   // Loaded only if the admin port is enabled.
   const { createServer } = require('node:http') as typeof import('node:http');
@@ -54,8 +66,20 @@ export async function startAdmin(
       return broker === undefined ? null : clientFor(broker, caller, options);
     },
   };
+  let loading: Promise<ConsoleServer> | null = null;
+  const listener = (request: IncomingMessage, response: ServerResponse): void => {
+    if (loadConsole === undefined || !isForConsole(request, brokers()))
+      return void serve(context, logger, request, response);
+    loading ??= loadConsole({ ...context, logger });
+    loading
+      .then((loaded) => loaded.serve(request, response))
+      .catch((error: Error) => {
+        logger.error({ error: error.stack }, 'The console failed');
+        response.destroy();
+      });
+  };
   const servers = await listenAtAll(at, () => {
-    const server = createServer((request, response) => void serve(context, logger, request, response));
+    const server = createServer(listener);
     server.maxConnections = CONNECTIONS_MAX;
     server.requestTimeout = 10_000;
     return server;
@@ -68,6 +92,17 @@ export async function startAdmin(
       await Promise.all(servers.map(close));
     },
   };
+}
+
+/** `/` is the page for a browser, and stays the list of paths for other clients. */
+function isForConsole(
+  { headers, method, url = '' }: IncomingMessage,
+  [broker]: readonly RunningBroker[],
+): boolean {
+  if (url.startsWith('/console/')) return true;
+  const isPage =
+    method === 'GET' && /^\/(?:\?|$)/.test(url) && headers.accept?.includes('text/html') === true;
+  return isPage && (broker === undefined || consolePolicyOf(broker.services).isOn);
 }
 
 function close(server: Server): Promise<void> {

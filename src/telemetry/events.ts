@@ -1,5 +1,4 @@
 /** What happened on one broker and why: a bounded history in memory, for `explain` and the console. */
-import type { Logger } from './logger';
 
 export type EventKind =
   | 'rebalance'
@@ -41,9 +40,16 @@ export interface BrokerEvent extends EventSubject {
 
 export type EventLevel = 'debug' | 'info' | 'warn' | 'error';
 
+type Log = { (message: string): void; (fields: object, message: string): void };
+
+export interface EventLogger extends Readonly<Record<EventLevel, Log>> {
+  /** Call it through `logEvent`. Absent where no events are kept. */
+  event?(level: EventLevel, subject: EventSubject, message: string, fields?: object): void;
+}
+
 /** Logs a line, and records it as an event whatever the log level. `fields` go to the log only. */
 export function logEvent(
-  logger: Logger,
+  logger: EventLogger,
   level: EventLevel,
   subject: EventSubject,
   message: string,

@@ -2,19 +2,11 @@
 
 import { pino } from 'pino';
 import { printable } from '../text/printable';
-import type { EventLevel, EventSubject } from './events';
+import type { EventLogger } from './events';
 import { type LineTarget, LogOutput } from './output';
 
-type Log = { (message: string): void; (fields: object, message: string): void };
-
 /** The part of pino that the broker uses. Tests replace it. */
-export interface Logger {
-  readonly debug: Log;
-  readonly info: Log;
-  readonly warn: Log;
-  readonly error: Log;
-  /** Call it through `logEvent`. Absent where no events are kept. */
-  event?(level: EventLevel, subject: EventSubject, message: string, fields?: object): void;
+export interface Logger extends EventLogger {
   child(bindings: Record<string, string | number>): Logger;
 }
 

@@ -29,6 +29,7 @@ const mayWait = [
   'src/data-dir/',
   'src/broker/',
   'src/apis/',
+  'src/console/',
   'src/registry/',
   'src/rest/',
 ];
@@ -39,7 +40,7 @@ export const bans: readonly Ban[] = [
     instead: 'take host.monotonic or host.brokerTime',
     pattern: /\bDate\.now\b|\bnew Date\(\s*\)|\bperformance\.now\b|\bhrtime\b|\bprocess\.uptime\b/g,
     where: product,
-    except: ['src/host/node/host.ts', 'src/rest/', page, ...worldFiles.main],
+    except: ['src/host/node/host.ts', 'src/rest/', 'src/console/test-controls.ts', page, ...worldFiles.main],
     bad: [
       'const nowMs = Date.now();',
       'const at = new Date();',

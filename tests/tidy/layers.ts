@@ -143,6 +143,21 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'broker',
     'http',
   ],
+  // The server side of the console, over the client with the user's permissions; a bundle of its own.
+  console: [
+    ...ground,
+    'text',
+    'schema',
+    'security',
+    'client',
+    'metadata',
+    'handlers',
+    'broker',
+    'http',
+    'registry',
+    'rest',
+    'apis',
+  ],
   // The registry or the HTTP API without a broker, over the client.
   standalone: [...ground, 'host/node', 'security', 'client', 'schema', 'registry', 'rest', 'http', 'apis'],
   // Inspection, backup and recovery of the data directory of a stopped broker.
@@ -172,6 +187,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'client',
     'broker',
     'apis',
+    'http',
+    'console',
     'data-dir',
   ],
   embedded: [
@@ -308,7 +325,7 @@ export const worldFiles = {
     'src/data-dir/recover.ts',
     'src/client/',
   ],
-  http: ['src/http/', 'src/apis/'],
+  http: ['src/http/', 'src/apis/', 'src/console/'],
 } as const;
 
 /** Runs in a browser tab, which has its own clock, timers and state. */

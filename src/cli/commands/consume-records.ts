@@ -3,10 +3,11 @@ import { type Cluster, pause, type Topic } from '../../client/cluster';
 import { GroupMember, HEARTBEAT_INTERVAL_MS } from '../../client/group-member';
 import { committedOffsets } from '../../client/groups';
 import { latestTimestamp, listOffsets } from '../../client/offsets';
+import type { Point } from '../../client/points';
 import { type Position, Reader, type ReadRecord } from '../../client/reader';
 import { OutageRetry } from './outage-retry';
 import { readersOfOutput } from './pipe-readers';
-import { offsetsAt, type Point } from './points';
+import { offsetsAt } from './points';
 import { chosenPartitions } from './topic';
 
 export interface Consuming {

@@ -1,6 +1,7 @@
 /** `pyralog consume TOPIC...`: prints records, with a group or without one. */
 import type { Argv } from 'yargs';
 import type { ReadRecord } from '../../client/reader';
+import { recordJson } from '../../client/record-lines';
 import type { RegistrySchemas } from '../../client/registry-schemas';
 import { isRegistrySetting } from '../../client/registry-settings';
 import type { JsonStyle } from '../../schema/format';
@@ -9,7 +10,7 @@ import { consumeRecords, Ending } from './consume-records';
 import { type OnUndecodable, RecordDecoder } from './decode-records';
 import { ArgumentError, tell, write } from './output';
 import { POINT_HELP, parsePoint } from './points';
-import { FORMAT_HELP, recordFormat, recordJson } from './record-format';
+import { FORMAT_HELP, recordFormat } from './record-format';
 import { namesRegistry, type RegistryArguments, withRegistry, withRegistryOptions } from './registry-options';
 import { inSession, type Session, type SessionArguments, withSessionOptions } from './session';
 

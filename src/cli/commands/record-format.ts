@@ -1,6 +1,6 @@
 /** Output formats of `consume`: `%` placeholders as in kcat and rpk, or JSON. */
 import type { ReadRecord } from '../../client/reader';
-import { printable, printableJson } from '../../text/printable';
+import { printable } from '../../text/printable';
 import { ArgumentError } from './output';
 
 export const FORMAT_HELP =
@@ -69,25 +69,4 @@ export function recordFormat(format: string, isForTerminal = false): (record: Re
         return typeof text === 'string' ? Buffer.from(text) : text;
       }),
     );
-}
-
-/** One line of JSON. Bytes that are not UTF-8 are in base64 under `keyBase64`, `valueBase64`. */
-export function recordJson(record: ShownRecord): string {
-  const { topic, partition, offset, timestamp, headers } = record;
-  const members = (object: object): string => JSON.stringify(object).slice(1, -1);
-  // Decoded JSON is inserted as text, which keeps every digit of its numbers.
-  const json = [
-    members({ topic, partition, offset, timestamp }),
-    record.isKeyJson ? `"key":${record.key}` : members(bytesJson('key', record.key)),
-    record.isValueJson ? `"value":${record.value}` : members(bytesJson('value', record.value)),
-    members({ headers: headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) })) }),
-  ];
-  return `{${printableJson(json.join(','))}}\n`;
-}
-
-function bytesJson(name: string, bytes: Buffer | null): Record<string, string | null> {
-  if (bytes === null) return { [name]: null };
-  const text = bytes.toString('utf8');
-  const isText = !text.includes('\ufffd') || Buffer.from(text).equals(bytes);
-  return isText ? { [name]: text } : { [`${name}Base64`]: bytes.toString('base64') };
 }

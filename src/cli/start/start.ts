@@ -7,9 +7,11 @@ import { addressText } from '../../../protocol';
 import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { adminHostOf } from '../../http/auth';
+import { consolePolicyOf } from '../../http/console-policy';
 import { type AdminServer, startAdmin } from '../../http/server';
 import type { TestEndpoint } from '../../http/test-controls';
 import { ApiPorts, type WithApis } from '../../launch/apis';
+import { loadConsole } from '../../launch/console';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
 import type { Seeding } from '../../launch/seed/seeding';
 import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
@@ -155,7 +157,8 @@ export async function start(args: ServiceArguments): Promise<void> {
       );
       if (options.env !== undefined) logger.info(kafkaStartupMessages(nodeId));
     }
-    await admin.open();
+    const adminServer = await admin.open();
+    if (adminServer !== null) announceConsole(adminServer, started[0]!, logger);
     if (index > 0) reportServing();
     await seedLater(seeding);
   } catch (error) {
@@ -248,35 +251,45 @@ function adminOf(
   exit: Exit,
   brokers: () => readonly RunningBroker[],
   endpoint: TestEndpoint | null,
-): { open(): Promise<void> } {
+): { open(): Promise<AdminServer | null> } {
   const firstPort = config.int('admin.port');
   // Each process has its own metrics.
   const port = firstPort > 0 ? firstPort + ownIndex() : firstPort;
   const host = adminHostOf(config);
-  const open = async (): Promise<void> => {
+  const open = async (): Promise<AdminServer | null> => {
     try {
       const admin: AdminServer = await startAdmin({ host, port }, brokers, {
         config,
         logger,
         tests: endpoint,
+        loadConsole,
       });
       logger.info(`Health and metrics on ${addressText(admin)}`);
+      return admin;
     } catch (error) {
       if (isNeeded) fail(error, logger, exit);
       else
         logger.info(
           `${(error as Error).message}; the admin port is off. Choose another with --admin-port N.`,
         );
+      return null;
     }
   };
-  let opening: Promise<void> | null = null;
+  let opening: Promise<AdminServer | null> | null = null;
   return {
     open: () => {
-      if (port < 0) return Promise.resolve();
+      if (port < 0) return Promise.resolve(null);
       opening ??= open();
       return opening;
     },
   };
+}
+
+function announceConsole({ host, port }: AdminServer, { services }: RunningBroker, logger: Logger): void {
+  const policy = consolePolicyOf(services);
+  const address = addressText({ host: host === '0.0.0.0' || host === '::' ? 'localhost' : host, port });
+  if (policy.isOn) logger.info(`Console on http://${address}`);
+  else logger.info(`The console is off: ${policy.reason}`);
 }
 
 type Stoppable = Pick<RunningBroker, 'stop'>;

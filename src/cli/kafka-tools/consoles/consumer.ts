@@ -1,9 +1,9 @@
 /** `kafka-console-consumer`: prints records of topics. */
 import type { Cluster } from '../../../client/cluster';
 import { AuthenticationError, ResponseError } from '../../../client/errors';
+import type { Point } from '../../../client/points';
 import type { ReadRecord } from '../../../client/reader';
 import { type Consuming, consumeRecords, Ending } from '../../commands/consume-records';
-import type { Point } from '../../commands/points';
 import { exceptionText, JavaError, traceText } from '../java/errors';
 import { choiceOf, isEnabled, warnOfUnapplied } from '../shell/client-settings';
 import {

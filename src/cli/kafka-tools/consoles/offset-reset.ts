@@ -1,7 +1,7 @@
 /** `auto.offset.reset`: where the console consumer starts without a committed offset. */
 import type { Cluster } from '../../../client/cluster';
 import { committedOffsets } from '../../../client/groups';
-import type { Point } from '../../commands/points';
+import type { Point } from '../../../client/points';
 import { JavaError } from '../java/errors';
 import { durationOf } from '../java/time';
 import { CONFIG_EXCEPTION } from '../shell/connect';

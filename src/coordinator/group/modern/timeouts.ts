@@ -33,14 +33,7 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
 
   renewSession(table: GroupTable, group: Group, member: Member): void {
     const timeoutMs = this.#policy.sessionTimeoutMs(table.context, group.groupId, member);
-    this.expireAfter(
-      table,
-      group,
-      member.memberId,
-      'session',
-      timeoutMs,
-      `its session has ended after ${timeoutMs} ms without a heartbeat`,
-    );
+    this.expireAfter(table, group, member.memberId, 'session', timeoutMs, 'its session has ended');
   }
 
   /** Starts the revocation timeout, or cancels it if the member has nothing left to revoke. */
@@ -69,7 +62,13 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
     reason: string,
   ): void {
     group.deadlines.set(table.context, memberId, kind, delayMs, () =>
-      this.#expire(table, group, memberId, reason),
+      // The text is built only on expiry, because every heartbeat renews the session.
+      this.#expire(
+        table,
+        group,
+        memberId,
+        kind === 'session' ? `${reason} after ${delayMs} ms without a heartbeat` : reason,
+      ),
     );
   }
 

@@ -2,8 +2,9 @@
 import { LineSplitter } from '../../../../src/cli/commands/lines';
 import { errorText, jsonText, tableText } from '../../../../src/cli/commands/output';
 import { parsePoint } from '../../../../src/cli/commands/points';
-import { recordFormat, recordJson, unescaped } from '../../../../src/cli/commands/record-format';
+import { recordFormat, unescaped } from '../../../../src/cli/commands/record-format';
 import { parsePairs, parsePartitions } from '../../../../src/cli/commands/session';
+import { recordJson } from '../../../../src/client/record-lines';
 
 const nowMs = Date.parse('2026-05-01T12:00:00Z');
 

@@ -1,0 +1,240 @@
+/** Lists and describes groups of all types, and moves their offsets. */
+import { findGroup, type GroupDescription } from '../client/group-descriptions';
+import { commitOffsets, deleteGroup } from '../client/groups';
+import { groupOffsets } from '../client/lag';
+import { comparePartitions, partitionKey, type TopicPartition } from '../client/offsets';
+import { gatherEvents, gatherReports, joined } from '../client/reports';
+import { moveShareGroup, sharePartitions } from '../client/share-groups';
+import { nodeIdOfInProcessHost } from '../config/in-process-listener';
+import { Operation } from '../security/authorizer/actions';
+import { counted } from '../text/counted';
+import type { Calls, Change, GroupDetail, GroupPartition, ResetResult } from './api';
+import { type Context, commandOf, seesTopic } from './context';
+import { ConsoleError, codeOf, invalid } from './errors';
+import type { Input } from './input';
+import { logRanges, offsetsOf, partitionsOf, type Range } from './ranges';
+import { Meter, scan } from './scan';
+import type { StoredRecord } from './stored-record';
+
+/** Each of these costs a request to a broker. */
+const LOOK_UPS_MAX = 200;
+const UNREAD_BUDGET_BYTES = 1024 * 1024;
+
+function unlessExpected(error: unknown): null {
+  if (codeOf(error) === null) throw error;
+  return null;
+}
+
+/** `none`: the range has only markers and aborted records. null: unknown. */
+async function firstUnread(context: Context, unread: Range): Promise<StoredRecord | 'none' | null> {
+  if (!seesTopic(context, unread.topic, Operation.read)) return null;
+  const [range, meter] = [{ ...unread }, new Meter()];
+  const options = {
+    isBackward: false,
+    showHidden: false,
+    expected: 1,
+    isExhausted: () => meter.bytes > UNREAD_BUDGET_BYTES,
+  };
+  const next = await scan(context, range, options, meter).next().catch(unlessExpected);
+  if (next === null) return null;
+  return next.done !== true ? next.value : range.startOffset < range.endOffset ? null : 'none';
+}
+
+export async function groupSummaries(
+  context: Context,
+  query: { topic?: string },
+): Promise<Calls['groups']['response']> {
+  const gathered = await gatherReports(context.cluster, 'groups', query);
+  // While a group moves to another coordinator, both may report it.
+  const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()];
+  let lookUps = 0;
+  const onlyMarkers = new Map<string, boolean>();
+  for (const report of reports) {
+    if (report.type === 'share' && lookUps++ < LOOK_UPS_MAX) {
+      const all = (await sharePartitions(context.cluster, report.group).catch(unlessExpected)) ?? [];
+      const partitions = all.filter(({ topic }) => (query.topic ?? topic) === topic);
+      report.topics = [...new Set(partitions.map(({ topic }) => topic))];
+      for (const { lag } of partitions) if (lag !== null) report.lag = (report.lag ?? 0) + lag;
+    }
+    for (const [topic, partition, startOffset, endOffset] of report.nearEnd) {
+      const key = `${topic} ${partition} ${startOffset}`;
+      if (!onlyMarkers.has(key) && lookUps++ < LOOK_UPS_MAX)
+        onlyMarkers.set(
+          key,
+          (await firstUnread(context, { topic, partition, startOffset, endOffset })) === 'none',
+        );
+      if (onlyMarkers.get(key) === true) report.lag! -= endOffset - startOffset;
+    }
+  }
+  const groups = reports
+    .map(({ nearEnd: _, ...summary }) => summary)
+    .sort((left, right) => (left.group < right.group ? -1 : 1));
+  return { groups, missingBrokers: gathered.missingBrokers };
+}
+
+export async function listGroups(_input: Input, context: Context): Promise<Calls['groups']['response']> {
+  const list = await groupSummaries(context, {});
+  if (list.groups.length <= LOOK_UPS_MAX)
+    for (const { group, lag } of list.groups)
+      if (lag !== null) context.samples.lag(context.principal, group, context.nowMs, lag);
+  return list;
+}
+
+async function existingGroup(group: string, { cluster }: Context): Promise<GroupDescription> {
+  const description = await findGroup(cluster, group);
+  if (description === null || description.state === 'Dead')
+    throw new ConsoleError('not-found', `There is no group ${group}`);
+  return description;
+}
+
+export async function describeGroup(input: Input, context: Context): Promise<GroupDetail> {
+  const group = input.name('group');
+  const description = await existingGroup(group, context);
+  const { assignor, coordinator, state, type } = description;
+  const visible = (assignment: GroupDescription['members'][number]['assigned']) =>
+    assignment
+      .filter(({ topic }) => seesTopic(context, topic))
+      .map(({ partitions, topic }) => ({
+        topic,
+        partitions: partitions.toSorted((left, right) => left - right),
+      }));
+  const members = description.members.map(({ clientId, host, instanceId, memberId, ...rest }) => {
+    const [assigned, target] = [visible(rest.assigned), rest.target && visible(rest.target)];
+    return {
+      memberId,
+      instanceId,
+      clientId,
+      host,
+      assigned,
+      target: JSON.stringify(target) === JSON.stringify(assigned) ? null : target,
+    };
+  });
+  const partitions = await partitionLags(description, members, context);
+  const { events: timeline, missingBrokers } = await gatherEvents(context.cluster, { group, limit: 200 });
+  const lag = partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0);
+  return {
+    group,
+    type,
+    state,
+    assignor,
+    coordinator: nodeIdOfInProcessHost(coordinator.host) ?? -1,
+    epoch: description.epoch ?? timeline.find(({ kind }) => kind === 'group-stable')?.epoch ?? null,
+    members,
+    partitions,
+    lag,
+    lagMs: partitions.reduce<number | null>(
+      (max, { lagMs }) => (lagMs === null ? max : Math.max(max ?? 0, lagMs)),
+      null,
+    ),
+    trend: context.samples.lag(context.principal, group, context.nowMs, lag),
+    timeline,
+    missingBrokers,
+  };
+}
+
+async function partitionLags(
+  description: GroupDescription,
+  members: GroupDetail['members'],
+  context: Context,
+): Promise<GroupPartition[]> {
+  const rows = new Map<string, GroupPartition>();
+  const rowOf = ({ partition, topic }: TopicPartition): GroupPartition => {
+    const key = partitionKey({ topic, partition });
+    if (!rows.has(key))
+      rows.set(key, {
+        topic,
+        partition,
+        offset: null,
+        endOffset: null,
+        lag: null,
+        lagMs: null,
+        nextOffset: null,
+        memberIds: [],
+        note: 'The partition is deleted or has no leader',
+      });
+    return rows.get(key)!;
+  };
+  for (const stored of await groupOffsets(context.cluster, description.group, description))
+    Object.assign(rowOf(stored), { offset: stored.offset, lag: 'lag' in stored ? stored.lag : null });
+  for (const { assigned, memberId } of members) {
+    for (const { partitions, topic } of assigned)
+      for (const partition of partitions) rowOf({ topic, partition }).memberIds.push(memberId);
+  }
+  let lookUps = 0;
+  for (const log of await logRanges(context, [...rows.values()])) {
+    const row = rowOf(log);
+    const { endOffset, startOffset } = log;
+    row.endOffset = endOffset;
+    if (row.offset === null) {
+      row.note = 'Nothing is committed yet';
+      continue;
+    }
+    const from = Math.max(row.offset, startOffset);
+    row.note =
+      row.offset < startOffset
+        ? `The records below offset ${startOffset} were deleted before the group read them`
+        : row.offset > endOffset
+          ? 'The committed offset is beyond the end'
+          : null;
+    // A share group acknowledges records out of order, so only the broker knows its lag.
+    row.lag ??= Math.max(0, endOffset - from);
+    const unread =
+      row.lag > 0 && lookUps++ < LOOK_UPS_MAX
+        ? await firstUnread(context, { ...log, startOffset: from })
+        : null;
+    if (unread === 'none')
+      Object.assign(row, { lag: 0, note: 'Only transaction markers or aborted records are left' });
+    else if (unread !== null) {
+      row.nextOffset = unread.offset;
+      row.lagMs = unread.timestamp < 0 ? null : Math.max(0, context.nowMs - unread.timestamp);
+      if (unread.kind === 'open') row.note = 'The next record belongs to an open transaction';
+    }
+    if (row.lag === 0) row.lagMs = 0;
+  }
+  return [...rows.values()].sort(comparePartitions);
+}
+
+export async function resetOffsets(input: Input, context: Context): Promise<ResetResult> {
+  const { cluster } = context;
+  const group = input.name('group');
+  const point = input.point('to', context.nowMs);
+  const description = await existingGroup(group, context);
+  const current = await groupOffsets(cluster, group, description);
+  const [topic, indexes] = [input.has('topic') ? input.name('topic') : null, input.partitions()];
+  if (topic === null && indexes !== null) throw invalid('partitions: they need a topic');
+  const selected = topic === null ? current : await partitionsOf(context, topic, indexes);
+  const problems: string[] = [];
+  const logs = await logRanges(context, selected, problems);
+  const targets = await offsetsOf(context, logs, point);
+  const before = new Map(current.map((one) => [partitionKey(one), one.offset]));
+  const partitions = logs.map((log, at) => ({
+    topic: log.topic,
+    partition: log.partition,
+    from: before.get(partitionKey(log)) ?? null,
+    to: targets[at]!,
+    endOffset: log.endOffset,
+  }));
+  if (selected.length === 0) problems.push('The group has no offsets; choose a topic');
+  if (description.members.length > 0)
+    problems.unshift(`The group has ${counted(description.members.length, 'member')}; stop them first`);
+  const obstacle = problems[0] ?? null;
+  const selection =
+    topic === null ? [] : ['--topic', indexes === null ? topic : `${topic}:${indexes.join()}`];
+  const command = commandOf('group', 'seek', group, `--to=${input.name('to')}`, ...selection);
+  if (input.flag('execute')) {
+    if (obstacle !== null) throw new ConsoleError('conflict', obstacle);
+    const offsets = partitions.map(({ to, ...rest }) => ({ ...rest, offset: to }));
+    await (description.type === 'share' ? moveShareGroup : commitOffsets)(cluster, group, offsets);
+    context.changed(`run ${command}`, { group });
+  }
+  return { command, partitions, obstacle };
+}
+
+export async function removeGroup(input: Input, context: Context): Promise<Change> {
+  const group = input.name('group');
+  const { error } = await deleteGroup(context.cluster, group);
+  if (error !== null) throw error;
+  const command = commandOf('group', 'delete', group);
+  context.changed(`run ${command}`, { group });
+  return { command };
+}

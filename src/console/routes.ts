@@ -1,0 +1,70 @@
+/** The routes of `api.ts` that need a principal. */
+import { type ExplainSubject, explain } from '../client/explain';
+import { gatherEvents } from '../client/reports';
+import type { Calls, EventKind, Streams } from './api';
+import { download, readRecord, readRecords, tail } from './browse';
+import type { Context } from './context';
+import { invalid } from './errors';
+import { describeGroup, listGroups, removeGroup, resetOffsets } from './groups';
+import { type Input, isName } from './input';
+import { listClients, overview } from './overview';
+import { produce } from './produce';
+import { history, search } from './search';
+import { describeSubject, listSubjects } from './subjects';
+import { READING_COMMANDS } from './test-controls';
+import { addTopic, changeTopic, describeTopic, emptyTopic, listTopics, removeTopic } from './topics';
+
+type CallName = Exclude<keyof Calls, 'session' | 'login' | 'logout' | 'test'>;
+
+const namesIn = (input: Input, fields: readonly string[]): Record<string, string> =>
+  Object.fromEntries(fields.filter((field) => input.has(field)).map((field) => [field, input.name(field)]));
+
+export const calls: {
+  readonly [Name in CallName]: (input: Input, context: Context) => Promise<Calls[Name]['response']>;
+} = {
+  overview,
+  events: (input, { cluster }) =>
+    gatherEvents(cluster, {
+      ...namesIn(input, ['topic', 'group', 'transaction', 'clientId']),
+      ...(input.has('kinds')
+        ? { kinds: [...new Set(input.list('kinds', isName))].slice(0, 100) as EventKind[] }
+        : {}),
+      limit: input.integer('limit', { min: 1, max: 1_000, otherwise: 200 }),
+    }),
+  explain: async (input, { cluster }) => {
+    const subject = {
+      ...namesIn(input, ['topic', 'group', 'transaction']),
+      ...(input.flag('disk') ? { disk: true } : {}),
+    };
+    if (Object.keys(subject).length !== 1) throw invalid('Specify one of topic, group, transaction and disk');
+    return { lines: await explain(cluster, subject as ExplainSubject) };
+  },
+  topics: listTopics,
+  topic: describeTopic,
+  'topic/create': addTopic,
+  'topic/alter': changeTopic,
+  'topic/empty': emptyTopic,
+  'topic/delete': removeTopic,
+  records: readRecords,
+  record: readRecord,
+  produce,
+  groups: listGroups,
+  group: describeGroup,
+  'group/reset': resetOffsets,
+  'group/delete': removeGroup,
+  clients: listClients,
+  subjects: listSubjects,
+  subject: describeSubject,
+};
+
+/** A string is sent as it is, and an object as one line of JSON. */
+export const streams: {
+  readonly [Name in keyof Streams]: (input: Input, context: Context) => AsyncGenerator<string | object>;
+} = { tail, search, history, download };
+
+/** Whether a read-only console rejects the request. */
+export function isChange(name: string, input: Input): boolean {
+  if (name === 'group/reset') return input.flag('execute');
+  if (name === 'test') return !READING_COMMANDS.includes(input.fields.command);
+  return name === 'produce' || name.includes('/');
+}

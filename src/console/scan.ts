@@ -1,0 +1,244 @@
+/**
+ * Reads a range of one partition in either direction, through Fetch requests of the user and in slices of the event
+ * loop. It walks batches, so gaps from compaction, markers and aborted records cost no more than their bytes.
+ */
+import { ErrorCode, FetchRequest, FetchResponse } from '../../protocol';
+import {
+  baseOffsetOf,
+  batchPositions,
+  type CompressionCode,
+  compressionOf,
+  HEADER_SIZE_BYTES,
+  isControl,
+  isTransactional,
+  nextOffsetOf,
+  producerIdOf,
+  RecordCursor,
+  readEndMarker,
+  sizeBytesOf,
+} from '../../protocol/batch';
+import { check } from '../client/errors';
+import { partitionName } from '../client/offsets';
+import type { RecordRow } from './api';
+import type { Context } from './context';
+import { ConsoleError } from './errors';
+import { leaderOf, type Range } from './ranges';
+import { StoredRecord } from './stored-record';
+
+const exchange = { request: FetchRequest, response: FetchResponse, versionMax: 12 };
+
+const FETCH_SIZE_BYTES = 512 * 1024;
+const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
+/** Of one batch at a time; a batch with more is walked again for the rest. */
+const HELD_RECORDS_MAX = 20_000;
+const RECORDS_PER_CLOCK_CHECK = 512;
+
+export interface ScanOptions {
+  readonly isBackward: boolean;
+  readonly showHidden: boolean;
+  /** About how many records the caller needs; it sizes the first request. */
+  readonly expected: number;
+  /** For the bytes of one batch, returns a cheap test that passes at least all matching records, or null if none match. */
+  readonly prefilter?:
+    | ((records: Buffer) => ((start: number, end: number, cursor: RecordCursor) => boolean) | null)
+    | undefined;
+  /** Checked between batches, to end the scan early. */
+  readonly isExhausted: () => boolean;
+}
+
+export class Meter {
+  bytes = 0;
+  records = 0;
+  /** Aborted records and markers that were skipped. */
+  hidden = 0;
+}
+
+interface Batch {
+  readonly bytes: Buffer;
+  readonly kind: RecordRow['kind'];
+}
+
+/** Shrinks `range` as it goes: it always excludes the records that were yielded. */
+export async function* scan(
+  context: Context,
+  range: Range,
+  options: ScanOptions,
+  meter: Meter,
+): AsyncGenerator<StoredRecord> {
+  const { expected, isBackward, isExhausted } = options;
+  let span = expected;
+  let sizeBytes = Math.min(FETCH_SIZE_BYTES, expected * 4096);
+  while (range.startOffset < range.endOffset && !isExhausted()) {
+    const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
+    const { batches, logStartOffset } = await fetchBatches(context, range, from, sizeBytes);
+    await context.pause();
+    if (logStartOffset > from) {
+      range.startOffset = Math.min(logStartOffset, range.endOffset);
+      continue;
+    }
+    const reached = batches.length === 0 ? range.endOffset : nextOffsetOf(batches.at(-1)!.bytes, 0);
+    const wanted = batches.filter(({ bytes }) => baseOffsetOf(bytes, 0) < range.endOffset);
+    sizeBytes = Math.min(FETCH_SIZE_BYTES, 4 * sizeBytes);
+    if (isBackward && reached < range.endOffset) {
+      // The response did not get to the end, so the newest records are not in it.
+      span = Math.max(1, Math.min(range.endOffset - reached, Math.floor(0.9 * (reached - from))));
+      continue;
+    }
+    for (const batch of isBackward ? wanted.reverse() : wanted) {
+      yield* scanBatch(context, batch, range, options, meter);
+      if (isExhausted()) return;
+    }
+    if (!isBackward) range.startOffset = Math.min(Math.max(range.startOffset, reached), range.endOffset);
+    else {
+      range.endOffset = Math.min(range.endOffset, from);
+      const usedBytes = wanted.reduce((sum, { bytes }) => sum + bytes.length, 1);
+      span = Math.max(1, Math.floor(span * Math.min(4, (0.85 * sizeBytes) / usedBytes)));
+    }
+  }
+}
+
+async function* scanBatch(
+  context: Context,
+  batch: Batch,
+  range: Range,
+  options: ScanOptions,
+  meter: Meter,
+): AsyncGenerator<StoredRecord> {
+  const { bytes, kind } = batch;
+  const { isBackward, prefilter, showHidden } = options;
+  const [baseOffset, nextOffset] = [baseOffsetOf(bytes, 0), nextOffsetOf(bytes, 0)];
+  const count = Math.max(0, Math.min(nextOffset, range.endOffset) - Math.max(baseOffset, range.startOffset));
+  const isShown = showHidden || kind === 'record' || kind === 'open';
+  if (!isShown) meter.hidden += count;
+  else meter.records += Math.min(count, bytes.readInt32BE(HEADER_SIZE_BYTES - 4));
+  const plain = isShown && compressionOf(bytes, 0) !== 0 ? await decompressed(context, bytes, range) : null;
+  meter.bytes += plain?.length ?? bytes.length;
+  for (let isPartial = isShown; isPartial; ) {
+    const isCandidate = prefilter === undefined ? () => true : prefilter(plain ?? bytes);
+    if (isCandidate === null) break;
+    isPartial = false;
+    let held: StoredRecord[] = [];
+    const cursor = new RecordCursor();
+    cursor.openPlain(bytes, 0, plain, Number.POSITIVE_INFINITY);
+    for (let walked = 1; cursor.next() && cursor.offset < range.endOffset; walked++) {
+      if (walked % RECORDS_PER_CLOCK_CHECK === 0 && context.isSliceOver()) await context.pause();
+      if (cursor.offset < range.startOffset || !isCandidate(cursor.startAt, cursor.endAt, cursor)) continue;
+      if (held.push(new StoredRecord(range, kind, bytes, cursor)) < HELD_RECORDS_MAX) continue;
+      isPartial = true;
+      if (!isBackward) break;
+      held = held.slice(HELD_RECORDS_MAX / 2);
+    }
+    for (const record of isBackward ? held.reverse() : held) {
+      if (isBackward) range.endOffset = record.offset;
+      else range.startOffset = record.offset + 1;
+      yield record;
+      if (context.isSliceOver()) await context.pause();
+    }
+  }
+  if (isBackward) range.endOffset = Math.max(range.startOffset, Math.min(range.endOffset, baseOffset));
+  else range.startOffset = Math.min(range.endOffset, Math.max(range.startOffset, nextOffset));
+  if (context.isSliceOver()) await context.pause();
+}
+
+/** A large batch is decompressed on another thread. */
+async function decompressed({ broker }: Context, batch: Buffer, range: Range): Promise<Buffer> {
+  const { codecs } = broker.services.host;
+  try {
+    const cursor = new RecordCursor();
+    cursor.open(batch, 0, Number.POSITIVE_INFINITY, codecs.hereSizeBytesMax);
+    return cursor.bytes;
+  } catch {
+    // The thread reports the error again if it is not about the size.
+  }
+  const payload = Buffer.from(new Uint8Array(batch.subarray(HEADER_SIZE_BYTES)).buffer);
+  return new Promise((resolve, reject) =>
+    codecs.decompress(
+      compressionOf(batch, 0) as CompressionCode,
+      payload,
+      DECOMPRESSED_SIZE_BYTES_MAX,
+      (error, bytes) => {
+        if (error === null) return resolve(bytes);
+        const offsets = `offsets ${baseOffsetOf(batch, 0)} to ${nextOffsetOf(batch, 0) - 1}`;
+        reject(
+          new ConsoleError(
+            'invalid',
+            `${partitionName(range)}: the batch with ${offsets} cannot be shown: ${error.message}`,
+          ),
+        );
+      },
+    ),
+  );
+}
+
+async function fetchBatches(
+  context: Context,
+  range: Range,
+  fetchOffset: number,
+  maxBytes: number,
+): Promise<{ batches: Batch[]; logStartOffset: number }> {
+  const { partition, topic } = range;
+  const about = `Topic ${topic}, partition ${partition}`;
+  const leaderId = leaderOf(context, range);
+  if (leaderId < 0) check(ErrorCode.LEADER_NOT_AVAILABLE, about);
+  const connection = await context.cluster.broker(leaderId);
+  const fetch = async (isolationLevel: number) => {
+    const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
+    const response = await connection.send(exchange, {
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes,
+      isolationLevel,
+      topics,
+    });
+    check(response.errorCode, about);
+    const data = response.responses[0]?.partitions[0];
+    // A throttled response is empty, which must not look like the end of the log.
+    if (data === undefined || (response.throttleTimeMs > 0 && !data.records?.length))
+      throw new ConsoleError('busy', `${about}: the quota of ${context.principal} is used up`);
+    if (data.errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || data.logStartOffset <= fetchOffset)
+      check(data.errorCode, about);
+    return data;
+  };
+  // Only read_committed lists the aborted transactions, and only read_uncommitted gets past an open one.
+  const committed = await fetch(1);
+  const isStable = committed.errorCode !== ErrorCode.NONE || fetchOffset < committed.lastStableOffset;
+  const { abortedTransactions, logStartOffset, records } = isStable ? committed : await fetch(0);
+  const all =
+    records === null
+      ? []
+      : [...batchPositions(records)].map((at) => records.subarray(at, at + sizeBytesOf(records, at)));
+  return { batches: classify(all, abortedTransactions ?? [], isStable), logStartOffset };
+}
+
+/** The outcome of a transactional batch is in the next marker of its producer, or else in the list of aborted transactions. */
+function classify(
+  batches: readonly Buffer[],
+  aborted: readonly { producerId: number; firstOffset: number }[],
+  isStable: boolean,
+): Batch[] {
+  const endings = new Map<number, boolean>();
+  const lastMarkers = new Map<number, number>();
+  const kindOf = (bytes: Buffer): Batch['kind'] => {
+    if (!isTransactional(bytes, 0) && !isControl(bytes, 0)) return 'record';
+    const [producerId, offset] = [producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)];
+    if (isControl(bytes, 0)) {
+      const isCommit = readEndMarker(bytes, 0)?.isCommit ?? true;
+      endings.set(producerId, isCommit);
+      return isCommit ? 'commit' : 'abort';
+    }
+    const isCommitted = endings.get(producerId);
+    if (isCommitted !== undefined) return isCommitted ? 'record' : 'aborted';
+    if (!isStable) return 'open';
+    const since = lastMarkers.get(producerId) ?? -1;
+    const isAborted = aborted.some(
+      (one) => one.producerId === producerId && one.firstOffset > since && one.firstOffset <= offset,
+    );
+    return isAborted ? 'aborted' : 'record';
+  };
+  for (const bytes of batches)
+    if (isControl(bytes, 0)) lastMarkers.set(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0));
+  return batches
+    .toReversed()
+    .map((bytes) => ({ bytes, kind: kindOf(bytes) }))
+    .reverse();
+}

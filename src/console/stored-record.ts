@@ -1,0 +1,59 @@
+/** One record within a fetched batch. It keeps that batch in memory. */
+import { headersOf, type PlainRecord, type RecordCursor } from '../../protocol/batch';
+import type { TopicPartition } from '../client/offsets';
+import type { RecordRow } from './api';
+
+/** A record can have millions of empty headers. */
+export const HEADERS_MAX = 10_000;
+
+export class StoredRecord implements PlainRecord {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly timestamp: number;
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headerCount: number;
+  readonly #bytes: Buffer;
+  readonly #headersAt: number;
+  #headers: PlainRecord['headers'] | null = null;
+
+  constructor(
+    { partition, topic }: TopicPartition,
+    readonly kind: RecordRow['kind'],
+    readonly batch: Buffer,
+    {
+      bytes,
+      headerCount,
+      headersAt,
+      keyAt,
+      keyLength,
+      offset,
+      timestamp,
+      valueAt,
+      valueLength,
+    }: RecordCursor,
+  ) {
+    const isMarker = kind === 'commit' || kind === 'abort';
+    this.topic = topic;
+    this.partition = partition;
+    this.offset = offset;
+    this.timestamp = timestamp;
+    this.key = keyLength < 0 || isMarker ? null : bytes.subarray(keyAt, keyAt + keyLength);
+    this.value = valueLength < 0 || isMarker ? null : bytes.subarray(valueAt, valueAt + valueLength);
+    this.headerCount = headerCount;
+    this.#bytes = bytes;
+    this.#headersAt = headersAt;
+  }
+
+  /** The first `HEADERS_MAX`. */
+  get headers(): PlainRecord['headers'] {
+    const headerCount = Math.min(this.headerCount, HEADERS_MAX);
+    this.#headers ??= headersOf({
+      bytes: this.#bytes,
+      headersAt: this.#headersAt,
+      headerCount,
+    } as RecordCursor);
+    return this.#headers;
+  }
+}

@@ -1,0 +1,46 @@
+/** The test controls as the console offers them. */
+import type { TestEndpoint } from '../http/test-controls';
+import type { Calls, TestState } from './api';
+import { type Context, commandOf } from './context';
+import { ConsoleError, invalid } from './errors';
+import { Input } from './input';
+
+/** These change nothing. */
+export const READING_COMMANDS: readonly unknown[] = ['time', 'faults', 'snapshots', 'explain'];
+const POSITIONAL: readonly string[] = ['duration', 'name', 'id'];
+/** Smaller differences between the clocks are noise. */
+const MOVED_MS_MIN = 1_000;
+
+export async function testStateOf(tests: TestEndpoint): Promise<TestState> {
+  const { frozen, time } = (await tests.run('time', {})) as { frozen: boolean; time: string };
+  const movedMs = Date.parse(time) - Date.now();
+  const { faults } = (await tests.run('faults', {})) as Pick<TestState, 'faults'>;
+  return { isFrozen: frozen, movedMs: Math.abs(movedMs) < MOVED_MS_MIN ? 0 : movedMs, faults };
+}
+
+export async function runTest(
+  tests: TestEndpoint | null,
+  input: Input,
+  context: Context,
+): Promise<Calls['test']['response']> {
+  if (tests === null)
+    throw new ConsoleError(
+      'forbidden',
+      'Test controls need --test-controls, no admin.token, and Alter on the cluster; only --test-controls all accepts other machines',
+    );
+  const name = input.name('command');
+  const args = new Input(input.fields.args ?? {}, 'args').fields;
+  const result = await tests.run(name, args).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === undefined ? error : invalid(error.message);
+  });
+  const options = Object.entries(args).flatMap(([key, value]) => {
+    const isPositional =
+      POSITIONAL.includes(key) || (!['fault', 'explain'].includes(name) && ['topic', 'node'].includes(key));
+    if (isPositional) return `${value}`;
+    const option = `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    return key === 'recording' ? 'FILE' : value === true ? option : `${option}=${value}`;
+  });
+  const command = commandOf('test', name, ...options);
+  if (!READING_COMMANDS.includes(name)) context.changed(`run ${command}`);
+  return { command, result: result as Record<string, unknown> };
+}

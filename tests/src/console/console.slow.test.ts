@@ -1,0 +1,333 @@
+import { Kafka, logLevel } from 'kafkajs';
+import { Cluster, parseBootstrap } from '../../../src/client/cluster';
+import { commitOffsets } from '../../../src/client/groups';
+import type { RecordsRequest, SearchRequest } from '../../../src/console/api';
+import { Broker, type BrokerOptions } from '../../../src/embedded';
+import { alice, authorizerSettings, bob } from '../../support/acls';
+import { ConsoleClient } from '../../support/console-client';
+import { waitUntil } from '../../support/wait';
+
+const brokers: Broker[] = [];
+afterAll(() => Promise.all(brokers.map((one) => one.stop())));
+
+async function start(options: BrokerOptions = {}): Promise<[Broker, ConsoleClient]> {
+  const started = await Broker.start({ adminPort: 0, ...options });
+  brokers.push(started);
+  return [started, new ConsoleClient(started.adminPort!)];
+}
+
+const kafkaOf = ({ bootstrapServers }: Broker, more: object = {}): Kafka =>
+  new Kafka({ brokers: bootstrapServers.split(','), clientId: 'shop', logLevel: logLevel.NOTHING, ...more });
+
+async function write(
+  api: ConsoleClient,
+  topic: string,
+  records: readonly object[],
+  options = {},
+): Promise<void> {
+  await api.call('topic/create', { topic, ...options });
+  await api.call('produce', { topic, lines: records.map((one) => JSON.stringify(one)).join('\n') });
+}
+
+describe('a broker without security', () => {
+  let broker: Broker;
+  let api: ConsoleClient;
+  const numbers = Array.from({ length: 900 }, (_, at) => at);
+
+  beforeAll(async () => {
+    [broker, api] = await start({ testControls: true, config: { 'registry.port': '0' } });
+    const timestamp = Date.now();
+    const records = numbers.map((n) => ({
+      partition: n % 3,
+      key: `${n}`,
+      value: { n, pad: 'x'.repeat(n * 5) },
+      timestamp: timestamp + n,
+    }));
+    await write(api, 'numbers', records, { partitions: 3 });
+  });
+
+  async function allKeys(request: RecordsRequest): Promise<number[]> {
+    const keys: number[] = [];
+    for (
+      let page = await api.call('records', request);
+      ;
+      page = await api.call('records', { ...request, cursor: page.next })
+    ) {
+      keys.push(...page.records.map(({ key }) => Number(key!.text)));
+      if (page.next === null) return keys;
+    }
+  }
+
+  async function found(request: SearchRequest): Promise<string[]> {
+    const lines = await api.stream('search', request);
+    const keys = lines.flatMap(({ records }) => records.map(({ key }) => key!.text));
+    const { next } = lines.at(-1)!.progress;
+    return next === undefined ? keys : [...keys, ...(await found({ ...request, cursor: next }))];
+  }
+
+  test('serves the page to browsers under a strict policy, and the list of paths to others', async () => {
+    const page = await api.send('/', undefined, { accept: 'text/html' });
+    expect(page.text).toContain('<html');
+    expect(page.headers['content-security-policy']).toContain("default-src 'none'");
+    expect((await api.send('/', undefined)).text).toContain('/metrics');
+  });
+
+  test.each([
+    [{ host: 'rebound.example' }, 'admin.allowed.hosts'],
+    [{ host: 'printer.local' }, 'admin.allowed.hosts'],
+    [{ origin: 'http://localhost:1' }, 'other origins'],
+    [{ origin: 'null' }, 'other origins'],
+    [{ 'sec-fetch-site': 'same-site' }, 'other origins'],
+    [{ 'x-pyralog-console': undefined }, 'is missing'],
+  ])('rejects a request with %j', async (headers, message) => {
+    expect(await api.send('/console/api/topics', {}, headers)).toMatchObject({
+      status: 403,
+      text: expect.stringContaining(message),
+    });
+  });
+
+  test('pages merge the partitions by time, in both directions and without gaps', async () => {
+    expect(await allKeys({ topic: 'numbers', limit: 170 })).toEqual(numbers.toReversed());
+    expect(await allKeys({ topic: 'numbers', limit: 170, order: 'oldest' })).toEqual(numbers);
+    expect(await allKeys({ topic: 'numbers', partitions: [1], position: '1' })).toEqual([4, 1]);
+    const [{ value } = {}] = (await api.call('records', { topic: 'numbers', limit: 1 })).records;
+    expect([value!.format, value!.text.length, value!.isTruncated]).toEqual(['json', 1_000, true]);
+  });
+
+  test('a search continues from its cursor and finds each match once', async () => {
+    const keys = await found({ query: 'value.n>=880', topics: [], limit: 6 });
+    expect(keys.map(Number).sort()).toEqual(numbers.slice(880));
+    expect(await found({ query: 'key:7', topics: ['numbers'] })).toEqual(['7']);
+  });
+
+  test('the live view sends what follows its cursor, and a download can be uploaded again', async () => {
+    await write(api, 'live', [{ value: 'old' }]);
+    const { tailCursor } = await api.call('records', { topic: 'live' });
+    await api.call('produce', {
+      topic: 'live',
+      key: { base64: '/w==' },
+      value: { text: '' },
+      headers: [{ name: 'h', value: null }],
+    });
+    const [line] = await api.stream('tail', { topic: 'live', cursor: tailCursor }, (text) =>
+      text.endsWith('}\n'),
+    );
+    expect(line!.records).toMatchObject([
+      { offset: 1, key: { format: 'binary', text: 'ff' }, value: { sizeBytes: 0 } },
+    ]);
+    const lines = (await api.stream('download', { topic: 'live' })) as object[];
+    await write(api, 'copy', lines);
+    expect(await api.stream('download', { topic: 'copy' })).toEqual(
+      lines.map((one) => ({ ...one, topic: 'copy' })),
+    );
+  });
+
+  test('markers and aborted records appear only on request, and are no lag', async () => {
+    await api.call('topic/create', { topic: 'paid' });
+    const producer = kafkaOf(broker).producer({
+      transactionalId: 'pay',
+      idempotent: true,
+      retry: { initialRetryTime: 10, retries: 20 },
+    });
+    await producer.connect();
+    for (const end of ['commit', 'abort'] as const) {
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'paid', compression: 1, messages: [{ value: end }] });
+      await transaction[end]();
+    }
+    await producer.disconnect();
+    const kinds = async (showHidden: boolean) =>
+      (await api.call('records', { topic: 'paid', showHidden })).records.map(({ kind }) => kind);
+    await waitUntil('both markers', async () => (await kinds(true)).length === 4);
+    expect([await kinds(true), await kinds(false)]).toEqual([
+      ['abort', 'aborted', 'commit', 'record'],
+      ['record'],
+    ]);
+
+    const cluster = new Cluster({
+      bootstrap: parseBootstrap(broker.bootstrapServers)!,
+      clientId: 'test',
+      timeoutMs: 30_000,
+    });
+    await commitOffsets(cluster, 'billing', [{ topic: 'paid', partition: 0, offset: 1 }]).finally(() =>
+      cluster.close(),
+    );
+    expect((await api.call('groups', {})).groups).toMatchObject([{ group: 'billing', lag: 0 }]);
+    const reset = { group: 'billing', to: 'start' };
+    expect((await api.call('group/reset', { ...reset, execute: false })).partitions).toMatchObject([
+      { from: 1, to: 0 },
+    ]);
+    expect((await api.call('group', { group: 'billing' })).partitions).toMatchObject([
+      { lag: 0, note: expect.stringContaining('markers') },
+    ]);
+    await api.call('group/reset', { ...reset, execute: true });
+    expect(await api.call('group', { group: 'billing' })).toMatchObject({
+      lag: 4,
+      partitions: [{ nextOffset: 0, lagMs: expect.any(Number) }],
+      timeline: [{ kind: 'console-change', principal: 'User:ANONYMOUS' }],
+    });
+    expect((await api.call('topic', { topic: 'paid' })).writers).toMatchObject([{ clientId: 'shop' }]);
+  });
+
+  test("the history of a key compares a change without `before` with the key's previous record", async () => {
+    const change = (op: string, id: number, state: string) => ({
+      key: { id },
+      value: { op, source: { table: 'orders' }, before: null, after: { state } },
+    });
+    await write(api, 'changes', [change('c', 1, 'new'), change('c', 2, 'other'), change('u', 1, 'paid')]);
+    const lines = await api.stream('history', { topic: 'changes', partition: 0, offset: 0 });
+    expect(lines.flatMap(({ records }) => records)).toMatchObject([
+      {
+        offset: 2,
+        change: { comparedWith: 'previous-record', fields: [{ before: '"new"', after: '"paid"' }] },
+      },
+      { offset: 0, change: { operation: 'create' } },
+    ]);
+  });
+
+  test('records with a schema are encoded, decoded and searched with exact numbers', async () => {
+    const schema = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] });
+    await fetch(`${broker.registryUrl}/subjects/avro-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema }),
+    });
+    await api.call('topic/create', { topic: 'avro' });
+    const text = '{"id":9007199254740993}';
+    await api.call('produce', {
+      topic: 'avro',
+      key: { text: 'k' },
+      value: { text, schema: { subject: 'avro-value' } },
+      headers: [],
+    });
+    expect((await api.call('record', { topic: 'avro', partition: 0, offset: 0 })).value).toMatchObject({
+      format: 'avro',
+      text,
+    });
+    expect(await found({ query: 'value.id:9007199254740993', topics: ['avro'] })).toEqual(['k']);
+    expect((await api.call('subjects', {})).subjects).toMatchObject([
+      { subject: 'avro-value', compatibility: 'BACKWARD' },
+    ]);
+    expect((await api.call('subject', { subject: 'avro-value' })).versions[0]!.schema).toBe(
+      JSON.stringify(JSON.parse(schema), null, 2),
+    );
+  });
+
+  test('rejected records appear with their limit, and a fault does not hit the console', async () => {
+    await api.call('topic/create', { topic: 'small', configs: { 'max.message.bytes': '100' } });
+    const producer = kafkaOf(broker).producer();
+    await producer.connect();
+    await expect(producer.send({ topic: 'small', messages: [{ value: 'x'.repeat(200) }] })).rejects.toThrow();
+    await producer.disconnect();
+    await api.call('test', { command: 'fault', args: { error: 'UNKNOWN_SERVER_ERROR' } });
+    expect((await api.call('overview', {})).problems).toContainEqual(
+      expect.objectContaining({
+        clientId: 'shop',
+        message: expect.stringContaining('max.message.bytes is 100'),
+      }),
+    );
+    const { requests } = (await api.call('clients', {})).clients.find(({ clientId }) => clientId === 'shop')!;
+    expect(requests).toContainEqual(
+      expect.objectContaining({ api: 'Produce', lastError: 'MESSAGE_TOO_LARGE' }),
+    );
+    expect((await api.call('session', {})).tests).toMatchObject({ movedMs: 0, faults: [{ hits: 0 }] });
+  });
+});
+
+test('a user has the permissions of a Kafka client, and admin.token has none', async () => {
+  const [broker, visitor] = await start({
+    config: {
+      ...authorizerSettings,
+      listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
+      'admin.token': 'monitor',
+      'connection.failed.authentication.delay.ms': '0',
+    },
+  });
+  const root = await new ConsoleClient(broker.adminPort!).logIn(bob.user, bob.password);
+  const user = await new ConsoleClient(broker.adminPort!).logIn(alice.user, alice.password);
+  for (const topic of ['described', 'hidden']) await write(root, topic, [{ key: 'secret', value: 'secret' }]);
+  const admin = kafkaOf(broker, {
+    sasl: { mechanism: 'plain', username: bob.user, password: bob.password },
+  }).admin();
+  const describe = {
+    resourceType: 2,
+    resourceName: 'described',
+    resourcePatternType: 3,
+    principal: 'User:alice',
+    host: '*',
+    operation: 8,
+    permissionType: 3,
+  };
+  await admin.connect();
+  await admin.createAcls({ acl: [describe] }).finally(() => admin.disconnect());
+
+  const cursor = JSON.stringify([1, [['described', 0, 0, 1]]]);
+  const request = { topic: 'described', topics: ['described'], partition: 0, offset: 0, query: '' };
+  for (const name of [
+    'records',
+    'record',
+    'tail',
+    'search',
+    'history',
+    'download',
+    'produce',
+    'topic/delete',
+    'clients',
+  ])
+    expect([name, (await user.send(`/console/api/${name}`, request)).status]).toEqual([name, 403]);
+  await expect(user.stream('search', { query: '', topics: [], cursor })).rejects.toThrow('forbidden');
+  expect(
+    (await user.stream('search', { query: 'secret', topics: [] })).flatMap(({ records }) => records),
+  ).toEqual([]);
+  expect((await user.call('topics', {})).topics).toMatchObject([{ topic: 'described' }]);
+  const views = [
+    user.call('overview', {}),
+    user.call('events', {}),
+    user.call('explain', { disk: true }),
+    user.call('topic', { topic: 'described' }),
+  ];
+  expect(JSON.stringify(await Promise.all(views))).not.toMatch(/hidden|secret|bob/);
+  expect((await root.call('events', { kinds: ['access-denied'] })).events[0]).toMatchObject({
+    principal: 'User:alice',
+  });
+
+  visitor.token = 'monitor';
+  expect(
+    (await visitor.send('/console/api/records', request, { authorization: 'Bearer monitor' })).status,
+  ).toBe(401);
+  const attempts = await Promise.all(
+    Array.from({ length: 7 }, () => visitor.logIn('alice', 'wrong').catch(String)),
+  );
+  expect(attempts.filter((text) => `${text}`.includes('Too many failed logins')).length).toBeGreaterThan(0);
+  await user.call('logout', {});
+  await expect(user.call('topics', {})).rejects.toThrow('login-required');
+  await broker.test.advance('9h');
+  await expect(root.call('topics', {})).rejects.toThrow('login-required');
+});
+
+test.each([
+  [{ 'console.mode': 'read-only' }, 'read-only'],
+  [{ 'console.mode': 'off' }, 'The console is off'],
+  [{ 'admin.token': 'monitor' }, 'admin.token protects this port'],
+])('with %j the console creates no topic', async (config, message) => {
+  const [, api] = await start({ config });
+  await expect(api.call('topic/create', { topic: 'orders' })).rejects.toThrow(message);
+});
+
+test('one broker of three shows the records and events of all, and names one that is down', async () => {
+  const [broker, api] = await start({ nodes: 3 });
+  await write(
+    api,
+    'orders',
+    [0, 1, 2].map((partition) => ({ partition, value: 'x' })),
+    { partitions: 3, replicationFactor: 3 },
+  );
+  expect((await api.call('records', { topic: 'orders' })).records).toHaveLength(3);
+  expect(await api.call('topics', {})).toMatchObject({ topics: [{ offsetSpan: 3 }], missingBrokers: [] });
+  const { events } = await api.call('events', { topic: 'orders', kinds: ['leader-changed'] });
+  expect(new Set(events.map(({ nodeId }) => nodeId)).size).toBeGreaterThan(1);
+  await broker.nodes[2]!.stop();
+  await waitUntil('a problem', async () =>
+    (await api.call('overview', {})).problems.some(({ message }) => message === 'Broker 2 is down.'),
+  );
+});
