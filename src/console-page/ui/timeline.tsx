@@ -15,7 +15,6 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   group: 'Group',
   'records-rejected': 'Records rejected',
   'leader-changed': 'Leader changed',
-  topic: 'Topic',
   transaction: 'Transaction',
   'authentication-failed': 'Authentication failed',
   'access-denied': 'Access denied',
