@@ -1,35 +1,59 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batches and of our own files.
  *
- * Uses native code, and JavaScript for few bytes, where the call would cost more than the sum, and on
- * platforms without a native build. Each implementation is loaded on its first use.
+ * Uses native code, which is loaded on first use. JavaScript takes short ranges, where the view and the call that native
+ * code needs would cost more than the sum, and all ranges on platforms without a native build.
  */
 import { assert } from '../../src/assert';
 
 type Checksum = (bytes: Uint8Array, seed: number) => number;
 
-/**
- * Below this many bytes JavaScript is faster. Measured on Node 20: 128 bytes 136 ns against 188 ns, 256 bytes
- * 221 ns against 227 ns, 512 bytes 356 ns against 264 ns.
- */
+/** Below this many bytes JavaScript is faster on Node 20. */
 const NATIVE_SIZE_BYTES_MIN = 256;
 
-/** The loaded modules, shared by all brokers of the process. They never change once they are loaded. */
-const loaded: { script: Checksum | null; native: Checksum | null } = { script: null, native: null };
+const POLYNOMIAL = 0x82f6_3b78;
 
-function loadScript(): Checksum {
-  const { buf } = require('crc-32/crc32c') as typeof import('crc-32/crc32c');
-  loaded.script = (bytes, seed) => buf(bytes, seed) >>> 0;
-  return loaded.script;
+/** Slicing-by-8: element `256 * n + byte` is the remainder of that byte followed by `n` zero bytes. */
+const TABLE = new Int32Array(8 * 256);
+for (let byte = 0; byte < 256; byte++) {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
+  TABLE[byte] = crc;
+}
+for (let at = 256; at < TABLE.length; at++) {
+  const shorter = TABLE[at - 256]!;
+  TABLE[at] = (shorter >>> 8) ^ TABLE[shorter & 0xff]!;
 }
 
+function compute(bytes: Uint8Array, from: number, to: number, seed: number): number {
+  let crc = ~seed;
+  let at = from;
+  for (; at + 8 <= to; at += 8) {
+    crc =
+      TABLE[0x700 + ((crc ^ bytes[at]!) & 0xff)]! ^
+      TABLE[0x600 + (((crc >>> 8) ^ bytes[at + 1]!) & 0xff)]! ^
+      TABLE[0x500 + (((crc >>> 16) ^ bytes[at + 2]!) & 0xff)]! ^
+      TABLE[0x400 + ((crc >>> 24) ^ bytes[at + 3]!)]! ^
+      TABLE[0x300 + bytes[at + 4]!]! ^
+      TABLE[0x200 + bytes[at + 5]!]! ^
+      TABLE[0x100 + bytes[at + 6]!]! ^
+      TABLE[bytes[at + 7]!]!;
+  }
+  for (; at < to; at++) crc = (crc >>> 8) ^ TABLE[(crc ^ bytes[at]!) & 0xff]!;
+  return ~crc >>> 0;
+}
+
+/** Shared by all brokers of the process. It never changes once it is loaded. */
+const loaded: { native: Checksum | null } = { native: null };
+
 function loadNative(): Checksum {
+  const fallback: Checksum = (bytes, seed) => compute(bytes, 0, bytes.length, seed);
   try {
     const { crc32c: native } = require('@node-rs/crc32') as typeof import('@node-rs/crc32');
     // The binary may load and still compute wrong sums: test it with the check value of CRC-32C.
-    loaded.native = native('123456789', 0) === 0xe3069283 ? native : loadScript();
+    loaded.native = native('123456789', 0) === 0xe3069283 ? native : fallback;
   } catch {
-    loaded.native = loadScript();
+    loaded.native = fallback;
   }
   return loaded.native;
 }
@@ -42,7 +66,7 @@ function loadNative(): Checksum {
  */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length, seed = 0): number {
   assert(from >= 0 && from <= to && to <= bytes.length);
+  if (to - from < NATIVE_SIZE_BYTES_MIN) return compute(bytes, from, to, seed);
   const range = from === 0 && to === bytes.length ? bytes : bytes.subarray(from, to);
-  if (to - from < NATIVE_SIZE_BYTES_MIN) return (loaded.script ?? loadScript())(range, seed);
   return (loaded.native ?? loadNative())(range, seed);
 }

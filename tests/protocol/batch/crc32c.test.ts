@@ -18,7 +18,7 @@ test('the check value of Castagnoli', () => {
 });
 
 // From 256 bytes on, the native code is used.
-test.each([0, 1, 15, 16, 17, 64, 255, 256, 257, 2000])('a range of %i bytes', (size) => {
+test.each([0, 1, 7, 8, 9, 15, 16, 17, 64, 255, 256, 257, 2000])('a range of %i bytes', (size) => {
   expect(crc32c(bytes, 13, 13 + size)).toBe(slowly(bytes.subarray(13, 13 + size), 0));
 });
 
