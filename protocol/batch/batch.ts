@@ -29,7 +29,8 @@ export const Attribute = {
 } as const;
 
 const CRC_AT = 17;
-const CRC_FROM = 21;
+/** Where the bytes that the checksum covers begin. */
+export const CRC_FROM = 21;
 const TWO_POW_32 = 4294967296;
 
 // Buffer's methods validate their arguments in several calls, and a Produce request makes dozens of reads. So these
@@ -40,7 +41,7 @@ function readInt16(buffer: Buffer, at: number): number {
   return ((buffer[at]! << 24) | (buffer[at + 1]! << 16)) >> 16;
 }
 
-function readInt32(buffer: Buffer, at: number): number {
+export function readInt32(buffer: Buffer, at: number): number {
   if (!(at >= 0 && at + 4 <= buffer.length)) return buffer.readInt32BE(at);
   return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
 }
@@ -56,9 +57,12 @@ export function writeInt32(buffer: Buffer, at: number, value: number): void {
   buffer[at + 3] = value;
 }
 
-/** Two 32-bit reads take a quarter of the time that reading and converting a BigInt takes. */
+/** Two 32-bit halves take a quarter of the time that reading and converting a BigInt takes. */
 export function readInt64(buffer: Buffer, at: number): number {
-  return readInt32(buffer, at) * TWO_POW_32 + (readInt32(buffer, at + 4) >>> 0);
+  if (!(at >= 0 && at + 8 <= buffer.length)) return Number(buffer.readBigInt64BE(at));
+  const high = (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
+  const low = (buffer[at + 4]! << 24) | (buffer[at + 5]! << 16) | (buffer[at + 6]! << 8) | buffer[at + 7]!;
+  return high * TWO_POW_32 + (low >>> 0);
 }
 
 /** `value` must be a whole number. Beyond 63 bits the nearest int64 is written. */
@@ -92,6 +96,32 @@ export const producerEpochOf = (buffer: Buffer, at: number): number => readInt16
 /** -1: none. */
 export const baseSequenceOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 53);
 export const recordCountOf = (buffer: Buffer, at: number): number => readInt32(buffer, at + 57);
+
+/** The fields that the checksum covers, and the checksum. */
+export interface BatchHeader {
+  readonly crc: number;
+  readonly attributes: number;
+  readonly lastOffsetDelta: number;
+  readonly baseTimestamp: number;
+  readonly maxTimestamp: number;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly baseSequence: number;
+  readonly recordCount: number;
+}
+
+/** For callers that need most fields, or some of them repeatedly. */
+export const headerOf = (buffer: Buffer, at: number): BatchHeader => ({
+  crc: readInt32(buffer, at + CRC_AT) >>> 0,
+  attributes: readInt16(buffer, at + 21),
+  lastOffsetDelta: readInt32(buffer, at + 23),
+  baseTimestamp: readInt64(buffer, at + 27),
+  maxTimestamp: readInt64(buffer, at + 35),
+  producerId: readInt64(buffer, at + 43),
+  producerEpoch: readInt16(buffer, at + 51),
+  baseSequence: readInt32(buffer, at + 53),
+  recordCount: readInt32(buffer, at + 57),
+});
 
 /** The offset after the last one of the batch. */
 export const nextOffsetOf = (buffer: Buffer, at: number): number =>

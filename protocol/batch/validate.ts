@@ -9,22 +9,18 @@
 import {
   Attribute,
   attributesOf,
+  type BatchHeader,
   baseOffsetOf,
-  baseSequenceOf,
-  baseTimestampOf,
+  CRC_FROM,
   compressionOf,
-  crcOf,
   HEADER_SIZE_BYTES,
-  isControl,
-  isCrcValid,
+  headerOf,
   isLogAppendTime,
   isTransactional,
-  lastOffsetDeltaOf,
   magicOf,
   maxTimestampOf,
-  producerEpochOf,
   producerIdOf,
-  recordCountOf,
+  readInt32,
   setAttributes,
   setMaxTimestamp,
   sizeBytesOf,
@@ -32,6 +28,7 @@ import {
 } from './batch';
 import { CompressionCode, compressionCodeOf, decompress } from './compression/compression';
 import { CompressionError } from './compression/error';
+import { crc32c } from './crc32c';
 import { rebuildBatch } from './record-build';
 import { MIXED_IDS, type SharedIds, surveyRecords } from './record-survey';
 import { DECOMPRESSED_SIZE_BYTES_MAX, RecordCursor, RecordFormatError } from './records';
@@ -55,6 +52,10 @@ function unknownCodec(code: number): RefusedBatch {
   return refused(AppendErrorCode.UNKNOWN_SERVER_ERROR, `unknown compression codec ${code}`);
 }
 
+function corrupt(detail = ''): RefusedBatch {
+  return refused(AppendErrorCode.CORRUPT_MESSAGE, `the checksum of the batch does not match${detail}`);
+}
+
 /** There is no batch or it is cut off. Kafka treats both as the end of the records. */
 const NO_BATCH = 0;
 
@@ -62,7 +63,7 @@ const NO_BATCH = 0;
 function nextBatchEnd(records: Buffer, at: number): number | RefusedBatch {
   const left = records.length - at;
   if (left < LOG_OVERHEAD_BYTES) return NO_BATCH;
-  const length = records.readInt32BE(at + 8);
+  const length = readInt32(records, at + 8);
   if (length < LEGACY_RECORD_SIZE_BYTES_MIN) {
     return refused(AppendErrorCode.CORRUPT_MESSAGE, `a batch cannot have a length of ${length}`);
   }
@@ -123,19 +124,13 @@ function checkSize(batch: Buffer, config: ValidateConfig): RefusedBatch | null {
 }
 
 /** Checks the checksum and the header. */
-function checkHeader(batch: Buffer, config: ValidateConfig): RefusedBatch | null {
-  // A batch shorter than a header lacks some of the fields that are read below.
-  const isHeaderWhole = batch.length >= HEADER_SIZE_BYTES;
-  if (!isHeaderWhole || !isCrcValid(batch, 0)) {
-    const stored = isHeaderWhole ? ` (stored: ${crcOf(batch, 0)})` : '';
-    return refused(AppendErrorCode.CORRUPT_MESSAGE, `the checksum of the batch does not match${stored}`);
-  }
-  const codec = compressionOf(batch, 0);
+function checkHeader(batch: Buffer, header: BatchHeader, config: ValidateConfig): RefusedBatch | null {
+  const { attributes, crc, lastOffsetDelta, recordCount } = header;
+  if (crc !== crc32c(batch, CRC_FROM)) return corrupt(` (stored: ${crc})`);
+  const codec = attributes & Attribute.compressionMask;
   if (codec > CompressionCode.zstd) {
     return unknownCodec(codec);
   }
-  const lastOffsetDelta = lastOffsetDeltaOf(batch, 0);
-  const recordCount = recordCountOf(batch, 0);
   const fits =
     lastOffsetDelta + 1 === recordCount || (config.allowsGaps === true && lastOffsetDelta >= recordCount);
   if (lastOffsetDelta < 0 || recordCount <= 0 || !fits) {
@@ -144,13 +139,13 @@ function checkHeader(batch: Buffer, config: ValidateConfig): RefusedBatch | null
       `a last offset delta of ${lastOffsetDelta} does not fit ${recordCount} records in ${config.partitionName}`,
     );
   }
-  if (isControl(batch, 0)) {
+  if (attributes & Attribute.control) {
     return refused(
       AppendErrorCode.INVALID_RECORD,
       `clients may not write control records to ${config.partitionName}`,
     );
   }
-  if (producerIdOf(batch, 0) > -1 && baseSequenceOf(batch, 0) < 0) {
+  if (header.producerId > -1 && header.baseSequence < 0) {
     return refused(AppendErrorCode.INVALID_RECORD, 'a batch with a producer id needs a sequence number');
   }
   return null;
@@ -241,19 +236,18 @@ function walkRecords(cursor: RecordCursor, batch: Buffer, config: ValidateConfig
 /** What `walkRecords` would find, if that is no error and nothing unusual. Else null. */
 function walkUsual(
   batch: Buffer,
+  { attributes, baseTimestamp, recordCount: count }: BatchHeader,
   plain: Buffer | null,
   config: ValidateConfig,
   nowMs: number,
   ids: SharedIds | null,
 ): Walk | null {
-  if (isLogAppendTime(batch, 0)) return null;
-  const count = recordCountOf(batch, 0);
+  if (attributes & Attribute.logAppendTime) return null;
   const survey =
     plain === null
       ? surveyRecords(batch, HEADER_SIZE_BYTES, count, Number.POSITIVE_INFINITY, ids)
       : surveyRecords(plain, 0, count, config.decompressedSizeBytesMax, ids);
   if (survey === null || (config.isCompacted && survey.hasNullKey)) return null;
-  const baseTimestamp = baseTimestampOf(batch, 0);
   const minTimestamp = baseTimestamp + survey.timestampDeltaMin;
   const maxTimestamp = baseTimestamp + survey.timestampDeltaMax;
   if (minTimestamp < 0 || maxTimestamp > Number.MAX_SAFE_INTEGER) return null;
@@ -283,11 +277,10 @@ function refusedRecords(walk: Walk): RefusedBatch {
 }
 
 /**
- * Sets timestamp type and largest timestamp. If one of them changes, also clears the attribute bits that have
- * no meaning, as Kafka does, and renews the checksum.
+ * Changes timestamp type or largest timestamp, and renews the checksum. As in Kafka, that also clears the attribute
+ * bits that have no meaning.
  */
 function setTimestamp(batch: Buffer, isAppendTime: boolean, maxTimestamp: number): void {
-  if (isLogAppendTime(batch, 0) === isAppendTime && maxTimestampOf(batch, 0) === maxTimestamp) return;
   const known =
     Attribute.compressionMask | Attribute.transactional | Attribute.control | Attribute.deleteHorizon;
   setAttributes(batch, 0, (attributesOf(batch, 0) & known) | (isAppendTime ? Attribute.logAppendTime : 0));
@@ -297,7 +290,7 @@ function setTimestamp(batch: Buffer, isAppendTime: boolean, maxTimestamp: number
 
 /** For batches that the broker itself writes to a topic with `message.timestamp.type=LogAppendTime`. */
 export function markLogAppendTime(batch: Buffer): void {
-  setTimestamp(batch, true, maxTimestampOf(batch, 0));
+  if (!isLogAppendTime(batch, 0)) setTimestamp(batch, true, maxTimestampOf(batch, 0));
 }
 
 /** Returns why Kafka could not rebuild this batch, which it accepts as it is, or null. */
@@ -333,13 +326,13 @@ function cursorOf(batch: Buffer, plain: Buffer | null, config: ValidateConfig): 
 
 function validateRecords(
   source: Buffer,
+  header: BatchHeader,
   config: ValidateConfig,
   nowMs: number,
   plainSizeBytesMax: number,
 ): BatchResult {
-  const sourceCode = compressionOf(source, 0) as CompressionCode;
-  const recordCount = recordCountOf(source, 0);
-  const lastOffsetDelta = lastOffsetDeltaOf(source, 0);
+  const { attributes, lastOffsetDelta, recordCount } = header;
+  const sourceCode = (attributes & Attribute.compressionMask) as CompressionCode;
   // Re-compression would close the gaps.
   const target =
     config.compression === 'producer' || lastOffsetDelta >= recordCount
@@ -351,12 +344,13 @@ function validateRecords(
     : decompress(sourceCode, source.subarray(HEADER_SIZE_BYTES), plainSizeBytesMax);
   const ids = config.reportsContents === true ? { key: MIXED_IDS, value: MIXED_IDS } : null;
   const walk =
-    walkUsual(source, plain, config, nowMs, ids) ??
+    walkUsual(source, header, plain, config, nowMs, ids) ??
     walkRecords(cursorOf(source, plain, config), source, config, nowMs);
   if (walk.errorCode !== 0) return refusedRecords(walk);
 
   const isAppendTime = config.timestampType === 'LogAppendTime';
   const maxTimestamp = isAppendTime ? nowMs : walk.maxTimestamp;
+  const saysAppendTime = (attributes & Attribute.logAppendTime) !== 0;
   let batch = source;
   if (sourceCode !== target) {
     const fault = rebuildFault(source, walk);
@@ -374,7 +368,7 @@ function validateRecords(
       AppendErrorCode.UNKNOWN_SERVER_ERROR,
       'offset deltas of a compressed batch must count from 0',
     );
-  } else {
+  } else if (saysAppendTime !== isAppendTime || header.maxTimestamp !== maxTimestamp) {
     setTimestamp(batch, isAppendTime, maxTimestamp);
   }
   if (batch.length > config.segmentSizeBytesMax) {
@@ -390,10 +384,10 @@ function validateRecords(
     lastOffsetDelta,
     maxTimestamp,
     offsetOfMaxTimestampDelta: isAppendTime ? 0 : walk.indexOfMaxTimestamp,
-    producerId: producerIdOf(source, 0),
-    producerEpoch: producerEpochOf(source, 0),
-    baseSequence: baseSequenceOf(source, 0),
-    isTransactional: isTransactional(source, 0),
+    producerId: header.producerId,
+    producerEpoch: header.producerEpoch,
+    baseSequence: header.baseSequence,
+    isTransactional: (attributes & Attribute.transactional) !== 0,
     logAppendTimeMs: isAppendTime ? nowMs : -1,
   };
   return ids === null ? valid : Object.assign(valid, { contents: { plain, ids } });
@@ -437,11 +431,13 @@ export function validateSmallBatch(
   const tooLarge = checkSize(batch, config);
   if (tooLarge !== null) return tooLarge;
   if (batch.length > sizeBytesMax) return null;
-  const refusal = checkHeader(batch, config);
+  if (batch.length < HEADER_SIZE_BYTES) return corrupt();
+  const header = headerOf(batch, 0);
+  const refusal = checkHeader(batch, header, config);
   if (refusal !== null) return refusal;
   const plainSizeBytesMax = config.decompressedBatchSizeBytesMax ?? DECOMPRESSED_SIZE_BYTES_MAX;
   try {
-    return validateRecords(batch, config, nowMs, Math.min(plainSizeBytesMax, sizeBytesMax));
+    return validateRecords(batch, header, config, nowMs, Math.min(plainSizeBytesMax, sizeBytesMax));
   } catch (error) {
     const isTooLarge = error instanceof CompressionError && error.code === 'TOO_LARGE';
     return isTooLarge && sizeBytesMax < plainSizeBytesMax ? null : refusedContent(error);

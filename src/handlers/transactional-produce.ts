@@ -36,8 +36,8 @@ export function transactionalBatches({ topicData }: ProduceRequest): Transaction
   for (const { partitionData } of topicData) {
     for (const data of partitionData) {
       const { records } = data;
-      if (records === null || records.length < HEADER_SIZE_BYTES || magicOf(records, 0) !== 2) continue;
-      if (sizeBytesOf(records, 0) > records.length || !isTransactional(records, 0)) continue;
+      if (records === null || records.length < HEADER_SIZE_BYTES || !isTransactional(records, 0)) continue;
+      if (magicOf(records, 0) !== 2 || sizeBytesOf(records, 0) > records.length) continue;
       found ??= { producers: [], data: new Set() };
       found.data.add(data);
       const producer = {
