@@ -351,15 +351,18 @@ export class Connection
     });
   }
 
+  /** Must not throw: every request has to reach `#finish`, which releases its memory. */
   #finishSettled(): void {
     this.touch();
     for (const { hasFailed, result, slot, throttleTimeMs } of this.#settled) {
       const request = slot.request!;
-      this.#finish(
-        slot,
-        hasFailed ? this.#context.dispatcher.failed(request, result) : result,
-        throttleTimeMs,
-      );
+      try {
+        const response = hasFailed ? this.#context.dispatcher.failed(request, result) : result;
+        this.#finish(slot, response, throttleTimeMs);
+      } catch (error) {
+        this.#fail(error);
+        if (slot.buffers === null) this.#finish(slot, null, 0);
+      }
       if (request.ordered === undefined) this.#isOrdering = false;
     }
     this.#settled.length = 0;

@@ -1,5 +1,6 @@
 import { DescribeClusterRequest, InitProducerIdRequest } from '../../../protocol';
 import type { Handler } from '../../../src/handlers/handler';
+import { PendingResponse } from '../../../src/handlers/pending-response';
 import { FramesInFlight } from '../../../src/server/frames-in-flight';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { correlationIdOf, elapse, elapseUntil } from '../../support/memory-client';
@@ -155,6 +156,35 @@ test('if the error response fails too, only that connection closes', async () =>
   const second = await connect();
   second.send(DescribeClusterRequest, 1, cluster);
   await elapseUntil(world, () => first.isClosed && second.isClosed);
+});
+
+test('an exception while pending responses are completed closes their connection and releases them all', async () => {
+  let sent = 0;
+  const pending: PendingResponse<unknown>[] = [];
+  const handler: Handler = {
+    ...scripted(22).handler,
+    handle() {
+      pending.push(new PendingResponse());
+      return { response: pending.at(-1)!, ordered: 'now', sent: () => sent++ };
+    },
+  };
+  const { world, connect, lines } = await startServer([handler]);
+  const client = await connect();
+  client.send(InitProducerIdRequest, 4, idempotent);
+  client.send(InitProducerIdRequest, 4, idempotent);
+  await elapseUntil(world, () => pending.length === 2);
+  // The logger of an embedding program may throw.
+  lines.push = () => {
+    Reflect.deleteProperty(lines, 'push');
+    throw new Error('logger');
+  };
+
+  pending[0]!.reject(new Error('handler'));
+  pending[1]!.resolve(producerId(0));
+  await elapseUntil(world, () => client.isClosed);
+
+  expect(lines).toEqual([expect.stringContaining('unexpected error: Error: logger')]);
+  expect(sent).toBe(2);
 });
 
 test('all waiting connections resume once, below three quarters of the limit', () => {
