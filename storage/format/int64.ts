@@ -17,6 +17,14 @@ export function writeInt64LittleEndian(into: Buffer, at: number, value: number):
   writeInt32LittleEndian(into, at + 4, Math.min(high, HIGH_MAX));
 }
 
+/** Like `writeInt64LittleEndian`, for a view. */
+export function setInt64LittleEndian(view: DataView, at: number, value: number): void {
+  const high = Math.floor(value / TWO_POW_32);
+  if (high < -HIGH_MAX - 1) throw new RangeError(`${value} does not fit an int64`);
+  view.setUint32(at, high > HIGH_MAX ? 0xffff_ffff : value - high * TWO_POW_32, true);
+  view.setInt32(at + 4, Math.min(high, HIGH_MAX), true);
+}
+
 export const readInt64LittleEndian = (from: Buffer, at: number): number =>
   joined(readInt32LittleEndian(from, at + 4), readUint32LittleEndian(from, at));
 

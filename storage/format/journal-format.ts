@@ -20,8 +20,9 @@
  */
 
 import { crc32c } from '../../protocol/batch';
-import { writeUint16PairLittleEndian, writeUint32LittleEndian } from './int32';
-import { readInt64LittleEndian, writeInt64LittleEndian } from './int64';
+import { assert } from '../../src/assert';
+import { writeUint32LittleEndian } from './int32';
+import { readInt64LittleEndian, setInt64LittleEndian } from './int64';
 
 export const JOURNAL_VERSION = 2;
 export const JOURNAL_HEADER_SIZE_BYTES = 64;
@@ -74,20 +75,28 @@ export interface JournalHeader {
   readonly previousEnd: number;
 }
 
+/** Headers are laid out here and then copied. Its unused bytes stay zero. */
+const scratch = new Uint8Array(JOURNAL_HEADER_SIZE_BYTES);
+const view = new DataView(scratch.buffer);
+
 export function writeJournalHeader(into: Buffer, at: number, header: JournalHeader, salt: number): void {
-  into.fill(0, at, at + JOURNAL_HEADER_SIZE_BYTES);
-  writeUint32LittleEndian(into, at, JOURNAL_MAGIC);
-  writeUint16PairLittleEndian(into, at + 4, JOURNAL_VERSION, header.flags);
-  writeUint32LittleEndian(into, at + 8, header.fileGeneration);
-  writeUint32LittleEndian(into, at + 12, header.boot);
-  writeInt64LittleEndian(into, at + 16, header.sequence);
-  writeUint32LittleEndian(into, at + 24, header.sizeBytes);
-  writeUint32LittleEndian(into, at + 28, header.usedSizeBytes);
-  writeUint32LittleEndian(into, at + 32, header.recordCount);
-  writeUint32LittleEndian(into, at + 36, header.previousGeneration);
-  writeUint32LittleEndian(into, at + 40, header.previousEnd);
-  writeUint32LittleEndian(into, at + 44, salt);
-  writeUint32LittleEndian(into, at + CHECKSUM_AT, crc32c(into, at, at + CHECKSUM_AT));
+  const { fileGeneration, boot, sizeBytes, previousEnd } = header;
+  // The other fields are constants, or not larger than one of these.
+  assert(Math.max(fileGeneration, boot, sizeBytes, previousEnd) < 2 ** 32, 'a field does not fit its header');
+  view.setUint32(0, JOURNAL_MAGIC, true);
+  view.setUint16(4, JOURNAL_VERSION, true);
+  view.setUint16(6, header.flags, true);
+  view.setUint32(8, fileGeneration, true);
+  view.setUint32(12, boot, true);
+  setInt64LittleEndian(view, 16, header.sequence);
+  view.setUint32(24, sizeBytes, true);
+  view.setUint32(28, header.usedSizeBytes, true);
+  view.setUint32(32, header.recordCount, true);
+  view.setUint32(36, header.previousGeneration, true);
+  view.setUint32(40, previousEnd, true);
+  view.setUint32(44, salt, true);
+  view.setUint32(CHECKSUM_AT, crc32c(scratch, 0, CHECKSUM_AT), true);
+  into.set(scratch, at);
 }
 
 /** Reads the header at `at`; null if there is no valid header of this directory. */

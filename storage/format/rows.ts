@@ -17,14 +17,9 @@
  */
 
 import { crc32c } from '../../protocol/batch';
-import {
-  readInt32LittleEndian,
-  readUint32LittleEndian,
-  writeInt32LittleEndian,
-  writeUint16PairLittleEndian,
-  writeUint32LittleEndian,
-} from './int32';
-import { joined, readInt64LittleEndian, writeInt64LittleEndian } from './int64';
+import { assert } from '../../src/assert';
+import { readInt32LittleEndian, readUint32LittleEndian, writeUint32LittleEndian } from './int32';
+import { joined, readInt64LittleEndian, setInt64LittleEndian } from './int64';
 
 export const ROW_SIZE_BYTES = 48;
 const CHECKSUM_AT = 44;
@@ -45,17 +40,36 @@ export interface RowFields {
   readonly length: number;
 }
 
+/** Rows are laid out here and then copied: a `DataView` of each target would cost more. */
+const scratch = new Uint8Array(ROW_SIZE_BYTES);
+const view = new DataView(scratch.buffer);
+
 export function writeRow(into: Buffer, at: number, row: RowFields, timestampOrChecksum: number): void {
-  writeUint32LittleEndian(into, at, row.index >>> 0);
-  writeUint16PairLittleEndian(into, at + 4, Math.floor(row.index / 0x1_0000_0000), row.kind);
-  writeInt32LittleEndian(into, at + 8, row.term);
-  writeUint32LittleEndian(into, at + 12, row.generation);
-  writeInt64LittleEndian(into, at + 16, row.baseOffset);
-  writeInt64LittleEndian(into, at + 24, timestampOrChecksum);
-  writeUint32LittleEndian(into, at + 32, row.nextOffset - row.baseOffset);
-  writeUint32LittleEndian(into, at + 36, row.position);
-  writeUint32LittleEndian(into, at + 40, row.length);
-  writeUint32LittleEndian(into, at + CHECKSUM_AT, crc32c(into, at, at + CHECKSUM_AT));
+  const { index, kind, term, generation, baseOffset, position, length } = row;
+  const offsetCount = row.nextOffset - baseOffset;
+  assert(
+    index >= 0 &&
+      index < 2 ** 48 &&
+      kind === (kind & 0xff) &&
+      term === (term | 0) &&
+      generation === generation >>> 0 &&
+      offsetCount === offsetCount >>> 0 &&
+      position === position >>> 0 &&
+      length === length >>> 0,
+    'a field does not fit its row',
+  );
+  view.setUint32(0, index, true);
+  view.setUint16(4, index / 2 ** 32, true);
+  view.setUint16(6, kind, true);
+  view.setInt32(8, term, true);
+  view.setUint32(12, generation, true);
+  setInt64LittleEndian(view, 16, baseOffset);
+  setInt64LittleEndian(view, 24, timestampOrChecksum);
+  view.setUint32(32, offsetCount, true);
+  view.setUint32(36, position, true);
+  view.setUint32(40, length, true);
+  view.setUint32(CHECKSUM_AT, crc32c(scratch, 0, CHECKSUM_AT), true);
+  into.set(scratch, at);
 }
 
 export const rowIndex = (from: Buffer, at: number): number =>

@@ -47,6 +47,18 @@ test('a row gives back its fields, the largest ones too', () => {
   }).toEqual(ROW);
 });
 
+test.each([
+  { index: 2 ** 48 },
+  { kind: 256 },
+  { term: 2 ** 31 },
+  { generation: -1 },
+  { nextOffset: 0 },
+  { position: 2 ** 32 },
+  { length: 2 ** 32 },
+])('a row with %j is rejected', (field) => {
+  expect(() => writeRow(Buffer.alloc(ROW_SIZE_BYTES), 0, { ...ROW, ...field }, -1)).toThrow('does not fit');
+});
+
 test('a row with one bit changed, or of another generation, does not pass', () => {
   const bytes = Buffer.alloc(ROW_SIZE_BYTES);
   writeRow(bytes, 0, ROW, ROW.maxTimestamp);
