@@ -3,7 +3,8 @@
  * functions (`compile-read.ts`, `compile-write.ts`), which stay with the message. One closure per field takes
  * 2 to 2.5 times as long to decode, for small and large messages alike (Node 20).
  */
-import assert, { AssertionError } from 'node:assert/strict';
+import { AssertionError } from 'node:assert/strict';
+import { assert } from '../src/assert';
 import { readSource } from './compile-read';
 import { sizeSource, writeSource } from './compile-write';
 import { DecodeError, EncodeError } from './errors';
@@ -168,16 +169,18 @@ function checkedEnd<F extends Fields>(
  * Encodes the body of a message, usually into one exact buffer; `bytes` and `records` beyond 2 KiB are not
  * copied but returned as separate parts. Fields that the version lacks are left out.
  *
+ * @param headSizeBytes  Bytes before the body that the caller fills.
  * @throws EncodeError  The value does not fit the schema, which is a bug in this broker.
  */
 export function encode<F extends Fields>(
   message: Message<F>,
   version: number,
   value: InputOf<Message<F>>,
+  headSizeBytes = 0,
 ): Buffer[] {
   const plan = planOf(message, version);
-  const buffer = Buffer.allocUnsafe(plan.size(value));
-  return finish(plan, value, buffer, 0);
+  const buffer = Buffer.allocUnsafe(headSizeBytes + plan.size(value));
+  return finish(plan, value, buffer, headSizeBytes);
 }
 
 /** As `encode`, in one buffer: for records and other small messages. */
@@ -185,8 +188,9 @@ export function encodeToBuffer<F extends Fields>(
   message: Message<F>,
   version: number,
   value: InputOf<Message<F>>,
+  headSizeBytes = 0,
 ): Buffer {
-  const parts = encode(message, version, value);
+  const parts = encode(message, version, value, headSizeBytes);
   const first = parts[0];
   return parts.length === 1 && first !== undefined ? first : Buffer.concat(parts);
 }

@@ -6,6 +6,7 @@ import { assert } from '../src/assert';
 import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';
+import { readInt32 } from './types';
 
 const LENGTH_PREFIX_BYTES = 4;
 /** Smallest buffer for an incomplete frame. Busy connections use larger ones. */
@@ -112,7 +113,7 @@ export class FrameReader {
     if (this.ownSizeBytes >= 0) return this.ownSizeBytes;
     const pending = this.filled - this.start;
     if (pending < LENGTH_PREFIX_BYTES) return 0;
-    const sizeBytes = this.memory!.bytes.readInt32BE(this.start);
+    const sizeBytes = readInt32(this.memory!.bytes, this.start);
     return this.isAllowed(sizeBytes) && sizeBytes > pending - LENGTH_PREFIX_BYTES ? sizeBytes : 0;
   }
 
@@ -159,7 +160,7 @@ export class FrameReader {
     const pending = this.filled - this.start;
     if (this.ownSizeBytes >= 0 || pending < LENGTH_PREFIX_BYTES) return null;
     const memory = this.memory!;
-    const sizeBytes = memory.bytes.readInt32BE(this.start);
+    const sizeBytes = readInt32(memory.bytes, this.start);
     if (!this.isAllowed(sizeBytes)) throw new FrameSizeError(sizeBytes, this.options.frameSizeBytesMax);
     if (pending - LENGTH_PREFIX_BYTES < sizeBytes) return null;
     const from = this.start + LENGTH_PREFIX_BYTES;
@@ -245,7 +246,7 @@ export class FrameReader {
   /** Size of the first frame with its size field; 4 if its size is invalid, since `next` then throws. */
   private wholeSizeBytes(received: Buffer): number {
     if (received.length < LENGTH_PREFIX_BYTES) return LENGTH_PREFIX_BYTES;
-    const sizeBytes = received.readInt32BE(0);
+    const sizeBytes = readInt32(received, 0);
     return this.isAllowed(sizeBytes) ? LENGTH_PREFIX_BYTES + sizeBytes : LENGTH_PREFIX_BYTES;
   }
 

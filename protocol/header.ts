@@ -4,6 +4,7 @@
  * version can read it (KIP-511). `clientId` keeps its int16 length in v2.
  */
 import { DecodeError } from './errors';
+import { RecentText } from './recent';
 import type { Fields, Message, UnknownTaggedField } from './schema';
 import * as types from './types';
 
@@ -12,6 +13,8 @@ const API_VERSIONS_KEY = 18;
 const TAGS_MAX = 100;
 /** Key, version and correlation id. */
 const FIXED_SIZE_BYTES = 8;
+
+const recentClientId = new RecentText();
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -56,7 +59,7 @@ export function decodeRequestHeader(frame: Buffer, headerVersion: 1 | 2): Reques
   if (length > frame.length - at) {
     fail('clientId', FIXED_SIZE_BYTES, `length ${length}, ${frame.length - at} bytes left`);
   }
-  const clientId = length < 0 ? null : types.readText(frame, at, length);
+  const clientId = length < 0 ? null : recentClientId.read(frame, at, length);
   if (length > 0) at += length;
   if (headerVersion === 1) return { apiKey, apiVersion, correlationId, clientId, bodyOffset: at };
   if (frame[at] === 0) return { apiKey, apiVersion, correlationId, clientId, bodyOffset: at + 1 };

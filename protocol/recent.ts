@@ -1,6 +1,6 @@
 /**
- * Readers that remember their last value. Consecutive requests mostly name the same topic or group. Comparing the bytes
- * is cheaper than making a string, and the old string already has its hash for the lookup that follows.
+ * Readers that remember their last value. Consecutive requests mostly name the same client, topic or group. Comparing
+ * the bytes is cheaper than making a string, and the old string already has its hash for the lookup that follows.
  */
 import { readInt32, readText, readUuid } from './types';
 

@@ -108,43 +108,21 @@ export function writeFloat64(b: Buffer, p: number, value: number): number {
 const NIBBLES = new Int8Array(128).fill(-1);
 for (let n = 0; n < 16; n += 1) NIBBLES[n.toString(16).charCodeAt(0)] = n;
 
-const HYPHENS: readonly number[] = [8, 13, 18, 23];
-
-function isHexRange(text: string, from: number, end: number): boolean {
-  for (let i = from; i < end; i += 1) {
-    if (!(NIBBLES[text.charCodeAt(i)]! >= 0)) return false;
-  }
-  return true;
-}
-
-function writeHexRange(b: Uint8Array, p: number, text: string, from: number, end: number): number {
-  let at = p;
-  for (let i = from; i < end; i += 2) {
-    b[at] = (NIBBLES[text.charCodeAt(i)]! << 4) | NIBBLES[text.charCodeAt(i + 1)]!;
-    at += 1;
-  }
-  return at;
-}
+/** Where the two digits of each byte begin in canonical text. */
+const UUID_DIGITS_AT = Uint8Array.of(0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34);
+const CANONICAL_UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
 /** The text is canonical: `isUuid`. */
 export function writeUuid(b: Uint8Array, p: number, text: string): number {
-  let at = writeHexRange(b, p, text, 0, 8);
-  at = writeHexRange(b, at, text, 9, 13);
-  at = writeHexRange(b, at, text, 14, 18);
-  at = writeHexRange(b, at, text, 19, 23);
-  return writeHexRange(b, at, text, 24, 36);
+  for (let i = 0; i < 16; i += 1) {
+    const at = UUID_DIGITS_AT[i]!;
+    b[p + i] = (NIBBLES[text.charCodeAt(at)]! << 4) | NIBBLES[text.charCodeAt(at + 1)]!;
+  }
+  return p + 16;
 }
 
 export function isUuid(value: unknown): boolean {
-  if (typeof value !== 'string' || value.length !== 36) return false;
-  for (const at of HYPHENS) if (value.charCodeAt(at) !== 45) return false;
-  return (
-    isHexRange(value, 0, 8) &&
-    isHexRange(value, 9, 13) &&
-    isHexRange(value, 14, 18) &&
-    isHexRange(value, 19, 23) &&
-    isHexRange(value, 24, 36)
-  );
+  return typeof value === 'string' && CANONICAL_UUID.test(value);
 }
 
 /** Size in UTF-8. */

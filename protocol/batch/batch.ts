@@ -46,6 +46,15 @@ export function readInt32(buffer: Buffer, at: number): number {
   return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
 }
 
+function writeInt16(buffer: Buffer, at: number, value: number): void {
+  if ((value << 16) >> 16 !== value || !(at >= 0 && at + 2 <= buffer.length)) {
+    buffer.writeInt16BE(value, at);
+    return;
+  }
+  buffer[at] = value >> 8;
+  buffer[at + 1] = value;
+}
+
 export function writeInt32(buffer: Buffer, at: number, value: number): void {
   if ((value | 0) !== value || !(at >= 0 && at + 4 <= buffer.length)) {
     buffer.writeInt32BE(value, at);
@@ -153,7 +162,7 @@ export const setLeaderEpoch = (buffer: Buffer, at: number, epoch: number): void 
   writeInt32(buffer, at + 12, epoch);
 // The checksum covers the fields below: call `stampCrc` after setting them.
 export const setAttributes = (buffer: Buffer, at: number, attributes: number): void => {
-  buffer.writeInt16BE(attributes, at + 21);
+  writeInt16(buffer, at + 21, attributes);
 };
 export const setMaxTimestamp = (buffer: Buffer, at: number, timestamp: number): void =>
   writeInt64(buffer, at + 35, timestamp);
@@ -165,7 +174,7 @@ export const setProducer = (
   baseSequence: number,
 ): void => {
   writeInt64(buffer, at + 43, producerId);
-  buffer.writeInt16BE(producerEpoch, at + 51);
+  writeInt16(buffer, at + 51, producerEpoch);
   writeInt32(buffer, at + 53, baseSequence);
 };
 

@@ -13,6 +13,7 @@ import {
   leaderEpochOf,
   maxTimestampOf,
   recordCountOf,
+  setAttributes,
   setProducer,
   stampCrc,
   writeInt32,
@@ -76,7 +77,8 @@ const sizeOfBytes = (bytes: Buffer | null): number =>
 function writeBytes(into: Buffer, at: number, bytes: Buffer | null): number {
   if (bytes === null) return writeVarint(into, at, -1);
   const position = writeVarint(into, at, bytes.length);
-  return position + bytes.copy(into, position);
+  into.set(bytes, position);
+  return position + bytes.length;
 }
 
 function bodySizeOf(record: NewRecord, timestampDelta: number, offsetDelta: number): number {
@@ -130,8 +132,8 @@ function writeHeader(batch: Buffer, shape: BatchShape, summary: Summary): void {
   writeInt64(batch, 0, shape.baseOffset ?? 0);
   writeInt32(batch, 8, batch.length - LOG_OVERHEAD_BYTES);
   writeInt32(batch, 12, shape.leaderEpoch ?? -1);
-  batch.writeInt8(2, 16);
-  batch.writeInt16BE(attributes, 21);
+  batch[16] = 2;
+  setAttributes(batch, 0, attributes);
   writeInt32(batch, 23, summary.lastOffsetDelta);
   writeInt64(batch, 27, summary.baseTimestamp);
   writeInt64(batch, 35, shape.logAppendTimeMs ?? summary.maxTimestamp);

@@ -52,8 +52,8 @@ export function encodeCoordinatorRecord<S extends CoordinatorSchemas, N extends 
 ): EncodedRecord {
   const schema = schemas[name]!;
   return {
-    key: prefixed(schema.key.apiKey, encodeToBuffer(schema.key, KEY_VERSION, key)),
-    value: value === null ? null : prefixed(version, encodeToBuffer(schema.value, version, value)),
+    key: prefixed(schema.key.apiKey, encodeToBuffer(schema.key, KEY_VERSION, key, PREFIX_BYTES)),
+    value: value === null ? null : prefixed(version, encodeToBuffer(schema.value, version, value, PREFIX_BYTES)),
   };
 }
 
@@ -86,10 +86,8 @@ function decodeValue(schema: Message, value: Buffer): unknown {
   return decode(schema, version, value, PREFIX_BYTES);
 }
 
-function prefixed(prefix: number, body: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + body.length);
+function prefixed(prefix: number, bytes: Buffer): Buffer {
   writeInt16(bytes, 0, prefix);
-  bytes.set(body, PREFIX_BYTES);
   return bytes;
 }
 
