@@ -501,8 +501,9 @@ export class Connection
 
   #pauseIfFull(): void {
     if (this.#isPaused || this.#isClosed) return;
-    const isNoHello = this.#inbox.count > 0 || this.#inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX;
-    if (!this.#inbox.isFull && !(this.isHeld && isNoHello) && this.#acquireRoom()) return;
+    const inbox = this.#inbox;
+    const isHeldClient = this.isHeld && (inbox.count > 0 || inbox.pendingSizeBytes > HELLO_SIZE_BYTES_MAX);
+    if (!inbox.isFull && !isHeldClient && this.#acquireRoom()) return;
     this.#isPaused = true;
     this.#stream.pauseReading();
   }

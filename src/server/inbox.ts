@@ -16,6 +16,8 @@ const UNAUTHENTICATED_READ_SIZE_BYTES = 8 * 1024;
 const UNRESERVED_SIZE_BYTES_MAX = 32 * 1024;
 
 export class Inbox {
+  /** Number of waiting requests. */
+  count = 0;
   /** Bytes of the requests that have no response yet, started or not. */
   heldSizeBytes = 0;
   /** Why the data after the waiting requests is not a frame; null while all data is valid. */
@@ -40,11 +42,6 @@ export class Inbox {
   /** Grows when the client has authenticated. */
   get frameSizeBytesMax(): number {
     return Math.min(this.context.requestSizeBytesMax, this.session.requestSizeBytesMax);
-  }
-
-  /** Number of waiting requests. */
-  get count(): number {
-    return this.#waiting.length;
   }
 
   get first(): Slot | undefined {
@@ -96,15 +93,15 @@ export class Inbox {
     const countMax = isAuthenticated(this.session) ? WAITING_COUNT_MAX : 1;
     this.hasBacklog = false;
     try {
-      while (this.#waiting.length < countMax) {
+      while (this.count < countMax) {
         const frame = this.#reader.next();
         if (frame === null || this.divert(frame)) return;
         this.context.inFlight.add(frame.buffer.length);
         this.heldSizeBytes += frame.buffer.length;
         this.#waitingSizeBytes += frame.buffer.length;
-        this.#waiting.push(slotOf(frame, nowMs));
+        this.count = this.#waiting.push(slotOf(frame, nowMs));
         this.context.counters.requestsWaiting++;
-        this.#releaseReservation();
+        if (this.#reservation !== null) this.#releaseReservation();
       }
       this.hasBacklog = true;
     } catch (error) {
@@ -116,6 +113,7 @@ export class Inbox {
   /** Removes the first request. The caller must `release` its frame. */
   take(): Slot {
     const slot = this.#waiting.shift()!;
+    this.count--;
     this.#waitingSizeBytes -= slot.frame!.buffer.length;
     this.context.counters.requestsWaiting--;
     return slot;
@@ -134,7 +132,7 @@ export class Inbox {
   /** Drops the waiting requests. */
   clear(): void {
     this.hasBacklog = false;
-    while (this.#waiting.length > 0) this.release(this.take());
+    while (this.count > 0) this.release(this.take());
   }
 
   /** Call this when the stream no longer uses the last `readBuffer()`. */
@@ -154,7 +152,7 @@ export class Inbox {
   #exceeds(fraction: number): boolean {
     return (
       this.hasBacklog ||
-      this.#waiting.length >= fraction * this.context.requestsPerConnectionMax ||
+      this.count >= fraction * this.context.requestsPerConnectionMax ||
       this.#waitingSizeBytes >= fraction * WAITING_SIZE_BYTES_MAX
     );
   }

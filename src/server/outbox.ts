@@ -55,6 +55,7 @@ export class Outbox {
     if (this.#isClosed) return;
     if (this.unsentSizeBytes === 0) this.unsentSinceMs = nowMs;
     const sizeBytes = memoryOf(buffers);
+    slot.responseSizeBytes = sizeBytes;
     this.unsentSizeBytes += sizeBytes;
     this.total.add(sizeBytes);
     if (slot.request !== null) this.counters.responsesWaiting++;
@@ -71,7 +72,7 @@ export class Outbox {
       const slot = slots[taken]!;
       if (slot.buffers === null) break;
       for (const buffer of slot.buffers) buffers.push(buffer);
-      sizeBytes += memoryOf(slot.buffers);
+      sizeBytes += slot.responseSizeBytes;
       if (slot.request?.sent !== undefined) sent.push(slot.request.sent);
       this.isEnded = slot.closesAfter;
       taken++;

@@ -13,6 +13,8 @@ export interface Slot extends RequestStages {
   request: StartedRequest | null;
   /** null until the response is ready; empty if none is sent (acks 0). */
   buffers: readonly Uint8Array[] | null;
+  /** Approximate memory of the response. */
+  responseSizeBytes: number;
   closesAfter: boolean;
   startedUs: number;
   handledUs: number;
@@ -26,6 +28,7 @@ export const slotOf = (frame: Frame | null, arrivedMs: number): Slot => ({
   apiKey: -1,
   request: null,
   buffers: null,
+  responseSizeBytes: 0,
   closesAfter: false,
   startedUs: 0,
   handledUs: 0,

@@ -37,13 +37,6 @@ const BUCKET_BITS = 4;
 /** Durations are whole microseconds below 2^31, which is half an hour. */
 const BUCKET_COUNT = (31 - BUCKET_BITS + 1) * BUCKETS_PER_DOUBLING;
 
-/** Durations below 16 us have their own buckets. Uses only integers, because every request records several. */
-function bucketOf(durationUs: number): number {
-  if (durationUs < BUCKETS_PER_DOUBLING) return Math.max(0, durationUs);
-  const shift = 31 - Math.clz32(durationUs) - BUCKET_BITS;
-  return shift * BUCKETS_PER_DOUBLING + (durationUs >> shift);
-}
-
 /** The longest duration in the bucket. */
 function longestUs(bucket: number): number {
   if (bucket < BUCKETS_PER_DOUBLING) return bucket;
@@ -62,7 +55,10 @@ export class Durations {
   add(durationUs: number): void {
     this.count++;
     this.#recentCount++;
-    this.#recent[bucketOf(durationUs)]! += 1;
+    // Durations below 32 us have their own buckets. Uses only integers, because every request records several.
+    const us = Math.max(0, durationUs);
+    const shift = Math.max(0, 31 - Math.clz32(us) - BUCKET_BITS);
+    this.#recent[shift * BUCKETS_PER_DOUBLING + (us >> shift)]! += 1;
   }
 
   /**

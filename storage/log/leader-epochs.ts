@@ -33,8 +33,10 @@ export function trimEpochs(epochs: LeaderEpoch[], firstIndex: number, firstOffse
 }
 
 /** The epoch of `index`, or undefined if all epochs begin after it. */
-export const epochAtIndex = (epochs: readonly LeaderEpoch[], index: number): number | undefined =>
-  lastFrom(epochs, 'startIndex', index)?.epoch;
+export function epochAtIndex(epochs: readonly LeaderEpoch[], index: number): number | undefined {
+  const last = epochs[epochs.length - 1];
+  return (last !== undefined && last.startIndex <= index ? last : lastFrom(epochs, 'startIndex', index))?.epoch;
+}
 
 /** The epoch of the batch at `offset`, or undefined if all epochs begin after it. */
 export const epochAtOffset = (epochs: readonly LeaderEpoch[], offset: number): number | undefined =>

@@ -178,9 +178,9 @@ export class NodeStream implements Stream {
   /** Writes to the descriptor. `Socket.write` adds a native request object, a tick and dozens of calls. */
   tryWrite(buffers: readonly Uint8Array[]): boolean {
     const socket = this.#socket;
-    if (this.#handle === null || this.#isEnding || socket.destroyed) return false;
+    if (this.#handle === null || this.#isEnding) return false;
     if (this.#unwritten.length > 0 || socket.writableLength > 0) return false;
-    // Not cached: after a close, the same number may be a file of the log.
+    // Not cached: it is negative as soon as the socket is destroyed, and the same number may be a file of the log.
     const { fd = -1 } = this.#handle;
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;

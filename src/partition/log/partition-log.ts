@@ -287,10 +287,12 @@ export class PartitionLog implements AckOwner {
    * new segment, because a segment is removed as a whole, and the last one never is.
    */
   #appendSome(entries: readonly LogEntry[], isTaken: boolean): readonly LogEntry[] {
-    const next = entries.findIndex((entry, at) => at > 0 && isWholeLogDeleted(entry));
+    let end = 1;
+    while (end < entries.length && !isWholeLogDeleted(entries[end]!)) end++;
+    const isAll = end === entries.length;
     if (isWholeLogDeleted(entries[0]!)) this.stored.roll();
-    this.stored.append(next < 0 ? entries : entries.slice(0, next), isTaken);
-    return next < 0 ? NOTHING : entries.slice(next);
+    this.stored.append(isAll ? entries : entries.slice(0, end), isTaken);
+    return isAll ? NOTHING : entries.slice(end);
   }
 
   /**

@@ -97,8 +97,9 @@ export class PendingEntries {
   }
 
   push(entry: PendingEntry): void {
-    if (this.length === 0) this.#firstIndex = entry.index;
-    assert(entry.index === this.#firstIndex + this.length);
+    const { length } = this;
+    if (length === 0) this.#firstIndex = entry.index;
+    assert(entry.index === this.#firstIndex + length);
     this.#entries.push(entry);
   }
 

@@ -111,6 +111,7 @@ export class Appends {
   readonly #membership: RaftMembership;
   /** Created for the first transaction. */
   #verifications: Verifications | null = null;
+  #validation: { readonly config: TopicConfig; readonly settings: ValidateConfig } | null = null;
 
   constructor(context: AppendContext, side: AppendSide, log: PartitionLog, membership: RaftMembership) {
     this.#context = context;
@@ -123,8 +124,7 @@ export class Appends {
   append(request: AppendRequest, listener: AppendListener): void {
     this.#side.traffic.produceRequests++;
     const isMarker = request.origin === 'coordinator';
-    const { takesBatches, takesMarkers } = this.#log;
-    const refusal = this.#refusal(request.acks, isMarker ? takesMarkers : takesBatches);
+    const refusal = this.#refusal(request.acks, isMarker ? this.#log.takesMarkers : this.#log.takesBatches);
     if (refusal !== ErrorCode.NONE) {
       this.#refuse(refusal, null, listener);
     } else if (isMarker) {
@@ -133,7 +133,8 @@ export class Appends {
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
-      const validation = request.allowsGaps ? { ...this.#validation, allowsGaps: true } : this.#validation;
+      const usual = this.#validationFor(this.#side.config);
+      const validation = request.allowsGaps ? { ...usual, allowsGaps: true } : usual;
       const result = validateSmallBatch(
         records,
         validation,
@@ -368,10 +369,14 @@ export class Appends {
     return Math.min(this.#side.config.minInsyncReplicas, this.#membership.replicationFactor);
   }
 
-  /** Created for each batch, because most partitions are idle. */
-  get #validation(): ValidateConfig {
-    const { topicName, index, config } = this.#side;
-    return validationOf(topicName, index, config, this.#context.host.disk.memorySizeBytes ?? 0);
+  /** Created for the first batch, because most partitions are idle. */
+  #validationFor(config: TopicConfig): ValidateConfig {
+    if (this.#validation?.config !== config) {
+      const { topicName, index } = this.#side;
+      const memorySizeBytes = this.#context.host.disk.memorySizeBytes ?? 0;
+      this.#validation = { config, settings: validationOf(topicName, index, config, memorySizeBytes) };
+    }
+    return this.#validation.settings;
   }
 
   #nowMs(): number {
