@@ -53,7 +53,8 @@ export function encodeCoordinatorRecord<S extends CoordinatorSchemas, N extends 
   const schema = schemas[name]!;
   return {
     key: prefixed(schema.key.apiKey, encodeToBuffer(schema.key, KEY_VERSION, key, PREFIX_BYTES)),
-    value: value === null ? null : prefixed(version, encodeToBuffer(schema.value, version, value, PREFIX_BYTES)),
+    value:
+      value === null ? null : prefixed(version, encodeToBuffer(schema.value, version, value, PREFIX_BYTES)),
   };
 }
 

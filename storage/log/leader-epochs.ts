@@ -35,7 +35,8 @@ export function trimEpochs(epochs: LeaderEpoch[], firstIndex: number, firstOffse
 /** The epoch of `index`, or undefined if all epochs begin after it. */
 export function epochAtIndex(epochs: readonly LeaderEpoch[], index: number): number | undefined {
   const last = epochs[epochs.length - 1];
-  return (last !== undefined && last.startIndex <= index ? last : lastFrom(epochs, 'startIndex', index))?.epoch;
+  return (last !== undefined && last.startIndex <= index ? last : lastFrom(epochs, 'startIndex', index))
+    ?.epoch;
 }
 
 /** The epoch of the batch at `offset`, or undefined if all epochs begin after it. */
