@@ -6,10 +6,13 @@
  *   --against processes  the present source with `--processes 2`, in scenarios of one broker
  *   --caching            a third side: this broker with write.caching
  *   --floor              another side for Produce on one broker: the minimal durable broker of floor/server.ts
+ *   --like               with Kafka: both with fsync, both without, both with their defaults, and the floor; warm and in
+ *                        the first ten seconds. --only then takes the parts of LIKE_PARTS in scenarios.ts
  *   --only WORD[,WORD]   scenarios whose name contains one of them; --list names all
  *   --rounds 3           measured turns of each side, after an unmeasured one
  *   --copies 1           brokers of each side of ours, which share its rounds: two of one build differ by a tenth
- *   --seconds 2          of load in a turn
+ *   --seconds 2          of load in a turn; 1 with --like
+ *   --built              does not build the broker first
  *   --write              stores each row in docs/performance.json when it is measured, and updates the table
  *                        and the chart of docs/performance.md and the headlines of README.md from there
  *   --render             measures nothing and only updates tables and chart
@@ -45,6 +48,7 @@ import { buildGenerator, generate, turn } from './generator';
 import { clusterAt } from './group-load';
 import { nameOfKafka, startKafka } from './kafka';
 import { ofBuild, ofKafka, ofOurs } from './lifecycle';
+import { measurePart } from './like-for-like';
 import {
   CACHING,
   DISK,
@@ -59,7 +63,17 @@ import {
   renderTables,
   thisMachine,
 } from './results';
-import { CACHING_SETTINGS, type Lifecycle, type Scenario, type Setup, scenarios } from './scenarios';
+import {
+  CACHING_SETTINGS,
+  KAFKA_SETTINGS,
+  LIKE_PARTS,
+  type Lifecycle,
+  type Scenario,
+  type Setup,
+  SHARED_SETTINGS,
+  scenarios,
+  suitsFloor,
+} from './scenarios';
 import { withStolenTime } from './stolen-time';
 import { type Figures, inRotation, inTurns, type Side } from './turns';
 
@@ -72,7 +86,7 @@ const TRIAL_S = 10;
 const BASELINE_TRIAL_S = 5;
 const COORDINATOR_MS = 3_000;
 
-const setups: readonly Setup[] = ['own', 'one', 'synced', 'three'];
+const setups: readonly Setup[] = ['own', 'one', 'three'];
 
 interface Options {
   /** 'kafka', 'processes', addresses, a commit, or null: no comparison. */
@@ -90,14 +104,6 @@ interface Options {
 
 const brokersOf = (setup: Setup): number => (setup === 'three' ? 3 : 1);
 
-const suitsFloor = ({ load, setup }: Scenario): boolean =>
-  setup === 'one' && typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!);
-
-/** Otherwise the delay before the first rebalance would dominate the results for groups. */
-const ofBoth = ['group.initial.rebalance.delay.ms=0'];
-/** Deletes the files of a topic before the next turn instead of during it. */
-const ofBaseline = ['log.segment.delete.delay.ms=0'];
-
 async function startBaseline(
   setup: Setup,
   { against, otherBuild, seconds }: Options,
@@ -105,12 +111,11 @@ async function startBaseline(
   if (against === null || otherBuild !== null || setup === 'own') return null;
   if (against === 'processes') return null;
   if (against !== 'kafka') {
-    const fits = setup !== 'synced' && against.split(',').length >= brokersOf(setup);
+    const fits = against.split(',').length >= brokersOf(setup);
     const leave = async (): Promise<void> => {};
     return fits ? { addresses: against, pids: [], stop: leave, kill: leave } : null;
   }
-  const syncs = setup === 'synced' ? ['log.flush.interval.messages=1'] : [];
-  const conf = [...ofBoth, ...ofBaseline, ...syncs];
+  const conf = [...SHARED_SETTINGS, ...KAFKA_SETTINGS];
   const kafka = await startKafka(`kafka-${setup}`, brokersOf(setup), conf);
   const warmUpS = Math.min(WARM_UP_S_MAX, 15 * seconds) / (setup === 'one' ? 1 : 3);
   const load = ['raw-produce', '--partitions', '6', '--conns', '3', '--duration', `${warmUpS}s`];
@@ -162,7 +167,7 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
         const copies: Side[] = [];
         do {
           const data = `${name.replace(/\W/g, '-')}-${copies.length}`;
-          started.push(await startOurs(data, brokersOf(setup), [...ofBoth, ...overrides], program));
+          started.push(await startOurs(data, brokersOf(setup), [...SHARED_SETTINGS, ...overrides], program));
           copies.push(sideOf(name, started.at(-1)!));
         } while (copies.length < options.copies);
         sides.push(inRotation(copies));
@@ -171,7 +176,7 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
       if (hasCaching) await ours(CACHING, CACHING_SETTINGS);
       if (options.otherBuild !== null) await ours(options.baseline!, [], options.otherBuild);
       if (options.against === 'processes' && setup === 'one') {
-        started.push(await startProcesses('processes', 2, ofBoth));
+        started.push(await startProcesses('processes', 2, SHARED_SETTINGS));
         sides.push(sideOf(options.baseline!, started.at(-1)!));
       }
       if (options.hasFloor && suitsFloor(scenario)) {
@@ -181,22 +186,19 @@ async function measure(scenario: Scenario, baseline: Brokers | null, options: Op
       if (baseline !== null) sides.push(sideOf(options.baseline!, baseline));
       if (disk !== undefined) sides.push({ name: DISK, measure: () => measureDisk(disk, seconds) });
     }
-    const results = await inTurns(rounds, sides, restDisk);
-    const kept = Object.entries(results).map(([name, figures]) => [
-      name,
-      figures.map((one) => keptFigures(scenario, one)),
-    ]);
-    return {
-      at: new Date().toISOString(),
-      ...checkedOut(),
-      rounds,
-      seconds,
-      sides: Object.fromEntries(kept),
-    };
+    return recordOf(scenario, await inTurns(rounds, sides, restDisk), rounds, seconds);
   } finally {
     await Promise.all(started.map((brokers) => brokers.stop()));
     if (baseline !== null) await removeTopic(scenario, baseline).catch(console.error);
   }
+}
+
+function recordOf(scenario: Scenario, sides: Measured['sides'], rounds: number, seconds: number): Measured {
+  const kept = Object.entries(sides).map(([name, figures]) => [
+    name,
+    figures.map((one) => keptFigures(scenario, one)),
+  ]);
+  return { at: new Date().toISOString(), ...checkedOut(), rounds, seconds, sides: Object.fromEntries(kept) };
 }
 
 function checkedOut(): Pick<Measured, 'commit'> {
@@ -287,11 +289,39 @@ async function measureAll(chosen: readonly Scenario[], options: Options, book: B
   return failures;
 }
 
+async function measureParts(chosen: readonly Scenario[], options: Options, book: Book): Promise<void> {
+  for (const names of Object.values(LIKE_PARTS)) {
+    const part = names.flatMap((name) => chosen.filter((scenario) => scenario.name === name));
+    if (part.length === 0) continue;
+    await measurePart(part, {
+      ...options,
+      baseline: options.baseline!,
+      measured(scenario, sides, rounds, seconds) {
+        const measured = recordOf(scenario, sides, rounds, seconds);
+        book.add(scenario, measured);
+        console.log(renderMeasured(scenario, measured, options.baseline));
+      },
+    });
+  }
+}
+
+function scenariosOfParts(only: string): readonly Scenario[] {
+  const parts = only === '' ? Object.keys(LIKE_PARTS) : only.split(',');
+  const unknown = parts.find((part) => !Object.hasOwn(LIKE_PARTS, part));
+  if (unknown !== undefined)
+    throw new UsageError(`--only ${unknown}: the parts of --like are ${Object.keys(LIKE_PARTS).join(', ')}`);
+  return scenarios.filter(({ name }) => parts.some((part) => LIKE_PARTS[part]!.includes(name)));
+}
+
 function chosenOf(only: string): readonly Scenario[] {
   const words = only.split(',');
-  const unknown = words.find((word) => !scenarios.some(({ name }) => name.includes(word)));
-  if (unknown !== undefined) throw new UsageError(`--only ${unknown} matches no scenario; --list names them`);
-  return scenarios.filter(({ name }) => words.some((word) => name.includes(word)));
+  const warm = scenarios.filter(({ setup }) => setup !== 'cold');
+  const unknown = words.find((word) => !warm.some(({ name }) => name.includes(word)));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `--only ${unknown} matches no scenario; --list names them, and cold ones need --like`,
+    );
+  return warm.filter(({ name }) => words.some((word) => name.includes(word)));
 }
 
 /** The generator needs a connection for each broker that leads a partition. Both sides get two. */
@@ -304,6 +334,8 @@ function onTwoConnections(scenario: Scenario): Scenario {
 async function main(): Promise<number> {
   const { after, has } = commandArgs();
   const against = after('--against', '') || null;
+  const isLike = has('--like');
+  if (isLike && against !== 'kafka') throw new UsageError('--like needs --against kafka');
   const isCommit = against !== null && !['kafka', 'processes'].includes(against) && !against.includes(':');
   const options: Options = {
     against,
@@ -313,9 +345,9 @@ async function main(): Promise<number> {
     hasFloor: has('--floor'),
     rounds: Number(after('--rounds', '3')),
     copies: Number(after('--copies', '1')),
-    seconds: Number(after('--seconds', '2')),
+    seconds: Number(after('--seconds', isLike ? '1' : '2')),
   };
-  let chosen = has('--render') ? [] : chosenOf(after('--only', ''));
+  let chosen = has('--render') ? [] : (isLike ? scenariosOfParts : chosenOf)(after('--only', ''));
   if (against === 'processes') chosen = chosen.map(onTwoConnections);
   if (has('--list')) {
     for (const { name, rows } of scenarios) console.log(`${name.padEnd(27)}${rows[0]!.what}`);
@@ -328,9 +360,10 @@ async function main(): Promise<number> {
   if (chosen.length > 0) {
     // Kafka is warmed up by the generator, whatever the scenario.
     if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
-    await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
+    if (!has('--built')) await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
     await warmPageCache(Math.min(4096, 1024 * options.seconds));
-    failures = await measureAll(chosen, options, book);
+    if (isLike) await measureParts(chosen, options, book);
+    else failures = await measureAll(chosen, options, book);
   }
   book.save();
   console.log(`\n${book.table}`);

@@ -3,6 +3,7 @@ import { figure } from './figure';
 import {
   CACHING,
   DISK,
+  FLOOR,
   keptFigures,
   OURS,
   type Results,
@@ -10,8 +11,9 @@ import {
   renderMeasured,
   renderNotes,
   renderTables,
+  SYNCED,
 } from './results';
-import { scenarios } from './scenarios';
+import { LIKE_PARTS, scenarios } from './scenarios';
 
 const scenarioOf = (name: string) => scenarios.find((scenario) => scenario.name === name)!;
 
@@ -75,6 +77,25 @@ test('the terminal also shows whether each target is met', () => {
   const text = renderTables(results, 'terminal');
   expect(text).toContain('| 300 MB/s | 100 MB/s | 3.00 × | ≥ 1 ×, met |');
   expect(text).toContain('| 2 ms | 1 ms | 2.00 × | ≤ 1 ×, missed |');
+});
+
+test('a row with all four sides is compared at equal durability, and older rows are marked', () => {
+  const rates = { [OURS]: 12, [CACHING]: 15, Kafka: 10, [SYNCED]: 2, [FLOOR]: 16 };
+  const sides = Object.fromEntries(
+    Object.entries(rates).map(([side, rate]) => [side, [{ requests_s: rate }]]),
+  );
+  const newer = { ...common, at: '2026-02-01T10:00:00.000Z', commit: 'def5678', sides };
+  const mixed = { ...results, measured: { ...results.measured, 'small-16': newer } };
+
+  const tables = renderTables(mixed, 'manual');
+
+  expect(tables).toContain('| one record per request, 16 connections | 6.00 × | 1.50 × | 1.20 × | 0.75 × |');
+  expect(tables).toContain('| produce, 4 partitions, 256 KiB batches † | higher |');
+  expect(renderNotes(mixed)).toContain('at commit def5678 (rows with †: abc1234)');
+});
+
+test('the parts of the like-for-like comparison name existing scenarios', () => {
+  expect(scenarios.map(({ name }) => name)).toEqual(expect.arrayContaining(Object.values(LIKE_PARTS).flat()));
 });
 
 test('the headlines: the two figures and their ratio', () => {

@@ -6,6 +6,7 @@ import { type Figures, medianOf, ratioOf } from './turns';
 
 export const OURS = 'Pyralog';
 export const CACHING = 'with write.caching';
+export const SYNCED = 'Kafka with fsync';
 export const FLOOR = 'Node floor';
 export const DISK = 'bare disk';
 
@@ -50,10 +51,19 @@ export interface Comparison {
   readonly measured: Measured;
   /** Ratio of this broker to the rival. */
   readonly ratio: number | undefined;
+  /** Measured at an earlier commit than the newest row. */
+  readonly isOlder: boolean;
+}
+
+function newestCommitOf({ measured }: Results): string | undefined {
+  const all = scenarios.flatMap(({ name }) => measured[name] ?? []);
+  return all.sort((left, right) => left.at.localeCompare(right.at)).at(-1)?.commit;
 }
 
 /** All measured rows, in the order of the scenarios. */
-export function comparisonsOf({ baseline, measured }: Results): readonly Comparison[] {
+export function comparisonsOf(results: Results): readonly Comparison[] {
+  const { baseline, measured } = results;
+  const newest = newestCommitOf(results);
   return scenarios.flatMap(({ name, rows, section }) => {
     const found = measured[name];
     if (found === undefined) return [];
@@ -62,6 +72,7 @@ export function comparisonsOf({ baseline, measured }: Results): readonly Compari
       row,
       section,
       measured: found,
+      isOlder: found.commit !== newest,
       ratio: ratioOf(found.sides[OURS], theirs, row.figure),
     }));
   });
@@ -93,7 +104,11 @@ function table(columns: readonly Column[], rows: readonly Comparison[]): string 
   ].join('\n');
 }
 
-const NAME: Column = { title: 'measurement', isText: true, cell: ({ row }) => row.what };
+const NAME: Column = {
+  title: 'measurement',
+  isText: true,
+  cell: ({ row, isOlder }) => (isOlder ? `${row.what} †` : row.what),
+};
 const BETTER: Column = {
   title: 'better',
   isText: true,
@@ -122,11 +137,12 @@ const mainColumns = (baseline: string | null): readonly Column[] => [
 /** The rows for README.md. */
 export function renderHeadlines(results: Results): string {
   const rows = comparisonsOf(results).filter(({ row }) => row.isHeadline);
-  return table(mainColumns(results.baseline), rows);
+  const unmarked = rows.map((one) => ({ ...one, isOlder: false }));
+  return table(mainColumns(results.baseline), unmarked);
 }
 
 /** The manual shows `write.caching` only where producers write to partitions with one replica. */
-const CACHING_SECTIONS: readonly Section[] = ['Produce', 'Client libraries'];
+const CACHING_SECTIONS: readonly Section[] = ['Produce', 'The first ten seconds', 'Client libraries'];
 
 /** A table for each section, and one of latency, CPU time and memory. Only the terminal shows targets. */
 export function renderTables(results: Results, reader: 'manual' | 'terminal'): string {
@@ -137,17 +153,40 @@ export function renderTables(results: Results, reader: 'manual' | 'terminal'): s
     const rows = all.filter((one) => one.section === section);
     if (rows.length === 0) return [];
     const has = (side: string): boolean => rows.some(({ measured }) => side in measured.sides);
-    const hasCaching = has(CACHING) && (isTerminal || CACHING_SECTIONS.includes(section));
+    const hasCaching = has(CACHING) && (isTerminal || has(SYNCED) || CACHING_SECTIONS.includes(section));
     const columns = [
       ...mainColumns(baseline),
       ...(isTerminal && baseline !== null ? [TARGET] : []),
       ...(hasCaching ? [sideColumn(CACHING, 'with `write.caching`')] : []),
+      ...(has(SYNCED) ? [sideColumn(SYNCED)] : []),
       ...(has(FLOOR) ? [sideColumn(FLOOR)] : []),
       ...(has(DISK) ? [sideColumn(DISK, 'disk alone')] : []),
     ];
     return [`### ${section}`, table(columns, rows)];
   });
-  return [...tables, ...costTable(all, baseline)].join('\n\n');
+  return [...likeTable(all, baseline), ...tables, ...costTable(all, baseline)].join('\n\n');
+}
+
+/** The ratios at equal durability, of the rows that have all four sides. */
+function likeTable(all: readonly Comparison[], baseline: string | null): readonly string[] {
+  const rows = all.filter(({ measured }) => SYNCED in measured.sides);
+  if (rows.length === 0 || baseline === null) return [];
+  const ratio = (title: string, ours: string, theirs: string): Column => ({
+    title,
+    cell: ({ measured: { sides }, row }) => times(ratioOf(sides[ours], sides[theirs], row.figure)),
+  });
+  const columns = [
+    NAME,
+    ratio('both with fsync', OURS, SYNCED),
+    ratio('both without', CACHING, baseline),
+    ratio('defaults: only Pyralog fsyncs', OURS, baseline),
+    ratio('Pyralog ÷ Node floor', OURS, FLOOR),
+  ];
+  return [
+    '### Like for like',
+    `Pyralog's throughput divided by that of ${baseline}. The tables below have the figures.`,
+    table(columns, rows),
+  ];
 }
 
 const COSTS = [
@@ -185,8 +224,10 @@ function costTable(all: readonly Comparison[], baseline: string | null): readonl
 export function renderNotes(results: Results): string {
   const all = scenarios.flatMap(({ name }) => results.measured[name] ?? []);
   const dates = [...new Set(all.map(({ at }) => at.slice(0, 10)))].sort();
-  const commits = [...new Set(all.flatMap(({ commit }) => commit ?? []))];
-  const at = commits.length === 0 ? '' : ` at commit ${commits.join(', ')}`;
+  const newest = newestCommitOf(results);
+  const older = [...new Set(all.flatMap(({ commit }) => commit ?? []))].filter((commit) => commit !== newest);
+  const marked = older.length === 0 ? '' : ` (rows with †: ${older.join(', ')})`;
+  const at = newest === undefined ? '' : ` at commit ${newest}${marked}`;
   const sizes = [...new Set(all.map(({ rounds, seconds }) => `${rounds} × ${seconds} s`))];
   const notes = `Measured on ${dates.join(', ')}${at}, on ${results.machine}. Rounds, depending on the row: ${sizes.join(', ')}.`;
   return [notes, ...stolenNotes(results)].join('\n\n');

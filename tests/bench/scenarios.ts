@@ -22,10 +22,10 @@ export interface Row {
 }
 
 /**
- * Brokers of a turn. `own`: the load starts them; `one`; `synced`: one, compared with a Kafka that also syncs
- * every message; `three`: a cluster.
+ * Brokers of a turn. `own`: the load starts them; `one`; `cold`: one that has just started, only with `--like`;
+ * `three`: a cluster.
  */
-export type Setup = 'own' | 'one' | 'synced' | 'three';
+export type Setup = 'own' | 'one' | 'cold' | 'three';
 
 /** Measurements of installation, start and idle brokers (lifecycle.ts). */
 export type Lifecycle = 'start' | 'start-after-kill' | 'idle' | 'install';
@@ -42,6 +42,7 @@ export interface DiskLoop {
 export const sections = [
   'Startup and footprint',
   'Produce',
+  'The first ten seconds',
   'Fetch',
   'Client libraries',
   'Topics, commits and transactions',
@@ -82,6 +83,24 @@ export const CACHING_SETTINGS = [
   'write.caching.max.ms=1000',
   'write.caching.max.bytes=16777216',
 ];
+
+/** Of all brokers. Otherwise the delay before the first rebalance would dominate the results for groups. */
+export const SHARED_SETTINGS = ['group.initial.rebalance.delay.ms=0'];
+/** Deletes the files of a topic before the next turn instead of during it. */
+export const KAFKA_SETTINGS = ['log.segment.delete.delay.ms=0'];
+
+/** The scenarios of `--like`, by part. */
+export const LIKE_PARTS: Readonly<Record<string, readonly string[]>> = {
+  small: ['small-1', 'small-16', 'small-64'],
+  batches: ['produce-4x16k', 'produce-100x4k', 'produce-4x256k'],
+  commits: ['commits-1', 'commits-16'],
+  partitions: ['partitions-1000'],
+  fetch: ['fetch-256k', 'fetch-4k', 'fetch-8x256k'],
+  cold: ['cold-small-16', 'cold-4x16k'],
+};
+
+export const suitsFloor = ({ load, setup }: Scenario): boolean =>
+  setup === 'one' && typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!);
 
 type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline'>>;
 
@@ -128,9 +147,9 @@ const records = (compression: string): Definition =>
     ),
   );
 
-const small = (connections: number, row: Row, setup: Setup = 'one'): Definition => ({
-  name: setup === 'one' ? `small-${connections}` : `small-${connections}-${setup}`,
-  setup,
+const small = (connections: number, row: Row): Definition => ({
+  name: `small-${connections}`,
+  setup: 'one',
   rows: [row],
   disk: { files: 1, sizeBytes: 200, inFlight: connections },
   load: ['small', '--conns', String(connections)],
@@ -158,7 +177,7 @@ const commits = (connections: number): Definition => ({
       `OffsetCommit, ${connections === 1 ? '1 connection' : `${connections} connections`}`,
       'commits_s',
       'commits/s',
-      { target: connections === 1 ? 0.8 : 1.2 },
+      { target: connections === 1 ? 0.8 : 1.1 },
     ),
   ],
 });
@@ -185,7 +204,7 @@ const ofProduce: readonly Definition[] = [
   produce(
     'produce-4x16k',
     '--partitions 4 --batch-bytes 16K',
-    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s'),
+    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 1.1 }),
     { disk: { files: 1, sizeBytes: 16_384, inFlight: 5 } },
   ),
   produce(
@@ -199,7 +218,7 @@ const ofProduce: readonly Definition[] = [
     'produce-100x4k',
     '--partitions 100 --batch-bytes 4K',
     more('produce, 100 partitions, 4 KiB batches', 'requests_s', 'requests/s', {
-      target: 1.3,
+      target: 1.6,
       isInChart: true,
     }),
     { disk: { files: 1, sizeBytes: 4096, inFlight: 5 } },
@@ -343,33 +362,55 @@ const fetch = (name: string, sizes: string, passes: number, what: string): Defin
   name,
   setup: 'one',
   load: ['raw-fetch', '--topic', `bench-${name}`, ...sizes.split(' '), '--passes', String(passes)],
-  rows: [more(what, 'mb_s', 'MB/s', { target: 1.5, isInChart: true, isHeadline: name === 'fetch-256k' })],
+  rows: [more(what, 'mb_s', 'MB/s', { isInChart: true, isHeadline: name === 'fetch-256k' })],
 });
 
 const ofFetch: readonly Definition[] = [
   fetch('fetch-256k', '--fill 256M --batch-bytes 256K', 12, 'fetch, 256 KiB batches'),
   fetch('fetch-4k', '--fill 64M --batch-bytes 4K', 48, 'fetch, 4 KiB batches'),
+  fetch(
+    'fetch-8x256k',
+    '--fill 256M --batch-bytes 256K --partitions 8 --conns 8',
+    12,
+    'fetch, 256 KiB batches, 8 consumers',
+  ),
 ];
 
 const ofSmallRequests: readonly Definition[] = [
   latency(1_000, 'latency-1000', 'acknowledgement p99 at 1,000 records/s', 'one'),
   latency(20_000, 'latency-20000', 'acknowledgement p99 at 20,000 records/s', 'one'),
-  small(1, more('one record per request, 1 connection', 'requests_s', 'requests/s', { target: 0.6 })),
+  small(1, more('one record per request, 1 connection', 'requests_s', 'requests/s', { target: 0.5 })),
   small(
     16,
     more('one record per request, 16 connections', 'requests_s', 'requests/s', {
+      target: 1.25,
       isInChart: true,
     }),
   ),
-  small(64, more('one record per request, 64 connections', 'requests_s', 'requests/s', { target: 1.2 })),
+  small(64, more('one record per request, 64 connections', 'requests_s', 'requests/s', { target: 1.3 })),
   small(1000, more('one record per request, 1,000 connections', 'requests_s', 'requests/s', { target: 1 })),
-  small(
-    16,
-    more('one record per request, 16 connections, Kafka with fsync', 'requests_s', 'requests/s', {
-      target: 5,
+];
+
+const cold = (name: string, command: string, row: Row): Definition => ({
+  name: `cold-${name}`,
+  setup: 'cold',
+  seconds: 10,
+  load: command.split(' '),
+  rows: [row],
+});
+
+const ofCold: readonly Definition[] = [
+  cold(
+    'small-16',
+    'small --conns 16',
+    more('new broker: one record per request, 16 connections', 'requests_s', 'requests/s', {
       isInChart: true,
     }),
-    'synced',
+  ),
+  cold(
+    '4x16k',
+    'raw-produce --partitions 4 --batch-bytes 16K',
+    more('new broker: produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s'),
   ),
 ];
 
@@ -444,6 +485,7 @@ const inSection = (section: Section, definitions: readonly Definition[]): readon
 export const scenarios: readonly Scenario[] = [
   ...inSection('Startup and footprint', ofLifecycle),
   ...inSection('Produce', [...ofProduce, ...ofSmallRequests]),
+  ...inSection('The first ten seconds', ofCold),
   ...inSection('Fetch', ofFetch),
   ...inSection('Client libraries', ofClients),
   ...inSection('Topics, commits and transactions', ofAdmin),

@@ -49,7 +49,7 @@ const unsent = new Map<Stream, Buffer[]>();
 const pool = new FramePool({ pooledSizeBytesMax: 32 << 20 });
 
 const journal = new FloorJournal(process.argv[3]!, () => {
-  for (const [stream, buffers] of unsent) stream.write(buffers, () => {});
+  for (const [stream, buffers] of unsent) if (!stream.tryWrite?.(buffers)) stream.write(buffers, () => {});
   unsent.clear();
 });
 
