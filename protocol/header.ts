@@ -4,7 +4,7 @@
  * version can read it (KIP-511). `clientId` keeps its int16 length in v2.
  */
 import { DecodeError } from './errors';
-import { RecentText } from './recent';
+import type { RecentText } from './recent';
 import type { Fields, Message, UnknownTaggedField } from './schema';
 import * as types from './types';
 
@@ -13,8 +13,6 @@ const API_VERSIONS_KEY = 18;
 const TAGS_MAX = 100;
 /** Key, version and correlation id. */
 const FIXED_SIZE_BYTES = 8;
-
-const recentClientId = new RecentText();
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -44,9 +42,14 @@ export function peekApi(frame: Buffer): { readonly apiKey: number; readonly apiV
 
 /**
  * @param frame  Without its size.
+ * @param clientIds  Saves making a string if the last request had the same client id.
  * @throws DecodeError
  */
-export function decodeRequestHeader(frame: Buffer, headerVersion: 1 | 2): RequestHeader {
+export function decodeRequestHeader(
+  frame: Buffer,
+  headerVersion: 1 | 2,
+  clientIds?: RecentText,
+): RequestHeader {
   const fail = (path: string, at: number, reason: string): never => {
     throw new DecodeError(`RequestHeader v${headerVersion}`, path, at, reason);
   };
@@ -59,7 +62,8 @@ export function decodeRequestHeader(frame: Buffer, headerVersion: 1 | 2): Reques
   if (length > frame.length - at) {
     fail('clientId', FIXED_SIZE_BYTES, `length ${length}, ${frame.length - at} bytes left`);
   }
-  const clientId = length < 0 ? null : recentClientId.read(frame, at, length);
+  const clientId =
+    length < 0 ? null : (clientIds?.read(frame, at, length) ?? types.readText(frame, at, length));
   if (length > 0) at += length;
   if (headerVersion === 1) return { apiKey, apiVersion, correlationId, clientId, bodyOffset: at };
   if (frame[at] === 0) return { apiKey, apiVersion, correlationId, clientId, bodyOffset: at + 1 };

@@ -201,6 +201,7 @@ export {
   UnregisterControllerResponse,
 } from './messages/94-unregister-controller';
 export { type Api, apiByKey, apis, isServedVersion } from './messages/api-keys';
+export { RecentText } from './recent';
 export {
   type ClientMetric,
   ClientMetricsFormatError,

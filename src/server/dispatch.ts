@@ -14,6 +14,7 @@ import {
   type ProduceRequest,
   type ProduceResponse,
   peekApi,
+  RecentText,
   requestHeaderVersion,
 } from '../../protocol';
 import { unsupportedApiVersions } from '../handlers/18-api-versions';
@@ -69,6 +70,7 @@ export function dispatcher(
   for (const handler of authorizer === null ? handlers : guarded(handlers)) byKey[handler.apiKey] = handler;
   const permissionsOf = permissionsAt(services);
   const memory = new RequestMemory(services, abort);
+  const clientIds = new RecentText();
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
   /** An emulated older release supports neither later versions nor those that it has removed. */
@@ -114,7 +116,7 @@ export function dispatcher(
     }
     // The header of a later version is unknown, but the correlation id has the same position in all versions.
     const headerVersion = isServed ? requestHeaderVersion(api.request, apiVersion) : 1;
-    const header = decodeRequestHeader(frame.buffer, headerVersion);
+    const header = decodeRequestHeader(frame.buffer, headerVersion, clientIds);
     const permissions = permissionsOf(connection, api.name);
     const context: RequestContext = { header, connection, permissions, lease: frame, broker: services };
     services.counters.requests[apiKey]! += 1;
