@@ -204,7 +204,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'http',
     'broker',
   ],
-  console: [],
   // The console's page. It runs in a browser, and takes only the API's types from the console.
   'console-page': ['text', 'console'],
   // Parses a command line and explains usage errors; runs nothing.
