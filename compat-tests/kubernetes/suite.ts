@@ -171,6 +171,12 @@ async function runCases(plane: ControlPlane, folder: string, report: Report): Pr
     assert.equal(code, 0, stdout);
   });
   await check('values that cannot work are rejected', () => rejectsMistakes(plane));
+  await check('the ports of the registry and the HTTP API reach the broker and both Services', async () => {
+    const values = JSON.stringify({ ports: { registry: 8081, rest: 8082 } });
+    const { stderr, stdout } = await plane.helm(['template', CHART, '-f', '-'], values);
+    const pattern = /--override=(?:registry\.port=8081|rest\.port=8082)"| port: 808[12]$/gm;
+    assert.equal(stdout.match(pattern)?.length, 6, stdout + stderr);
+  });
   const plain = await Release.create(plane, folder, 'plain', { token: 'admin-token' });
   try {
     await check('three pods form a cluster, with settings, seeds and a secret', () => installs(plain));

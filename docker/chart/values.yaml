@@ -30,6 +30,9 @@ ports:
   client: 9092
   controller: 9093
   admin: 9644
+  # Setting these turns on the schema registry and the HTTP API.
+  # registry: 8081
+  # rest: 8082
 clusterDomain: cluster.local
 
 resources:

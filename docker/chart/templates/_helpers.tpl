@@ -35,6 +35,9 @@ listener.security.protocol.map: CLIENT:{{ .Values.securityProtocol }},CONTROLLER
 controller.listener.names: CONTROLLER
 controller.quorum.voters: {{ join "," $voters }}
 admin.port: {{ $ports.admin | quote }}
+{{- range $api, $number := pick $ports "registry" "rest" }}
+{{ $api }}.port: {{ $number | quote }}
+{{- end }}
 {{- if .Values.secretConfig }}
 config.providers: env
 config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider

@@ -14,7 +14,7 @@ spec:
       port: {{ $number }}
     {{- end }}
 ---
-# The bootstrap address of clients.
+# The bootstrap address of clients, and the HTTP ports, which any broker can serve.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,5 +23,7 @@ metadata:
 spec:
   selector: {{- include "pyralog.selector" . | nindent 4 }}
   ports:
-    - name: client
-      port: {{ .Values.ports.client }}
+    {{- range $port, $number := pick .Values.ports "client" "registry" "rest" }}
+    - name: {{ $port }}
+      port: {{ $number }}
+    {{- end }}
