@@ -205,6 +205,14 @@ paths:
       responses:
         '200': { description: OK, content: { application/json: { schema: {} } } }
         default: { $ref: '#/components/responses/Error' }
+  /subjects/{subject}/versions/{version}/tags:
+    post:
+      summary: Edit tags (not supported)
+      parameters:
+        - $ref: '#/components/parameters/subject'
+        - $ref: '#/components/parameters/version'
+      responses:
+        '422': { description: Always. Register a version that has the tags in its schema or metadata. }
   /subjects/{subject}/versions/{version}/referencedby:
     get:
       summary: List the ids that refer to a version

@@ -29,6 +29,7 @@ export const routes: readonly Route[] = [
   route(`DELETE ${VERSIONS}/:version?permanent`, 'current', subjects.deleteVersion),
   route(`GET ${VERSIONS}/:version/schema?deleted&format`, 'current-or-hit', subjects.getVersionText),
   route(`GET ${VERSIONS}/:version/referencedby?deleted&${PAGE}`, 'current', subjects.listReferrers),
+  route(`POST ${VERSIONS}/:version/tags`, 'none', subjects.editTags),
   route(`POST /compatibility${VERSIONS}?verbose&normalize`, 'current', subjects.testCompatibility),
   route(`POST /compatibility${VERSIONS}/:version?verbose&normalize`, 'current', subjects.testCompatibility),
 

@@ -217,3 +217,9 @@ export async function deleteVersion(call: Call): Promise<unknown> {
   const result = await call.registry.write({ kind: 'delete-version', subject, version, isPermanent });
   return result.kind === 'deleted' ? result.versions[0] : version;
 }
+
+export function editTags(call: Call): never {
+  call.subject('register');
+  const message = 'Editing tags is not supported; register a version that has them in its schema or metadata';
+  throw new RegistryError(RegistryErrorCode.INVALID_REQUEST, message);
+}

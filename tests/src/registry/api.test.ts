@@ -81,6 +81,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/b/versions', { schema: '"none"' }, 'error 42201'],
     ['POST /subjects/b/versions', { ...INT, schemaType: 'XML' }, 'error 42201'],
     ['POST /subjects/b/versions', { ...INT, propagateSchemaTags: true }, 'error 42201'],
+    ['POST /subjects/b/versions/1/tags', { tagsToAdd: [] }, 'error 422'],
     ['POST /subjects/b/versions', {}, 'error 42201'],
     ['POST /subjects/b/versions', '', 'error 422'],
     ['POST /subjects/b/versions', '{"schema"', 'error 400'],
