@@ -186,3 +186,28 @@ test('schema reaches a registry that requires TLS and a password', async () => {
     await secured.stop();
   }
 });
+
+test('--registry-cert presents a client certificate', async () => {
+  const config = {
+    listeners: 'SSL://127.0.0.1:0',
+    'ssl.keystore.location': certificatePath('broker'),
+    'ssl.truststore.location': certificatePath('ca'),
+    'ssl.client.auth': 'required',
+  };
+  const secured = await Broker.start({ registry: true, config });
+  const list = [
+    'schema',
+    'list',
+    '--json',
+    '-r',
+    secured.registryUrl!,
+    '--registry-ca',
+    certificatePath('ca'),
+  ];
+  try {
+    expect(await runCommand(declare, list)).toContain('Cannot reach the schema registry');
+    expect(await runCommand(declare, [...list, '--registry-cert', certificatePath('alice')])).toBe('[]\n');
+  } finally {
+    await secured.stop();
+  }
+});

@@ -1,0 +1,13 @@
+import { serviceOf } from '../../../../src/cli/start/service';
+import type { ServiceArguments } from '../../../../src/cli/start/service-arguments';
+import { lineLogger } from '../../../support/fixtures';
+
+test.each<[Partial<ServiceArguments>, string | null]>([
+  [{ env: '' }, 'registry'],
+  [{ env: '', config: 'server.properties' }, null],
+  [{ env: '', registryPort: 8081 }, null],
+  [{}, null],
+])("start with %j and the registry's variables runs the service %s", (args, expected) => {
+  const env = { SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'kafka:9092' };
+  expect(serviceOf({ override: [], ...args } as ServiceArguments, env, lineLogger())).toBe(expected);
+});
