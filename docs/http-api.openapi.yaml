@@ -565,6 +565,25 @@ paths:
           description: Success
           content: { application/json: { schema: { $ref: '#/components/schemas/Partition' } } }
         default: { $ref: '#/components/responses/Error' }
+  /v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/offset:
+    parameters:
+      - { $ref: '#/components/parameters/cluster_id' }
+      - { $ref: '#/components/parameters/topic_name' }
+      - { $ref: '#/components/parameters/partition_id' }
+    get:
+      summary: Get the first offset of a partition, and the one after its last record
+      tags: [ v3 ]
+      parameters:
+        - { name: offset_type, in: query, schema: { type: string, enum: [ earliest_and_latest ] } }
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                type: object
+                properties: { earliest_offset: { type: integer }, latest_offset: { type: integer } }
+        default: { $ref: '#/components/responses/Error' }
   /v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/replicas:
     parameters:
       - { $ref: '#/components/parameters/cluster_id' }
@@ -640,6 +659,17 @@ paths:
           description: Success
           content: { application/json: { schema: { $ref: '#/components/schemas/BatchResult' } } }
         default: { $ref: '#/components/responses/Error' }
+  /v3/clusters/{cluster_id}/topics/-/configs:
+    parameters:
+      - { $ref: '#/components/parameters/cluster_id' }
+    get:
+      summary: List the settings of all topics
+      tags: [ v3 ]
+      responses:
+        '200':
+          description: Success
+          content: { application/json: { schema: { $ref: '#/components/schemas/ConfigList' } } }
+        default: { $ref: '#/components/responses/Error' }
   /v3/clusters/{cluster_id}/topics/{topic_name}/configs:
     parameters:
       - { $ref: '#/components/parameters/cluster_id' }
@@ -692,6 +722,17 @@ paths:
         content: { application/json: { schema: { $ref: '#/components/schemas/ConfigChanges' } } }
       responses:
         '204': { description: Success }
+        default: { $ref: '#/components/responses/Error' }
+  /v3/clusters/{cluster_id}/brokers/-/configs:
+    parameters:
+      - { $ref: '#/components/parameters/cluster_id' }
+    get:
+      summary: List the settings of all brokers
+      tags: [ v3 ]
+      responses:
+        '200':
+          description: Success
+          content: { application/json: { schema: { $ref: '#/components/schemas/ConfigList' } } }
         default: { $ref: '#/components/responses/Error' }
   /v3/clusters/{cluster_id}/brokers/{broker_id}/configs:
     parameters:

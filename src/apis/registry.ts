@@ -7,21 +7,23 @@ import type { RegistrySettings } from '../registry/settings';
 import type { CompatibilityLevel } from '../registry/state/types';
 import type { OpenRegistry, RegistryMetrics } from '../schema-log/schema-log';
 import { SchemaWorker } from './schema-worker';
+import { openTaskRunner } from './task-runner';
 
 export class BrokerRegistry extends Registry implements OpenRegistry {
   readonly #store: ReplicatedStore;
-  readonly #worker: SchemaWorker;
+  readonly #threads: readonly { close(): void }[];
 
   constructor(services: StoreServices) {
-    const [store, worker] = [new ReplicatedStore(services), new SchemaWorker()];
+    const [store, worker, tasks] = [new ReplicatedStore(services), new SchemaWorker(), openTaskRunner()];
     super({
       store,
       settings: settingsOf(services.config),
       runOnWorker: worker.run,
+      runTask: tasks.run,
       nowMs: () => services.host.monotonic.nowMs(),
     });
     this.#store = store;
-    this.#worker = worker;
+    this.#threads = [worker, tasks];
   }
 
   /** The same registry for seed data, which gets the same ids after a test's `reset` as before. */
@@ -34,7 +36,13 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
       catchUp: () => own.catchUp(),
       write: (command: Parameters<Registry['write']>[0]) => own.write(command, 0),
     };
-    return new Registry({ store, settings: this.settings, runOnWorker: this.runOnWorker, nowMs: this.nowMs });
+    return new Registry({
+      store,
+      settings: this.settings,
+      runOnWorker: this.runOnWorker,
+      runTask: this.runTask,
+      nowMs: this.nowMs,
+    });
   }
 
   metrics(): RegistryMetrics {
@@ -43,7 +51,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
 
   close(): void {
     this.#store.close();
-    this.#worker.close();
+    for (const thread of this.#threads) thread.close();
   }
 }
 

@@ -11,13 +11,17 @@ import { registryOf } from './registry';
 import { restPeersOf } from './rest-peers';
 import { restSchemasOf } from './rest-schemas';
 import { subjectAccessOf } from './subject-access';
+import { openTaskRunner } from './task-runner';
 
 /** @param url  The URL of the port, once it is open. */
 export function openRest(broker: RunningBroker, url: () => string): RestApi {
   const { listeners, peers, services } = broker;
   const { config, host, logger } = services;
   const listener = listeners.find(({ name }) => name !== config.interBrokerListenerName) ?? listeners[0];
-  return createRestApi({
+  const tasks = openTaskRunner();
+  const api = createRestApi({
+    runTask: tasks.run,
+    codecs: host.codecs,
     settings: settingsOf(config),
     get scheme() {
       return url().startsWith('https:') ? 'https' : 'http';
@@ -44,6 +48,7 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
     onError: (error) =>
       logger.error({ error: (error as Error).stack }, 'A request from another broker to the HTTP API failed'),
   });
+  return { ...api, close: () => api.close().finally(tasks.close) };
 }
 
 /** @throws RefusedSettingError */

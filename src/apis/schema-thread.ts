@@ -1,12 +1,19 @@
-/** The program of the thread that runs costly schema jobs, one at a time. */
+/** The program of the threads that run costly schema jobs and record tasks, one at a time. */
 import { parentPort } from 'node:worker_threads';
 import { runJob, type SchemaJob } from '../registry/job';
 import { BACKGROUND_STEPS } from '../schema/budget';
+import { TaskHost, type TaskRequest } from './task-host';
 
-/** The thread responds to each with a `JobResult`. */
-export type ThreadRequest = SchemaJob;
+/** The thread responds to each with a `JobResult` or a `TaskResponse`. */
+export type ThreadRequest = SchemaJob | TaskRequest;
 
-// An exception ends the thread, which fails the job.
-parentPort!.on('message', async (job: ThreadRequest) =>
-  parentPort!.postMessage(await runJob(job, BACKGROUND_STEPS)),
-);
+function serve(tasks: TaskHost): void {
+  // An exception ends the thread, which fails the job.
+  parentPort!.on('message', async (request: ThreadRequest) =>
+    parentPort!.postMessage(
+      await ('task' in request ? tasks.serve(request) : runJob(request, BACKGROUND_STEPS)),
+    ),
+  );
+}
+
+serve(new TaskHost());

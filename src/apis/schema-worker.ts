@@ -19,19 +19,25 @@ export interface WorkerLimits {
 
 const DEFAULT_LIMITS: WorkerLimits = { jobsMax: 32, timeoutMs: 30_000, heapMbMax: 512, idleMs: 10_000 };
 
-interface Queued {
-  readonly job: ThreadRequest;
-  resolve(result: JobResult): void;
+/** The result of a job that has used up the thread's time or memory. */
+export interface OverBudget {
+  readonly kind: 'over-budget';
+  readonly message: string;
+}
+
+interface Queued<Job, Result> {
+  readonly job: Job;
+  resolve(result: Result | OverBudget): void;
   reject(error: Error): void;
 }
 
 const failure = (message: string): RegistryError => new RegistryError(RegistryErrorCode.STORE_ERROR, message);
 
-export class SchemaWorker {
+export class SchemaWorker<Job extends ThreadRequest = SchemaJob, Result = JobResult> {
   readonly #file: string;
   readonly #limits: WorkerLimits;
   /** The first one is running. */
-  readonly #queue: Queued[] = [];
+  readonly #queue: Queued<Job, Result>[] = [];
   #thread: Worker | null = null;
   /** The timeout of the running job, or of the idle thread. */
   #timer: NodeJS.Timeout | undefined;
@@ -43,7 +49,7 @@ export class SchemaWorker {
   }
 
   /** See `JobRunner`. */
-  readonly run = (job: SchemaJob): Promise<JobResult> =>
+  readonly run = (job: Job): Promise<Result | OverBudget> =>
     new Promise((resolve, reject) => {
       const { jobsMax } = this.#limits;
       if (this.#isClosed) reject(failure('The schema registry is stopping'));
@@ -88,7 +94,7 @@ export class SchemaWorker {
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: heapMbMax },
     });
-    thread.on('message', (result: JobResult) => {
+    thread.on('message', (result: Result) => {
       if (this.#thread === thread) this.#finish(({ resolve }) => resolve(result));
     });
     thread.on('error', (error: NodeJS.ErrnoException) => {
@@ -114,7 +120,7 @@ export class SchemaWorker {
     );
   }
 
-  #finish(settle: (job: Queued) => void): void {
+  #finish(settle: (job: Queued<Job, Result>) => void): void {
     const running = this.#queue.shift();
     if (running !== undefined) settle(running);
     this.#startNext();

@@ -4,6 +4,10 @@
 import { ErrorCode, FetchRequest, FetchResponse, type ValueOf } from '../../protocol';
 import {
   batchEnd,
+  type Codecs,
+  type CompressionCode,
+  compressionOf,
+  HEADER_SIZE_BYTES,
   headersOf,
   isControl,
   isLogAppendTime,
@@ -48,6 +52,8 @@ export interface ReaderOptions {
   /** Limit for one fetch from one broker; 8 MiB by default. */
   readonly sizeBytesMax?: number;
   readonly limits?: ReadLimits;
+  /** Decompresses large batches without blocking the event loop. */
+  readonly codecs?: Codecs;
 }
 
 /** For a process that must survive whatever a producer has written. */
@@ -55,6 +61,7 @@ export interface ReadLimits {
   /** For a compressed batch, once it is decompressed. */
   readonly batchSizeBytesMax: number;
   readonly headersMax: number;
+  readonly pollRecordsMax?: number;
 }
 
 const NO_LIMITS: ReadLimits = { batchSizeBytesMax: 2 ** 31 - 1, headersMax: Number.POSITIVE_INFINITY };
@@ -126,13 +133,17 @@ export class Reader {
       }
     }
     const records: ReadRecord[] = [];
-    for (let sizeBytes = 0; records.length < POLL_RECORDS_MAX && sizeBytes < POLL_SIZE_BYTES_MAX; ) {
+    const { codecs, limits = NO_LIMITS } = this.#options;
+    const recordsMax = limits.pollRecordsMax ?? POLL_RECORDS_MAX;
+    for (let sizeBytes = 0; records.length < recordsMax && sizeBytes < POLL_SIZE_BYTES_MAX; ) {
       const [fetched] = this.#fetched;
       if (fetched === undefined) break;
       try {
-        const recordSizeBytes = takeRecord(fetched, records, this.#options.limits ?? NO_LIMITS);
+        const recordSizeBytes = takeRecord(fetched, records, limits, codecs);
         if (recordSizeBytes === null) this.#fetched.shift();
-        else sizeBytes += recordSizeBytes;
+        else if (recordSizeBytes !== 'large') sizeBytes += recordSizeBytes;
+        else if (records.length > 0) break;
+        else fetched.cursor = await openLargeBatch(fetched, limits, codecs!);
       } catch (error) {
         // The next poll fails in the same place.
         if (error instanceof ReadLimitError && records.length > 0) break;
@@ -245,15 +256,27 @@ export class Reader {
   }
 }
 
-/** Adds the next record to `into` and moves the position past it. Returns its size; null: there are no more. */
-function takeRecord(fetched: Fetched, into: ReadRecord[], limits: ReadLimits): number | null {
+/**
+ * Adds the next record to `into` and moves the position past it. Returns its size; null: there are no more; `large`: its
+ * batch must be opened with the codecs.
+ */
+function takeRecord(
+  fetched: Fetched,
+  into: ReadRecord[],
+  limits: ReadLimits,
+  codecs: Codecs | undefined,
+): number | null | 'large' {
   const { position, records, aborted } = fetched;
   const { topic, partition, endOffset } = position;
   for (;;) {
     const { at } = fetched;
     const end = batchEnd(records, at);
     if (end < 0 || (endOffset !== null && position.offset >= endOffset)) return null;
-    if (fetched.cursor === null && aborted.shows(records, at)) fetched.cursor = openBatch(fetched, limits);
+    if (fetched.cursor === null && aborted.shows(records, at)) {
+      fetched.cursor = openBatch(fetched, codecs?.hereSizeBytesMax ?? limits.batchSizeBytesMax);
+      if (fetched.cursor === null && codecs === undefined) throw batchTooLarge(fetched, limits);
+      if (fetched.cursor === null) return 'large';
+    }
     const { cursor } = fetched;
     while (cursor?.next()) {
       const { bytes, headerCount, keyAt, keyLength, offset, timestamp, valueAt, valueLength } = cursor;
@@ -285,15 +308,44 @@ function takeRecord(fetched: Fetched, into: ReadRecord[], limits: ReadLimits): n
   }
 }
 
-function openBatch({ at, position, records }: Fetched, { batchSizeBytesMax }: ReadLimits): RecordCursor {
+const isTooLarge = (error: unknown): boolean => (error as { readonly code?: string }).code === 'TOO_LARGE';
+
+const batchTooLarge = ({ at, position, records }: Fetched, { batchSizeBytesMax }: ReadLimits): Error =>
+  new ReadLimitError(
+    position,
+    `a batch decompresses to more than ${batchSizeBytesMax} bytes`,
+    nextOffsetOf(records, at),
+  );
+
+/** null if the batch decompresses to more than `sizeBytesMax`. */
+function openBatch({ at, records }: Fetched, sizeBytesMax: number): RecordCursor | null {
   const cursor = new RecordCursor();
   try {
-    cursor.open(records, at, Number.POSITIVE_INFINITY, batchSizeBytesMax);
+    cursor.open(records, at, Number.POSITIVE_INFINITY, sizeBytesMax);
   } catch (error) {
-    if ((error as { readonly code?: string }).code !== 'TOO_LARGE') throw error;
-    const reason = `a batch decompresses to more than ${batchSizeBytesMax} bytes`;
-    throw new ReadLimitError(position, reason, nextOffsetOf(records, at));
+    if (isTooLarge(error)) return null;
+    throw error;
   }
+  return cursor;
+}
+
+async function openLargeBatch(fetched: Fetched, limits: ReadLimits, codecs: Codecs): Promise<RecordCursor> {
+  const { at, records } = fetched;
+  // The codecs take over the whole ArrayBuffer.
+  const own = Buffer.from(
+    new Uint8Array(records.subarray(at + HEADER_SIZE_BYTES, batchEnd(records, at))).buffer,
+  );
+  const plain = await new Promise<Buffer>((resolve, reject) =>
+    codecs.decompress(
+      compressionOf(records, at) as CompressionCode,
+      own,
+      limits.batchSizeBytesMax,
+      (error, bytes) =>
+        error === null ? resolve(bytes) : reject(isTooLarge(error) ? batchTooLarge(fetched, limits) : error),
+    ),
+  );
+  const cursor = new RecordCursor();
+  cursor.openPlain(records, at, plain, Number.POSITIVE_INFINITY);
   return cursor;
 }
 

@@ -30,9 +30,14 @@ export class RegistrySchemas {
 
   /** @param subject  Unqualified references are in the context of this subject. */
   async parse(content: SchemaContent, subject = ''): Promise<ParsedSchema> {
-    const source = await this.#sourceOf(content, subject, new Map(), 0);
+    const source = await this.sourceOf(content, subject);
     const format = await loadFormat(content.schemaType ?? 'AVRO');
     return format.parse(source, { isNew: false, budget: new Budget(this.parseSteps, 'parsing the schema') });
+  }
+
+  /** Fetches the references of the schema. */
+  sourceOf(content: SchemaContent, subject = ''): Promise<SchemaSource> {
+    return this.#sourceOf(content, subject, new Map(), 0);
   }
 
   #cached(key: string, fetch: () => Promise<SchemaContent>, subject?: string): Promise<ParsedSchema> {

@@ -16,6 +16,8 @@ export interface ApiLimits {
 
 /** Bodies up to this size need no share of `bufferedBytesMax`, so that large ones cannot starve them. */
 const SMALL_BODY_BYTES = 64 * 1024;
+/** Encoding this much as UTF-8 takes about a millisecond. */
+const PIECE_LENGTH_MAX = 256 * 1024;
 const EMPTY = Buffer.alloc(0);
 
 export class ApiMemory {
@@ -149,8 +151,8 @@ export class Exchange implements ApiRequest {
 
   async send({ status, headers, body }: ApiResponse): Promise<void> {
     const response = this.#response;
-    if (Array.isArray(body) && body.length <= 1) {
-      const text: string = body[0] ?? '';
+    const text: string | null = Array.isArray(body) && body.length <= 1 ? (body[0] ?? '') : null;
+    if (text !== null && text.length <= 4 * PIECE_LENGTH_MAX) {
       const length = status === 204 ? {} : { 'content-length': Buffer.byteLength(text) };
       response.writeHead(status, { ...headers, ...length });
       return this.#end(text);
@@ -159,13 +161,25 @@ export class Exchange implements ApiRequest {
     if (this.method !== 'HEAD') {
       if (Symbol.asyncIterator in body) response.flushHeaders();
       for await (const piece of body) {
-        if (!this.#isClosed && !response.write(piece)) await this.#drained();
-        // The socket may drain within the same turn.
-        await new Promise((resolve) => setImmediate(resolve));
+        await this.#write(piece);
         if (this.#isClosed) return;
       }
     }
     this.#end('');
+  }
+
+  /** Takes a turn of the event loop for each slice of a long text. */
+  async #write(piece: string | Buffer): Promise<void> {
+    let start = 0;
+    do {
+      const end = typeof piece === 'string' ? sliceEnd(piece, start) : piece.length;
+      const slice = typeof piece === 'string' ? piece.slice(start, end) : piece;
+      // All of a text stays in memory until its last slice is sent.
+      if (!this.#isClosed && !this.#response.write(slice)) await this.#drained(piece.length - slice.length);
+      // The socket may drain within the same turn.
+      await new Promise((resolve) => setImmediate(resolve));
+      start = end;
+    } while (start < piece.length && !this.#isClosed);
   }
 
   #end(text: string): void {
@@ -186,9 +200,9 @@ export class Exchange implements ApiRequest {
     if (unsentBytes > SMALL_BODY_BYTES) this.#memory.addUnsent(this, unsentBytes);
   }
 
-  #drained(): Promise<void> {
+  #drained(heldBytes: number): Promise<void> {
     const response = this.#response;
-    this.#memory.addUnsent(this, response.writableLength);
+    this.#memory.addUnsent(this, response.writableLength + heldBytes);
     return new Promise((resolve) => {
       const settle = (): void => {
         response.off('drain', settle).off('close', settle);
@@ -215,6 +229,12 @@ export class Exchange implements ApiRequest {
       `The bodies of concurrent requests exceed the limit of ${bufferedBytesMax} bytes; retry later`,
     );
   }
+}
+
+/** Never splits a surrogate pair. */
+function sliceEnd(text: string, start: number): number {
+  const end = Math.min(start + PIECE_LENGTH_MAX, text.length);
+  return end < text.length && text.codePointAt(end - 1)! > 0xffff ? end + 1 : end;
 }
 
 const incomplete = (): Error =>

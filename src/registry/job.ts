@@ -6,6 +6,8 @@ import { Budget } from '../schema/budget';
 import { LimitError, SchemaError } from '../schema/errors';
 import type { Incompatibility, ParsedSchema, PrintStyle, SchemaSource, SchemaType } from '../schema/format';
 import { loadFormat } from '../schema/formats';
+import type { LoadedSchema } from '../schema/loaded-schema';
+import type { RecordTask, TaskResults } from '../schema/record-tasks';
 
 /** Parses a schema, prints it, and compares it with other schemas of its type. */
 export interface SchemaJob {
@@ -14,12 +16,6 @@ export interface SchemaJob {
   readonly isNew: boolean;
   readonly styles: readonly PrintStyle[];
   readonly check: CompatibilityCheck | null;
-  /** A payload to validate under a budget of its own. If it does not match, the result is `invalid`. */
-  readonly payload?: {
-    readonly bytes: Uint8Array;
-    readonly indexes: readonly number[];
-    readonly stepsMax: number;
-  };
 }
 
 export interface CompatibilityCheck {
@@ -55,13 +51,21 @@ export type JobResult =
  */
 export type JobRunner = (job: SchemaJob) => Promise<JobResult>;
 
+/**
+ * Runs a record task on a thread.
+ *
+ * @throws PayloadError, SchemaError; RegistryError as `JobRunner` does.
+ */
+export type TaskRunner = <Task extends RecordTask>(
+  schema: LoadedSchema | null,
+  task: Task,
+) => Promise<TaskResults[Task['kind']]>;
+
 export async function runJob(job: SchemaJob, stepsMax: number): Promise<JobResult> {
   const budget = new Budget(stepsMax, 'the schema');
   try {
     const format = await loadFormat(job.type);
     const schema = format.parse(job.source, { isNew: job.isNew, budget });
-    const problem = job.payload && checkPayload(schema, job.payload, budget);
-    if (problem) return { kind: 'invalid', message: problem };
     const printed = job.styles.map((style) => schema.print(style, budget));
     const parse = (source: SchemaSource) => format.parse(source, { isNew: false, budget });
     const conflict = job.check && findConflict(schema, job.check, parse, budget);
@@ -72,17 +76,6 @@ export async function runJob(job: SchemaJob, stepsMax: number): Promise<JobResul
     if (error instanceof SchemaError) return { kind: 'invalid', message: error.message };
     throw error;
   }
-}
-
-function checkPayload(
-  schema: ParsedSchema,
-  { bytes, indexes, stepsMax }: NonNullable<SchemaJob['payload']>,
-  budget: Budget,
-): string | null {
-  const payload = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return schema
-    .codec(indexes, budget)
-    .validate(payload, 0, payload.length, new Budget(stepsMax, 'the payload'));
 }
 
 /** Each finding is a message of the response. */

@@ -1,10 +1,10 @@
 /** The registry's operations over a store. The routes add HTTP and permissions. */
-import { Budget, INLINE_STEPS } from '../schema/budget';
 import { LimitError, SchemaError } from '../schema/errors';
-import type { ParsedSchema, PrintStyle, SchemaSource } from '../schema/format';
+import type { PrintStyle, SchemaSource } from '../schema/format';
 import { loadFormat } from '../schema/formats';
+import { LoadedSchema } from '../schema/loaded-schema';
 import { BoundedCache } from './cache';
-import type { JobRunner } from './job';
+import type { JobRunner, TaskRunner } from './job';
 import { Matcher } from './matching';
 import { type Match, Submission } from './registration';
 import type { RegisterOptions, SchemaInput, Schemas } from './schemas';
@@ -32,12 +32,11 @@ export interface RegistryOptions {
   readonly store: SchemaStore;
   readonly settings: RegistrySettings;
   readonly runOnWorker: JobRunner;
+  readonly runTask: TaskRunner;
   /** A monotonic clock. */
   nowMs(): number;
 }
 
-/** A parsed schema cannot come from another thread, so it gets all the time that the event loop can spare. */
-const PARSE_STEPS = 2 * INLINE_STEPS;
 /** In steps of parsing, which are roughly proportional to the memory of the result. */
 const PARSED_CACHE_STEPS_MAX = 4_000_000;
 const PARSED_ENTRY_STEPS = 1000;
@@ -53,14 +52,16 @@ export class Registry implements Schemas {
   readonly settings: RegistrySettings;
   readonly #store: SchemaStore;
   readonly runOnWorker: JobRunner;
+  readonly runTask: TaskRunner;
   readonly nowMs: () => number;
   readonly #matcher = new Matcher();
-  readonly #parsed = new BoundedCache<StoredSchema, ParsedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
+  readonly #parsed = new BoundedCache<StoredSchema, LoadedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
   readonly #printed = new BoundedCache<StoredSchema, string>(PRINTED_CACHE_LENGTH_MAX);
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
 
-  constructor({ store, settings, runOnWorker, nowMs }: RegistryOptions) {
+  constructor({ store, settings, runOnWorker, runTask, nowMs }: RegistryOptions) {
+    this.runTask = runTask;
     this.nowMs = nowMs;
     this.settings = settings;
     this.#store = store;
@@ -236,21 +237,20 @@ export class Registry implements Schemas {
     return text;
   }
 
-  async parse(schema: StoredSchema): Promise<ParsedSchema> {
+  async parse(schema: StoredSchema): Promise<LoadedSchema> {
     const parsed = this.#parsed.get(schema) ?? (await this.#parse(schema));
     if (parsed instanceof RegistryError) throw parsed;
     return parsed;
   }
 
-  async #parse(schema: StoredSchema): Promise<ParsedSchema | RegistryError> {
+  async #parse(schema: StoredSchema): Promise<LoadedSchema | RegistryError> {
     const format = await loadFormat(schema.schemaType);
     let parsed = this.#parsed.get(schema);
     if (parsed !== undefined) return parsed;
-    const budget = new Budget(PARSE_STEPS, `parsing schema ${schema.id}`);
     let weight = PARSED_ENTRY_STEPS;
     try {
-      parsed = format.parse(this.sourceOf(schema), { isNew: false, budget });
-      weight += PARSE_STEPS - budget.remaining;
+      parsed = new LoadedSchema(schema.schemaType, this.sourceOf(schema), format);
+      weight += parsed.steps;
     } catch (error) {
       if (!(error instanceof SchemaError || error instanceof LimitError)) throw error;
       parsed = invalidSchema(error.message);
@@ -259,7 +259,7 @@ export class Registry implements Schemas {
     return parsed;
   }
 
-  parsedIfCached(schema: StoredSchema): ParsedSchema | null {
+  parsedIfCached(schema: StoredSchema): LoadedSchema | null {
     const parsed = this.#parsed.get(schema);
     return parsed === undefined || parsed instanceof RegistryError ? null : parsed;
   }

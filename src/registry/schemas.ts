@@ -1,5 +1,6 @@
 /** The registry as validation, the HTTP API and seeds use it. `Registry` (registry.ts) implements it. */
-import type { ParsedSchema, SchemaSource, SchemaType } from '../schema/format';
+import type { SchemaSource, SchemaType } from '../schema/format';
+import type { LoadedSchema } from '../schema/loaded-schema';
 import type { RuleSet, SchemaMetadata, SchemaReference, StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
 
@@ -43,8 +44,8 @@ export interface Schemas {
   register(subject: string, input: SchemaInput, options?: RegisterOptions): Promise<SubjectVersion>;
   /** The schema's text with those of its references. */
   sourceOf(schema: StoredSchema): SchemaSource;
-  /** Parses on this thread, and caches the result. @throws RegistryError  INVALID_SCHEMA */
-  parse(schema: StoredSchema): Promise<ParsedSchema>;
+  /** Parses on this thread unless that is too costly, and caches the result. @throws RegistryError  INVALID_SCHEMA */
+  parse(schema: StoredSchema): Promise<LoadedSchema>;
   /** The cached result of `parse`, if any. */
-  parsedIfCached(schema: StoredSchema): ParsedSchema | null;
+  parsedIfCached(schema: StoredSchema): LoadedSchema | null;
 }

@@ -1,11 +1,20 @@
 /** All that the HTTP API needs from its surroundings: a broker, or a process that is only a proxy. */
+import type { Codecs } from '../../protocol/batch';
 import type { Cluster, ClusterOptions } from '../client/cluster';
-import type { ParsedSchema, SchemaType } from '../schema/format';
+import type { SchemaType } from '../schema/format';
+import type { LoadedSchema } from '../schema/loaded-schema';
+import type { RecordTask, TaskResults } from '../schema/record-tasks';
 import type { Caller } from '../security/principal';
+
+/** Runs a task on a thread. Rejects with PayloadError, SchemaError, or an error with an `errorCode` if the thread fails. */
+export type TaskRunner = <Task extends RecordTask>(
+  schema: LoadedSchema | null,
+  task: Task,
+) => Promise<TaskResults[Task['kind']]>;
 
 export interface RestSchema {
   readonly id: number;
-  readonly parsed: ParsedSchema;
+  readonly parsed: LoadedSchema;
 }
 
 export interface RestSchemaVersion extends RestSchema {
@@ -47,6 +56,8 @@ export interface RestSettings {
   readonly bodySizeBytesMax: number;
   /** For the records of one read. The first record is returned whatever its size. */
   readonly readSizeBytesMax: number;
+  /** For all reads in progress together. Above it, each ends with the records that it has. */
+  readonly readsSizeBytesMax: number;
   /** For consumer instances, and again for reads and event streams without a group. */
   readonly consumersMax: number;
   /** An instance that gets no request for this long is deleted. */
@@ -67,6 +78,7 @@ export const defaultRestSettings: RestSettings = {
   isV3Enabled: true,
   bodySizeBytesMax: 8 * 1024 * 1024,
   readSizeBytesMax: 4 * 1024 * 1024,
+  readsSizeBytesMax: 64 * 1024 * 1024,
   consumersMax: 256,
   instanceTimeoutMs: 300_000,
   readTimeoutMs: 1_000,
@@ -83,6 +95,10 @@ export interface RestContext {
   clientFor(caller: Caller, options: Pick<ClusterOptions, 'clientId' | 'timeoutMs'>): Cluster;
   /** null: there is no registry. */
   schemasFor(caller: Caller): RestSchemas | null;
+  /** For keys and values that are too costly for the event loop. */
+  readonly runTask: TaskRunner;
+  /** For large compressed batches. */
+  readonly codecs: Codecs;
   readonly peers: RestPeers | null;
   /** Where Kafka clients reach a broker, if that differs from what `clientFor`'s clients see. */
   addressOf?(nodeId: number): { readonly host: string; readonly port: number } | null;

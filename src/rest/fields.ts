@@ -9,19 +9,18 @@ import {
   type JsonValue,
   parseJson,
 } from '../schema/json';
+import { decodeBase64, JSON_STEPS_MAX } from '../schema/record-tasks';
 import { badRequest, RestError, RestErrorCode } from './errors';
 
 export const INT32_MAX = 2 ** 31 - 1;
 /** The protocol's strings have a 16-bit length. */
 const NAME_SIZE_BYTES_MAX = 32_767;
-/** About 150,000 values, which is what a megabyte of ordinary JSON has. */
-const PARSE_STEPS_MAX = 3_000_000;
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?(?:Z|[+-]\d\d:\d\d)$/;
 
 /** @throws RestError, JsonSyntaxError, LimitError */
 export function parseBody(bytes: Buffer): JsonValue {
   if (!isUtf8(bytes)) throw badRequest('The request body is not valid UTF-8');
-  return parseJson(bytes, new Budget(PARSE_STEPS_MAX, 'parsing one JSON value'));
+  return parseJson(bytes, new Budget(JSON_STEPS_MAX, 'parsing one JSON value'));
 }
 
 /** null for an empty body. */
@@ -68,17 +67,13 @@ export function choiceOf<T extends string>(
   return choice;
 }
 
-/** Strict, because `Buffer.from` skips what it cannot decode. Padding is optional. */
 export function base64Of(value: JsonValue, what: string): Buffer {
-  if (typeof value === 'string' && !/[^A-Za-z0-9+/=]/.test(value)) {
-    const padding = value.indexOf('=');
-    const isPadded = padding < 0 || (value.length - padding <= 2 && value.endsWith('='));
-    if (isPadded && (padding < 0 ? value.length : padding) % 4 !== 1) return Buffer.from(value, 'base64');
-  }
-  throw badRequest(`${what} must be a string in base64`);
+  const bytes = decodeBase64(value);
+  if (bytes === null) throw badRequest(`${what} must be a string in base64`);
+  return bytes;
 }
 
-export function utf8Of(value: JsonValue, what: string): Buffer {
+function utf8Of(value: JsonValue, what: string): Buffer {
   if (typeof value !== 'string') throw badRequest(`${what} must be a string`);
   if (/\p{Surrogate}/u.test(value)) throw badRequest(`${what} contains half of a surrogate pair`);
   return Buffer.from(value);
@@ -88,6 +83,11 @@ export function utf8Of(value: JsonValue, what: string): Buffer {
 export function nameOf(value: JsonValue, what: string): string {
   if (utf8Of(value, what).length <= NAME_SIZE_BYTES_MAX) return value as string;
   throw badRequest(`${what} exceeds the limit of ${NAME_SIZE_BYTES_MAX} bytes`);
+}
+
+/** A key or value that is too large to parse on the event loop. It may be invalid. */
+export class RawJson {
+  constructor(readonly bytes: Buffer) {}
 }
 
 /** The members of an object. Each getter returns null for a member that is absent or null. */
@@ -123,6 +123,11 @@ export class Fields {
 
   value(name: string): JsonValue {
     return this.#members.get(name) ?? null;
+  }
+
+  /** For a member at one of the data paths of `parseInTurns`. */
+  data(name: string): JsonValue | RawJson {
+    return this.value(name);
   }
 
   /** Takes numbers and booleans too, as Jackson does. */

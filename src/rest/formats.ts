@@ -1,10 +1,9 @@
 /** Converts keys, values and headers between their bytes and the JSON of requests and responses. */
-import { isUtf8 } from 'node:buffer';
 import type { NewHeader } from '../../protocol/batch';
 import type { ReadRecord } from '../client/reader';
-import { BACKGROUND_STEPS, Budget, payloadBudget } from '../schema/budget';
+import { payloadBudget } from '../schema/budget';
 import { LimitError, PayloadError } from '../schema/errors';
-import type { ParsedSchema, PayloadCodec, SchemaType } from '../schema/format';
+import type { SchemaType } from '../schema/format';
 import {
   FIRST_MESSAGE,
   frame,
@@ -17,9 +16,19 @@ import {
   VALUE_SCHEMA_HEADER,
 } from '../schema/framing';
 import { type JsonValue, printJson } from '../schema/json';
-import type { RestSchema, RestSchemas } from './context';
+import type { LoadedSchema } from '../schema/loaded-schema';
+import {
+  bufferOf,
+  convertInline,
+  decodeValue,
+  type Encoding,
+  encodeValue,
+  parsePayloadJson,
+} from '../schema/record-tasks';
+import type { RestSchema, RestSchemas, TaskRunner } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
-import { base64Of, type Fields, nameOf, utf8Of } from './fields';
+import { base64Of, Fields, nameOf, RawJson } from './fields';
+import type { Pacer } from './pacer';
 
 /** v2 has a media type for each of these. */
 export const V2_FORMATS = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const;
@@ -40,9 +49,12 @@ const schemaTypes: Readonly<Partial<Record<Format, SchemaType>>> = {
 export const schemaTypeOf = (format: Format): SchemaType | null => schemaTypes[format] ?? null;
 export const formatOf = (type: SchemaType): Format => FORMATS.find((format) => schemaTypes[format] === type)!;
 
-/** A codec is built once for each schema, whose size the registry has limited. */
-export const codecOf = (schema: ParsedSchema, indexes = FIRST_MESSAGE): PayloadCodec =>
-  schema.codec(indexes, new Budget(BACKGROUND_STEPS, 'preparing the schema'));
+const encodingOf = (format: Format): Encoding => (format in schemaTypes ? 'schema' : (format as Encoding));
+
+/** A thread that has failed or is busy is worth a retry. */
+function throwThreadError(error: Error): never {
+  throw 'errorCode' in error ? new RestError(RestErrorCode.KAFKA_RETRIABLE_ERROR, error.message) : error;
+}
 
 /** Runs a call to the registry, and translates its errors. */
 export async function withRegistry<T>(
@@ -68,43 +80,64 @@ export async function withRegistry<T>(
   }
 }
 
-/**
- * null is a null key or value in every format.
- *
- * @param schema     null for a format without one.
- * @param sizeBytes  The size of the JSON that contains `data`.
- */
-export function encode(
-  format: Format,
-  schema: RestSchema | null,
-  data: JsonValue,
-  sizeBytes: number,
-  what: string,
-): Buffer | null {
+export interface Datum {
+  readonly format: Format;
+  /** null for a format without one. */
+  readonly schema: RestSchema | null;
+  /** null is a null key or value in every format. */
+  readonly data: JsonValue | RawJson;
+  /** The size of the JSON that contains `data`. */
+  readonly sizeBytes: number;
+  /** For errors. */
+  readonly path: string;
+}
+
+export async function encode(
+  { data, format, path, schema, sizeBytes }: Datum,
+  runTask: TaskRunner,
+): Promise<Buffer | null> {
   if (data === null) return null;
-  if (format === 'binary') return base64Of(data, what);
-  if (format === 'string') return utf8Of(data, what);
+  const [encoding, indexes, parsed] = [encodingOf(format), FIRST_MESSAGE, schema?.parsed ?? null];
   try {
-    if (schema === null) return Buffer.from(printJson(data, payloadBudget(sizeBytes)));
-    const payload = codecOf(schema.parsed).encode(data, 'wire', payloadBudget(sizeBytes));
-    return frame(schema.id, schema.parsed.type === 'PROTOBUF' ? FIRST_MESSAGE : null, payload);
+    let payload = convertInline(parsed, indexes, sizeBytes, (codec, budget) =>
+      encodeValue(
+        encoding,
+        codec,
+        data instanceof RawJson ? parsePayloadJson(data.bytes, budget) : data,
+        budget,
+      ),
+    );
+    if (payload === null) {
+      const bytes =
+        data instanceof RawJson ? data.bytes : Buffer.from(printJson(data, payloadBudget(sizeBytes)));
+      payload = bufferOf(
+        await runTask(parsed, { kind: 'encode', encoding, indexes, bytes }).catch(throwThreadError),
+      );
+    }
+    return schema === null
+      ? payload
+      : frame(schema.id, parsed!.type === 'PROTOBUF' ? indexes : null, payload);
   } catch (error) {
     if (error instanceof PayloadError || error instanceof LimitError)
-      throw badRequest(`${what}: ${error.message}`);
+      throw badRequest(`${path}: ${error.message}`);
     throw error;
   }
 }
 
 /** A header's name may be called `key`, as in Kafka's own API. */
-export function headersOf(record: Fields): readonly NewHeader[] {
-  return (record.objects('headers', ['name', 'key', 'value']) ?? []).map((header) => {
+export async function headersOf(record: Fields, pacer: Pacer): Promise<readonly NewHeader[]> {
+  const headers: NewHeader[] = [];
+  for (const [item, path] of record.list('headers', (...entry) => entry) ?? []) {
+    if (pacer.isDue) await pacer.pause();
+    const header = new Fields(item, path, ['name', 'key', 'value']);
     const name = header.text('name') ?? header.text('key') ?? header.missing('name');
     const value = header.value('value');
-    return {
+    headers.push({
       key: nameOf(name, header.pathOf('name')),
       value: value === null ? null : base64Of(value, header.pathOf('value')),
-    };
-  });
+    });
+  }
+  return headers;
 }
 
 export interface RecordShape {
@@ -122,6 +155,7 @@ export class RecordPrinter {
     private readonly shape: RecordShape,
     /** Called only for a format with a schema, so that the others do not open the registry. */
     private readonly schemas: () => RestSchemas | null,
+    private readonly runTask: TaskRunner,
   ) {}
 
   /** Returns JSON on one line. @throws RestError */
@@ -146,12 +180,11 @@ export class RecordPrinter {
     const bytes = record[side];
     const format = this.shape[side];
     if (bytes === null) return 'null';
-    if (format === 'binary') return `"${bytes.toString('base64')}"`;
+    const encoding = encodingOf(format);
     try {
-      if (format === 'string') return JSON.stringify(textOf(bytes));
-      const json = format === 'json' ? checkedJson(textOf(bytes)) : await this.#decodeFramed(record, side);
-      // In valid JSON a line break is always white space.
-      return json.replace(/[\r\n]/g, ' ');
+      return await (encoding === 'schema'
+        ? this.#decodeFramed(record, side)
+        : this.#convert(encoding, null, FIRST_MESSAGE, bytes));
     } catch (error) {
       if (!(error instanceof PayloadError || error instanceof LimitError)) throw error;
       const where = `topic ${record.topic}, partition ${record.partition}, offset ${record.offset}`;
@@ -176,7 +209,20 @@ export class RecordPrinter {
         ? readMessageIndexes(framed, start, framed.length)
         : { end: start, indexes: FIRST_MESSAGE };
     const payload = header === null ? bytes.subarray(end) : bytes;
-    return codecOf(parsed, indexes).decode(payload, 'wire', payloadBudget(payload.length));
+    return this.#convert('schema', parsed, indexes, payload);
+  }
+
+  #convert(
+    encoding: Encoding,
+    schema: LoadedSchema | null,
+    indexes: readonly number[],
+    bytes: Buffer,
+  ): string | Promise<string> {
+    return (
+      convertInline(schema, indexes, bytes.length, (codec, budget) =>
+        decodeValue(encoding, codec, bytes, budget),
+      ) ?? this.runTask(schema, { kind: 'decode', encoding, indexes, bytes }).catch(throwThreadError)
+    );
   }
 
   async #schema(reference: number | string, subject: string): Promise<RestSchema> {
@@ -189,20 +235,5 @@ export class RecordPrinter {
     if (schema === null) throw new PayloadError(`schema ${reference} does not exist`);
     this.#known.set(key, schema);
     return schema;
-  }
-}
-
-function textOf(bytes: Buffer): string {
-  if (!isUtf8(bytes)) throw new PayloadError('it is not valid UTF-8');
-  return bytes.toString();
-}
-
-/** The text is passed on as it is, so that its numbers stay exact. */
-function checkedJson(text: string): string {
-  try {
-    JSON.parse(text);
-    return text;
-  } catch {
-    throw new PayloadError('it is not valid JSON');
   }
 }

@@ -5,7 +5,8 @@
 import { badRequest, RestError, RestErrorCode } from './errors';
 import type { Pacer } from './pacer';
 
-const [QUOTE, BACKSLASH, COMMA, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\,{}[]');
+const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] =
+  Buffer.from('"\\,:{}[]');
 const SLICE_BYTES = 64 * 1024;
 const EMPTY = Buffer.alloc(0);
 
@@ -66,6 +67,60 @@ export async function splitArray(
     }
   }
   return { elements, rest };
+}
+
+export async function trimmed(bytes: Buffer, pacer: Pacer): Promise<Buffer> {
+  let [start, end] = [0, bytes.length];
+  for (let count = 1; start < end; count++) {
+    if (isBlank(bytes[start]!)) start++;
+    else if (isBlank(bytes[end - 1]!)) end--;
+    else break;
+    if (count % SLICE_BYTES === 0 && pacer.isDue) await pacer.pause();
+  }
+  return bytes.subarray(start, end);
+}
+
+export interface Member {
+  /** null in an array. */
+  readonly name: Buffer | null;
+  readonly value: Buffer;
+}
+
+/** Splits an object or an array that has no white space around it. */
+export async function splitContainer(
+  bytes: Buffer,
+  countMax: number,
+  pacer: Pacer,
+): Promise<readonly Member[]> {
+  const isObject = bytes[0] === OPEN_OBJECT;
+  const invalid = (): RestError => badRequest('The request body is not valid JSON');
+  const nesting = new Nesting();
+  const members: Member[] = [];
+  let name: Buffer | null = null;
+  let start = 1;
+  for (let at = 0; at < bytes.length; at++) {
+    if (at % SLICE_BYTES === SLICE_BYTES - 1 && pacer.isDue) await pacer.pause();
+    const byte = bytes[at]!;
+    if (!nesting.step(byte) || nesting.depth > 1) continue;
+    const isEnd = nesting.depth === 0;
+    if (isEnd && (at < bytes.length - 1 || byte !== (isObject ? CLOSE_OBJECT : CLOSE_ARRAY))) throw invalid();
+    const endsName: boolean = isObject && name === null && byte === COLON;
+    if (!isEnd && !endsName && byte !== COMMA) continue;
+    const part = bytes.subarray(start, at);
+    start = at + 1;
+    if (endsName) {
+      name = part;
+      continue;
+    }
+    if (isEnd && name === null && members.length === 0 && (await trimmed(part, pacer)).length === 0)
+      return [];
+    if (isObject && name === null) throw invalid();
+    if (members.push({ name, value: part }) > countMax)
+      throw badRequest(`An object or array outside of keys and values may have at most ${countMax} members`);
+    if (isEnd) return members;
+    name = null;
+  }
+  throw invalid();
 }
 
 /** Splits a stream of JSON objects, with or without white space between them. */

@@ -1,10 +1,12 @@
 /** Finds or registers the schema that a produce request names. */
-import { Budget, INLINE_STEPS } from '../schema/budget';
-import type { ParsedSchema, SchemaType } from '../schema/format';
+import type { SchemaType } from '../schema/format';
 import { loadFormat } from '../schema/formats';
-import type { RestSchemas, RestSchemaVersion } from './context';
+import { FIRST_MESSAGE } from '../schema/framing';
+import { LoadedSchema } from '../schema/loaded-schema';
+import type { Caller } from '../security/principal';
+import type { RestContext, RestSchemas, RestSchemaVersion } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
-import { codecOf, type Side, withRegistry } from './formats';
+import { type Side, withRegistry } from './formats';
 
 export const STRATEGIES = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const;
 
@@ -23,36 +25,44 @@ export interface SchemaChoice {
 
 /** @throws RestError */
 export async function resolveSchema(
-  schemas: RestSchemas | null,
+  { caller, context }: { readonly caller: Caller; readonly context: RestContext },
   choice: SchemaChoice,
 ): Promise<RestSchemaVersion> {
-  const schema = await withRegistry(schemas, (registry) => find(registry, choice));
+  const schema = await withRegistry(context.schemasFor(caller), (registry) =>
+    find(context, registry, choice),
+  );
   if (choice.type === null || schema.parsed.type === choice.type) return schema;
   throw failure(`Schema ${schema.id} has the type ${schema.parsed.type}, not ${choice.type}`);
 }
 
 const failure = (message: string): RestError => new RestError(RestErrorCode.SERIALIZATION_FAILED, message);
 
-async function find(registry: RestSchemas, choice: SchemaChoice): Promise<RestSchemaVersion> {
+async function find(
+  context: RestContext,
+  registry: RestSchemas,
+  choice: SchemaChoice,
+): Promise<RestSchemaVersion> {
   const { id, side, strategy, text, topic, type, version } = choice;
   const topicSubject = `${topic}-${side}`;
   const known = choice.subject ?? ((strategy ?? 'TOPIC_NAME') === 'TOPIC_NAME' ? topicSubject : null);
-  const subjectOf = (parsed: ParsedSchema): string => {
-    const name = codecOf(parsed).recordName;
+  const subjectOf = async (parsed: LoadedSchema): Promise<string> => {
+    const indexes = FIRST_MESSAGE;
+    const codec = parsed.codec(indexes);
+    const name = codec === null ? await context.runTask(parsed, { kind: 'name', indexes }) : codec.recordName;
     if (name === null) throw badRequest(`The strategy ${strategy} needs a schema that has a name`);
     return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`;
   };
   if (id !== null) {
     const schema = await registry.byId(id, known ?? topicSubject);
     if (schema === null) throw failure(`Schema ${id} does not exist`);
-    const subject = known ?? subjectOf(schema.parsed);
+    const subject = known ?? (await subjectOf(schema.parsed));
     const found = await registry.versionOf(subject, id);
     if (found === null) throw failure(`Schema ${id} is not a version of subject ${subject}`);
     return { ...schema, subject, version: found };
   }
   if (text !== null) {
-    const options = { isNew: false, budget: new Budget(INLINE_STEPS, 'reading the name of the schema') };
-    const subject = known ?? subjectOf((await loadFormat(type!)).parse({ text, references: [] }, options));
+    const source = { text, references: [] };
+    const subject = known ?? (await subjectOf(new LoadedSchema(type!, source, await loadFormat(type!))));
     return registry.register(subject, type!, text);
   }
   if (known === null) throw badRequest(`The strategy ${strategy} needs schema_id or schema`);

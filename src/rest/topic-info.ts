@@ -1,6 +1,7 @@
 /** Looks up topics and partitions for the routes of both versions. */
 import type { Cluster, Topic, TopicPartition } from '../client/cluster';
 import { check } from '../client/errors';
+import { earliestTimestamp, latestTimestamp, listOffsets } from '../client/offsets';
 import { RestError, RestErrorCode } from './errors';
 
 /** Unlike `Cluster.topic`, does not wait for leaders. */
@@ -30,4 +31,15 @@ export function findPartition({ name, partitions }: Topic, text: string, errorCo
   const partition = partitions.find(({ index }) => String(index) === text);
   if (partition === undefined) throw partitionNotFound(name, text, errorCode);
   return partition;
+}
+
+/** The first offset of a partition, and the one after its last record. */
+export function offsetRangeOf(cluster: Cluster, name: string, partition: string) {
+  return cluster.retrying(async () => {
+    const topic = await describeTopic(cluster, name);
+    const { index } = findPartition(topic, partition);
+    const offsetAt = async (timestamp: number) =>
+      (await listOffsets(cluster, topic, timestamp, [index])).get(index)!;
+    return { index, start: await offsetAt(earliestTimestamp), end: await offsetAt(latestTimestamp) };
+  });
 }

@@ -14,6 +14,7 @@ import { costlySchema } from '../support/costly-schema';
 
 const at = process.argv.indexOf('--rounds');
 const ROUNDS = at < 0 ? 11 : Number(process.argv[at + 1]);
+const ONLY = process.argv.includes('--only') ? process.argv[process.argv.indexOf('--only') + 1] : null;
 const SCHEMAS = 10_000;
 const LOOK_UPS = 60_000;
 const CONNECTIONS = 32;
@@ -53,8 +54,8 @@ const rssMbOf = (broker: BrokerProcess): number => procNumber(broker, 'status', 
 /** Of the main thread. */
 const cpuMsOf = (broker: BrokerProcess): number => procNumber(broker, 'schedstat', /^(\d+)/) / 1e6;
 
-function statusOf(url: string, body?: Buffer): Promise<number> {
-  const options = { agent, method: body ? 'POST' : 'GET', headers: { 'content-type': 'application/json' } };
+function statusOf(url: string, body?: Buffer, contentType = 'application/json'): Promise<number> {
+  const options = { agent, method: body ? 'POST' : 'GET', headers: { 'content-type': contentType } };
   return new Promise((resolve, reject) => {
     request(url, options, (response) => response.resume().on('end', () => resolve(response.statusCode!)))
       .on('error', reject)
@@ -238,11 +239,61 @@ async function measureStalls(): Promise<void> {
   await broker.stop();
 }
 
+/** What is sent, its format, and the body. */
+function* largeRequests(): Generator<readonly [string, string, object]> {
+  const times = <T>(length: number, make: (index: number) => T): T[] =>
+    Array.from({ length }, (_, index) => make(index));
+  const one = (value: unknown, schema?: string) => ({ value_schema: schema, records: [{ value }] });
+  yield [
+    '50,000 records',
+    'json',
+    { records: times(50_000, (id) => ({ key: id, value: { id, note: 'é'.repeat(40) } })) },
+  ];
+  yield ['8 records of 700 KB', 'binary', { records: times(8, () => ({ value: 'AAAA'.repeat(240_000) })) }];
+  const items = times(30_000, (id) => ({ id, sku: `s${id}` }));
+  yield ['a record of 90,000 values', 'json', one(items)];
+  const fields = [
+    { name: 'id', type: 'long' },
+    { name: 'sku', type: 'string' },
+  ];
+  yield [
+    'a record of 90,000 values',
+    'avro',
+    one(items, JSON.stringify({ type: 'array', items: { type: 'record', name: 'I', fields } })),
+  ];
+  const message =
+    'syntax = "proto3"; message M { repeated I items = 1; } message I { int64 id = 1; string sku = 2; }';
+  yield ['a record of 90,000 values', 'protobuf', one({ items }, message)];
+  const properties = Object.fromEntries(times(10_000, (index) => [`p${index}`, { type: 'string' }]));
+  yield ['a schema of 10,000 fields', 'jsonschema', one({ p1: 'a' }, JSON.stringify({ properties }))];
+}
+
+async function measureHttpStalls(): Promise<void> {
+  const built = require(join(process.cwd(), 'dist/index.js')) as { readonly Broker: typeof Broker };
+  const broker = await built.Broker.start({ registry: true, rest: true, config: { 'num.partitions': 8 } });
+  for (const [index, [what, format, json]] of [...largeRequests()].entries()) {
+    const body = Buffer.from(JSON.stringify(json));
+    const url = `${broker.restUrl}/topics/t${index}`;
+    const produce = async () =>
+      assert.equal(await statusOf(url, body, `application/vnd.kafka.${format}.v2+json`), 200);
+    const read = async () => assert.equal(await statusOf(`${url}/records?format=${format}`), 200);
+    // The first run loads and compiles the code.
+    await produce().then(read);
+    const stalls = `produce ${await longestStall(produce)}, read ${await longestStall(read)}`;
+    rows.push([`longest stall, HTTP API, ${format}, ${what}`, stalls, '20 ms']);
+  }
+  await broker.stop();
+}
+
 async function main(): Promise<void> {
   try {
-    await measureStarts();
-    await measureFull();
-    await measureStalls();
+    const parts = {
+      starts: measureStarts,
+      full: measureFull,
+      stalls: measureStalls,
+      http: measureHttpStalls,
+    };
+    for (const [name, measure] of Object.entries(parts)) if (name === (ONLY ?? name)) await measure();
   } finally {
     agent.destroy();
     rmSync(work, { recursive: true, force: true });

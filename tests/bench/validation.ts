@@ -64,7 +64,7 @@ const SCHEMA = JSON.stringify({
 async function orders({ registry }: TestRegistry): Promise<Buffer[]> {
   const { schema } = await registry.register('id-value', { schema: SCHEMA });
   const budget = (): Budget => new Budget(INLINE_STEPS);
-  const codec = (await registry.parse(schema)).codec([], budget());
+  const codec = (await registry.parse(schema)).codec([], budget())!;
   return Array.from({ length: RECORD_COUNT }, (_, at) => {
     const encode = (note: string): Buffer => {
       const items = [1, 2, 3].map((count) => ({ sku: `SKU-${at * 7919 + count}`, count }));

@@ -7,3 +7,9 @@ export function costlySchema(name: string, fieldCount = 12_000): string {
   }));
   return JSON.stringify({ type: 'record', name, fields });
 }
+
+/** A JSON Schema that takes more than the event loop's budget to parse. */
+export function wideSchema(): string {
+  const properties = Array.from({ length: 6_000 }, (_, at) => [`p${at}`, { type: 'string' }]);
+  return JSON.stringify({ title: 'Wide', properties: Object.fromEntries(properties) });
+}

@@ -1,10 +1,11 @@
 /** Checks the keys or the values of one batch, record by record, in steps that do not block the event loop. */
 import { RecordCursor } from '../../../protocol/batch';
 import type { PartValidation } from '../../config/schema-validation';
-import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from '../../schema/budget';
-import { LimitError, PayloadError } from '../../schema/errors';
-import type { ParsedSchema, PayloadCodec } from '../../schema/format';
+import { Budget, INLINE_STEPS, payloadBudget } from '../../schema/budget';
+import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
+import type { PayloadCodec } from '../../schema/format';
 import { FIRST_MESSAGE, readMessageIndexes } from '../../schema/framing';
+import type { LoadedSchema } from '../../schema/loaded-schema';
 import type { Registry } from '../registry';
 import { RegistryError, RegistryErrorCode } from '../state/errors';
 import type { StoredSchema } from '../state/types';
@@ -18,7 +19,7 @@ import {
   subjectOf,
 } from './subjects';
 
-export type CheckRegistry = Pick<Registry, 'state' | 'parse' | 'parsedIfCached' | 'sourceOf' | 'runOnWorker'>;
+export type CheckRegistry = Pick<Registry, 'state' | 'parse' | 'parsedIfCached' | 'runTask'>;
 
 export interface CheckContext {
   readonly registry: CheckRegistry;
@@ -34,14 +35,26 @@ type Wait = Promise<void>;
 
 /** A schema that a record may use, with the message that its indexes select. */
 interface Accepted {
-  readonly schema: StoredSchema;
   /** null if only the id is checked. */
+  readonly schema: LoadedSchema | null;
+  /** Also null if the schema needs the thread. */
   readonly codec: PayloadCodec | null;
   readonly indexes: readonly number[];
   /** The length of the reference, and of the message indexes if they were read. */
   readonly length: number;
 }
 
+/** Payloads of one schema and message that go to the thread together. */
+interface Deferred {
+  readonly accepted: Accepted;
+  readonly payloads: Buffer[];
+  readonly batchIndexes: number[];
+  sizeBytes: number;
+}
+
+/** At most about 5 s of work for the thread, besides the last payload. */
+const DEFERRED_COUNT_MAX = 1_000;
+const DEFERRED_SIZE_BYTES_MAX = 1024 * 1024;
 const RECORD_ERRORS_MAX = 100;
 const MESSAGE_LENGTH_MAX = 1_000;
 const REMEMBERED_MAX = 1_000;
@@ -54,7 +67,11 @@ export class BatchCheck {
   readonly #cursor = new RecordCursor();
   readonly #needsCodec: boolean;
   /** The registry's cache may drop a schema before a long batch is done with it. A string is the error of parsing. */
-  readonly #parsed = new Map<StoredSchema, ParsedSchema | string>();
+  readonly #parsed = new Map<StoredSchema, LoadedSchema | string>();
+  /** The record names that the thread has found, by context, id and message indexes. */
+  readonly #names = new Map<string, { readonly recordName: string | null } | string>();
+  #deferred: Deferred | null = null;
+  #isAtEnd = false;
   /** Whether an id belongs to a subject, since the state was last brought up to date. */
   readonly #memberships = new Map<StoredSchema, Map<string, boolean>>();
   /** Consecutive records nearly always have the same reference. */
@@ -83,7 +100,8 @@ export class BatchCheck {
       this.#steps = 0;
       if (!hasTime) return this.context.nextTurn();
       if (this.#isCurrentDone) {
-        if (!this.#cursor.next()) return null;
+        this.#isAtEnd ||= !this.#cursor.next();
+        if (this.#isAtEnd) return this.#deferred && this.#checkDeferred(this.#deferred);
         this.#index++;
         this.#isCurrentDone = false;
       }
@@ -92,17 +110,17 @@ export class BatchCheck {
         this.context.spend(this.#steps);
         return outcome;
       }
-      this.#finishRecord(outcome);
+      this.#isCurrentDone = true;
+      this.#report(this.#index, outcome);
     }
   }
 
-  #finishRecord(problem: string | null): void {
-    this.#isCurrentDone = true;
+  #report(batchIndex: number, problem: string | null): void {
     if (problem === null) return;
     this.#steps += LOOKUP_STEPS;
     if (this.invalidCount++ >= RECORD_ERRORS_MAX) return;
     const message = `${this.settings.part}: ${problem.slice(0, MESSAGE_LENGTH_MAX)}`;
-    this.recordErrors.push({ batchIndex: this.#index, message });
+    this.recordErrors.push({ batchIndex, message });
   }
 
   #checkRecord(): string | null | Wait {
@@ -159,7 +177,7 @@ export class BatchCheck {
     const isByTopic = this.settings.strategy === 'TopicNameStrategy';
     const misplaced = isByTopic ? this.#checkSubject(name, schema, '') : null;
     if (misplaced !== null) return misplaced;
-    if (!this.#needsCodec) return { schema, codec: null, indexes: FIRST_MESSAGE, length: nameLength };
+    if (!this.#needsCodec) return { schema: null, codec: null, indexes: FIRST_MESSAGE, length: nameLength };
     const parsed = this.#parsed.get(schema) ?? this.context.registry.parsedIfCached(schema);
     if (parsed === null) return this.#parse(schema);
     if (typeof parsed === 'string') return `${describeSchema(name)} cannot be used: ${parsed}`;
@@ -170,17 +188,21 @@ export class BatchCheck {
           ? readMessageIndexes(this.#cursor.bytes, at + nameLength, at + length)
           : { indexes: FIRST_MESSAGE, end: at + nameLength };
       const codec = parsed.codec(indexes, budget);
-      const accepted = { schema, codec, indexes, length: end - at };
+      const accepted = { schema: parsed, codec, indexes, length: end - at };
       if (isByTopic) return accepted;
-      if (codec.recordName === null)
+      const key = `${schema.context} ${schema.id} ${indexes}`;
+      const named = codec ?? this.#names.get(key);
+      if (named === undefined) return this.#findName(key, accepted);
+      if (typeof named === 'string') return `${describeSchema(name)}: ${named}`;
+      if (named.recordName === null)
         return `${describeSchema(name)} has no record name, which ${this.settings.strategy} needs`;
-      return this.#checkSubject(name, schema, codec.recordName) ?? accepted;
+      return this.#checkSubject(name, schema, named.recordName) ?? accepted;
     } catch (error) {
       if (error instanceof PayloadError || error instanceof LimitError)
         return `${describeSchema(name)}: ${error.message}`;
       throw error;
     } finally {
-      this.#steps += INLINE_STEPS - budget.remaining;
+      this.#steps += INLINE_STEPS - Math.max(0, budget.remaining);
     }
   }
 
@@ -213,31 +235,53 @@ export class BatchCheck {
   }
 
   #checkPayload(accepted: Accepted, start: number, end: number): string | null | Wait {
+    if (accepted.codec === null) return this.#defer(accepted, start, end);
     const allowed = payloadBudget(end - start);
     const budget = allowed.steps <= INLINE_STEPS ? allowed : new Budget(INLINE_STEPS);
     try {
-      return accepted.codec!.validate(this.#cursor.bytes, start, end, budget);
+      return accepted.codec.validate(this.#cursor.bytes, start, end, budget);
     } catch (error) {
       if (!(error instanceof LimitError)) throw error;
       if (error.limit !== 'budget' || budget === allowed) return error.message;
-      return this.#checkOnWorker(accepted, start, end, Math.min(allowed.steps, BACKGROUND_STEPS));
+      return this.#defer(accepted, start, end);
     } finally {
       this.#steps += budget.steps - Math.max(0, budget.remaining);
     }
   }
 
-  async #checkOnWorker({ indexes, schema }: Accepted, start: number, end: number, stepsMax: number): Wait {
-    const { registry } = this.context;
-    // A view would be sent with all the memory behind it.
-    const bytes = new Uint8Array(this.#cursor.bytes.subarray(start, end));
-    const job = {
-      type: schema.schemaType,
-      source: registry.sourceOf(schema),
-      isNew: false,
-      styles: [],
-      check: null,
-    };
-    const result = await registry.runOnWorker({ ...job, payload: { bytes, indexes, stepsMax } });
-    this.#finishRecord(result.kind === 'done' ? null : result.message);
+  #defer(accepted: Accepted, start: number, end: number): null | Wait {
+    this.#deferred ??= { accepted, payloads: [], batchIndexes: [], sizeBytes: 0 };
+    const deferred = this.#deferred;
+    const { accepted: first, batchIndexes, payloads, sizeBytes } = deferred;
+    const isSameType = first.schema === accepted.schema && `${first.indexes}` === `${accepted.indexes}`;
+    if (!isSameType || payloads.length >= DEFERRED_COUNT_MAX || sizeBytes >= DEFERRED_SIZE_BYTES_MAX)
+      return this.#checkDeferred(deferred);
+    payloads.push(this.#cursor.bytes.subarray(start, end));
+    batchIndexes.push(this.#index);
+    deferred.sizeBytes += end - start;
+    return null;
   }
+
+  async #checkDeferred({ accepted: { indexes, schema }, batchIndexes, payloads }: Deferred): Wait {
+    this.#deferred = null;
+    const ends: number[] = [];
+    for (const { length } of payloads) ends.push((ends.at(-1) ?? 0) + length);
+    const task = { kind: 'validate', indexes, bytes: Buffer.concat(payloads), ends } as const;
+    const problems = await this.context.registry.runTask(schema, task).catch(problemOf);
+    for (const [at, batchIndex] of batchIndexes.entries())
+      this.#report(batchIndex, typeof problems === 'string' ? problems : problems[at]!);
+  }
+
+  async #findName(key: string, { indexes, schema }: Accepted): Wait {
+    if (this.#names.size >= REMEMBERED_MAX) this.#names.clear();
+    const found = this.context.registry.runTask(schema, { kind: 'name', indexes });
+    this.#names.set(key, await found.then((recordName) => ({ recordName }), problemOf));
+  }
+}
+
+/** Rethrows a failure of the thread itself. */
+function problemOf(error: unknown): string {
+  if (error instanceof SchemaError) return `its schema cannot be used: ${error.message}`;
+  if (error instanceof PayloadError) return error.message;
+  throw error;
 }

@@ -10,6 +10,7 @@ import type { RestContext } from '../context';
 import { notFound, RestError, RestErrorCode, restErrorOf } from '../errors';
 import { nameOf, queryFields } from '../fields';
 import { JSON_TYPE, V2_JSON } from '../formats';
+import { Turns } from '../pacer';
 import { type RestRoute, type RestServices, responseOf } from '../routing/route';
 import { consumerRoutes } from '../v2/consumer-routes';
 import { metadataRoutes, rootRoutes } from '../v2/metadata';
@@ -23,7 +24,13 @@ import { partitionRoutes } from '../v3/partitions';
 import { recordRoutes } from '../v3/records';
 import { topicRoutes } from '../v3/topics';
 
-export interface RestApi extends Api<{ readonly caller: Caller }> {
+export interface RestClient {
+  readonly caller: Caller;
+  /** Replaces the context's scheme and advertised URL, for an API that has several listeners. */
+  readonly listener?: { readonly scheme: string; readonly advertisedUrl: string | null };
+}
+
+export interface RestApi extends Api<RestClient> {
   /** Commits the offsets of the consumer instances and leaves their groups, so the brokers should still be up. */
   close(): Promise<void>;
 }
@@ -52,15 +59,19 @@ export function createRestApi(context: RestContext): RestApi {
     ...(isV2Enabled ? v2Routes : []),
     ...(isV3Enabled ? v3Routes : []),
   ]);
+  const turns = new Turns();
+  const pages = { context, turns, heldLength: 0 };
   const services: RestServices = {
+    pages,
+    turns,
     context,
     clients: new ClientPool(context),
-    consumers: new Consumers(context),
+    consumers: new Consumers(context, pages),
     readers: new Set(),
   };
   return {
-    handle: (request, { caller }) =>
-      dispatch(table, services, request, caller).catch((error) => errorResponse(restErrorOf(error), request)),
+    handle: (request, client) =>
+      dispatch(table, services, request, client).catch((error) => errorResponse(restErrorOf(error), request)),
     errorResponse: ({ message, status }) => errorResponse(new RestError(status, message), null),
     async close() {
       for (const reader of services.readers) reader.destroy();
@@ -74,7 +85,7 @@ async function dispatch(
   table: RouteTable<RestRoute>,
   services: RestServices,
   request: ApiRequest,
-  caller: Caller,
+  { caller, listener }: RestClient,
 ): Promise<ApiResponse> {
   const { path, query } = splitTarget(request.target);
   const match = table.match(request.method, path);
@@ -102,7 +113,11 @@ async function dispatch(
   const accepted = negotiate(headers.accept, produces);
   if (accepted === null)
     throw new RestError(RestErrorCode.NOT_ACCEPTABLE, `Accept must allow one of ${produces.join(', ')}`);
-  const { scheme, settings } = services.context;
+  const { context } = services;
+  const { advertisedUrl, scheme } = listener ?? {
+    advertisedUrl: context.settings.advertisedUrl,
+    scheme: context.scheme,
+  };
   return route.handle({
     ...services,
     request,
@@ -112,7 +127,7 @@ async function dispatch(
     query: queryFields(query),
     contentType,
     accepted,
-    baseUrl: settings.advertisedUrl?.replace(/\/+$/, '') ?? `${scheme}://${headers.host ?? 'localhost'}`,
+    baseUrl: advertisedUrl?.replace(/\/+$/, '') ?? `${scheme}://${headers.host ?? 'localhost'}`,
   });
 }
 

@@ -15,7 +15,7 @@ import {
   isOperation,
   JOIN_WAIT_MS,
 } from './instance';
-import { READ_TIMEOUT_MS_MAX } from './page';
+import { type PageResources, READ_TIMEOUT_MS_MAX } from './page';
 
 /** A message is a line of JSON, followed by the body of the HTTP request or response. */
 type PeerRequest =
@@ -57,7 +57,10 @@ export class Consumers {
   readonly #owners = new Map<string, number>();
   #isClosed = false;
 
-  constructor(context: RestContext) {
+  constructor(
+    context: RestContext,
+    private readonly pages: PageResources,
+  ) {
     this.#context = context;
     context.peers?.onRequest((message) => this.#servePeer(message));
   }
@@ -82,7 +85,7 @@ export class Consumers {
       const message = `There are already ${consumersMax} consumer instances (rest.consumers.max); delete unused ones`;
       throw new RestError(RestErrorCode.TOO_MANY_REQUESTS, message);
     }
-    const instance = new Instance(this.#context, caller, group, config);
+    const instance = new Instance(this.#context, this.pages, caller, group, config);
     const expire = (): void => void (instance.requestCount === 0 && this.#delete(key));
     // Clients often vanish without deleting their instances. Each request restarts the timer when it ends.
     const timer = setTimeout(expire, instanceTimeoutMs).unref();

@@ -19,7 +19,15 @@ import {
   V2_JSON,
 } from '../formats';
 import { KEEP_ALIVE_MS } from './events';
-import { ISOLATION_LEVELS, jsonList, type PageRecord, READ_TIMEOUT_MS_MAX, readPage, rotated } from './page';
+import {
+  ISOLATION_LEVELS,
+  jsonList,
+  type PageRecord,
+  type PageResources,
+  READ_TIMEOUT_MS_MAX,
+  readPage,
+  rotated,
+} from './page';
 
 export type Operation = keyof typeof operations;
 
@@ -93,6 +101,7 @@ export class Instance {
 
   constructor(
     private readonly context: RestContext,
+    private readonly resources: PageResources,
     private readonly caller: Caller,
     group: string,
     readonly config: InstanceConfig,
@@ -140,7 +149,8 @@ export class Instance {
     };
     const { readSizeBytesMax } = context.settings;
     const options = {
-      printer: new RecordPrinter(shape, () => context.schemasFor(this.caller)),
+      resources: this.resources,
+      printer: new RecordPrinter(shape, () => context.schemasFor(this.caller), context.runTask),
       isolation: config.isolation,
       sizeBytesMin: config.sizeBytesMin,
       sizeBytesMax: positive(query, 'max_bytes') ?? readSizeBytesMax,
@@ -150,7 +160,7 @@ export class Instance {
     };
     let deadlineMs = requestedDeadlineMs;
     const lastDeadlineMs = deadlineMs + JOIN_WAIT_MS;
-    while (!input.isCancelled()) {
+    for (let isFirst = true; !input.isCancelled(); isFirst = false) {
       const startMs = performance.now();
       const snapshot = await within(lastDeadlineMs - startMs, consumer.snapshot());
       if (snapshot === null) break;
@@ -166,7 +176,8 @@ export class Instance {
       } catch (error) {
         if (!(await consumer.maybeRecover(error)) && !snapshot.isStale()) throw error;
       }
-      if (performance.now() >= deadlineMs) break;
+      // A read that a rebalance has interrupted gets a second attempt even after its timeout.
+      if (!isFirst && performance.now() >= deadlineMs) break;
     }
     return [];
   }

@@ -4,11 +4,21 @@ import { pause } from '../../client/cluster';
 import type { PartitionOffset } from '../../client/managed-consumer';
 import { partitionKey } from '../../client/offsets';
 import { Reader, type ReaderOptions, type ReadLimits, type ReadRecord } from '../../client/reader';
+import type { RestContext } from '../context';
 import { RestError, RestErrorCode } from '../errors';
 import type { RecordPrinter } from '../formats';
-import { Pacer } from '../pacer';
+import { Pacer, type Turns } from '../pacer';
+
+/** What the reads of one API share. */
+export interface PageResources {
+  readonly context: Pick<RestContext, 'codecs' | 'settings'>;
+  readonly turns: Turns;
+  /** Of the printed records of all pages that are not complete yet. */
+  heldLength: number;
+}
 
 export interface PageOptions {
+  readonly resources: PageResources;
   readonly printer: RecordPrinter;
   readonly isolation: ReaderOptions['isolation'];
   /** On the clock of `performance.now`. */
@@ -42,7 +52,11 @@ export const ISOLATION_LEVELS = ['read_uncommitted', 'read_committed'] as const;
 /** The longest time for which a cancelled read goes on. */
 const FETCH_WAIT_MS_MAX = 500;
 const FETCH_SIZE_BYTES_MAX = 1024 * 1024;
-const READ_LIMITS: ReadLimits = { batchSizeBytesMax: 16 * 1024 * 1024, headersMax: 10_000 };
+const READ_LIMITS: ReadLimits = {
+  batchSizeBytesMax: 16 * 1024 * 1024,
+  headersMax: 10_000,
+  pollRecordsMax: 2_000,
+};
 /** Once it has enough, a read collects more for this long, so that a steady producer cannot delay it. */
 const COLLECT_MS = 50;
 
@@ -59,6 +73,7 @@ export async function readPage(
     {
       isolation: options.isolation,
       limits: READ_LIMITS,
+      codecs: options.resources.context.codecs,
       waitMs: 0,
       sizeBytesMax: Math.min(options.sizeBytesMax, FETCH_SIZE_BYTES_MAX),
     },
@@ -79,6 +94,8 @@ export async function readPage(
     }
   } catch (error) {
     if (page.records.length === 0) throw error;
+  } finally {
+    options.resources.heldLength -= page.length;
   }
   return { records: page.records, positions: [...page.positions.values()] };
 }
@@ -87,7 +104,8 @@ class PageBuilder {
   readonly records: PageRecord[] = [];
   readonly positions = new Map<string, PartitionOffset>();
   sizeBytes = 0;
-  #length = 0;
+  /** Of the printed records. */
+  length = 0;
 
   constructor(
     from: readonly PartitionOffset[],
@@ -102,8 +120,8 @@ class PageBuilder {
 
   /** false: the page is full. */
   async maybeAddAll(records: readonly ReadRecord[]): Promise<boolean> {
-    const { countMax, lengthMax, printer, recordLengthMax, sizeBytesMax } = this.options;
-    const pacer = new Pacer();
+    const { countMax, lengthMax, printer, recordLengthMax, resources, sizeBytesMax } = this.options;
+    const pacer = new Pacer(resources.turns);
     for (const record of records) {
       if (pacer.isDue) await pacer.pause();
       const { key, offset, partition, topic, value } = record;
@@ -111,8 +129,9 @@ class PageBuilder {
       this.sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
       if (!isFirst && this.sizeBytes > sizeBytesMax) return false;
       const json = await printer.print(record);
-      this.#length += json.length;
-      if (!isFirst && this.#length > lengthMax) return false;
+      this.length += json.length;
+      resources.heldLength += json.length;
+      if (!isFirst && this.length > lengthMax) return false;
       if (json.length > recordLengthMax) {
         const where = `topic ${topic}, partition ${partition}, offset ${offset}`;
         const message = `The record at ${where} exceeds the limit of ${recordLengthMax} bytes between brokers; send the request to the broker that created the instance`;
@@ -120,7 +139,11 @@ class PageBuilder {
       }
       this.records.push({ json, partition, offset });
       this.moveTo({ topic, partition, offset: offset + 1 });
-      if (this.records.length === countMax) return false;
+      if (
+        this.records.length === countMax ||
+        resources.heldLength > resources.context.settings.readsSizeBytesMax
+      )
+        return false;
     }
     return true;
   }

@@ -5,13 +5,17 @@ import type { PathParams, RoutePattern } from '../../http/route-table';
 import type { Caller } from '../../security/principal';
 import type { ClientPool } from '../client-pool';
 import type { Consumers } from '../consumer/consumers';
+import type { PageResources } from '../consumer/page';
 import type { RestContext } from '../context';
 import type { Fields } from '../fields';
+import type { Turns } from '../pacer';
 
 export interface RestServices {
   readonly context: RestContext;
   readonly clients: ClientPool;
   readonly consumers: Consumers;
+  readonly pages: PageResources;
+  readonly turns: Turns;
   /** The reads and event streams without a group that are in progress. */
   readonly readers: Set<Cluster>;
 }

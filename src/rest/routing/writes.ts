@@ -2,8 +2,11 @@
 import type { NewRecord } from '../../../protocol/batch';
 import type { Acknowledgement, BatchingProducer } from '../../client/batching-producer';
 import { partitionOf } from '../../client/partitioner';
+import { RestError } from '../errors';
+import { Fields } from '../fields';
 import { splitArray } from '../json-split';
-import { Pacer } from '../pacer';
+import { parseInTurns } from '../large-json';
+import { Pacer, type Turns } from '../pacer';
 import { partitionNotFound } from '../topic-info';
 import type { Call } from './route';
 
@@ -13,19 +16,29 @@ export interface Write {
   readonly partition: number | null;
 }
 
+const SETTLED_IN_A_ROW_MAX = 4_096;
 const RECORDS_MAX = 50_000;
 /** The objects that a record needs until it is acknowledged. */
 const RECORD_OVERHEAD_BYTES = 512;
 
-/** Reads a body whose member `name` lists records. */
+/**
+ * Reads a body whose member `name` lists records. In `rest` that list is empty.
+ *
+ * @param errorCode  For a missing body.
+ */
 export async function readRecordList(
-  { context, request }: Call,
+  { context, request, turns }: Call,
   name: string,
-): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Buffer }> {
+  known: readonly string[],
+  errorCode: number,
+): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Fields }> {
   const body = await request.body(context.settings.bodySizeBytesMax);
-  const split = await splitArray(body, name, RECORDS_MAX, new Pacer());
-  request.reserve(2 * body.length + RECORD_OVERHEAD_BYTES * split.elements.length);
-  return split;
+  const pacer = new Pacer(turns);
+  const { elements, rest } = await splitArray(body, name, RECORDS_MAX, pacer);
+  request.reserve(2 * body.length + RECORD_OVERHEAD_BYTES * elements.length);
+  const value = rest.length === 0 ? null : await parseInTurns(rest, [], pacer);
+  if (value === null) throw new RestError(errorCode, 'The request needs a body');
+  return { elements, rest: new Fields(value, '', known) };
 }
 
 /**
@@ -36,6 +49,7 @@ export async function writeAll(
   producer: BatchingProducer,
   topic: string,
   writes: readonly (Write | Error)[],
+  turns: Turns,
 ): Promise<readonly (Acknowledgement | Error)[]> {
   if (writes.every((write) => write instanceof Error)) return writes as readonly Error[];
   const highest = writes.reduce(
@@ -45,7 +59,7 @@ export async function writeAll(
   const count = await producer.partitionCount(topic, highest);
   const keyless = producer.nextPartition(count);
   const results: (Promise<Acknowledgement | Error> | Error)[] = [];
-  const pacer = new Pacer();
+  const pacer = new Pacer(turns);
   for (const write of writes) {
     if (pacer.isDue) await pacer.pause();
     if (write instanceof Error) {
@@ -57,5 +71,10 @@ export async function writeAll(
     const exists = partition >= 0 && partition < count;
     results.push(exists ? producer.send(topic, partition, record) : partitionNotFound(topic, partition));
   }
-  return Promise.all(results);
+  // Promise.all would take them all in one turn.
+  const settled: (Acknowledgement | Error)[] = [];
+  for (const result of results) {
+    if (settled.push(await result) % SETTLED_IN_A_ROW_MAX === 0) await pacer.pause();
+  }
+  return settled;
 }

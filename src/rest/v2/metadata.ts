@@ -1,12 +1,11 @@
 /** v2: brokers, topics and partitions. */
 
 import type { Cluster, TopicPartition } from '../../client/cluster';
-import { earliestTimestamp, latestTimestamp, listOffsets } from '../../client/offsets';
 import { describeTopicConfig } from '../../client/topics';
 import type { PathParams } from '../../http/route-table';
 import { JSON_TYPE, V2_JSON } from '../formats';
 import { type RestRoute, respond } from '../routing/route';
-import { describeTopic, findPartition, listTopics } from '../topic-info';
+import { describeTopic, findPartition, listTopics, offsetRangeOf } from '../topic-info';
 
 const produces: readonly string[] = [V2_JSON, JSON_TYPE];
 
@@ -56,16 +55,8 @@ export const metadataRoutes: readonly RestRoute[] = [
   get('/topics/:topic/partitions/:partition', async (cluster, { partition, topic }) =>
     partitionJson(findPartition(await describeTopic(cluster, topic!), partition!)),
   ),
-  get('/topics/:topic/partitions/:partition/offsets', (cluster, params) =>
-    cluster.retrying(async () => {
-      const topic = await describeTopic(cluster, params.topic!);
-      const { index } = findPartition(topic, params.partition!);
-      const offsetAt = async (timestamp: number) =>
-        (await listOffsets(cluster, topic, timestamp, [index])).get(index);
-      return {
-        beginning_offset: await offsetAt(earliestTimestamp),
-        end_offset: await offsetAt(latestTimestamp),
-      };
-    }),
-  ),
+  get('/topics/:topic/partitions/:partition/offsets', async (cluster, { partition, topic }) => {
+    const { end, start } = await offsetRangeOf(cluster, topic!, partition!);
+    return { beginning_offset: start, end_offset: end };
+  }),
 ];

@@ -4,7 +4,7 @@ import type { Acknowledgement } from '../../client/batching-producer';
 import type { ApiResponse } from '../../http/api';
 import type { RestSchema } from '../context';
 import { badRequest, RestError, RestErrorCode, restErrorOf } from '../errors';
-import { Fields, parseBody, requiredBody } from '../fields';
+import { Fields } from '../fields';
 import {
   encode,
   type Format,
@@ -16,6 +16,7 @@ import {
   V2_FORMATS,
   V2_JSON,
 } from '../formats';
+import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
 import { type Call, listPieces, type RestRoute, responseOf } from '../routing/route';
 import { readRecordList, type Write, writeAll } from '../routing/writes';
@@ -30,6 +31,7 @@ const BODY_FIELDS: readonly string[] = [
   'value_schema_id',
 ];
 const RECORD_FIELDS: readonly string[] = ['key', 'value', 'partition', 'headers', 'timestamp'];
+const DATA_PATHS: readonly string[] = ['.key', '.value'];
 /** Shorter responses are sent with a length. */
 const RECORDS_IN_ONE_PIECE_MAX = 1_000;
 
@@ -46,8 +48,12 @@ export const produceRoutes: readonly RestRoute[] = [
 
 async function produce(call: Call): Promise<ApiResponse> {
   const format = V2_FORMATS.find((one) => mediaTypeFor(one) === call.contentType)!;
-  const { elements, rest } = await readRecordList(call, 'records');
-  const body = requiredBody(rest, BODY_FIELDS);
+  const { elements, rest: body } = await readRecordList(
+    call,
+    'records',
+    BODY_FIELDS,
+    RestErrorCode.INVALID_REQUEST,
+  );
   if (body.list('records', () => null)?.length)
     throw badRequest('Write the name of the field records without escapes');
   if (elements.length === 0) throw new RestError(RestErrorCode.INVALID_REQUEST, 'records must not be empty');
@@ -74,8 +80,12 @@ async function produce(call: Call): Promise<ApiResponse> {
       key: await schemaOf(call, body, format, 'key'),
       value: await schemaOf(call, body, format, 'value'),
     };
-    const writes = await encodeAll(elements, { format, schemas, partition, nowMs: call.context.nowMs() });
-    return responseFor(call, await writeAll(producer, topic, writes), schemas);
+    const writes = await encodeAll(
+      elements,
+      { format, schemas, partition, nowMs: call.context.nowMs() },
+      call,
+    );
+    return responseFor(call, await writeAll(producer, topic, writes, call.turns), schemas);
   });
 }
 
@@ -87,7 +97,7 @@ async function schemaOf(call: Call, body: Fields, format: Format, side: Side): P
   const text = body.text(`${side}_schema`);
   if (type === null || (id === null && text === null)) return null;
   if (id !== null && text !== null) throw badRequest(`Set either ${side}_schema or ${side}_schema_id`);
-  return resolveSchema(call.context.schemasFor(call.caller), {
+  return resolveSchema(call, {
     topic: call.params.topic!,
     side,
     type,
@@ -103,24 +113,40 @@ interface Defaults {
   readonly nowMs: number;
 }
 
-async function encodeAll(elements: readonly Buffer[], defaults: Defaults): Promise<readonly Write[]> {
+async function encodeAll(
+  elements: readonly Buffer[],
+  defaults: Defaults,
+  { context: { runTask }, turns }: Call,
+): Promise<readonly Write[]> {
   const { format, schemas } = defaults;
   const writes: Write[] = [];
-  const pacer = new Pacer();
+  const pacer = new Pacer(turns);
   for (const [index, element] of elements.entries()) {
     if (pacer.isDue) await pacer.pause();
-    const fields = new Fields(parseBody(element), `records[${index}]`, RECORD_FIELDS);
-    const bytesOf = (side: Side): Buffer | null => {
-      const data = fields.value(side);
+    const fields = new Fields(
+      await parseInTurns(element, DATA_PATHS, pacer),
+      `records[${index}]`,
+      RECORD_FIELDS,
+    );
+    const bytesOf = (side: Side): Promise<Buffer | null> => {
+      const data = fields.data(side);
       if (data !== null && schemas[side] === null && schemaTypeOf(format) !== null) {
         const errorCode =
           side === 'key' ? RestErrorCode.KEY_SCHEMA_MISSING : RestErrorCode.VALUE_SCHEMA_MISSING;
         throw new RestError(errorCode, `${fields.pathOf(side)} needs ${side}_schema or ${side}_schema_id`);
       }
-      return encode(format, schemas[side], data, element.length, fields.pathOf(side));
+      return encode(
+        { format, schema: schemas[side], data, sizeBytes: element.length, path: fields.pathOf(side) },
+        runTask,
+      );
     };
     const timestamp = fields.timestamp('timestamp') ?? defaults.nowMs;
-    const record = { key: bytesOf('key'), value: bytesOf('value'), headers: headersOf(fields), timestamp };
+    const record = {
+      key: await bytesOf('key'),
+      value: await bytesOf('value'),
+      headers: await headersOf(fields, pacer),
+      timestamp,
+    };
     writes.push({ record, partition: fields.integer('partition') ?? defaults.partition });
   }
   return writes;

@@ -77,6 +77,7 @@ function pageOptionsOf({
   accepted,
   caller,
   context,
+  pages,
   query,
   request,
 }: Call): () => Omit<PageOptions, 'deadlineMs'> {
@@ -90,6 +91,7 @@ function pageOptionsOf({
     hasTimestamp: true,
   };
   const fixed = {
+    resources: pages,
     isolation: query.choice('isolation_level', ISOLATION_LEVELS) ?? isolation,
     sizeBytesMin: 0,
     sizeBytesMax: query.integer('max_bytes', 1, Number.MAX_SAFE_INTEGER) ?? readSizeBytesMax,
@@ -99,7 +101,10 @@ function pageOptionsOf({
     isCancelled: () => request.signal.aborted,
   };
   // For each read, so that a stream follows changes of the caller's permissions.
-  return () => ({ ...fixed, printer: new RecordPrinter(shape, () => context.schemasFor(caller)) });
+  return () => ({
+    ...fixed,
+    printer: new RecordPrinter(shape, () => context.schemasFor(caller), context.runTask),
+  });
 }
 
 /** Returns a client that lasts as long as the request. */

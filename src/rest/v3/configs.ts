@@ -9,9 +9,20 @@ import {
   type Resource,
   ResourceType,
 } from '../../client/configs';
+import { ResponseError } from '../../client/errors';
 import { NO_CONTENT, type RestRoute, respond } from '../routing/route';
+import { listTopics } from '../topic-info';
 import { findBroker } from './cluster';
-import { bodyOf, type ClusterCall, clusterRoute, found, listResponse, resource } from './resources';
+import {
+  bodyOf,
+  type ClusterCall,
+  clusterRoute,
+  describeBrokers,
+  found,
+  listResponse,
+  resource,
+  streamedListResponse,
+} from './resources';
 
 /** What has the settings. */
 interface Owner {
@@ -22,10 +33,19 @@ interface Owner {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
+/** Gone, or hidden from the caller. */
+const isOmitted = (error: unknown): boolean =>
+  error instanceof ResponseError &&
+  /^(?:UNKNOWN_TOPIC_OR_PARTITION|TOPIC_AUTHORIZATION_FAILED)$/.test(error.code);
+
+const byName = (left: Config, right: Config): number => (left.name < right.name ? -1 : 1);
+
+/** @param allOwnersOf  For the path with a hyphen in place of the owner. */
 function routesOf(
   path: string,
   kind: string,
   ownerOf: (call: ClusterCall) => Promise<Owner>,
+  allOwnersOf: ((call: ClusterCall) => Promise<readonly Owner[]>) | null = null,
 ): readonly RestRoute[] {
   const configJson = (call: ClusterCall, owner: Owner, config: Config): unknown => ({
     ...resource(call, kind, [...owner.path, config.name], `${owner.prefix}=${config.name}`),
@@ -56,12 +76,28 @@ function routesOf(
     await alterConfigs(call.cluster, owner.resource, [{ operation, key: call.params.name!, value }]);
     return NO_CONTENT;
   };
+  const listAll = async (call: ClusterCall) => {
+    const owners = await allOwnersOf!(call);
+    const partOf = (owner: Owner): Promise<readonly unknown[]> =>
+      call.clients
+        .use(call.caller, ({ cluster }) => describe({ ...call, cluster }, owner))
+        .then(
+          (configs) => configs.toSorted(byName).map((config) => configJson(call, owner, config)),
+          (error) => (isOmitted(error) ? [] : Promise.reject(error)),
+        );
+    // Before the headers, so that a missing permission on the cluster has its status.
+    const first = owners.length === 0 ? [] : await partOf(owners[0]!);
+    async function* parts(): AsyncGenerator<readonly unknown[]> {
+      yield first;
+      for (const owner of owners.slice(1)) yield await partOf(owner);
+    }
+    return streamedListResponse(call, kind, parts());
+  };
   return [
+    ...(allOwnersOf === null ? [] : [clusterRoute('GET', path.replace(/:\w+/, '-'), listAll)]),
     clusterRoute('GET', path, async (call) => {
       const owner = await ownerOf(call);
-      const configs = (await describe(call, owner)).toSorted((left, right) =>
-        left.name < right.name ? -1 : 1,
-      );
+      const configs = (await describe(call, owner)).toSorted(byName);
       return listResponse(call, kind, configs, (config) => configJson(call, owner, config));
     }),
     clusterRoute('POST', `${path}:alter`, async (call) => {
@@ -92,26 +128,34 @@ function routesOf(
   ];
 }
 
+const topicOwner = (name: string): Owner => ({
+  resource: { type: ResourceType.topic, name },
+  path: ['topics', name, 'configs'],
+  prefix: `topic=${name}/config`,
+  fields: { topic_name: name },
+});
+
+const brokerOwner = ({ id }: { readonly id: number }): Owner => ({
+  resource: { type: ResourceType.broker, name: String(id) },
+  path: ['brokers', id, 'configs'],
+  prefix: `broker=${id}/config`,
+  fields: { broker_id: id },
+});
+
 export const configRoutes: readonly RestRoute[] = [
   ...routesOf(
     '/topics/:topic_name/configs',
     'KafkaTopicConfig',
-    async ({ params: { topic_name: name } }) => ({
-      resource: { type: ResourceType.topic, name: name! },
-      path: ['topics', name!, 'configs'],
-      prefix: `topic=${name}/config`,
-      fields: { topic_name: name },
-    }),
+    async ({ params }) => topicOwner(params.topic_name!),
+    async ({ cluster }) => (await listTopics(cluster)).map(({ name }) => topicOwner(name)),
   ),
-  ...routesOf('/brokers/:broker_id/configs', 'KafkaBrokerConfig', async (call) => {
-    const { id } = await findBroker(call);
-    return {
-      resource: { type: ResourceType.broker, name: String(id) },
-      path: ['brokers', id, 'configs'],
-      prefix: `broker=${id}/config`,
-      fields: { broker_id: id },
-    };
-  }),
+  ...routesOf(
+    '/brokers/:broker_id/configs',
+    'KafkaBrokerConfig',
+    async (call) => brokerOwner(await findBroker(call)),
+    async ({ cluster }) =>
+      (await describeBrokers(cluster)).brokers.toSorted((left, right) => left.id - right.id).map(brokerOwner),
+  ),
   ...routesOf('/broker-configs', 'KafkaClusterConfig', async () => ({
     resource: { type: ResourceType.broker, name: '' },
     path: ['broker-configs'],

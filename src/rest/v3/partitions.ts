@@ -3,7 +3,7 @@ import type { TopicPartition } from '../../client/cluster';
 import { listReassignments, type Reassignment } from '../../client/replicas';
 import { RestErrorCode } from '../errors';
 import { type RestRoute, respond } from '../routing/route';
-import { describeTopic, findPartition, listTopics } from '../topic-info';
+import { describeTopic, findPartition, listTopics, offsetRangeOf } from '../topic-info';
 import { findBroker } from './cluster';
 import { type ClusterCall, clusterRoute, found, link, listResponse, resource, type Scope } from './resources';
 
@@ -73,6 +73,23 @@ export const partitionRoutes: readonly RestRoute[] = [
   clusterRoute('GET', PARTITION, async (call) =>
     respond(call, partitionJson(call, call.params.topic_name!, await partitionOf(call))),
   ),
+  clusterRoute('GET', `${PARTITION}/offset`, async (call) => {
+    const { cluster, params, query } = call;
+    const type = query.choice('offset_type', ['earliest_and_latest']) ?? 'earliest_and_latest';
+    const { end, index, start } = await offsetRangeOf(cluster, params.topic_name!, params.partition_id!);
+    return respond(call, {
+      ...partitionResource(
+        call,
+        'KafkaPartitionWithOffsets',
+        params.topic_name!,
+        index,
+        ['offset'],
+        `offset_type=${type}`,
+      ),
+      earliest_offset: start,
+      latest_offset: end,
+    });
+  }),
   clusterRoute('GET', `${PARTITION}/replicas`, async (call) => {
     const partition = await partitionOf(call);
     const toJson = (id: number): unknown => replicaJson(call, call.params.topic_name!, partition, id);

@@ -4,9 +4,10 @@ import type { Acknowledgement } from '../../client/batching-producer';
 import type { ApiResponse } from '../../http/api';
 import type { RestSchemaVersion } from '../context';
 import { badRequest, RestError, RestErrorCode, restErrorOf } from '../errors';
-import { Fields, INT32_MAX, parseBody, requiredBody } from '../fields';
+import { Fields, INT32_MAX } from '../fields';
 import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeOf } from '../formats';
 import { ObjectStream } from '../json-split';
+import { parseInTurns } from '../large-json';
 import { Pacer } from '../pacer';
 import { type Call, type RestRoute, respond, responseOf } from '../routing/route';
 import { readRecordList, type Write, writeAll } from '../routing/writes';
@@ -22,6 +23,7 @@ const SCHEMA_FIELDS: readonly string[] = [
   'schema',
 ];
 const DATA_FIELDS: readonly string[] = ['type', 'data', ...SCHEMA_FIELDS];
+const DATA_PATHS: readonly string[] = ['.key.data', '.value.data'];
 /** The records of a stream that are in flight at a time. */
 const WINDOW_RECORDS = 512;
 const BATCH_ENTRIES_MAX = 1_000;
@@ -35,18 +37,24 @@ interface Encoded extends Write {
 class Window {
   readonly #schemas = new Map<string, Promise<RestSchemaVersion>>();
   readonly #writes: (Encoded | RestError)[] = [];
-  readonly #pacer = new Pacer();
+  readonly #pacer: Pacer;
 
-  constructor(private readonly call: Call) {}
+  constructor(private readonly call: Call) {
+    this.#pacer = new Pacer(call.turns);
+  }
+
+  async parse(json: Buffer, path: string, known: readonly string[]): Promise<Fields> {
+    return new Fields(await parseInTurns(json, DATA_PATHS, this.#pacer), path, known);
+  }
 
   /** An exception of `parse` is the record's result. */
-  async add(sizeBytes: number, parse: () => Fields): Promise<void> {
+  async add(sizeBytes: number, parse: () => Fields | Promise<Fields>): Promise<void> {
     if (this.#pacer.isDue) await this.#pacer.pause();
     try {
-      const fields = parse();
+      const fields = await parse();
       const timestamp = fields.timestamp('timestamp') ?? this.call.context.nowMs();
       const partition = fields.integer('partition_id', -INT32_MAX);
-      const headers = headersOf(fields);
+      const headers = await headersOf(fields, this.#pacer);
       const key = await this.#encode(fields, 'key', sizeBytes);
       const value = await this.#encode(fields, 'value', sizeBytes);
       const record = { key: key?.bytes ?? null, value: value?.bytes ?? null, headers, timestamp };
@@ -61,7 +69,7 @@ class Window {
     const { caller, clients, params } = this.call;
     const writes = this.#writes;
     const results: readonly (Acknowledgement | Error)[] = await clients
-      .use(caller, ({ producer }) => writeAll(producer, params.topic_name!, writes))
+      .use(caller, ({ producer }) => writeAll(producer, params.topic_name!, writes, this.call.turns))
       .catch((error) => writes.map((write) => (write instanceof Error ? write : error)));
     return results.map((result, index) => {
       if (result instanceof Error) return recordErrorOf(result);
@@ -87,7 +95,8 @@ class Window {
       ? await this.#schema(this.#choiceOf(fields, side, type && schemaTypeOf(type)))
       : null;
     const format = type ?? formatOf(schema!.parsed.type);
-    const bytes = encode(format, schema, fields.value('data'), sizeBytes, fields.pathOf('data'));
+    const datum = { format, schema, data: fields.data('data'), sizeBytes, path: fields.pathOf('data') };
+    const bytes = await encode(datum, this.call.context.runTask);
     const ofSchema = schema && {
       subject: schema.subject,
       schema_id: schema.id,
@@ -116,9 +125,8 @@ class Window {
   }
 
   #schema(choice: SchemaChoice): Promise<RestSchemaVersion> {
-    const { caller, context } = this.call;
     const key = JSON.stringify(choice);
-    if (!this.#schemas.has(key)) this.#schemas.set(key, resolveSchema(context.schemasFor(caller), choice));
+    if (!this.#schemas.has(key)) this.#schemas.set(key, resolveSchema(this.call, choice));
     return this.#schemas.get(key)!;
   }
 }
@@ -141,7 +149,7 @@ async function* resultLines(call: Call): AsyncGenerator<string> {
   const flush = async (): Promise<string> => {
     const window = new Window(call);
     for (const object of objects.splice(0))
-      await window.add(object.length, () => new Fields(parseBody(object), '', RECORD_FIELDS));
+      await window.add(object.length, () => window.parse(object, '', RECORD_FIELDS));
     return (await window.write()).map(lineOf).join('');
   };
   try {
@@ -166,14 +174,13 @@ async function produceStream(call: Call): Promise<ApiResponse> {
 
 async function produceBatch(call: Call): Promise<ApiResponse> {
   const invalid = (message: string): RestError => new RestError(RestErrorCode.INVALID_BATCH, message);
-  const { elements, rest } = await readRecordList(call, 'entries');
-  requiredBody(rest, ['entries'], RestErrorCode.INVALID_BATCH);
+  const { elements } = await readRecordList(call, 'entries', ['entries'], RestErrorCode.INVALID_BATCH);
   if (elements.length === 0 || elements.length > BATCH_ENTRIES_MAX)
     throw invalid(`A batch has 1 to ${BATCH_ENTRIES_MAX} entries`);
   const ids = new Set<string>();
   const window = new Window(call);
   for (const [index, element] of elements.entries()) {
-    const fields = new Fields(parseBody(element), `entries[${index}]`, ['id', ...RECORD_FIELDS]);
+    const fields = await window.parse(element, `entries[${index}]`, ['id', ...RECORD_FIELDS]);
     const id = fields.value('id');
     if (typeof id !== 'string' || !/^[\w-]{1,80}$/.test(id))
       throw invalid(

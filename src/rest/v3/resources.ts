@@ -80,14 +80,34 @@ export const resource = (
   cluster_id: scope.clusterId,
 });
 
+function listPrefix({ baseUrl, request }: Call, kind: string): string {
+  const metadata = { self: baseUrl + request.target, next: null };
+  return `{"kind":"${kind}List","metadata":${JSON.stringify(metadata)},"data":`;
+}
+
 /** A list at the request's URL. */
-export function listResponse<T>(
-  { baseUrl, request }: Call,
+export const listResponse = <T>(
+  call: Call,
   kind: string,
   items: readonly T[],
   toJson: (item: T) => unknown,
+): ApiResponse => responseOf(200, JSON_TYPE, listPieces(listPrefix(call, kind), items, toJson, '}'));
+
+/** For a list that is too long to hold in memory. The next part is read when the client has taken this one. */
+export function streamedListResponse(
+  call: Call,
+  kind: string,
+  parts: AsyncIterable<readonly unknown[]>,
 ): ApiResponse {
-  const metadata = { self: baseUrl + request.target, next: null };
-  const prefix = `{"kind":"${kind}List","metadata":${JSON.stringify(metadata)},"data":`;
-  return responseOf(200, JSON_TYPE, listPieces(prefix, items, toJson, '}'));
+  async function* pieces(): AsyncGenerator<string> {
+    yield `${listPrefix(call, kind)}[`;
+    let separator = '';
+    for await (const items of parts) {
+      if (items.length === 0) continue;
+      yield separator + JSON.stringify(items).slice(1, -1);
+      separator = ',';
+    }
+    yield ']}';
+  }
+  return responseOf(200, JSON_TYPE, pieces());
 }

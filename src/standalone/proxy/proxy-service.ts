@@ -1,7 +1,9 @@
 /** The HTTP API alone, in place of Confluent's REST Proxy. All requests reach Kafka as the proxy's own principal. */
+import { nodeCodecs } from '../../../protocol/batch';
+import { openTaskRunner } from '../../apis/task-runner';
 import { RegistryClient } from '../../client/registry-client';
 import { listElements } from '../../config/keys';
-import { createRestApi } from '../../rest/api';
+import { createRestApi, type RestApi } from '../../rest/api';
 import { defaultRestSettings as defaults, type RestSettings } from '../../rest/context';
 import type { Logger } from '../../telemetry/logger';
 import { awaitKafka, clusterFactoryOf } from '../common/kafka-connection';
@@ -32,24 +34,24 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
   const schemas = new RemoteSchemas(registry);
   const listeners = new Listeners('rest', 8082, settings, logger);
   const probe = connect({ clientId: 'pyralog-rest', timeoutMs: restSettings.brokerTimeoutMs });
-  const apis = new Map<Endpoint['scheme'], ReturnType<typeof createRestApi>>();
-  const apiOf = (scheme: Endpoint['scheme']) => {
+  const tasks = openTaskRunner();
+  // One API for all listeners, so that a consumer instance can be reached through each of them.
+  const api = createRestApi({
+    settings: restSettings,
+    scheme: listeners.endpoints[0]!.scheme,
+    clientFor: (_caller, options) => connect(options),
+    schemasFor: () => schemas,
+    runTask: tasks.run,
+    codecs: nodeCodecs(),
+    peers: null,
+    nowMs: Date.now,
+    onError: (error) => logger.error({ error: (error as Error).stack }, 'Unexpected error in the HTTP API'),
+  });
+  const apiOf = (scheme: Endpoint['scheme']): RestApi => {
     // Without an advertised listener, URLs in responses have the request's Host, which the client can certainly reach.
     const advertisedUrl = advertised.find((url) => url.startsWith(`${scheme}:`)) ?? advertised[0] ?? null;
-    const api =
-      apis.get(scheme) ??
-      createRestApi({
-        settings: { ...restSettings, advertisedUrl },
-        scheme,
-        clientFor: (_caller, options) => connect(options),
-        schemasFor: () => schemas,
-        peers: null,
-        nowMs: Date.now,
-        onError: (error) =>
-          logger.error({ error: (error as Error).stack }, 'Unexpected error in the HTTP API'),
-      });
-    apis.set(scheme, api);
-    return api;
+    const listener = { scheme, advertisedUrl };
+    return { ...api, handle: (request, { caller }) => api.handle(request, { caller, listener }) };
   };
   return {
     get urls() {
@@ -63,7 +65,8 @@ export async function createProxyService(settings: Settings, logger: Logger): Pr
     async stop() {
       probe.destroy();
       await listeners.close();
-      await Promise.all([...apis.values()].map((api) => api.close()));
+      await api.close();
+      tasks.close();
       registry.close();
     },
   };
@@ -76,6 +79,7 @@ function restSettingsOf(settings: Settings): RestSettings {
     isV2Enabled: settings.boolean('api.v2.enable', true),
     isV3Enabled: settings.boolean('api.v3.enable', true),
     readSizeBytesMax: settings.integer(['consumer.request.max.bytes'], defaults.readSizeBytesMax),
+    consumersMax: settings.integer(['rest.consumers.max'], defaults.consumersMax, 0),
     instanceTimeoutMs: settings.integer(['consumer.instance.timeout.ms'], defaults.instanceTimeoutMs),
     readTimeoutMs: settings.integer(['consumer.request.timeout.ms'], defaults.readTimeoutMs),
     brokerTimeoutMs: settings.integer(['client.request.timeout.ms'], defaults.brokerTimeoutMs),

@@ -1,5 +1,10 @@
 /** The schemas of the HTTP API, from any registry with Confluent's API. */
-import { type RegistryClient, RegistryError, type SubjectVersion } from '../../client/registry-client';
+import {
+  type RegistryClient,
+  RegistryError,
+  type SchemaContent,
+  type SubjectVersion,
+} from '../../client/registry-client';
 import { RegistrySchemas } from '../../client/registry-schemas';
 import { BoundedCache } from '../../registry/cache';
 import { invalidSchema } from '../../registry/state/errors';
@@ -8,8 +13,10 @@ import type { RestSchema, RestSchemas, RestSchemaVersion } from '../../rest/cont
 import { INLINE_STEPS } from '../../schema/budget';
 import { LimitError, SchemaError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
+import { loadFormat } from '../../schema/formats';
+import { LoadedSchema } from '../../schema/loaded-schema';
 
-/** In characters of the keys. */
+/** In characters of keys and schemas, and steps of parsing. */
 const CACHE_WEIGHT_MAX = 8 * 1024 * 1024;
 const ENTRY_WEIGHT = 1_000;
 
@@ -17,26 +24,42 @@ const ENTRY_WEIGHT = 1_000;
 export class RemoteSchemas implements RestSchemas {
   readonly #client: RegistryClient;
   readonly #schemas: RegistrySchemas;
+  readonly #loaded = new BoundedCache<string, LoadedSchema>(CACHE_WEIGHT_MAX);
+  readonly #loading = new Map<string, Promise<LoadedSchema>>();
   readonly #versions = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
   readonly #registered = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
 
   constructor(client: RegistryClient) {
     this.#client = client;
-    this.#schemas = new RegistrySchemas(client, 2 * INLINE_STEPS);
+    this.#schemas = new RegistrySchemas(client, INLINE_STEPS);
   }
 
   async byId(id: number, subject: string): Promise<RestSchema | null> {
     // A registry may respond with 404 if the subject does not have the schema, so it is passed only for its context.
-    const parsed = await orNull(
-      this.#schemas.byId(id, contextOf(subject) === DEFAULT_CONTEXT ? undefined : subject),
-    );
+    const scope = contextOf(subject) === DEFAULT_CONTEXT ? undefined : subject;
+    const fetch = () => this.#client.schemaById(id, { subject: scope });
+    const parsed = await orNull(this.#load(`${id} ${scope ?? ''}`, fetch, scope));
     return parsed && { id, parsed };
   }
 
   async byGuid(guid: string): Promise<RestSchema | null> {
-    const parsed = await orNull(this.#schemas.byGuid(guid));
+    const parsed = await orNull(this.#load(guid, () => this.#client.schemaByGuid(guid)));
     // The response has no id, and decoding needs none.
     return parsed && { id: -1, parsed };
+  }
+
+  async #load(key: string, fetch: () => Promise<SchemaContent>, subject?: string): Promise<LoadedSchema> {
+    const known = this.#loaded.get(key) ?? this.#loading.get(key);
+    if (known !== undefined) return known;
+    const loading = fetch().then(async (content) => {
+      const type = content.schemaType ?? 'AVRO';
+      const source = await this.#schemas.sourceOf(content, subject);
+      const loaded = new LoadedSchema(type, source, await loadFormat(type));
+      this.#loaded.set(key, loaded, ENTRY_WEIGHT + source.text.length + loaded.steps);
+      return loaded;
+    });
+    this.#loading.set(key, loading);
+    return loading.finally(() => this.#loading.delete(key));
   }
 
   async version(subject: string, version: number | 'latest'): Promise<RestSchemaVersion | null> {

@@ -1,6 +1,7 @@
 /** The schema registry alone, in place of Confluent's. */
 import { registryApi } from '../../apis/registry-api';
 import { SchemaWorker } from '../../apis/schema-worker';
+import { openTaskRunner } from '../../apis/task-runner';
 import { MemoryLimit } from '../../config/memory-limits';
 import { heapLimitBytes } from '../../host/node/heap';
 import { Registry } from '../../registry/registry';
@@ -64,11 +65,12 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     checkMayWrite,
     logger,
   );
-  const worker = new SchemaWorker();
+  const [worker, tasks] = [new SchemaWorker(), openTaskRunner()];
   const registry = new Registry({
     store,
     settings: registrySettings,
     runOnWorker: worker.run,
+    runTask: tasks.run,
     nowMs: () => performance.now(),
   });
   const api = registryApi(registry, () => store.clusterId);
@@ -94,6 +96,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
       await listeners.close();
       store.close();
       worker.close();
+      tasks.close();
       await election.stop();
     },
   };

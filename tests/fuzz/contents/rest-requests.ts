@@ -135,12 +135,15 @@ export async function createTarget(): Promise<FuzzTarget<Input>> {
       'journal.file.bytes': '1048576',
     }),
   });
-  const schemas = restSchemasOf(new TestRegistry().registry, FULL_ACCESS);
+  const { registry } = new TestRegistry();
+  const schemas = restSchemasOf(registry, FULL_ACCESS);
   const api = createRestApi({
     settings: defaultRestSettings,
     scheme: 'http',
     clientFor: (caller, options) => clientFor(broker, caller, options),
     schemasFor: () => schemas,
+    runTask: registry.runTask,
+    codecs: broker.services.host.codecs,
     peers: null,
     nowMs: Date.now,
     onError(error) {

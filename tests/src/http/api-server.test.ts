@@ -1,6 +1,6 @@
 // The server of the public APIs over real HTTP, and the pure parts that APIs use with it.
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, get as httpGet } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import type { Api, ApiRequest, ApiResponse } from '../../../src/http/api';
 import type { ApiLimits } from '../../../src/http/api-exchange';
@@ -131,6 +131,17 @@ describe('the server', () => {
     expect(await receive(send(get('/quick')), 'retry later')).toMatch(/^HTTP\/1.1 503.*limit of 2 requests/s);
     held[0]!.end();
     expect(await receive(send(get('/quick')), 'done')).toContain('200 OK');
+  });
+
+  test('a long text is sent in slices that keep surrogate pairs whole', async () => {
+    const long = `a${'😀'.repeat(600_000)}`;
+    await start(() => text(200, long));
+    const [response] = await once(
+      httpGet({ host: '127.0.0.1', port: server.port, agent: false }),
+      'response',
+    );
+    expect(response.headers['transfer-encoding']).toBe('chunked');
+    expect(Buffer.concat(await response.toArray()).equals(Buffer.from(long))).toBe(true);
   });
 
   test('an exception is logged, and the client learns no details', async () => {

@@ -4,19 +4,22 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { CompressionCode } from '../../../protocol/batch';
 import { type RunningBroker, startBroker } from '../../../src/broker/broker';
 import { Producer } from '../../../src/client/producer';
+import { alterQuotas } from '../../../src/client/quotas';
+import { TransactionSession } from '../../../src/client/transaction-session';
 import { defaultBrokerConfig } from '../../../src/config/broker-config';
 import { nodeHost } from '../../../src/host/node/host';
 import { clientFor } from '../../../src/http/client';
 import type { Format } from '../../../src/rest/formats';
 import { brokerCaller } from '../../../src/security/principal';
 import { MemoryDisk } from '../../../storage';
+import { wideSchema } from '../../support/costly-schema';
 import { lineLogger } from '../../support/fixtures';
 import { freePorts } from '../../support/ports';
 import { waitUntil } from '../../support/wait';
 import { TestRegistry } from '../registry/support/memory-store';
 import { type RestServer, startRestServer } from './rest-server';
 
-const { registry } = new TestRegistry();
+const { registry, tasks } = new TestRegistry();
 let brokers: RunningBroker[];
 let rest: RestServer;
 let other: RestServer;
@@ -33,9 +36,12 @@ beforeAll(async () => {
         listeners: `PLAINTEXT://127.0.0.1:${port}`,
         'controller.quorum.voters': ports.map((each, at) => `${at + 1}@127.0.0.1:${each}`).join(),
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        'super.users': 'User:admin;User:ANONYMOUS',
+        'super.users': 'User:admin;User:limited;User:ANONYMOUS',
         'offsets.topic.num.partitions': '1',
         'offsets.topic.replication.factor': '2',
+        'transaction.state.log.num.partitions': '1',
+        'transaction.state.log.replication.factor': '2',
+        'transaction.state.log.min.isr': '1',
         'group.initial.rebalance.delay.ms': '0',
         'journal.file.bytes': '1048576',
         // A busy test machine must not look like a lost broker.
@@ -204,6 +210,50 @@ describe('v2 metadata and produce', () => {
     );
     expect(headers['content-type']).toBe(typeOf(format));
     await rest.call(`DELETE ${path}`);
+  });
+});
+
+describe('costly records', () => {
+  const numbers = Array.from({ length: 40_000 }, (_, at) => 100_000 + at);
+
+  test.each([
+    ['json', undefined, numbers],
+    ['avro', '{"type":"array","items":"int"}', [...numbers, ...numbers]],
+    ['jsonschema', wideSchema(), { p1: 'a' }],
+  ] as const)('a %s record is converted on the thread in both directions', async (format, schema, value) => {
+    const topic = `costly-${format}`;
+    tasks.length = 0;
+    expect(
+      (await produce(topic, { value_schema: schema, records: [{ value }] }, format)).offsets[0].offset,
+    ).toBe(0);
+    const { records } = await rest.call(`GET /topics/${topic}/records?format=${format}&timeout=30000`);
+    expect(JSON.stringify(records[0].value)).toBe(JSON.stringify(value));
+    expect(tasks).toEqual(expect.arrayContaining(['encode', 'decode']));
+  });
+
+  test('an error from the thread names the field', async () => {
+    const value = {
+      type: 'JSONSCHEMA',
+      schema: wideSchema(),
+      subject_name_strategy: 'RECORD_NAME',
+      data: { p1: 1 },
+    };
+    expect(await rest.call(`POST ${v3}/topics/costly/records`, { value })).toEqual({
+      error_code: 400,
+      message: 'value.data: field p1: expected string, found number',
+    });
+  });
+
+  test('a read ends early while all reads together hold too much', async () => {
+    await produceValues('held', 1, 2, 3);
+    const small = await startRestServer(brokers[0]!, registry, { hasPeers: false, readsSizeBytesMax: 150 });
+    const values = async () =>
+      valuesOf((await small.call('GET /topics/held/records?format=json&timeout=30000')).records);
+    expect([await values(), await values()]).toEqual([
+      [1, 2],
+      [1, 2],
+    ]);
+    await small.close();
   });
 });
 
@@ -445,6 +495,20 @@ describe('v3', () => {
     expect(await rest.call(`DELETE ${topic}/configs/nothing`)).toBe('404 404');
   });
 
+  test('lists the settings of all topics and brokers, and the offsets of a partition', async () => {
+    await createTopic('listed', 1, [{ name: 'retention.ms', value: '86400001' }]);
+    await produceValues('listed', 1);
+    const { data, kind } = await rest.call(`GET ${v3}/topics/-/configs`);
+    expect(kind).toBe('KafkaTopicConfigList');
+    expect(data).toContainEqual(await rest.call(`GET ${v3}/topics/listed/configs/retention.ms`));
+    const ofBrokers: { broker_id: number }[] = (await rest.call(`GET ${v3}/brokers/-/configs`)).data;
+    expect([...new Set(ofBrokers.map((config) => config.broker_id))]).toEqual([1, 2]);
+    expect(await rest.call(`GET ${v3}/brokers/-/configs`, '', { user: 'eve' })).toBe('403 40301');
+    const offset = `GET ${v3}/topics/listed/partitions/0/offset`;
+    expect(await rest.call(offset)).toMatchObject({ earliest_offset: 0, latest_offset: 1 });
+    expect(await rest.call(`${offset}?offset_type=latest`)).toBe('400 400');
+  });
+
   test('a stream gets a result for each record while it is open', async () => {
     const request = rest.open(`POST ${v3}/topics/stream/records`);
     request.write(
@@ -529,4 +593,57 @@ test('a request has the permissions of its principal, who cannot reach the insta
   expect(await rest.call(`DELETE ${v3}/acls`)).toBe('400 400');
   expect((await rest.call(`DELETE ${v3}/acls?${new URLSearchParams(acl)}`)).data).toMatchObject([acl]);
   expect(await rest.call(`DELETE ${path}`)).toBe(204);
+});
+
+test('read_committed skips aborted records and stops at an open transaction', async () => {
+  await createTopic('isolated');
+  const cluster = clientFor(brokers[0]!, brokerCaller, { clientId: 'test', timeoutMs: 20_000 });
+  // Each session aborts the open transaction of the one before.
+  const write = async (value: string): Promise<TransactionSession> => {
+    const transaction = await TransactionSession.open(cluster, 'isolated', 60_000);
+    const options = { topic: 'isolated', acks: -1, partition: 0, allowAutoTopicCreation: false } as const;
+    const producer = new Producer(cluster, { ...options, compression: CompressionCode.none, transaction });
+    await producer.start();
+    await producer.write([{ key: null, value: Buffer.from(`"${value}"`), timestamp: Date.now() }]);
+    return transaction;
+  };
+  await write('aborted');
+  await (await write('committed')).commit();
+  await write('open');
+  await cluster.close();
+  const values = async (level: string) =>
+    valuesOf(
+      (await rest.call(`GET /topics/isolated/records?format=json&timeout=30000&isolation_level=${level}`))
+        .records,
+    );
+  expect(await values('read_uncommitted')).toEqual(['aborted', 'committed', 'open']);
+  expect(await values('read_committed')).toEqual(['committed']);
+  const path = await createInstance('isolated', 'isolated', { 'isolation.level': 'read_committed' });
+  expect(valuesOf(await read(path))).toEqual(['committed']);
+  await rest.call(`DELETE ${path}`);
+});
+
+test("a principal's produce quota holds back its requests, and not those of others", async () => {
+  await createTopic('metered');
+  const cluster = clientFor(brokers[0]!, brokerCaller, { clientId: 'test', timeoutMs: 20_000 });
+  await alterQuotas(cluster, [{ type: 'user', name: 'limited' }], [['producer_byte_rate', 1]]);
+  await cluster.close();
+  const own = await startRestServer(brokers[0]!, registry, { hasPeers: false, brokerTimeoutMs: 60_000 });
+  const send = (user: string) =>
+    own.call(
+      'POST /topics/metered',
+      { records: [{ value: 'x'.repeat(1000) }] },
+      { 'content-type': typeOf('json'), user },
+    );
+  // The quota may not have reached the leader yet, and the request that exceeds it is still answered.
+  await waitUntil('a request is overtaken by ten later ones', async () => {
+    let isPending = true;
+    const settle = (): void => {
+      isPending = false;
+    };
+    send('limited').then(settle, settle);
+    for (let count = 0; count < 10; count++) expect((await send('admin')).offsets[0].error).toBeNull();
+    return isPending;
+  });
+  await own.close();
 });

@@ -2,9 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { restRoutes } from '../../../src/rest/api';
-import { base64Of, integerOf, timestampOf } from '../../../src/rest/fields';
+import { base64Of, integerOf, parseBody, RawJson, timestampOf } from '../../../src/rest/fields';
 import { ObjectStream, splitArray } from '../../../src/rest/json-split';
-import { Pacer } from '../../../src/rest/pacer';
+import { parseInTurns } from '../../../src/rest/large-json';
+import { Pacer, Turns } from '../../../src/rest/pacer';
+
+const turns = new Turns();
 
 interface Operation {
   readonly requestBody?: { readonly content: object };
@@ -43,7 +46,7 @@ test.each([
   ['{"a":{"records":[1]},"records2":[1]}', [], '{"a":{"records":[1]},"records2":[1]}'],
   ['{"records":[1,]}', ['1', ''], '{"records":[]}'],
 ])('%s has the records %j', async (body, elements, rest) => {
-  const split = await splitArray(Buffer.from(body), 'records', 3, new Pacer());
+  const split = await splitArray(Buffer.from(body), 'records', 3, new Pacer(turns));
   expect([split.elements.map(String), String(split.rest)]).toEqual([elements, rest]);
 });
 
@@ -51,7 +54,7 @@ test.each([
   ['{"records":[1,2,3,4]}', 'at most 3 records'],
   ['{"records":[1],"records":[2]}', 'occurs twice'],
 ])('%s is rejected: %s', async (body, message) => {
-  await expect(splitArray(Buffer.from(body), 'records', 3, new Pacer())).rejects.toThrow(message);
+  await expect(splitArray(Buffer.from(body), 'records', 3, new Pacer(turns))).rejects.toThrow(message);
 });
 
 test('a stream gives the same objects wherever it is cut', () => {
@@ -90,4 +93,41 @@ test('a timestamp is a number or ISO 8601 with a zone, and an integer is never r
   for (const text of ['-1', '1.5', '2024-01-01T00:00:00', '2024-02-30T00:00:00Z', '9007199254740993'])
     expect(() => timestampOf(text, 'x')).toThrow('must be a time');
   expect(() => integerOf('9007199254740993', 'x', 0, Number.MAX_SAFE_INTEGER)).toThrow('must be between');
+});
+
+describe('parsing in turns', () => {
+  /** `_` stands for white space and `~` for text, each too long to parse at once. */
+  const expand = (text: string): Buffer =>
+    Buffer.from(text.replaceAll('_', ' '.repeat(17_000)).replaceAll('~', 'x'.repeat(17_000)));
+  const parse = async (text: string) => parseInTurns(expand(text), ['.data'], new Pacer(turns));
+
+  test.each(['_{_}', '[_]', '{"a:,":[1,"~\\"]",{"b":null}_],_"c" : 1.50}', '{"data":_null}'])(
+    '%s gives what the plain parser gives',
+    async (text) => expect(await parse(text)).toEqual(parseBody(expand(text))),
+  );
+
+  test.each([
+    '{_]',
+    '[1,_]',
+    '{"a"_}',
+    '{"a":_}',
+    '{1:_2}',
+    '[_]1',
+    '[1_',
+    '["~\\x"]',
+    '[1:_2]',
+    '[[[[1,_2]]]]',
+  ])('%s is rejected', (text) => expect(parse(text)).rejects.toThrow(/JSON|too long/));
+
+  test('large data stays unparsed', async () => {
+    expect(await parse('{"data": [1,_2] }')).toEqual(new Map([['data', new RawJson(expand('[1,_2]'))]]));
+  });
+
+  test('paused loops continue in different turns', async () => {
+    const events: string[] = [];
+    const resumed = ['a', 'b'].map((name) => new Pacer(turns).pause().then(() => events.push(name)));
+    setImmediate(() => events.push('other work'));
+    await Promise.all(resumed);
+    expect(events).toEqual(['a', 'other work', 'b']);
+  });
 });

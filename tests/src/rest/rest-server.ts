@@ -5,7 +5,7 @@ import { restSchemasOf } from '../../../src/apis/rest-schemas';
 import type { RunningBroker } from '../../../src/broker/broker';
 import { startApiServer } from '../../../src/http/api-server';
 import { clientFor } from '../../../src/http/client';
-import type { Schemas } from '../../../src/registry/schemas';
+import type { Registry } from '../../../src/registry/registry';
 import { createRestApi } from '../../../src/rest/api';
 import { defaultRestSettings, type RestSettings } from '../../../src/rest/context';
 import { V2_JSON } from '../../../src/rest/formats';
@@ -23,7 +23,7 @@ export type RestServer = Awaited<ReturnType<typeof startRestServer>>;
 /** The header `user` names the caller, by default `admin`. Only `admin` may use subjects that begin with `secret`. */
 export async function startRestServer(
   broker: RunningBroker,
-  registry: Schemas,
+  registry: Registry,
   { hasPeers = true, ...settings }: Partial<RestSettings> & { readonly hasPeers?: boolean } = {},
 ) {
   const errors: unknown[] = [];
@@ -37,6 +37,8 @@ export async function startRestServer(
       return restSchemasOf(registry, { may, sees: may });
     },
     peers: hasPeers && broker.peers !== null ? restPeersOf(broker.peers) : null,
+    runTask: registry.runTask,
+    codecs: broker.services.host.codecs,
     nowMs: Date.now,
     onError: (error) => errors.push(error),
   });

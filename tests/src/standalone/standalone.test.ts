@@ -243,3 +243,19 @@ test('a setting without effect is named without its value, and those for Java an
   await create('rest-proxy', { ...ignored, PRODUCER_LINGER_MS: '5', CLIENT_SSL_KEY_PASSWORD: 'hunter2' });
   expect(log.at(-1)).toMatch(/no effect: KAFKA_REST_PRODUCER_LINGER_MS, KAFKA_REST_CLIENT_SSL_KEY_PASSWORD$/);
 });
+
+test("a proxy's consumer instance is reachable through each listener, and rest.consumers.max applies", async () => {
+  const proxy = await create('rest-proxy', {
+    LISTENERS: 'http://127.0.0.1:0,https://127.0.0.1:0',
+    SSL_KEYSTORE_LOCATION: certificatePath('broker'),
+    REST_CONSUMERS_MAX: '1',
+  });
+  await proxy.start();
+  const [plain, secure] = proxy.urls;
+  const options = { ca: certificateText('ca'), headers: { 'content-type': 'application/vnd.kafka.v2+json' } };
+  const path = '/consumers/g/instances/one';
+  const created = await httpRequest(`${secure}/consumers/g`, options, { name: 'one' });
+  expect(created.body).toMatchObject({ base_uri: secure + path });
+  expect((await httpRequest(`${plain}${path}/subscription`)).body).toEqual({ topics: [] });
+  expect((await httpRequest(`${plain}/consumers/g`, options, {})).status).toBe(429);
+});

@@ -1,4 +1,6 @@
 /** A store whose log is an array, and a client of the API over it. */
+import { TaskHost } from '../../../../src/apis/task-host';
+import { taskRunnerOver } from '../../../../src/apis/task-runner';
 import { FULL_ACCESS, type RegistryAccess } from '../../../../src/registry/access';
 import { createApiHandler } from '../../../../src/registry/api/handler';
 import type { ApiHandler } from '../../../../src/registry/api/http';
@@ -83,11 +85,18 @@ export class TestRegistry {
   readonly registry: Registry;
   access: RegistryAccess = FULL_ACCESS;
   workerJobs = 0;
+  /** The kinds of the record tasks that reached the thread; `+schema` if the schema came with one. */
+  readonly tasks: string[] = [];
   readonly #handler: ApiHandler;
 
   constructor(log: SchemasRecord[] = [], settings: Partial<RegistrySettings> = {}) {
     this.store = new MemoryStore(log);
+    const host = new TaskHost();
     this.registry = new Registry({
+      runTask: taskRunnerOver(async (request) => {
+        this.tasks.push(request.task.kind + (request.schema ? '+schema' : ''));
+        return structuredClone(await host.serve(structuredClone(request)));
+      }),
       store: this.store,
       nowMs: () => 0,
       settings: { ...DEFAULT_SETTINGS, ...settings },

@@ -19,6 +19,7 @@ import { validationOf } from '../../../../src/partition/settings';
 import { SchemaValidator } from '../../../../src/registry/validation/validator';
 import { frame } from '../../../../src/schema/framing';
 import { SchemaValidationCounts } from '../../../../src/telemetry/schema-validation';
+import { wideSchema } from '../../../support/costly-schema';
 import { topicConfig } from '../../../support/fixtures';
 import { TestRegistry } from '../support/memory-store';
 
@@ -291,7 +292,17 @@ describe('payloads', () => {
     expect(await setup.errors(PAYLOAD, [large, json(1, {})])).toEqual([
       '0 value: field tags[17000]: expected integer, found string',
     ]);
-    expect(setup.local.workerJobs).toBe(1);
+    expect(setup.local.tasks).toEqual(['validate', 'validate+schema']);
+  });
+
+  test('a schema that is too costly for the event loop is sent to the thread once, and payloads together', async () => {
+    const setup = new Setup();
+    await setup.register('t-Wide', wideSchema(), 'JSON');
+    const settings = { ...PAYLOAD, 'confluent.value.subject.name.strategy': 'TopicRecordNameStrategy' };
+    expect(await setup.errors(settings, [json(1, { p7: 'a' }), json(1, { p7: 1 }), json(1, {})])).toEqual([
+      '1 value: field p7: expected string, found number',
+    ]);
+    expect(setup.local.tasks).toEqual(['name', 'name+schema', 'validate']);
   });
 });
 

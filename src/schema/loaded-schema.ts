@@ -1,0 +1,42 @@
+/** A stored schema, ready for payloads. One that is too costly for the event loop is used on a thread instead. */
+import { Budget, INLINE_STEPS } from './budget';
+import { LimitError } from './errors';
+import type { ParsedSchema, PayloadCodec, SchemaFormat, SchemaSource, SchemaType } from './format';
+
+/** All that the event loop can spare, because each payload of a costlier schema needs a trip to the thread. */
+const PARSE_STEPS = 2 * INLINE_STEPS;
+
+export const isOverBudget = (error: unknown): boolean =>
+  error instanceof LimitError && error.limit === 'budget';
+
+export class LoadedSchema {
+  /** Spent on parsing, and roughly proportional to the memory of the result. */
+  readonly steps: number = 0;
+  #parsed: ParsedSchema | null = null;
+
+  /** @throws SchemaError, LimitError */
+  constructor(
+    readonly type: SchemaType,
+    readonly source: SchemaSource,
+    format: SchemaFormat,
+  ) {
+    const budget = new Budget(PARSE_STEPS);
+    try {
+      this.#parsed = format.parse(source, { isNew: false, budget });
+      this.steps = PARSE_STEPS - budget.remaining;
+    } catch (error) {
+      if (!isOverBudget(error)) throw error;
+    }
+  }
+
+  /** null: the schema needs the thread. @throws PayloadError, LimitError */
+  codec(messageIndexes: readonly number[], budget = new Budget(INLINE_STEPS)): PayloadCodec | null {
+    try {
+      return this.#parsed?.codec(messageIndexes, budget) ?? null;
+    } catch (error) {
+      if (!isOverBudget(error)) throw error;
+      this.#parsed = null;
+      return null;
+    }
+  }
+}

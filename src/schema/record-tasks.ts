@@ -1,0 +1,142 @@
+/** The work on keys and values, as tasks that survive `structuredClone`, so that costly ones can run on a thread. */
+import { isUtf8 } from 'node:buffer';
+import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from './budget';
+import { LimitError, PayloadError } from './errors';
+import type { PayloadCodec } from './format';
+import { type JsonValue, parseJson, printJson } from './json';
+import { isOverBudget, type LoadedSchema } from './loaded-schema';
+
+/** How bytes are written in JSON: in base64, as a string, as they are, or by the task's schema. */
+export type Encoding = 'binary' | 'string' | 'json' | 'schema';
+
+interface Conversion {
+  readonly encoding: Encoding;
+  readonly bytes: Uint8Array;
+}
+
+/** `indexes` selects a Protobuf message. */
+export type RecordTask = { readonly indexes: readonly number[] } & (
+  | { readonly kind: 'name' }
+  /** `bytes` holds one payload after the other, and `ends` says where each ends. */
+  | { readonly kind: 'validate'; readonly bytes: Uint8Array; readonly ends: readonly number[] }
+  | ({ readonly kind: 'encode' } & Conversion)
+  | ({ readonly kind: 'decode' } & Conversion)
+);
+
+export interface TaskResults {
+  readonly name: string | null;
+  /** What is wrong with each payload. */
+  readonly validate: readonly (string | null)[];
+  readonly encode: Uint8Array;
+  /** JSON on one line. */
+  readonly decode: string;
+}
+
+/** About 5 ms, which leaves time for the rest of the turn. */
+const INLINE_TASK_STEPS = INLINE_STEPS / 2;
+/** About 150,000 values, which is what a megabyte of ordinary JSON has. */
+export const JSON_STEPS_MAX = 3_000_000;
+/** Of the conversions that Node does natively. */
+const BYTES_PER_STEP = { binary: 16, string: 4, json: 2 } as const;
+
+export const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
+  Buffer.from(buffer, byteOffset, length);
+
+/** Strict, because `Buffer.from` skips what it cannot decode. Padding is optional. */
+export function decodeBase64(value: JsonValue): Buffer | null {
+  if (typeof value !== 'string' || /[^A-Za-z0-9+/=]/.test(value)) return null;
+  const padding = value.indexOf('=');
+  const isPadded = padding < 0 || (value.length - padding <= 2 && value.endsWith('='));
+  return isPadded && (padding < 0 ? value.length : padding) % 4 !== 1 ? Buffer.from(value, 'base64') : null;
+}
+
+/** @param codec  Only for the encoding `schema`. @throws PayloadError, LimitError */
+export function encodeValue(
+  encoding: Encoding,
+  codec: PayloadCodec | null,
+  value: JsonValue,
+  budget: Budget,
+): Buffer {
+  if (encoding === 'schema') return codec!.encode(value, 'wire', budget);
+  if (encoding === 'json') return Buffer.from(printJson(value, budget));
+  if (encoding === 'binary') return decodeBase64(value) ?? fail('it must be a string in base64');
+  if (typeof value !== 'string') return fail('it must be a string');
+  return /\p{Surrogate}/u.test(value) ? fail('it contains half of a surrogate pair') : Buffer.from(value);
+}
+
+/** @throws PayloadError, LimitError */
+export function decodeValue(
+  encoding: Encoding,
+  codec: PayloadCodec | null,
+  bytes: Buffer,
+  budget: Budget,
+): string {
+  if (encoding === 'schema') return oneLine(codec!.decode(bytes, 'wire', budget));
+  budget.spend(bytes.length / BYTES_PER_STEP[encoding]);
+  if (encoding === 'binary') return `"${bytes.toString('base64')}"`;
+  const text = isUtf8(bytes) ? bytes.toString() : fail('it is not valid UTF-8');
+  if (encoding === 'string') return JSON.stringify(text);
+  try {
+    JSON.parse(text);
+  } catch {
+    fail('it is not valid JSON');
+  }
+  // The text is passed on as it is, so that its numbers stay exact.
+  return oneLine(text);
+}
+
+/** In valid JSON a line break is always white space. */
+const oneLine = (json: string): string => json.replace(/[\r\n]/g, ' ');
+
+function fail(reason: string): never {
+  throw new PayloadError(reason);
+}
+
+/** Runs a conversion on the event loop. Returns null if it needs the thread. */
+export function convertInline<T>(
+  schema: LoadedSchema | null,
+  indexes: readonly number[],
+  sizeBytes: number,
+  convert: (codec: PayloadCodec | null, budget: Budget) => T,
+): T | null {
+  const codec = schema?.codec(indexes) ?? null;
+  if (schema !== null && codec === null) return null;
+  const allowed = payloadBudget(sizeBytes);
+  if (allowed.steps <= INLINE_TASK_STEPS) return convert(codec, allowed);
+  try {
+    return convert(codec, new Budget(INLINE_TASK_STEPS));
+  } catch (error) {
+    if (isOverBudget(error)) return null;
+    throw error;
+  }
+}
+
+/** @throws PayloadError, JsonSyntaxError, LimitError */
+export function parsePayloadJson(bytes: Buffer, budget: Budget): JsonValue {
+  return isUtf8(bytes) ? parseJson(bytes, budget) : fail('it is not valid UTF-8');
+}
+
+const threadBudget = (sizeBytes: number): Budget =>
+  new Budget(Math.min(payloadBudget(sizeBytes).steps, BACKGROUND_STEPS), 'the payload');
+
+/** The thread's side. @throws PayloadError, JsonSyntaxError, LimitError */
+export function runTask(codec: PayloadCodec | null, task: RecordTask): TaskResults[keyof TaskResults] {
+  if (task.kind === 'name') return codec!.recordName;
+  const bytes = bufferOf(task.bytes);
+  if (task.kind === 'validate')
+    return task.ends.map((end, index) => problemOf(codec!, bytes, task.ends[index - 1] ?? 0, end));
+  const budget = threadBudget(bytes.length);
+  if (task.kind === 'decode') return decodeValue(task.encoding, codec, bytes, budget);
+  const value = parsePayloadJson(bytes, new Budget(JSON_STEPS_MAX, 'parsing one JSON value'));
+  // A view would be sent with all the memory behind it.
+  return new Uint8Array(encodeValue(task.encoding, codec, value, budget));
+}
+
+function problemOf(codec: PayloadCodec, bytes: Buffer, start: number, end: number): string | null {
+  try {
+    return codec.validate(bytes, start, end, threadBudget(end - start));
+  } catch (error) {
+    if (error instanceof LimitError) return error.message;
+    throw error;
+  }
+}
