@@ -37,6 +37,8 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['certificates [directory]', 'Create a test CA, and certificates for the broker and its clients'],
   ['log', 'Print or verify the data directory of a stopped broker'],
   ['stray', 'List, restore or drop the logs that a broker has set aside'],
+  ['import <dir...>', "Import Apache Kafka's log directories, with the same offsets"],
+  ['export <dir...>', 'Write the data as a log directory for Apache Kafka'],
   ['test', 'Advance time, inject faults, and save or restore state in tests'],
 ];
 

@@ -214,6 +214,8 @@ export interface LogBeginning {
 export interface LogRebuild {
   /** Entries below the edge, ascending, perhaps with holes. Their bytes are lent until `done`. */
   add(entries: readonly LogEntry[], done: LogDone): void;
+  /** The next entries begin a new segment, unless the current one has no batch. */
+  roll(): void;
   /**
    * Replaces the log with the added entries, up to `edge`; without any entries it starts after `edge`. `done`
    * is called when that is durable: an earlier crash restores the old log. Until then only reads are allowed,

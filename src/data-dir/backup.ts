@@ -21,6 +21,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { DirectoryLockedError, lockDirectory } from '../host/node/directory-lock';
 import { type OpenedDirectory, withDirectory } from './directory';
 import { RescueError } from './errors';
+import { storeDirectory } from './location';
 import { type VerifyReport, verifyReport } from './verify';
 
 const ATTEMPTS_MAX = 20;
@@ -35,7 +36,7 @@ const ifThere = <T>(work: Promise<T>): Promise<T | null> =>
 
 /** `to` appears once the copy is complete and synced. @throws RescueError, and file system errors */
 export async function backUp(from: string, to: string): Promise<VerifyReport> {
-  if ((await ifThere(stat(join(from, 'identity')))) === null)
+  if ((await ifThere(stat(join(storeDirectory(from), 'identity')))) === null)
     throw new RescueError(`${from} is not a data directory`);
   const unfinished = `${resolve(to)}.unfinished`;
   if ((await ifThere(stat(to))) !== null) throw new RescueError(`${to} already exists`);
@@ -56,7 +57,7 @@ export async function backUp(from: string, to: string): Promise<VerifyReport> {
       throw new RescueError(
         `${unfinished} already exists and contains ${foreign}, which no backup has written`,
       );
-    return await copyThrough(from, unfinished, to);
+    return await copyThrough(storeDirectory(from), unfinished, to);
   } finally {
     lock.release();
   }

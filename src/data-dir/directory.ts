@@ -6,7 +6,7 @@ import { EntryKind, type Inspection, inspectDirectory, LogWalk, nodeDisk, type W
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
 import { METADATA_TOPIC_ID, METADATA_TOPIC_NAME } from '../metadata/topic-names';
-
+import { storeDirectory } from './location';
 import type { OfflineHost } from './offline-store';
 
 export type InspectedLog = Inspection['logs'][number];
@@ -31,9 +31,10 @@ export class NoDirectoryError extends Error {
  * DiskError  There is nothing to inspect.
  */
 export async function withDirectory<T>(
-  directory: string,
+  path: string,
   work: (opened: OpenedDirectory) => Promise<T>,
 ): Promise<T> {
+  const directory = storeDirectory(path);
   // Never used: the time only matters for writes.
   const disk = nodeDisk(directory, () => 0);
   await new Promise<void>((resolve, reject) => {

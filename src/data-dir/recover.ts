@@ -2,6 +2,7 @@
 import { nodeDisk } from '../../storage';
 import { monotonicMs, nodeHost } from '../host/node/host';
 import { withDirectory } from './directory';
+import { storeDirectory } from './location';
 import type { RecoveryStep } from './recovery-plan';
 import { applyRecovery } from './recovery-steps';
 import { type SurveyedStep, surveyRecovery } from './recovery-survey';
@@ -30,5 +31,5 @@ export function carryOut(
   steps: readonly RecoveryStep[],
   lost: readonly number[] = [],
 ): Promise<void> {
-  return applyRecovery(nodeHost(nodeDisk(directory, monotonicMs)), steps, lost);
+  return applyRecovery(nodeHost(nodeDisk(storeDirectory(directory), monotonicMs)), steps, lost);
 }

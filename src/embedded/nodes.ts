@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { MemoryDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { type BrokerConfig, loadBrokerConfig } from '../config/broker-config';
+import { storeDirectory } from '../data-dir/location';
 import type { Listener } from '../host/host';
 import { nodeHost } from '../host/node/host';
 import { API_NAMES, ApiPorts, type WithApis } from '../launch/apis';
@@ -47,7 +48,7 @@ const PORT_ATTEMPTS = 5;
 export class InvalidOptionsError extends Error {}
 
 export class EmbeddedNodes implements TestWorld {
-  readonly storages: readonly NodeStorage[];
+  storages: readonly NodeStorage[];
   readonly #options: NodesOptions;
   readonly #shared: Omit<StartOptions, 'config'>;
   readonly #seeding: Seeding | null;
@@ -123,14 +124,19 @@ export class EmbeddedNodes implements TestWorld {
   async #checkDirectory(): Promise<void> {
     const { nodes = 1, storage } = this.#options;
     if (!isDirectory(storage)) return;
-    const warnings = await checkDirectory({
+    const { importData, warnings } = await checkDirectory({
       // The ports of a cluster are not known yet, and do not matter here.
       config: nodes === 1 ? this.#configOf({}) : this.#configAt(0, [9092]),
       directory: storage.directory,
       nodes: nodes === 1 ? null : nodes,
       spell: startCall,
+      output: { logger: this.#shared.logger, draw: null },
     });
     for (const warning of warnings) this.#shared.logger.warn(warning);
+    await importData?.();
+    this.storages = this.storages.map((each) =>
+      each instanceof DirectoryStorage ? new DirectoryStorage(storeDirectory(each.directory)) : each,
+    );
   }
 
   /** @param seeding  null if the data has the seeds already, or should not have them. */

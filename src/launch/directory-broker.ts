@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { nodeDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
+import { storeDirectory } from '../data-dir/location';
 import { ID_FLOORS_PATH, type IdFloors, parseIdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
@@ -16,7 +17,7 @@ export class DataDirectoryError extends Error {
 }
 
 export interface DirectoryBroker extends RunningBroker {
-  /** Absolute. */
+  /** Absolute. After an import it lies below the configured one. */
   readonly directory: string;
 }
 
@@ -28,7 +29,7 @@ export async function startInDirectory(
   options: { readonly directory: string } & Omit<BrokerOptions, 'host'>,
 ): Promise<DirectoryBroker> {
   const { directory: _directory, ...rest } = options;
-  const directory = resolve(options.directory);
+  const directory = storeDirectory(resolve(options.directory));
   makeDirectory(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     throw unlockable(directory, error);

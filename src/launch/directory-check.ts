@@ -1,9 +1,11 @@
 /**
  * Compares a data directory with the way it is started, before anything is written. A start that would hide
- * existing data is refused. A directory that the start has used before opens, with a warning about other data.
+ * existing data is refused, unless it can import that data. A directory that the start has used before opens, with a
+ * warning about other data.
  */
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BrokerConfig } from '../config/broker-config';
+import { IMPORT_FOLDER, IMPORT_STAGING, storeDirectory } from '../data-dir/location';
 import { DataDirectoryError } from './directory-broker';
 import {
   hasKafkaData,
@@ -13,6 +15,7 @@ import {
   type StoredNode,
   storedNode,
 } from './directory-contents';
+import { type ImportOutput, planKafkaImport } from './kafka-import';
 
 /** What to change about a start. */
 export interface Remedy {
@@ -27,6 +30,13 @@ export interface PlannedStart extends Omit<Remedy, 'settings'> {
   readonly config: BrokerConfig;
   /** The start with these changes, as its user would write it. */
   spell(remedy: Remedy): string;
+  readonly output: ImportOutput;
+}
+
+export interface CheckedDirectory {
+  readonly warnings: readonly string[];
+  /** Imports Kafka's data, and must precede the start; null if there is none to import. @throws DataDirectoryError */
+  readonly importData: (() => Promise<void>) | null;
 }
 
 const IGNORE_KEY = 'ignore.foreign.data';
@@ -41,10 +51,12 @@ interface ForeignData {
   readonly isHidden: boolean;
   /** It belongs to another node of the cluster that is started. */
   readonly isPeer?: boolean;
+  /** It is Kafka's, in the directory of a single broker that has no data yet. */
+  readonly isImportable?: boolean;
 }
 
-/** Returns warnings. @throws DataDirectoryError */
-export async function checkDirectory(planned: PlannedStart): Promise<readonly string[]> {
+/** @throws DataDirectoryError */
+export async function checkDirectory(planned: PlannedStart): Promise<CheckedDirectory> {
   const start = { ...planned, directory: resolve(planned.directory) };
   const { config, directory, nodes, spell } = start;
   const found = await (nodes === null ? checkSingle(start) : checkNodes(start, nodes));
@@ -55,27 +67,35 @@ export async function checkDirectory(planned: PlannedStart): Promise<readonly st
     const otherwise = hidden.isPeer
       ? 'To start a new cluster, use another directory.'
       : `To start without that data: ${anyway}`;
-    throw new DataDirectoryError(`${hidden.what}. Nothing was changed.\n${hidden.advice}\n${otherwise}`);
+    if (hidden.isImportable !== true)
+      throw new DataDirectoryError(`${hidden.what}. Nothing was changed.\n${hidden.advice}\n${otherwise}`);
+    const refusal = (reason: string): Error =>
+      new DataDirectoryError(
+        `${directory} contains Apache Kafka's data, which cannot be imported: ${reason}\nNothing was changed.\n${otherwise}`,
+      );
+    return { warnings: [], importData: await planKafkaImport(directory, config, start.output, refusal) };
   }
-  return found.map(({ advice, what }) => `${what}. ${advice}`);
+  return { warnings: found.map(({ advice, what }) => `${what}. ${advice}`), importData: null };
 }
 
 async function checkSingle(start: PlannedStart): Promise<readonly ForeignData[]> {
   const { directory } = start;
-  const names = namesIn(directory);
-  if (!names.includes('identity')) return aroundNewDirectory(start);
+  if (!hasIdentity(directory)) return aroundNewDirectory(start);
   const own = await storedNode(directory);
   if (own !== null) await checkOwner(start, own);
   const [node] = (await numberedNodes(directory)).values();
-  return [...kafkaData(directory, false), ...(node === undefined ? [] : [await dataOf(start, node, false)])];
+  const ofNodes = node === undefined ? [] : [await dataOf(start, node, false)];
+  return [...(await kafkaDataBeside(directory)), ...ofNodes];
 }
+
+const hasIdentity = (directory: string): boolean => namesIn(storeDirectory(directory)).includes('identity');
 
 /** @throws DataDirectoryError  if the broker cannot run on its directory as configured */
 async function checkOwner(start: PlannedStart, own: StoredNode): Promise<void> {
   const { config, directory } = start;
   const conflict = (key: string, configured: string | number, stored: string | number): string =>
     `The configuration says ${key}=${configured}, and the data directory belongs to ${key}=${stored}`;
-  const isClusterNode = namesIn(directory).includes('cluster');
+  const isClusterNode = namesIn(storeDirectory(directory)).includes('cluster');
   let problem: string | null = null;
   if (own.nodeId !== config.nodeId) problem = conflict('node.id', config.nodeId, own.nodeId);
   // A node that has joined a cluster only warns about the setting.
@@ -96,7 +116,9 @@ async function checkNodes(start: PlannedStart, count: number): Promise<readonly 
   if (single !== null && single.clusterId !== '') found.push(await dataOf(start, single, used.length === 0));
   for (let index = 0; index < count; index++) {
     const path = join(directory, String(index));
-    found.push(...kafkaData(path, !namesIn(path).includes('identity')));
+    found.push(
+      ...(hasIdentity(path) ? await kafkaDataBeside(path) : kafkaData(path, `pyralog import ${path}`)),
+    );
   }
   const first = used[0]?.[1];
   if (first === undefined) return [...found, ...(await aroundNewDirectory(start))];
@@ -115,7 +137,7 @@ async function checkNodes(start: PlannedStart, count: number): Promise<readonly 
       node.clusterId === first.clusterId && ((await membersOf(first))?.nodeIds.includes(node.nodeId) ?? true);
     found.push({ ...(await dataOf(start, node, isMember)), isPeer: true });
   }
-  return [...found, ...kafkaData(directory, false)];
+  return [...found, ...kafkaData(directory, null)];
 }
 
 /** Looks for the data that the user may have meant: in the directory, below it and above it. */
@@ -125,9 +147,19 @@ async function aroundNewDirectory(start: PlannedStart): Promise<readonly Foreign
     const what = `${directory} is an incomplete backup`;
     return [{ what, advice: 'Run pyralog cluster backup again.', isHidden: true }];
   }
+  if (namesIn(directory).includes(IMPORT_STAGING)) {
+    const what = `${directory} is an incomplete import`;
+    return [{ what, advice: 'Run pyralog import again.', isHidden: true }];
+  }
   const below = pathsBelow(directory);
   const ofKafka = [directory, ...below].find(hasKafkaData);
-  if (ofKafka === directory) return kafkaData(directory, true);
+  if (ofKafka === directory && start.nodes === null)
+    return kafkaData(directory, null).map((data) => ({ ...data, isHidden: true, isImportable: true }));
+  const unread =
+    ofKafka === undefined
+      ? []
+      : kafkaData(ofKafka, start.spell({ directory: ofKafka, nodes: null, settings: {} }));
+  if (ofKafka === directory) return unread;
   for (const path of below) {
     const node = await storedNode(path);
     if (node !== null && node.clusterId !== '') return [await dataOf(start, node, true)];
@@ -138,16 +170,32 @@ async function aroundNewDirectory(start: PlannedStart): Promise<readonly Foreign
     if (node !== null && node.clusterId !== '')
       return [await dataOf(start, node, BROKER_FOLDERS.includes(basename(child)))];
   }
-  return ofKafka === undefined ? [] : kafkaData(ofKafka, true);
+  return unread;
 }
 
-function kafkaData(directory: string, isHidden: boolean): readonly ForeignData[] {
+/** @param command  Imports the data that the start would hide; null if the start goes ahead beside it. */
+function kafkaData(directory: string, command: string | null): readonly ForeignData[] {
   if (!hasKafkaData(directory)) return [];
-  const what = `${directory} contains Apache Kafka's data, which Pyralog cannot read`;
-  const advice = isHidden
-    ? 'To keep its topics, run Kafka on it and copy them with MirrorMaker to Pyralog in another directory.'
-    : "Kafka's files stay unchanged. Kafka cannot start there again while Pyralog's logs folder exists.";
-  return [{ what, advice, isHidden }];
+  const what = `${directory} contains Apache Kafka's data, which this start does not read`;
+  const advice =
+    command === null
+      ? "Kafka's files stay unchanged. Kafka cannot start there again while Pyralog's logs folder exists."
+      : `To import it: ${command}`;
+  return [{ what, advice, isHidden: command !== null }];
+}
+
+/** Kafka's data in a directory that has Pyralog's too. What was imported needs no warning. */
+async function kafkaDataBeside(directory: string): Promise<readonly ForeignData[]> {
+  if (storeDirectory(directory) === directory) return kafkaData(directory, null);
+  if (!hasKafkaData(directory)) return [];
+  const [first, ...more] = await (await import('../kafka-dir/bundle/kafka-dir')).partitionsWrittenSince(
+    directory,
+  );
+  if (first === undefined) return [];
+  const others = more.length === 0 ? '' : ` and ${more.length} more`;
+  const what = `Apache Kafka has written to ${first}${others} in ${directory} since Pyralog imported it`;
+  const advice = `To import it again and lose what Pyralog has received, delete ${join(directory, IMPORT_FOLDER)}`;
+  return [{ what, advice, isHidden: true }];
 }
 
 async function dataOf(start: PlannedStart, node: StoredNode, isHidden: boolean): Promise<ForeignData> {
@@ -198,9 +246,10 @@ async function localClusterSize(node: StoredNode): Promise<number | null> {
 /** The voters without which this node cannot elect a controller. */
 async function otherVoters(node: StoredNode): Promise<readonly number[]> {
   // Only nodes of a cluster write these files, so a single broker does not read its metadata twice.
-  if (!namesIn(node.directory).some((name) => name === 'cluster' || name === 'generations')) return [];
+  if (!namesIn(storeDirectory(node.directory)).some((name) => name === 'cluster' || name === 'generations'))
+    return [];
   return (await membersOf(node))?.voters.filter((id) => id !== node.nodeId) ?? [];
 }
 
 const membersOf = async ({ directory }: StoredNode) =>
-  (await import('../data-dir/members')).storedMembers(directory);
+  (await import('../data-dir/members')).storedMembers(storeDirectory(directory));

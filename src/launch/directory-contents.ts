@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeIdentity, type JoinedCluster, nodeDisk, readJoinedCluster } from '../../storage';
+import { storeDirectory } from '../data-dir/location';
 
 /** The data directory of one broker. */
 export interface StoredNode {
@@ -24,9 +25,10 @@ export function namesIn(directory: string): readonly string[] {
 /** null unless the directory has a valid identity file. Opening the store reports a damaged one. */
 export async function storedNode(directory: string): Promise<StoredNode | null> {
   try {
-    const { clusterId, nodeId } = decodeIdentity(readFileSync(join(directory, 'identity')));
+    const store = storeDirectory(directory);
+    const { clusterId, nodeId } = decodeIdentity(readFileSync(join(store, 'identity')));
     if (clusterId !== '') return { directory, nodeId, clusterId, founders: [nodeId] };
-    const disk = nodeDisk(directory, () => 0);
+    const disk = nodeDisk(store, () => 0);
     const joined = await new Promise<JoinedCluster | null>((resolve, reject) => {
       readJoinedCluster(disk, (error, found) => (error === null ? resolve(found) : reject(error)));
     });

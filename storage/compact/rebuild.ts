@@ -23,6 +23,8 @@ export class Rebuild implements LogRebuild {
   #output: CompactOutput | null = null;
   #lastIndex = 0;
   #isOver = false;
+  /** The segment that takes no more entries. */
+  #rolled: Segment | null = null;
 
   constructor(log: Log, beginning: LogBeginning, owner: RewriteOwner) {
     this.#log = log;
@@ -57,6 +59,10 @@ export class Rebuild implements LogRebuild {
     });
   }
 
+  roll(): void {
+    if (this.#output !== null && this.#output.segment.sizeBytes > 0) this.#rolled = this.#output.segment;
+  }
+
   finish(edge: LogEdge, done: LogDone): void {
     if (this.#hasEnded(done)) return;
     assert(edge.index >= this.#lastIndex);
@@ -88,7 +94,7 @@ export class Rebuild implements LogRebuild {
     const sizeBytes = entries.reduce((sum, { bytes }) => sum + bytes.length, segment.sizeBytes);
     const last = entries[entries.length - 1]!;
     const spansTooMuch = last.nextOffset - segment.baseOffset > OFFSETS_MAX;
-    return segment.slots > 0 && (sizeBytes > segmentSizeBytesMax || spansTooMuch);
+    return segment.slots > 0 && (sizeBytes > segmentSizeBytesMax || spansTooMuch || segment === this.#rolled);
   }
 
   #write(output: CompactOutput, entries: readonly LogEntry[], done: LogDone): void {

@@ -173,6 +173,19 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'partition',
     'replicated',
   ],
+  // Import from and export to the log directories of Apache Kafka; a bundle of its own.
+  'kafka-dir': [
+    ...ground,
+    'host/node',
+    'quotas',
+    'security',
+    'cluster',
+    'partition',
+    'replicated',
+    'metadata',
+    'coordinator',
+    'data-dir',
+  ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
     'text',
@@ -190,6 +203,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'http',
     'console',
     'data-dir',
+    'kafka-dir',
   ],
   embedded: [
     'protocol',
@@ -199,6 +213,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'host/node',
     'config',
     'telemetry',
+    'data-dir',
     'launch',
     'test-controls',
     'http',
@@ -231,6 +246,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'metadata',
     'client',
     'data-dir',
+    'kafka-dir',
     'test-controls',
   ],
   // The command lines of Kafka's own tools, over the same client.
@@ -276,6 +292,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'group/all',
     'transaction',
   ],
+  'src/kafka-dir': ['.', 'import', 'export', 'bundle'],
   'src/broker': ['moves', '.'],
   'src/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
   'src/http': ['metrics', '.', 'security'],
@@ -321,7 +338,9 @@ export const worldFiles = {
     'src/launch/',
     'src/standalone/',
     'src/data-dir/backup.ts',
+    'src/data-dir/location.ts',
     'src/data-dir/recover.ts',
+    'src/kafka-dir/',
     'src/client/',
   ],
   http: ['src/http/', 'src/apis/', 'src/console/'],

@@ -8,6 +8,7 @@ import { consumeCommand, runConsume } from './consume';
 import { explainCommand, runExplain } from './explain';
 import { groupCommand } from './group';
 import { healthCommand, runHealth } from './health';
+import { exportCommand, importCommand, runExport, runImport } from './import-export';
 import { logCommand } from './log';
 import { perfCommand } from './perf';
 import { produceCommand, runProduce } from './produce';
@@ -42,6 +43,8 @@ const commands: Readonly<Record<string, Command>> = {
   explain: { declare: explainCommand, run: runExplain },
   log: { declare: logCommand, run: null },
   stray: { declare: strayCommand, run: null },
+  import: { declare: importCommand, run: runImport },
+  export: { declare: exportCommand, run: runExport },
   test: { declare: testCommand, run: null },
 };
 

@@ -4,7 +4,7 @@ import { type BrokerConfig, brokerKeys } from '../../config/broker-config';
 import { dialects, type Environment } from '../../config/environment/environment';
 import { variableFor } from '../../config/environment/variables';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
-import { checkDirectory, type Remedy } from '../../launch/directory-check';
+import { type CheckedDirectory, checkDirectory, type Remedy } from '../../launch/directory-check';
 import type { Logger } from '../../telemetry/logger';
 import { type StartArguments, startOptions } from './arguments';
 
@@ -14,11 +14,20 @@ export async function checkDirectoryOf(
   environment: Environment | null,
   config: BrokerConfig,
   logger: Logger,
-): Promise<void> {
+): Promise<CheckedDirectory['importData']> {
   const nodes = options.processes ?? options.nodes ?? null;
   const directory = nodes === null ? config.logDir : dirname(config.logDir);
   const spell = (remedy: Remedy): string => correctedStart(options, environment, directory, remedy);
-  for (const warning of await checkDirectory({ config, directory, nodes, spell })) logger.warn(warning);
+  const draw = process.stdout.isTTY ? (text: string) => void process.stdout.write(text) : null;
+  const { importData, warnings } = await checkDirectory({
+    config,
+    directory,
+    nodes,
+    spell,
+    output: { draw, logger },
+  });
+  for (const warning of warnings) logger.warn(warning);
+  return importData;
 }
 
 /**

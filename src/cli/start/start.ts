@@ -80,7 +80,8 @@ export async function start(args: ServiceArguments): Promise<void> {
     const environment = containerSettings(options, process.env, logger);
     const all = readConfigs(options, environment, index === 0 ? logger : null);
     named = all[0]!.named;
-    if (index === 0) await checkDirectoryOf(options, environment, all[0]!.config, logger);
+    const importData =
+      index === 0 ? await checkDirectoryOf(options, environment, all[0]!.config, logger) : null;
     const configs = options.processes === undefined ? all : [all[index]!];
     const { config: first, needsAdmin } = configs[0]!;
     // Seed data is written through a client listener, which a controller-only node does not have.
@@ -95,6 +96,7 @@ export async function start(args: ServiceArguments): Promise<void> {
     const endpoint = controls === null ? null : testEndpointOf(controls, options.testControls, first, logger);
     const admin = adminOf(first, needsAdmin, logger, exit, () => brokers, endpoint);
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
+    await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
     const startOne = (
       config: BrokerConfig,
@@ -127,7 +129,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       get brokers() {
         return brokers;
       },
-      storages: configs.map(({ config }) => new DirectoryStorage(config.logDir)),
+      storages: started.map(({ directory }) => new DirectoryStorage(directory)),
       async restart(change, needsSeeds) {
         // Clients remember the cluster id, even if the directory is now empty.
         const { clusterId } = brokers[0]!;

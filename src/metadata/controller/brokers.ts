@@ -45,7 +45,10 @@ export function registerBroker(
       const level = name === SHARE_VERSION ? (request.olderShareLevel ?? highest) : highest;
       records.push({ kind: 'feature-level', name, level });
     }
-    records.push(...firstUsers());
+    // An imported user keeps the password that it had in Kafka.
+    const isImported = (record: MetadataRecord): boolean =>
+      record.kind === 'scram-credential' && state.image.users.has(record.user);
+    records.push(...firstUsers().filter((record) => !isImported(record)));
   }
   const epoch = nextOffset + records.length;
   records.push({ kind: 'register-broker', broker: { ...registration, epoch, isFenced: false } });

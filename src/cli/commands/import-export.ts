@@ -1,0 +1,100 @@
+/** `pyralog import` and `pyralog export`: between the directories of a stopped Kafka and a stopped Pyralog. */
+import type { Argv } from 'yargs';
+import type { Reporter } from '../../kafka-dir/reporter';
+import { printable } from '../../text/printable';
+import { ArgumentError, errorText, tell, write } from './output';
+
+type KafkaDir = typeof import('../../kafka-dir/bundle/kafka-dir');
+
+interface Arguments {
+  readonly dir: readonly string[];
+  readonly nodeId?: number | undefined;
+}
+
+export const importCommand = (command: Argv) =>
+  command
+    .positional('dir', {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: "Kafka's log directories, of all nodes; they stay unchanged",
+    })
+    .option('data-dir', {
+      type: 'string',
+      describe: "New directory for one broker with all data; by default each node's data goes beside Kafka's",
+    })
+    .option('node-id', {
+      type: 'number',
+      implies: 'data-dir',
+      describe: "Id of that broker; by default the id of Kafka's only broker, or else 1",
+    });
+
+export const runImport = (argv: Arguments & { readonly dataDir?: string | undefined }): Promise<void> =>
+  run('Importing', argv, async ({ importKafka }, reporter) => {
+    const { dataDir: dataDirectory, dir: directories, nodeId } = argv;
+    if (dataDirectory === '') throw new ArgumentError('--data-dir needs a directory');
+    const { nodes, summary } = await importKafka({ directories, dataDirectory, nodeId }, reporter);
+    const how = nodes.length === 1 ? '' : ", and its cluster's controller.quorum.* settings";
+    return [
+      summary,
+      ...nodes.map(
+        (node) => `Start Pyralog with node.id=${node.nodeId} and log.dirs=${node.directory}${how}`,
+      ),
+    ];
+  });
+
+export const exportCommand = (command: Argv) =>
+  command
+    .positional('dir', {
+      type: 'string',
+      array: true,
+      demandOption: true,
+      describe: 'Data directories of all nodes, which are stopped',
+    })
+    .option('to', {
+      type: 'string',
+      demandOption: true,
+      describe: 'New log directory for Kafka 3.9 or later',
+    })
+    .option('node-id', {
+      type: 'number',
+      describe: 'Id of the Kafka node; by default the id of the only node here, or else 1',
+    });
+
+export const runExport = (argv: Arguments & { readonly to: string }): Promise<void> =>
+  run('Exporting', argv, async ({ exportKafka }, reporter) => {
+    if (argv.to === '') throw new ArgumentError('--to needs a directory');
+    const options = { directories: argv.dir, to: argv.to, nodeId: argv.nodeId };
+    const { directory, nodeId, summary } = await exportKafka(options, reporter);
+    return [
+      summary,
+      'Start Kafka on it without formatting, with these settings:',
+      '  process.roles=broker,controller',
+      `  node.id=${nodeId}`,
+      `  controller.quorum.voters=${nodeId}@localhost:9093`,
+      `  log.dirs=${directory}`,
+    ];
+  });
+
+/** @param work  Returns the lines to print. */
+async function run(
+  action: string,
+  { nodeId = 0 }: Arguments,
+  work: (kafkaDir: KafkaDir, reporter: Reporter) => Promise<readonly string[]>,
+): Promise<void> {
+  const kafkaDir = await import('../../kafka-dir/bundle/kafka-dir');
+  const reporter = kafkaDir.progressReporter(action, {
+    info: (message) => tell(`${message}\n`),
+    warn: (message) => tell(`pyralog: warning: ${printable(message)}\n`),
+    draw: process.stderr.isTTY ? tell : null,
+  });
+  try {
+    if (!Number.isInteger(nodeId) || nodeId < 0 || nodeId >= 0x7fff_ffff)
+      throw new ArgumentError(`--node-id ${nodeId}: expected a whole number from 0 to 2147483646`);
+    const lines = await work(kafkaDir, reporter).finally(reporter.end);
+    await write(lines.map((line) => `${printable(line)}\n`).join(''));
+  } catch (error) {
+    tell(errorText(error));
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,19 @@
+/** Where the store of a data directory is: in the directory itself, or beside the Kafka data that it was imported from. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+
+/**
+ * Kafka refuses to start on a log directory with a folder that is not a partition, and renames or deletes
+ * partitions that it does not know. It skips only the folders of this topic, and uses partition 0 alone.
+ */
+export const IMPORT_FOLDER = '__cluster_metadata-1';
+
+export const importedStore = (directory: string): string => join(directory, IMPORT_FOLDER, 'pyralog');
+
+/** Where an import into a directory of its own writes until it is complete. */
+export const IMPORT_STAGING = 'import.unfinished';
+
+export function storeDirectory(directory: string): string {
+  const imported = importedStore(directory);
+  return existsSync(imported) && !existsSync(join(directory, 'identity')) ? imported : directory;
+}

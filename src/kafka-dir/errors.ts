@@ -1,0 +1,29 @@
+/** Data cannot be imported or exported. The message names the file or partition, and the cause. */
+export class KafkaDirectoryError extends Error {
+  override readonly name = 'KafkaDirectoryError';
+  readonly code = 'KAFKA_DIRECTORY';
+}
+
+/** Puts `subject` before the message of an expected error. Other errors are bugs, and keep their stack. */
+export async function concerning<T>(subject: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!isExpected(error as Error)) throw error;
+    throw new KafkaDirectoryError(`${subject}: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+function isExpected({ code, name }: NodeJS.ErrnoException): boolean {
+  // Node's codes that begin with `ERR_` report wrong arguments.
+  if (typeof code === 'string') return !code.startsWith('ERR_');
+  return name === 'RecordFormatError' || name === 'CompressionError';
+}
+
+/** The first few names, for a message. */
+export function someOf(names: readonly string[]): string {
+  const more = names.length > 5 ? ` and ${names.length - 5} more` : '';
+  return names.slice(0, 5).join(', ') + more;
+}
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
