@@ -196,6 +196,12 @@ const COMMANDS = {
       options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",
     },
+    moving: {
+      file: 'compat-tests/moving/run.ts',
+      build: true,
+      takesNames: true,
+      about: 'import from and export to real Kafka; name suites to run only those',
+    },
     protoc: {
       file: 'tests/oracle/protoc/run.ts',
       options: '--seed N --count N',

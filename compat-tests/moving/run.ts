@@ -1,0 +1,17 @@
+/**
+ * `npm run compat -- moving [SUITE...]`: moves data between real Apache Kafka and Pyralog, and compares what the Java
+ * client reads from both. Needs a JDK and Maven, and PostgreSQL for Debezium.
+ */
+import { runSuites } from '../runner';
+import { debeziumImportSuite } from './debezium-suite';
+import { importSuite } from './import-suite';
+
+runSuites(
+  [
+    importSuite('import-4.4', { jars: 'java' }),
+    importSuite('import-3.9', { jars: 'kafka-3.9' }),
+    importSuite('import-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
+    debeziumImportSuite,
+  ],
+  process.argv.slice(2),
+);
