@@ -45,6 +45,12 @@ const COMMANDS = {
       options: '--rounds N',
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
+    console: {
+      file: 'tests/bench/console.ts',
+      build: true,
+      options: '--records N --rounds N',
+      about: "the console's first page and search; their effect on producers",
+    },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
@@ -165,6 +171,11 @@ const COMMANDS = {
       file: 'tests/fuzz/unauthenticated-run.ts',
       options: '--frames N --seed N --oracle',
       about: 'frames from clients that never authenticate',
+    },
+    search: {
+      file: 'tests/fuzz/search.ts',
+      options: '--count N --seed N',
+      about: "the console's search queries",
     },
     contents: {
       file: 'tests/fuzz/contents/run.ts',
