@@ -74,7 +74,14 @@ async function readPage(
       for await (const record of scan(
         context,
         rest,
-        { isBackward, showHidden, expected, isExhausted, prefilter: filter.prefilter },
+        {
+          isBackward,
+          showHidden,
+          expected,
+          isExhausted,
+          prefilter: filter.prefilter,
+          mayMatch: filter.mayMatch,
+        },
         meter,
       )) {
         if (!(await filter.matches(record))) continue;
@@ -231,6 +238,7 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
       showHidden: false,
       expected: 1_000,
       prefilter: filter.prefilter,
+      mayMatch: filter.mayMatch,
       isExhausted: () => false,
     };
     for await (const record of scan(context, range, options, new Meter())) {

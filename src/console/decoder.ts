@@ -67,6 +67,21 @@ export function codecOf({ id, parsed }: RestSchema, indexes: readonly number[]):
   return codec;
 }
 
+/** The id or GUID of the schema that a key or value names, and the header if it is named there. */
+export function frameOf(
+  record: StoredRecord,
+  side: 'key' | 'value',
+): { id: number | string; header: Buffer | null } | null {
+  const bytes = record[side];
+  if (bytes === null) return null;
+  const name = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
+  const header =
+    record.headerCount === 0 ? null : (record.headers.findLast(({ key }) => key === name)?.value ?? null);
+  const id = (header && readSchemaGuid(header)) ?? readSchemaId(header ?? bytes);
+  // Ids begin at 1. A small big-endian number looks like the id 0.
+  return id === null || (typeof id === 'number' && id < 1) ? null : { id, header };
+}
+
 export class Decoder {
   readonly #schemas = new Map<string, Promise<RestSchema | null>>();
 
@@ -76,13 +91,9 @@ export class Decoder {
   decode(record: StoredRecord, side: 'key' | 'value'): Decoded | null | Promise<Decoded> {
     const bytes = record[side];
     if (bytes === null) return null;
-    const name = side === 'key' ? KEY_SCHEMA_HEADER : VALUE_SCHEMA_HEADER;
-    const header =
-      record.headerCount === 0 ? null : (record.headers.findLast(({ key }) => key === name)?.value ?? null);
-    const id = (header && readSchemaGuid(header)) ?? readSchemaId(header ?? bytes);
-    // Ids begin at 1. A small big-endian number looks like the id 0.
-    if (id === null || (typeof id === 'number' && id < 1)) return { bytes };
-    return this.#withSchema(bytes, header, id, `${record.topic}-${side}`);
+    const frame = frameOf(record, side);
+    if (frame === null) return { bytes };
+    return this.#withSchema(bytes, frame.header, frame.id, `${record.topic}-${side}`);
   }
 
   async #withSchema(

@@ -1,7 +1,13 @@
 /** Finds one value in JSON without building the others. It does not validate what it skips. */
 
-const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] =
-  Buffer.from('"\\,:{}[]');
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+const OPEN_ARRAY = 0x5b;
+const CLOSE_ARRAY = 0x5d;
 const SPACE = 0x20;
 
 function skipSpace(bytes: Buffer, from: number): number {
@@ -35,6 +41,16 @@ export function contentOf(json: string): string {
   }
 }
 
+/** Decodes the name only if it is not plain ASCII. */
+function isName(bytes: Buffer, start: number, end: number, name: string): boolean {
+  for (let at = start + 1; at < end - 1; at++) {
+    const byte = bytes[at]!;
+    if (byte >= 0x80 || byte === BACKSLASH) return contentOf(bytes.toString('utf8', start, end)) === name;
+    if (byte !== name.charCodeAt(at - start - 1)) return false;
+  }
+  return end - start === name.length + 2;
+}
+
 /** Where the member or element begins; -1 if there is none. */
 function childAt(bytes: Buffer, start: number, segment: string): number {
   const isObject = bytes[start] === OPEN_OBJECT;
@@ -43,8 +59,7 @@ function childAt(bytes: Buffer, start: number, segment: string): number {
     at = skipSpace(bytes, at + 1);
     if (isObject) {
       const end = endOfValue(bytes, at);
-      const isFound =
-        end - at >= segment.length + 2 && contentOf(bytes.toString('utf8', at, end)) === segment;
+      const isFound = isName(bytes, at, end, segment);
       at = skipSpace(bytes, end);
       if (bytes[at] !== COLON) return -1;
       at = skipSpace(bytes, at + 1);

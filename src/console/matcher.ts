@@ -125,9 +125,14 @@ export class Matcher {
         headers.some((header) => test(header.value) || test(Buffer.from(header.key)));
     if (path.length === 0) return (candidate) => test(candidate[field]);
     const isEquality = operator === ':' && term.pattern === null;
+    const isNumeric = operator !== '~' && term.pattern === null && !term.isQuoted && NUMBER.test(text);
+    const number = Number(text);
     return ({ [field]: bytes }) => {
       const json = bytes && jsonAt(bytes, path);
       if (json === null) return false;
+      // Most comparisons are of short numbers, which need no further checks.
+      if (isNumeric && json.length <= 15 && json.charCodeAt(0) > 0x2c && json.charCodeAt(0) <= 0x39)
+        return holds(operator, Number(json) - number);
       const content = contentOf(json);
       if (operator === '~' || term.pattern !== null) return test(Buffer.from(content));
       if (isEquality && (term.isQuoted || json.startsWith('"'))) return content === text;

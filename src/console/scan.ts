@@ -32,6 +32,7 @@ const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 /** Of one batch at a time; a batch with more is walked again for the rest. */
 const HELD_RECORDS_MAX = 20_000;
 const RECORDS_PER_CLOCK_CHECK = 512;
+const TESTED_BYTES_PER_CLOCK_CHECK = 2048;
 
 export interface ScanOptions {
   readonly isBackward: boolean;
@@ -42,6 +43,8 @@ export interface ScanOptions {
   readonly prefilter?:
     | ((records: Buffer) => ((start: number, end: number, cursor: RecordCursor) => boolean) | null)
     | undefined;
+  /** Drops records before they are yielded, which costs far more than most tests. */
+  readonly mayMatch?: ((record: StoredRecord) => boolean) | undefined;
   /** Checked between batches, to end the scan early. */
   readonly isExhausted: () => boolean;
 }
@@ -105,7 +108,7 @@ async function* scanBatch(
   meter: Meter,
 ): AsyncGenerator<StoredRecord> {
   const { bytes, kind } = batch;
-  const { isBackward, prefilter, showHidden } = options;
+  const { isBackward, mayMatch, prefilter, showHidden } = options;
   const [baseOffset, nextOffset] = [baseOffsetOf(bytes, 0), nextOffsetOf(bytes, 0)];
   const count = Math.max(0, Math.min(nextOffset, range.endOffset) - Math.max(baseOffset, range.startOffset));
   const isShown = showHidden || kind === 'record' || kind === 'open';
@@ -118,12 +121,20 @@ async function* scanBatch(
     if (isCandidate === null) break;
     isPartial = false;
     let held: StoredRecord[] = [];
+    let testedBytes = 0;
     const cursor = new RecordCursor();
     cursor.openPlain(bytes, 0, plain, Number.POSITIVE_INFINITY);
     for (let walked = 1; cursor.next() && cursor.offset < range.endOffset; walked++) {
       if (walked % RECORDS_PER_CLOCK_CHECK === 0 && context.isSliceOver()) await context.pause();
       if (cursor.offset < range.startOffset || !isCandidate(cursor.startAt, cursor.endAt, cursor)) continue;
-      if (held.push(new StoredRecord(range, kind, bytes, cursor)) < HELD_RECORDS_MAX) continue;
+      const record = new StoredRecord(range, kind, bytes, cursor);
+      const isHeld = mayMatch?.(record) ?? true;
+      testedBytes += cursor.endAt - cursor.startAt;
+      if (testedBytes >= TESTED_BYTES_PER_CLOCK_CHECK) {
+        testedBytes = 0;
+        if (context.isSliceOver()) await context.pause();
+      }
+      if (!isHeld || held.push(record) < HELD_RECORDS_MAX) continue;
       isPartial = true;
       if (!isBackward) break;
       held = held.slice(HELD_RECORDS_MAX / 2);

@@ -3,7 +3,7 @@ import { partitionOf } from '../client/partitioner';
 import { Operation } from '../security/authorizer/actions';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
-import { Decoder, HISTORY, hasSchemas } from './decoder';
+import { Decoder, frameOf, HISTORY, hasSchemas } from './decoder';
 import { ConsoleError, codeOf } from './errors';
 import { type Input, isName } from './input';
 import { Matcher } from './matcher';
@@ -22,13 +22,18 @@ const PROBLEMS_MAX = 20;
 
 export interface Filter {
   readonly prefilter?: ScanOptions['prefilter'];
+  readonly mayMatch?: ScanOptions['mayMatch'];
+  /** For records that have passed the other two. */
   matches(record: StoredRecord): boolean | Promise<boolean>;
   problems?(): string[];
 }
 
 export function filterOf(terms: readonly Term[], decoder: Decoder, context: Context): Filter {
   if (terms.length === 0) return { matches: () => true };
-  const matcher = new Matcher(terms, context.nowMs, hasSchemas(context));
+  const isDecoding = hasSchemas(context);
+  const matcher = new Matcher(terms, context.nowMs, isDecoding);
+  const needsDecoding = (record: StoredRecord): boolean =>
+    isDecoding && (frameOf(record, 'value') !== null || frameOf(record, 'key') !== null);
   let undecoded = '';
   const decodeAndMatch = async (record: StoredRecord): Promise<boolean> => {
     const [key, value] = [await decoder.decode(record, 'key'), await decoder.decode(record, 'value')];
@@ -45,7 +50,8 @@ export function filterOf(terms: readonly Term[], decoder: Decoder, context: Cont
   };
   return {
     prefilter: matcher.prefilter,
-    matches: hasSchemas(context) ? decodeAndMatch : (record) => matcher.matches(record),
+    mayMatch: (record) => needsDecoding(record) || matcher.matches(record),
+    matches: (record) => !needsDecoding(record) || decodeAndMatch(record),
     problems: () => [
       ...(undecoded === '' ? [] : [`Some values were searched as bytes: ${undecoded}`]),
       ...(matcher.shortenedTexts === 0
@@ -199,18 +205,20 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
     },
   });
   yield line();
-  let turnEnd = TURN_BYTES;
+  let turnStart = 0;
   let progressMs = monotonic.nowMs() + PROGRESS_INTERVAL_MS;
-  const isExhausted = (): boolean => meter.bytes >= turnEnd;
+  const isExhausted = (): boolean =>
+    meter.bytes >= turnStart + TURN_BYTES || (meter.bytes > turnStart && monotonic.nowMs() >= progressMs);
   while (queue.length > 0 && left > 0 && meter.bytes < BUDGET_BYTES) {
     const range = queue[0]!;
-    turnEnd = meter.bytes + TURN_BYTES;
+    turnStart = meter.bytes;
     try {
       const options = {
         isBackward: true,
         showHidden,
         expected: 1_000,
         prefilter: filter.prefilter,
+        mayMatch: filter.mayMatch,
         isExhausted,
       };
       for await (const record of scan(context, range, options, meter)) {

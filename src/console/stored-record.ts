@@ -11,10 +11,12 @@ export class StoredRecord implements PlainRecord {
   readonly partition: number;
   readonly offset: number;
   readonly timestamp: number;
-  readonly key: Buffer | null;
-  readonly value: Buffer | null;
   readonly headerCount: number;
   readonly #bytes: Buffer;
+  readonly #keyAt: number;
+  readonly #keyLength: number;
+  readonly #valueAt: number;
+  readonly #valueLength: number;
   readonly #headersAt: number;
   #headers: PlainRecord['headers'] | null = null;
 
@@ -39,11 +41,24 @@ export class StoredRecord implements PlainRecord {
     this.partition = partition;
     this.offset = offset;
     this.timestamp = timestamp;
-    this.key = keyLength < 0 || isMarker ? null : bytes.subarray(keyAt, keyAt + keyLength);
-    this.value = valueLength < 0 || isMarker ? null : bytes.subarray(valueAt, valueAt + valueLength);
+    this.#keyAt = keyAt;
+    this.#keyLength = isMarker ? -1 : keyLength;
+    this.#valueAt = valueAt;
+    this.#valueLength = isMarker ? -1 : valueLength;
     this.headerCount = headerCount;
     this.#bytes = bytes;
     this.#headersAt = headersAt;
+  }
+
+  /** Views are made on demand, because a search looks at millions of records and often at one field. */
+  get key(): Buffer | null {
+    return this.#keyLength < 0 ? null : this.#bytes.subarray(this.#keyAt, this.#keyAt + this.#keyLength);
+  }
+
+  get value(): Buffer | null {
+    return this.#valueLength < 0
+      ? null
+      : this.#bytes.subarray(this.#valueAt, this.#valueAt + this.#valueLength);
   }
 
   /** The first `HEADERS_MAX`. */
