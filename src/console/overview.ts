@@ -1,7 +1,9 @@
 /** The cluster as a whole: its brokers, its clients, and what is wrong now. */
+
 import { addressText } from '../../protocol';
 import { gatherEvents, gatherReports, joined } from '../client/reports';
 import { describeTransaction, listTransactions } from '../client/transactions';
+import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { mergeClients } from '../telemetry/merge-clients';
 import type { GroupReport } from '../telemetry/reports';
 import { counted } from '../text/counted';
@@ -76,7 +78,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
         moves.push({ topic, partition, replicas: [...replicas], adding, removing });
     }
   }
-  const own = topics.filter(({ isInternal }) => !isInternal);
+  const own = topics.filter(({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME);
   const groups = joined(groupReports);
   const transactions =
     statuses.missingBrokers.length > 0 && [...brokers.values()].some(({ isUp }) => !isUp)

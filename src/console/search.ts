@@ -1,5 +1,7 @@
 /** Searches topics, and lists the records of one key. */
+
 import { partitionOf } from '../client/partitioner';
+import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
@@ -132,7 +134,7 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
       ? named.map((topic) => topicsByName.get(topic)!)
       : [...topicsByName.values()].filter(
           ({ isInternal, name }) =>
-            !isInternal && name !== '_schemas' && seesTopic(context, name, Operation.read),
+            !isInternal && name !== SCHEMAS_TOPIC_NAME && seesTopic(context, name, Operation.read),
         );
   const indexes = input.partitions();
   const partitions = topics.flatMap(({ name, partitions: all }) =>

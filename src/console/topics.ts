@@ -1,8 +1,10 @@
 /** Lists, describes and changes topics. */
+
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../protocol';
 import { check } from '../client/errors';
 import { gatherReports, joined } from '../client/reports';
 import { alterTopic, createPartitions, createTopic, deleteRecords, deleteTopics } from '../client/topics';
+import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
 import { mergeClients } from '../telemetry/merge-clients';
 import type { Calls, Change, TopicClient, TopicDetail, TopicSummary } from './api';
@@ -28,7 +30,7 @@ export async function listTopics(_input: Input, context: Context): Promise<Calls
     });
     topics.set(name, {
       topic: name,
-      isInternal,
+      isInternal: isInternal || name === SCHEMAS_TOPIC_NAME,
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
       offsetSpan: 0,
@@ -75,7 +77,7 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
   return {
     topic,
     topicId: id,
-    isInternal,
+    isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME,
     partitions: partitions.map(({ index, inSyncReplicas, leaderId, replicas }) => {
       const [, , startOffset = null, endOffset = null, , sizeBytes = null] = logs.get(index) ?? [];
       return {

@@ -1,9 +1,11 @@
 // Long sequences of commands, in this process: one of its own for each would take many seconds.
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import yargs from 'yargs/yargs';
+import { explainCommand, runExplain } from '../../../../src/cli/commands/explain';
 import { groupCommand } from '../../../../src/cli/commands/group';
 import { testCommand } from '../../../../src/cli/commands/test';
 import { topicCommand } from '../../../../src/cli/commands/topic';
@@ -83,6 +85,15 @@ test('`test` sends each command to the admin port, with a token that is not ASCI
   await say('compact', 'prices');
   expect(await say('compact', 'brief')).toMatch(/^Topic brief was not compacted: its cleanup.policy/);
   expect(await say('explain', '--topic', 'prices')).toContain('compacted up to offset 2');
+  const explain = (...args: readonly string[]): Promise<string> =>
+    attempt(
+      (own) => own.command('$0', '', explainCommand, (argv) => runExplain(argv as never)),
+      ...args,
+      '-b',
+      broker.bootstrapServers,
+    );
+  expect(await explain('--topic', 'prices')).toContain('compacted up to offset 2');
+  expect(await explain('--topic', 'prices', '--disk')).toBe('exit 1');
   await say('freeze');
   const frozenMs = broker.test.now();
   await say('advance', '5s');
