@@ -391,7 +391,9 @@ export class RaftMember implements NodeHost<LogEntry> {
     const isMoving = reached !== this.#reached;
     this.#reached = reached;
     this.#stalledTicks = isMoving ? 0 : this.#stalledTicks + 1;
-    if (this.#stalledTicks < IN_FLIGHT_TICKS && this.node.awaitsOnlyResponses) return false;
+    // The node sends a heartbeat only after several ticks, so it gets the last ones of the wait.
+    if (this.#stalledTicks <= IN_FLIGHT_TICKS && this.node.awaitsOnlyResponses)
+      return this.#stalledTicks > IN_FLIGHT_TICKS - state.config.heartbeatTicks;
     if (isMoving) return isBusyTick;
     const pause = Math.min(2 ** Math.floor(this.#stalledTicks / 16), STALLED_TICKS_MAX);
     return this.#stalledTicks % pause === 0;

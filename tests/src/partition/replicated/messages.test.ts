@@ -36,7 +36,7 @@ describe('messages of a partition with three replicas', () => {
     expect(watermarks(cluster)).toEqual([40, 40, 40]);
   });
 
-  test('slow followers are not probed while an append is in flight', () => {
+  test('slow followers are first probed a second after an append', () => {
     const cluster = new PartitionCluster();
     cluster.create();
     const leader = cluster.elected();
@@ -45,10 +45,10 @@ describe('messages of a partition with three replicas', () => {
     cluster.network.isolate(1);
     const before = cluster.network.messageCount;
     const response = cluster.request(leader, textBatch('a=1'));
-    cluster.pass(900);
+    cluster.pass(990);
     expect(cluster.network.messageCount - before).toBe(2);
-    cluster.pass(1_000);
-    expect(cluster.network.messageCount - before).toBeGreaterThan(2);
+    cluster.pass(40);
+    expect(cluster.network.messageCount - before).toBe(4);
     cluster.network.heal();
     cluster.until(() => response.isThere);
     expect(shown(response.value!)).toBe('NONE 0');
