@@ -17,6 +17,13 @@ const COMMANDS = {
       file: 'tests/bench/cluster/cluster.ts',
       about: 'failover, idle cost, catching up, growth, drains',
     },
+    failover: {
+      file: 'tests/bench/cluster/loaded.ts',
+      build: true,
+      options:
+        '--partitions COUNT,COUNT --signals SIGNAL,SIGNAL --rate N --rounds N --before N --after N --against COMMIT',
+      about: 'failover and graceful shutdown with hundreds or thousands of busy partitions',
+    },
     log: { file: 'tests/bench/log/figures.ts', about: 'the storage engine inside a broker' },
     append: { file: 'tests/bench/log/storage-append.ts', about: 'the storage engine alone, on a directory' },
     profile: { file: 'tests/bench/profile.ts', build: true, about: 'where the CPU time goes; needs perf' },

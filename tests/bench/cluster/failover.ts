@@ -59,7 +59,7 @@ export async function untilWhole(cluster: Cluster, isWhole: boolean): Promise<vo
   await waitUntil(description, isReady, { timeoutMs: IN_SYNC_WITHIN_MS });
 }
 
-interface Gap {
+export interface Gap {
   readonly leader_from: number;
   readonly leader_to: number;
   readonly longest_gap_ms: number;
@@ -79,7 +79,7 @@ export async function gapsAround(
 }
 
 /** NaN without values, which meets no bound. */
-const highest = (values: readonly number[]): number =>
+export const highest = (values: readonly number[]): number =>
   values.length === 0 ? Number.NaN : values.reduce((one, other) => Math.max(one, other));
 
 /** The gaps after one kind of fault, over all rounds. */

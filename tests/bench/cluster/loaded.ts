@@ -1,0 +1,139 @@
+/**
+ * Measures failover while every partition is written to. Three brokers hold three replicas of each partition, and each
+ * partition has a producer with its own connection. Every round starts a new cluster.
+ *
+ *   npm run bench -- failover [--partitions 300,3000] [--signals KILL,TERM] [--rate 6000] [--rounds 3]
+ *     [--before 5] [--after 3] [--against COMMIT]
+ *
+ * `--before` and `--after` are the seconds of load around the signal; by default `--after` grows with the partitions.
+ * `--against` also takes the path of a built `pyralog.js`, and alternates between the two builds.
+ */
+import { buildOf } from '../../support/earlier-build';
+import { median } from '../../support/statistics';
+import { commandArgs, Nodes, PROGRAM, runProgram, UsageError } from '../brokers';
+import { figure } from '../figure';
+import { buildGenerator, report } from '../generator';
+import { clusterAt } from '../group-load';
+import { busiest, type Gap, highest, makeTopic, untilWhole } from './failover';
+
+const SIGNALS = ['KILL', 'TERM', 'STOP'];
+
+interface Load {
+  readonly partitions: number;
+  readonly signal: string;
+  /** Records per second, over all partitions. */
+  readonly rate: number;
+  readonly beforeSeconds: number;
+  readonly afterSeconds: number;
+}
+
+/** Milliseconds. The first two are of the partitions that the signalled broker led. */
+interface Round {
+  readonly medianMs: number;
+  readonly longestMs: number;
+  /** The longest pause of the median partition that kept its leader. */
+  readonly othersMs: number;
+  /** The longest pause of any partition before the signal. */
+  readonly beforeMs: number;
+}
+
+async function measure(program: string, load: Load): Promise<Round> {
+  const { afterSeconds, beforeSeconds, partitions, rate, signal } = load;
+  const nodes = await Nodes.place('loaded', 3, ['auto.leader.rebalance.enable=false'], 3, program);
+  await nodes.start();
+  const cluster = clusterAt(nodes.addresses);
+  await makeTopic(cluster, 'written', partitions);
+  await untilWhole(cluster, true);
+  const id = await busiest(cluster);
+  await cluster.close();
+  const found = await report(
+    [
+      ...['failover', '--client', 'raw', '--topic', 'written', '--rate', String(rate)],
+      ...['--duration', `${beforeSeconds + afterSeconds}s`, '--at', `${beforeSeconds}s`],
+      `--kill-cmd=kill -${signal} ${nodes.pid(id)}`,
+    ],
+    { addresses: nodes.addresses, pids: [] },
+  );
+  await nodes.end('SIGKILL');
+  await nodes.remove();
+  const gaps = found.partitions as readonly Gap[];
+  // After SIGTERM the broker goes on acknowledging, so the first acknowledgement says nothing.
+  const waitMs = (gap: Gap): number =>
+    signal === 'TERM' ? gap.longest_gap_ms : (gap.first_ack_ms ?? Number.POSITIVE_INFINITY);
+  const moved = gaps.filter((gap) => gap.leader_from === id).map(waitMs);
+  return {
+    medianMs: median(moved),
+    longestMs: highest(moved),
+    othersMs: median(gaps.filter((gap) => gap.leader_from !== id).map((gap) => gap.longest_gap_ms)),
+    beforeMs: found.longest_gap_before_kill_ms as number,
+  };
+}
+
+const COLUMNS: Readonly<Record<keyof Round, string>> = {
+  medianMs: 'median partition',
+  longestMs: 'slowest partition',
+  othersMs: 'pause of the other partitions',
+  beforeMs: 'longest pause before',
+};
+
+/** The median over the rounds, and their range. */
+function cells(rounds: readonly Round[]): string[] {
+  return (Object.keys(COLUMNS) as (keyof Round)[]).map((column) => {
+    const values = rounds.map((round) => round[column]);
+    const range = ` (${figure(Math.min(...values))} to ${figure(Math.max(...values))})`;
+    return `${figure(median(values))} ms${values.length > 1 ? range : ''}`;
+  });
+}
+
+function positive(flag: string, text: string): number {
+  const value = Number(text);
+  if (!Number.isInteger(value) || value < 1)
+    throw new UsageError(`${flag} takes whole numbers above 0, not ${text}`);
+  return value;
+}
+
+function loadsOf({ after, has } = commandArgs()): Load[] {
+  const signals = after('--signals', 'KILL,TERM').split(',');
+  const unknown = signals.find((signal) => !SIGNALS.includes(signal));
+  if (unknown !== undefined) throw new UsageError(`--signals takes ${SIGNALS.join(', ')}, not ${unknown}`);
+  const counts = after('--partitions', '300,3000').split(',');
+  return counts.flatMap((count) => {
+    const partitions = positive('--partitions', count);
+    return signals.map((signal) => ({
+      partitions,
+      signal,
+      rate: positive('--rate', after('--rate', '6000')),
+      beforeSeconds: positive('--before', after('--before', '5')),
+      afterSeconds: has('--after')
+        ? positive('--after', after('--after', ''))
+        : Math.max(3, Math.ceil(partitions / 300)),
+    }));
+  });
+}
+
+async function main(): Promise<number> {
+  const { after } = commandArgs();
+  const loads = loadsOf();
+  const roundCount = positive('--rounds', after('--rounds', '3'));
+  const against = after('--against', '');
+  const builds = new Map([['this build', PROGRAM]]);
+  if (against !== '') builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
+  await buildGenerator();
+  const rows = [['partitions', 'signal', 'build', ...Object.values(COLUMNS)]];
+  for (const load of loads) {
+    const rounds = new Map([...builds.keys()].map((name) => [name, [] as Round[]]));
+    for (let count = 0; count < roundCount; count++) {
+      for (const [name, program] of count % 2 === 0 ? builds : [...builds].reverse()) {
+        const round = await measure(program, load);
+        rounds.get(name)!.push(round);
+        console.error(`${load.partitions} partitions, ${load.signal}, ${name}: ${cells([round]).join(', ')}`);
+      }
+    }
+    for (const [name, all] of rounds) rows.push([String(load.partitions), load.signal, name, ...cells(all)]);
+  }
+  rows.splice(1, 0, ['--:', '---', '---', ...Object.keys(COLUMNS).map(() => '--:')]);
+  for (const row of rows) console.log(`| ${row.join(' | ')} |`);
+  return 0;
+}
+
+runProgram(main);
