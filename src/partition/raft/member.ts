@@ -88,7 +88,7 @@ export class RaftMember implements NodeHost<LogEntry> {
   #stalledTicks = 0;
   /** Ticks since the last proposal. */
   #quietTicks = 0;
-  /** Consecutive proposals that came within `COMMIT_DELAY_MS` of a batch. */
+  /** Consecutive small batches that came within `COMMIT_DELAY_MS` of a batch. */
   #steadyCount = 0;
   #isLeft = false;
   #writtenAtMs = Number.NEGATIVE_INFINITY;
@@ -190,8 +190,9 @@ export class RaftMember implements NodeHost<LogEntry> {
   #planCommit({ bytes, kind }: LogEntry, gapMs: number): void {
     const isAwaited = this.#owner.listener !== null || !this.#context.mayDeferCommits;
     const isSmall = kind === EntryKind.batch && bytes.length <= COMMIT_DELAY_SIZE_BYTES_MAX;
-    this.#steadyCount = gapMs < COMMIT_DELAY_MS ? Math.min(this.#steadyCount + 1, STEADY_COUNT) : 0;
-    const defers = isSmall && this.#steadyCount === STEADY_COUNT && !isAwaited;
+    const isSteady = isSmall && gapMs < COMMIT_DELAY_MS;
+    this.#steadyCount = isSteady ? Math.min(this.#steadyCount + 1, STEADY_COUNT) : 0;
+    const defers = this.#steadyCount === STEADY_COUNT && !isAwaited;
     this.node.deferCommit(defers);
     this.#quietTicks = 0;
     if (defers) this.#context.wake(this);

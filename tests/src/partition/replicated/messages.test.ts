@@ -36,6 +36,13 @@ describe('messages of a partition with three replicas', () => {
     expect(watermarks(cluster)).toEqual([40, 40, 40]);
   });
 
+  test('followers learn the commit of a small batch at once if a large one preceded it', () => {
+    const [cluster] = written();
+    for (const text of [`a=${'x'.repeat(40_000)}`, 'a=1']) cluster.append(cluster.elected(), textBatch(text));
+    cluster.pass(50);
+    expect(watermarks(cluster)).toEqual([42, 42, 42]);
+  });
+
   test('slow followers are first probed a second after an append', () => {
     const cluster = new PartitionCluster();
     cluster.create();
