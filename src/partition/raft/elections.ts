@@ -4,8 +4,11 @@
  */
 import type { RaftMember } from './member';
 
-/** Limit on concurrent elections for partitions in use. With so few, each takes only a few event loop turns. */
-const IN_USE_MAX = 32;
+/**
+ * Limit on concurrent elections for partitions in use. Each step of an election waits for a turn of a busy event loop
+ * or for an fsync, and all running elections share that wait.
+ */
+const IN_USE_MAX = 512;
 /** The limit for all other partitions, so that they leave time for those that are written to. */
 const OTHERS_MAX = 8;
 /** An election that takes longer is waiting for an unresponsive node, and no longer counts toward the limit. */

@@ -17,7 +17,7 @@ const TICK_MS = 20;
 const TICKS_PER_BUSY_TICK = 10;
 /** Limits on the work in one turn of the event loop when a node connects or disconnects. */
 const REPLICAS_PER_TURN = 1_000;
-const CHANGES_PER_TURN = 16;
+const CHANGES_PER_TURN = 128;
 /** The second replica in the assignment gives the first this much time to win; the third waits twice as long. */
 const PRECEDENCE_TICKS = 5;
 /**

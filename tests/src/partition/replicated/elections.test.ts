@@ -1,0 +1,22 @@
+import { textBatch } from '../../../support/fixtures';
+import { PartitionCluster } from '../../../support/partition-cluster';
+
+const PARTITION_COUNT = 150;
+
+test('partitions in use elect their leaders together, and share the journal writes', () => {
+  // Without the fixture's low limit on replicas per turn.
+  const cluster = new PartitionCluster({ registry: { replicasPerTurn: undefined } });
+  const indexes = Array.from({ length: PARTITION_COUNT }, (_, index) => index);
+  for (const index of indexes) cluster.create(index);
+  cluster.pass(1_000);
+  for (const index of indexes) cluster.request(cluster.replica(1, index), textBatch('a=1'));
+  cluster.pass(100);
+  for (const { machine } of cluster.nodes) machine.disk.faults.latencyMs = 2;
+  const { statistics } = cluster.node(2).machine.disk;
+  const writesBefore = statistics.directWrites;
+  cluster.crash(1, 'process');
+  cluster.until(() => cluster.replica(2, PARTITION_COUNT - 1).isReady);
+  expect(statistics.directWrites - writesBefore).toBeLessThan(20);
+  cluster.pass(100);
+  expect(indexes.map((index) => cluster.leader(index)!.leaderEpoch)).toEqual(Array(PARTITION_COUNT).fill(2));
+});
