@@ -139,10 +139,27 @@ function otherVoters<E extends Entry>(raft: Raft<E>): ReplicaId[] {
 }
 
 /** The candidate's log is behind ours, so it cannot win but we may. Random delays keep several such voters apart. */
-function hastenElection<E extends Entry>(raft: Raft<E>): void {
+function hastenElection<E extends Entry>(raft: Raft<E>, { from, lastIndex, lastTerm }: PreVote): void {
   if (raft.role !== 'follower' || raft.leader !== null) return;
+  if (!raft.log.isUpToDate(lastIndex, lastTerm) && isOnlyRival(raft, from)) return campaign(raft, null);
   const soonTicks = raft.electionElapsedTicks + 1 + raft.host.random(3);
   raft.electionTimeoutTicks = Math.min(raft.electionTimeoutTicks, soonTicks);
+}
+
+/** Is `candidate` the only other voter that the host reports as connected? */
+function isOnlyRival<E extends Entry>(raft: Raft<E>, candidate: ReplicaId): boolean {
+  if (raft.membership === null) return false;
+  const connected = otherVoters(raft).filter((id) => raft.host.isConnected(id));
+  return connected.length === 1 && sameReplica(connected[0]!, candidate);
+}
+
+/**
+ * Two pre-candidates that grant each other's request would both become candidates and split the vote. The one with the
+ * higher node id gives up its campaign.
+ */
+function yieldTo<E extends Entry>(raft: Raft<E>, { from, term }: PreVote): void {
+  if (raft.role === 'pre-candidate' && term > raft.term && from.nodeId < raft.self.nodeId)
+    becomeFollower(raft, raft.term, null);
 }
 
 /**
@@ -163,7 +180,7 @@ export function disownLeader<E extends Entry>(raft: Raft<E>, candidate: ReplicaI
 
 /**
  * Responds to any candidate, member or not: a learner may have been promoted without knowing it yet. A
- * pre-vote gets the response that the vote would get, and changes no state.
+ * pre-vote gets the response that the vote would get, and changes neither term nor vote.
  */
 export function respondToVote<E extends Entry>(raft: Raft<E>, message: PreVote | Vote): void {
   const { from } = message;
@@ -181,7 +198,8 @@ export function respondToVote<E extends Entry>(raft: Raft<E>, message: PreVote |
     const response = { kind: 'pre-vote-response', ...result, term } as const;
     if (granted) sendUnbound(raft, response);
     else send(raft, response);
-    if (!granted && isFree) hastenElection(raft);
+    if (granted) yieldTo(raft, message);
+    else if (isFree) hastenElection(raft, message);
     return;
   }
   const response = { kind: 'vote-response', ...result, term: raft.term } as const;
