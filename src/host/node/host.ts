@@ -14,6 +14,7 @@ import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
 import { checkTls, connectSecurely, createSecureServer, type Handshake } from './secure-server';
 import { type ClusterServices, NodeStream, socketReadingInto } from './stream';
+import { nodeTurns } from './turns';
 import { web } from './web';
 
 /** The longest delay of setTimeout. With a longer one Node calls back at once. */
@@ -29,17 +30,18 @@ export const monotonicMs = (): number => performance.now();
 
 export function nodeHost(disk: Disk): Host {
   const monotonic = nodeClock();
+  const turns = nodeTurns(monotonicMs);
   return {
     monotonic,
     brokerTime: { nowMs: () => Date.now(), elapsedMs: monotonicMs, after: monotonic.after },
     random: nodeRandom(),
     disk,
-    network: nodeNetwork(),
+    network: nodeNetwork(turns.onAccepted),
     files: ownersFiles,
     web,
     codecs: nodeCodecs(),
     heapLimitBytes,
-    endOfTurn: (run) => void setImmediate(run),
+    endOfTurn: turns.endOfTurn,
     afterCall: sharedTick(),
   };
 }
@@ -99,7 +101,7 @@ function nodeRandom(): Random {
   };
 }
 
-function nodeNetwork(): Network {
+function nodeNetwork(onAccepted: () => void): Network {
   let nextStreamId = 1;
   const clusterServices: ClusterServices = { smallReads: 0 };
   return {
@@ -120,12 +122,14 @@ function nodeNetwork(): Network {
         );
       };
       const accepted = (socket: Socket): void => {
+        onAccepted();
         const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
         if (handler === null) socket.destroy();
         else stream.startAccepted(handler);
       };
       const shakingHands = (socket: Socket): Handshake | null => {
+        onAccepted();
         const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
         return handler === null ? null : stream.shakeHands(handler);
