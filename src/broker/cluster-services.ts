@@ -52,6 +52,11 @@ const FOUNDERS_WAIT_MS_MAX = 500;
 
 /** Part of the one-second shutdown budget, for each of the two steps here. */
 const FAREWELL_MS_MAX = 250;
+/**
+ * Leadership transfers may exceed that budget while they make progress. With the wait for permits, a stop still ends
+ * within the 10 s after which container runtimes kill a process.
+ */
+const HAND_OVER_MS_MAX = 3_000;
 
 export class ClusterServices {
   readonly link: MetadataLink;
@@ -234,7 +239,8 @@ export class ClusterServices {
       ),
     );
     reassignmentReporter.close();
-    await new Promise<void>((resolve) => this.#leaderships.handOver(FAREWELL_MS_MAX, resolve));
+    const stalledMsMax = FAREWELL_MS_MAX * cluster.links.slowdown;
+    await new Promise<void>((resolve) => this.#leaderships.handOver(stalledMsMax, HAND_OVER_MS_MAX, resolve));
     await new Promise<void>((resolve) => {
       const { id: brokerId, incarnation } = own;
       this.#options.metadata().fence({ brokerId, incarnation }, FAREWELL_MS_MAX, resolve);

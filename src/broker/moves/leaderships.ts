@@ -28,19 +28,29 @@ export class Leaderships {
     this.#timer?.cancel();
   }
 
-  /** `done` when this broker leads no partition that another one could lead, or after `timeoutMs`. */
-  handOver(timeoutMs: number, done: () => void): void {
+  /**
+   * `done` when this broker leads no partition that another one could lead, when no leadership has moved for
+   * `stalledMsMax`, or after `timeoutMs`.
+   */
+  handOver(stalledMsMax: number, timeoutMs: number, done: () => void): void {
     this.close();
     const { clock, registry, transfers } = this.#options;
+    const startMs = clock.nowMs();
+    let movedAtMs = startMs;
     let missing = 1;
-    const timeout = clock.after(timeoutMs, () => {
-      missing = Number.POSITIVE_INFINITY;
-      done();
-    });
-    const over = (): void => {
-      missing--;
-      if (missing > 0) return;
-      timeout.cancel();
+    const check = (): void => {
+      const leftMs = Math.min(movedAtMs + stalledMsMax, startMs + timeoutMs) - clock.nowMs();
+      if (leftMs >= 1) timer = clock.after(leftMs, check);
+      else {
+        missing = Number.POSITIVE_INFINITY;
+        done();
+      }
+    };
+    let timer = clock.after(Math.min(stalledMsMax, timeoutMs), check);
+    const over = (isMoved: boolean): void => {
+      if (isMoved) movedAtMs = clock.nowMs();
+      if (--missing > 0) return;
+      timer.cancel();
       done();
     };
     for (const replica of registry.all()) {
@@ -49,7 +59,8 @@ export class Leaderships {
       missing++;
       transfers.move(replica, successor, timeoutMs, over);
     }
-    over();
+    transfers.hurry();
+    over(false);
   }
 
   /**

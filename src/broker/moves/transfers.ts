@@ -32,6 +32,9 @@ const OTHERS_MAX = 4;
 const PAUSE_MS = 100;
 /** One extra concurrent transfer for this many queued ones, so that thousands take seconds and not minutes. */
 const WAITING_PER_TRANSFER = 250;
+/** A broker that stops has little time: it moves each queue in about this many rounds, with up to this many more at once. */
+const HURRIED_ROUNDS = 8;
+const HURRIED_MAX = 128;
 /** A slower transfer is waiting for an unresponsive node, and no longer counts towards the limit. */
 const SLOW_MS = 100;
 const LOOK_MS = 5;
@@ -49,6 +52,8 @@ export class Transfers {
   readonly #running = new Map<object, { readonly transfer: Transfer; readonly begunMs: number }>();
   /** When the last partition that clients use began to move. */
   #calmMs = 0;
+  #awaitedMax = AWAITED_MAX;
+  #othersMax = OTHERS_MAX;
   #timer: Timer | null = null;
   #isClosed = false;
 
@@ -73,10 +78,18 @@ export class Transfers {
     this.#calmMs = requestedMs;
   }
 
+  /** Raises the limits for transfers in progress, in proportion to those that are queued now. */
+  hurry(): void {
+    const moreFor = ({ length }: readonly Transfer[]): number =>
+      Math.min(HURRIED_MAX, Math.floor(length / HURRIED_ROUNDS));
+    this.#awaitedMax = AWAITED_MAX + moreFor(this.#awaited);
+    this.#othersMax = OTHERS_MAX + moreFor(this.#others);
+  }
+
   /** The leader or the role of `replica` has changed. */
   noteLeadership(replica: object): void {
     const running = this.#running.get(replica);
-    if (running !== undefined && this.#isOver(running.transfer)) this.#begin(this.#awaited, AWAITED_MAX);
+    if (running !== undefined && this.#isOver(running.transfer)) this.#begin(this.#awaited, this.#awaitedMax);
   }
 
   close(): void {
@@ -87,10 +100,10 @@ export class Transfers {
   readonly #look = (): void => {
     this.#timer = null;
     for (const { transfer } of [...this.#running.values()]) this.#isOver(transfer);
-    this.#begin(this.#awaited, AWAITED_MAX);
+    this.#begin(this.#awaited, this.#awaitedMax);
     const waitingCount = this.#others.length;
     if (this.#awaited.length === 0 && this.#clock.nowMs() - this.#calmMs >= PAUSE_MS)
-      this.#begin(this.#others, OTHERS_MAX + Math.floor(waitingCount / WAITING_PER_TRANSFER));
+      this.#begin(this.#others, this.#othersMax + Math.floor(waitingCount / WAITING_PER_TRANSFER));
     if (this.#isClosed || this.#running.size + this.#awaited.length + waitingCount === 0) return;
     this.#timer ??= this.#clock.after(LOOK_MS, this.#look);
   };
