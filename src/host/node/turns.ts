@@ -10,7 +10,7 @@ import type { Host } from '../host';
 
 /** Limits for one turn. Replication and heartbeats wait for its end. */
 export const ACCEPTS_PER_TURN = 64;
-export const ACCEPTING_MS_MAX = 10;
+export const ACCEPTING_MS_MAX = 50;
 
 export interface Turns extends Pick<Host, 'endOfTurn'> {
   /** A listener has accepted a connection, and others may be waiting behind it. */
@@ -25,6 +25,8 @@ export function nodeTurns(nowMs: () => number): Turns {
   let checkedCount = 0;
 
   const afterIteration = (): void => {
+    // The first iteration also does the usual work of a turn, which alone may exceed the limit on a busy broker.
+    if (checkedCount === 0) beganMs = nowMs();
     const mayHaveMore = acceptedCount > checkedCount;
     checkedCount = acceptedCount;
     if (mayHaveMore && acceptedCount < ACCEPTS_PER_TURN && nowMs() - beganMs < ACCEPTING_MS_MAX) {
@@ -43,7 +45,6 @@ export function nodeTurns(nowMs: () => number): Turns {
     onAccepted() {
       if (held === null) {
         held = [];
-        beganMs = nowMs();
         acceptedCount = checkedCount = 0;
         setImmediate(afterIteration);
       }

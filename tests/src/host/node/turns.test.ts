@@ -33,7 +33,8 @@ describe('a turn of the event loop', () => {
   // One more connection arrives in the iteration that ends the turn.
   test('ends although connections keep arriving', async () => {
     expect(await acceptedInTurn(1_000, 0)).toBe(ACCEPTS_PER_TURN + 1);
-    expect(await acceptedInTurn(1_000, ACCEPTING_MS_MAX / 5)).toBe(5 + 1);
+    // The time counts from the end of the first iteration, by which two connections have arrived.
+    expect(await acceptedInTurn(1_000, ACCEPTING_MS_MAX / 5)).toBe(2 + 5 + 1);
   });
 
   test('runs the callbacks that it held back in order, before later ones', async () => {
