@@ -46,14 +46,10 @@ async function measure(program: string, load: Load): Promise<Round> {
   await untilWhole(cluster, true);
   const id = await busiest(cluster);
   await cluster.close();
-  const found = await report(
-    [
-      ...['failover', '--client', 'raw', '--topic', 'written', '--rate', String(rate)],
-      ...['--duration', `${beforeSeconds + afterSeconds}s`, '--at', `${beforeSeconds}s`],
-      `--kill-cmd=kill -${signal} ${nodes.pid(id)}`,
-    ],
-    { addresses: nodes.addresses, pids: [] },
-  );
+  const writes = ['failover', '--client', 'raw', '--topic', 'written', '--rate', String(rate)];
+  const times = ['--duration', `${beforeSeconds + afterSeconds}s`, '--at', `${beforeSeconds}s`];
+  const args = [...writes, ...times, `--kill-cmd=kill -${signal} ${nodes.pid(id)}`];
+  const found = await report(args, { addresses: nodes.addresses, pids: [] });
   await nodes.end('SIGKILL');
   await nodes.remove();
   const gaps = found.partitions as readonly Gap[];
