@@ -90,7 +90,7 @@ export const ownKeys = [
   ['max.share.state.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.topic.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
   ['max.transaction.memory.bytes', 'LONG', '-1', '[-1,...]', 'cluster-wide'],
-  ['disk.blocking.ms', 'INT', '0', '[0,...]', 'read-only'],
+  ['disk.blocking.ms', 'INT', '1', '[0,...]', 'read-only'],
   ['journal.file.bytes', 'INT', '67108864', '[1048576,...]', 'read-only'],
   ['journal.bypass.bytes', 'INT', '102400', '[4096,...]', 'read-only'],
   ['journal.lazy.bytes', 'INT', '16777216', '[1048576,...]', 'read-only'],

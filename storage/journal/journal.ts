@@ -25,6 +25,14 @@ export const JOURNAL_FILES_MAX = 8;
 /** With this many files in use, a checkpoint starts: often enough to bound replay, rarely enough to be cheap. */
 const CHECKPOINT_FILES = 4;
 
+/**
+ * Writes block only while they have at most this many records on average. With more, the event loop is better used
+ * for reading the next requests.
+ */
+const BLOCKING_RECORDS_MAX = 16;
+/** Weight of the latest write in that average. */
+const LATEST_SHARE = 1 / 16;
+
 export const journalPath = (number: number): string => `journal-${number}`;
 
 interface JournalFile {
@@ -98,6 +106,7 @@ export class Journal {
   #busyCount = 0;
   /** Size of the largest recent write. */
   #writeSizeBytes = 0;
+  #meanRecordCount = 0;
   #isFilling = false;
   /** Zero-filling is waiting for space. */
   #isParked = false;
@@ -172,7 +181,8 @@ export class Journal {
    * `done` is called when the bytes are on stable storage, never after a failure. One at a time, unless
    * `takesBeside` said that another write can begin.
    *
-   * @param blocking  See `DiskFile.write`. A write that has to wait for a file or for space does not block.
+   * @param blocking  See `DiskFile.write`. A write that has to wait for a file or for space does not block, nor do
+   * the writes of many clients.
    */
   write(write: JournalBytes, done: () => void, blocking?: BlockingLimit): void {
     assert(this.#waiting === null);
@@ -213,7 +223,9 @@ export class Journal {
       // There may now be no write in flight that zero-filling would delay.
       if (this.#current.filledSizeBytes < this.#fileSizeBytes) this.#prepare();
     };
-    this.#put(this.#current.file!, this.#position, write.memory, written, blocking);
+    this.#meanRecordCount += (write.recordCount - this.#meanRecordCount) * LATEST_SHARE;
+    const isQuiet = this.#meanRecordCount <= BLOCKING_RECORDS_MAX;
+    this.#put(this.#current.file!, this.#position, write.memory, written, isQuiet ? blocking : undefined);
     this.#position += sizeBytes;
     this.#previous = { generation: this.#current.generation, end: this.#position };
     this.#current.lastSequence = this.#sequence;

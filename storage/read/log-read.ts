@@ -29,6 +29,9 @@ const READ_SIZE_BYTES_MIN = 4096;
 /** Limit of a read while unsent responses use all memory that is allowed for them. */
 const SHORT_SIZE_BYTES = 262_144;
 
+/** Larger reads use the thread pool, where the copy runs beside the sending of the previous response. */
+const BLOCKING_SIZE_BYTES_MAX = 524_288;
+
 /** A finished read of a data file: `sizeBytes` from `from` on. The file can be read up to `end`. */
 interface DataRead {
   readonly from: Border;
@@ -491,7 +494,8 @@ export class LogFileReader implements LogReader {
     into: Buffer,
     done: (error: Error | null) => void,
   ): void {
-    const isCached = segment.checked.has(position, position + into.length, this.#owner.nowMs());
+    const isSmall = into.length <= BLOCKING_SIZE_BYTES_MAX;
+    const mayBlock = isSmall && segment.checked.has(position, position + into.length, this.#owner.nowMs());
     this.files.use(segment.dataPath, false, (openError, file) => {
       if (openError !== null) return done(readFailure(openError));
       const read: Done<number> = (error, sizeBytes) => {
@@ -502,7 +506,7 @@ export class LogFileReader implements LogReader {
         // Only after `done`, which may read more: closing must wait until all reads have finished.
         this.files.done(segment.dataPath);
       };
-      file.read(position, into, read, isCached ? this.#blocking : undefined);
+      file.read(position, into, read, mayBlock ? this.#blocking : undefined);
     });
   }
 

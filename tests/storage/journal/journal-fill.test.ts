@@ -1,5 +1,6 @@
 // A small journal write beside a large piece of zeros would wait for it, so the pieces have the size of the
 // journal writes.
+import { BlockingLimit } from '../../../storage/disk/blocking';
 import type { Disk, DiskFile } from '../../../storage/disk/disk';
 import { MemoryDisk } from '../../../storage/disk/disk-memory';
 import { Journal } from '../../../storage/journal/journal';
@@ -14,6 +15,7 @@ interface Bench {
   readonly pieces: number[];
   filledSizeBytes: number;
   writeCount: number;
+  lastMayBlock: boolean;
 }
 
 function bench(): Bench {
@@ -27,10 +29,12 @@ function bench(): Bench {
     open(path, options, (error, file: DiskFile) => {
       if (path === 'journal-0') {
         const write = file.write.bind(file);
-        file.write = (position, buffers, written) => {
+        file.write = (position, buffers, written, blocking) => {
           const [bytes] = buffers;
-          if (bytes![0] !== 0) at.writeCount++;
-          else {
+          if (bytes![0] !== 0) {
+            at.writeCount++;
+            at.lastMayBlock = blocking !== undefined;
+          } else {
             at.pieces.push(bytes!.length);
             at.filledSizeBytes = position + bytes!.length;
           }
@@ -83,3 +87,21 @@ test.each([
     expect([...new Set(at.pieces)]).toEqual(pieces);
   },
 );
+
+test('writes may block while they hold few records on average', () => {
+  const at = bench();
+  const blocking = new BlockingLimit(1);
+  const mayBlockAfter = (writeCount: number, recordCount: number): boolean => {
+    for (let count = 0; count < writeCount; count++) {
+      const bytes = { memory: Buffer.alloc(4096), usedSizeBytes: 64, recordCount, flags: 0 };
+      at.journal.write(bytes, () => {}, blocking);
+      at.queue.settle();
+    }
+    return at.lastMayBlock;
+  };
+
+  expect(mayBlockAfter(20, 1)).toBe(true);
+  expect(mayBlockAfter(1, 64)).toBe(true);
+  expect(mayBlockAfter(10, 64)).toBe(false);
+  expect(mayBlockAfter(30, 1)).toBe(true);
+});
