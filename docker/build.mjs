@@ -98,8 +98,11 @@ function licensesOf(inputs) {
   const folders = new Set(inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []));
   const texts = [...folders].sort().map((folder) => {
     const read = (name) => readFileSync(join(root, folder, name), 'utf8');
-    const { name, version } = JSON.parse(read('package.json'));
+    const { license, name, version } = JSON.parse(read('package.json'));
     const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e/i.test(each));
+    // Some parts of the AWS SDK lack the file that its other parts have.
+    if (file === undefined && name.startsWith('@aws-sdk/'))
+      return `${name} ${version}\n\n${license}; see @aws-sdk/client-s3\n`;
     const text =
       file === undefined ? noticesOf(inputs.filter((input) => input.startsWith(folder))) : read(file);
     if (text === '') throw new Error(`${name} has no license file or notice, so it cannot be bundled`);

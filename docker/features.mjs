@@ -15,6 +15,8 @@ const APIS = 'src/apis/apis.ts';
 const STANDALONE = 'src/standalone/standalone.ts';
 const CONSOLE = 'src/console/console.ts';
 const KAFKA_DIR = 'src/kafka-dir/bundle/kafka-dir.ts';
+const MIRROR = 'src/mirror/mirror.ts';
+const S3 = 'src/object-store/s3.ts';
 const BROKER = 'src/cli/start/start.ts';
 
 /** Where an import of a project file leads, relative to the root; null for other imports. */
@@ -34,7 +36,7 @@ const linkFeatures = (root, features) => ({
   setup({ onLoad, onResolve }) {
     // Only these names can lead to a feature; a callback for every import would slow the build.
     onResolve(
-      { filter: /^\..*\/(?:apis|console|standalone|kafka-dir|avro|protobuf|json-schema|index)$/ },
+      { filter: /^\..*\/(?:apis|console|standalone|kafka-dir|mirror|s3|avro|protobuf|json-schema|index)$/ },
       (request) => {
         const source = sourceOf(root, request);
         if (!features.has(source) || request.kind === 'entry-point') return null;
@@ -102,7 +104,7 @@ async function buildFeature(name, entry, isBorrowed, options) {
 
 /** The source files of the broker, without those of features. */
 async function modulesOfBroker(root) {
-  const empty = [APIS, CONSOLE, STANDALONE, KAFKA_DIR, ...Object.values(FORMATS)].map((entry) => [
+  const empty = [APIS, CONSOLE, STANDALONE, KAFKA_DIR, MIRROR, ...Object.values(FORMATS)].map((entry) => [
     entry,
     { name: '', borrowed: [] },
   ]);
@@ -136,6 +138,17 @@ export async function buildFeatures(shared) {
     await buildFeature('standalone', STANDALONE, (file) => ofBroker.has(file), options),
   );
   features.set(CONSOLE, await buildFeature('console', CONSOLE, (file) => ofBroker.has(file), options));
+  features.set(MIRROR, await buildFeature('mirror', MIRROR, (file) => ofBroker.has(file), options));
+  features.set(
+    S3,
+    await buildFeature('s3', S3, () => false, {
+      ...options,
+      minify: true,
+      keepNames: true,
+      sourcemap: false,
+      mainFields: ['module', 'main'],
+    }),
+  );
   features.set(KAFKA_DIR, await buildFeature('kafka-dir', KAFKA_DIR, (file) => ofBroker.has(file), options));
   const results = [...features.values()].map(({ result }) => result);
   return { plugin, results: [...results, await buildPage(shared)] };

@@ -35,6 +35,8 @@ const clientCommands: readonly (readonly [name: string, describe: string])[] = [
   ['explain', 'Say why a group, topic or transaction is in its state, or what uses the disks'],
   ['health', 'Check a broker: exit with 0 if it is healthy, otherwise with 1'],
   ['certificates [directory]', 'Create a test CA, and certificates for the broker and its clients'],
+  ['clone <topic...>', 'Copy topics of any Kafka broker into a folder, for --seed'],
+  ['mirror', 'Follow a Kafka cluster with the same offsets, and take over from it'],
   ['log', 'Print or verify the data directory of a stopped broker'],
   ['stray', 'List, restore or drop the logs that a broker has set aside'],
   ['import <dir...>', "Import Apache Kafka's log directories, with the same offsets"],

@@ -5,6 +5,7 @@
 import { runSuites } from '../runner';
 import { debeziumImportSuite } from './debezium-suite';
 import { importSuite } from './import-suite';
+import { debeziumMirrorSuite, mirrorSuite } from './mirror-suite';
 
 runSuites(
   [
@@ -12,6 +13,8 @@ runSuites(
     importSuite('import-3.9', { jars: 'kafka-3.9' }),
     importSuite('import-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
     debeziumImportSuite,
+    mirrorSuite,
+    debeziumMirrorSuite,
   ],
   process.argv.slice(2),
 );

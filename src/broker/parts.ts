@@ -11,6 +11,7 @@ import {
 } from '../config/broker-config';
 import { ResourceType } from '../config/config-entry';
 import { IN_PROCESS_LISTENER, inProcessEndpoint } from '../config/in-process-listener';
+import { MIRROR_RESOURCE_TYPE } from '../config/mirror-config';
 import { resolveTopicConfig } from '../config/topic-config';
 import { joinTransaction } from '../coordinator/transaction/joining';
 import { FetchSessions, sessionPartitionsMax } from '../handlers/fetch/fetch-sessions';
@@ -45,6 +46,7 @@ import { LogRuntime } from '../replicated/runtime';
 import { SchemaLog } from '../schema-log/schema-log';
 import type { AclSet, Authorizer } from '../security/authorizer/authorizer';
 import type { ListenerSecurity } from '../security/listeners/listener-security';
+import { brokerCaller } from '../security/principal';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { DelegationTokens } from '../security/sasl/delegation-tokens';
 import type { ScramCredential, ScramMechanism } from '../security/sasl/scram';
@@ -65,6 +67,7 @@ import { HostedTopics } from './hosted-topics';
 import { InProcessClients } from './in-process-clients';
 import { leaderRecorder } from './leader-events';
 import { LinkAccess } from './link-access';
+import { LazyMirrors } from './mirrors';
 import { clientQuotas } from './quotas';
 import { endHere, RemoteHighWatermarks } from './remote-high-watermarks';
 import { guardMetadataLog, whenWitnessed } from './restored-controller';
@@ -125,6 +128,12 @@ export class BrokerParts {
   /** null: a single broker, without other copies to repair from. */
   readonly #scrubber: Scrubber | null;
   readonly #coordinators: Coordinators;
+  readonly #mirrors = new LazyMirrors(() => ({
+    services: this.services,
+    logger: this.#options.levels.named('broker'),
+    replicaOf: (topicId, index) => this.#registry.get(topicId, index),
+    connect: (nodeId, stream) => this.inProcessClients.connect(nodeId, stream, brokerCaller),
+  }));
   #machine: MetadataMachine | null = null;
   #metadata: BrokerMetadata | null = null;
   #snapshots: Snapshots | null = null;
@@ -343,6 +352,7 @@ export class BrokerParts {
     this.#tokenSweep.start();
     this.#cleaner.start();
     this.#scrubber?.start();
+    this.#mirrors.update();
   }
 
   /**
@@ -520,6 +530,7 @@ export class BrokerParts {
 
   /** Transfers the leaderships of this broker, while it still serves its clients. */
   async leave(): Promise<void> {
+    this.#mirrors.close();
     const generations = this.#generations;
     await Promise.all([
       this.#clusterServices?.leave(),
@@ -541,6 +552,7 @@ export class BrokerParts {
     this.#tokenSweep.close();
     this.#cleaner.close();
     this.#scrubber?.close();
+    this.#mirrors.close();
     this.services.schemaLog.close();
     this.#metadata?.close();
     this.#coordinators.close();
@@ -570,6 +582,9 @@ export class BrokerParts {
     if (!this.#isFollowing) return;
     if (delta.configuredTypes.has(ResourceType.broker)) this.#applyChangedBrokerSettings();
     this.#topics.onImage(delta);
+    // A mirror changes the metadata itself, which it must not do inside a commit.
+    if (delta.configuredTypes.has(MIRROR_RESOURCE_TYPE))
+      this.#options.host.endOfTurn(() => this.#mirrors.update());
   }
 
   /** After the loss of its disk, a broker has listened with the TLS settings of its file, which may trust a removed CA. */
@@ -650,6 +665,7 @@ export class BrokerParts {
       transactions,
       shareStates,
       shares,
+      mirrors: this.#mirrors,
       schemaLog: new SchemaLog({
         clock: host.monotonic,
         partitions: this.#registry,

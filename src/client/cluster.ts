@@ -8,7 +8,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../protocol';
-import { type Address, ClientConnection, type ConnectionOptions } from './connection';
+import { type Address, ClientConnection, type ConnectionOptions, realClock } from './connection';
 import { BrokerConnectionError, check, ResponseError } from './errors';
 
 export interface TopicPartition {
@@ -187,6 +187,11 @@ export class Cluster {
     return this.describe(topics);
   }
 
+  /** Prefers another broker from now on, since an isolated one has stale metadata. */
+  rotate(): void {
+    this.#refusals++;
+  }
+
   forget(): void {
     this.#view = null;
   }
@@ -267,7 +272,8 @@ export class Cluster {
     operation: () => Promise<T>,
     retriesUnknownTopics: () => boolean = () => false,
   ): Promise<T> {
-    const deadlineMs = performance.now() + this.#options.timeoutMs;
+    const { clock = realClock } = this.#options;
+    const deadlineMs = clock.nowMs() + this.#options.timeoutMs;
     for (let pauseMs = RETRY_PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, RETRY_PAUSE_MS_MAX)) {
       try {
         return await operation();
@@ -280,8 +286,8 @@ export class Cluster {
             (retriesUnknownTopics() || error.code !== 'UNKNOWN_TOPIC_OR_PARTITION'));
         if (!mayHelp) throw error;
         this.#refusals++;
-        if (performance.now() + pauseMs > deadlineMs) throw error;
-        await pause(pauseMs);
+        if (clock.nowMs() + pauseMs > deadlineMs) throw error;
+        await new Promise<void>((resolve) => clock.after(pauseMs, resolve));
       }
     }
   }

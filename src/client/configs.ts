@@ -19,7 +19,8 @@ export const ResourceType = {
 } as const;
 
 export interface Resource {
-  readonly type: (typeof ResourceType)[keyof typeof ResourceType];
+  /** A `ResourceType`, or the type of mirrors. */
+  readonly type: number;
   /** '' for the defaults of all brokers. */
   readonly name: string;
 }
@@ -148,7 +149,7 @@ const nouns: Readonly<Record<number, string>> = {
 };
 
 const aboutOf = ({ name, type }: { readonly type: number; readonly name: string }): string =>
-  `${nouns[type]} ${name}`.trimEnd();
+  `${nouns[type] ?? 'Mirror'} ${name}`.trimEnd();
 
 type Connection = Awaited<ReturnType<Cluster['any']>>;
 

@@ -1,6 +1,5 @@
 /** A client's connection to one broker. It negotiates versions; responses arrive in request order. */
 import { connect, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
@@ -15,6 +14,7 @@ import {
   responseHeaderVersion,
   type ValueOf,
 } from '../../protocol';
+import type { MonotonicClock } from '../host/host';
 import { version } from '../version';
 import { AuthenticationError, BrokerConnectionError } from './errors';
 
@@ -24,13 +24,30 @@ export interface Address {
 }
 
 /** The socket operations that a connection uses. */
-export interface ClientSocket extends Duplex {
+export interface ClientSocket {
+  on(event: 'data', listener: (chunk: Buffer) => void): unknown;
+  on(event: 'error', listener: (error: Error) => void): unknown;
+  on(event: 'close', listener: () => void): unknown;
+  write(part: Uint8Array, written?: (error?: Error | null) => void): unknown;
+  cork(): void;
+  uncork(): void;
+  destroy(): unknown;
   setNoDelay(isOn: boolean): unknown;
   /** Closes when everything is sent. */
   destroySoon(): void;
 }
 
+export const realClock: MonotonicClock = {
+  nowMs: () => performance.now(),
+  after(delayMs, run) {
+    const timer = setTimeout(run, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
 export interface ConnectionOptions {
+  /** For timeouts and pauses; by default `realClock`. */
+  readonly clock?: MonotonicClock;
   readonly clientId: string;
   /** Timeout for connecting, and for a response unless the request allows more. */
   readonly timeoutMs: number;
@@ -201,14 +218,14 @@ export class ClientConnection {
         reject(this.#failure);
         return;
       }
-      const timer = setTimeout(() => {
+      const timer = (this.#options.clock ?? realClock).after(timeoutMs, () => {
         const api = request.name.replace(/Request$/, '');
         // Responses arrive in order, so later requests would wait behind this one.
         this.#fail('TIMED_OUT', `no response to ${api} within ${timeoutMs} ms`);
-      }, timeoutMs);
+      });
       this.#waiting.set(correlationId, {
         take: (frame) => {
-          clearTimeout(timer);
+          timer.cancel();
           try {
             // An ApiVersions response may have an older format, which its first two bytes show; its header is
             // the same in all versions.
@@ -220,7 +237,7 @@ export class ClientConnection {
           }
         },
         fail: (error) => {
-          clearTimeout(timer);
+          timer.cancel();
           reject(error);
         },
       });

@@ -14,11 +14,18 @@ export class InProcessSocket extends Duplex {
   #isPaused = false;
   #isEnded = false;
 
-  /** @param connect  Hands the stream to a broker. null: the broker rejects it. */
+  #defer: (run: () => void) => unknown = (run) => setImmediate(run);
+
+  /**
+   * @param connect  Hands the stream to a broker. null: the broker rejects it.
+   * @param defer  Runs a function in a later turn of the event loop.
+   */
   static async open(
     connect: (stream: Stream) => Promise<StreamHandler> | StreamHandler | null,
+    defer?: (run: () => void) => void,
   ): Promise<InProcessSocket> {
     const socket = new InProcessSocket();
+    if (defer !== undefined) socket.#defer = defer;
     socket.#handler = await connect(socket.#brokerSide());
     if (socket.#handler !== null && !socket.destroyed) return socket;
     socket.#handler?.onClose(null);
@@ -33,7 +40,7 @@ export class InProcessSocket extends Duplex {
       write: (buffers, written) => {
         // Copied, because the broker reuses the buffers after `written`.
         if (!this.#isEnded) this.push(Buffer.concat(buffers));
-        setImmediate(written);
+        this.#defer(written);
       },
       pauseReading: () => {
         this.#isPaused = true;
@@ -41,7 +48,7 @@ export class InProcessSocket extends Duplex {
       resumeReading: () => {
         this.#isPaused = false;
         // Like a socket, never calls the handler from within one of its own calls.
-        setImmediate(() => this.#deliver());
+        this.#defer(() => this.#deliver());
       },
       end: () => {
         this.#isEnded = true;

@@ -51,7 +51,7 @@ export async function clientSecurity(
 
 // The code for keys and passwords is loaded on demand, since it would slow the start of all other clients.
 
-async function tlsOf(settings: ClientSettings): Promise<TlsSettings> {
+export async function tlsOf(settings: ClientSettings): Promise<TlsSettings> {
   const { readClientTls } = await import('../security/tls/client-settings');
   try {
     return readClientTls(settings, { read: (path) => readFileSync(path) });
@@ -79,7 +79,11 @@ const loginWith =
     await logIn(connection, login, randomOctets(NONCE_BYTES).toString('base64url'));
   };
 
-function saslOf(settings: ClientSettings, jaasFile: string | null, account: Account | null): SaslLogin {
+export function saslOf(
+  settings: ClientSettings,
+  jaasFile: string | null,
+  account: Account | null,
+): SaslLogin {
   const mechanism = settings.get('sasl.mechanism');
   if (mechanism === undefined)
     throw new ClientSecurityError(

@@ -5,6 +5,7 @@ import type { BrokerConfig } from './broker-config';
 import { brokerSynonyms } from './broker-synonyms';
 import { type ConfigEntry, ConfigSource, type ConfigSynonym } from './config-entry';
 import { booleanValue, checkValue, configTypeCode, integerValue, listElements, shownValue } from './keys';
+import { MIRROR_NAME, mirrorTopicKeys } from './mirror-config';
 import {
   checkSchemaValidation,
   type PartValidation,
@@ -48,6 +49,8 @@ export interface TopicConfig {
   readonly maxDecompressedBatchSizeBytes: number;
   /** null if neither keys nor values are validated against schemas. */
   readonly schemaValidation: readonly PartValidation[] | null;
+  /** The mirror that alone writes the topic, or null. */
+  readonly mirrorName: string | null;
 }
 
 function effectiveValue(key: TopicKey, overrides: ReadonlyMap<string, string>, broker: BrokerConfig): string {
@@ -101,6 +104,7 @@ export function resolveTopicConfig(
     maxDecompressedSizeBytes: integer('max.decompressed.message.bytes'),
     maxDecompressedBatchSizeBytes: broker.maxDecompressedBatchSizeBytes,
     schemaValidation: resolveSchemaValidation(overrides),
+    mirrorName: overrides.get(MIRROR_NAME) ?? null,
   };
 }
 
@@ -179,7 +183,10 @@ export function topicDescriber(
   return (overrides) =>
     overrides.size === 0
       ? inherited
-      : [...topicKeys, ...schemaValidationKeys.filter(({ name }) => overrides.has(name))].map((key, at) =>
+      : [
+          ...topicKeys,
+          ...[...schemaValidationKeys, ...mirrorTopicKeys].filter(({ name }) => overrides.has(name)),
+        ].map((key, at) =>
           overrides.has(key.name) ? entryOf(key, overrides, broker, form) : inherited[at]!,
         );
 }

@@ -4,6 +4,7 @@
  */
 
 import type { ConfigKey } from './keys';
+import { mirrorTopicKeys } from './mirror-config';
 import { schemaValidationKeys } from './schema-validation';
 
 export interface TopicKey extends ConfigKey {
@@ -382,5 +383,5 @@ export const topicKeys: readonly TopicKey[] = rows.map(
 );
 
 export const topicKeyByName: ReadonlyMap<string, TopicKey> = new Map(
-  [...topicKeys, ...schemaValidationKeys].map((key) => [key.name, key]),
+  [...topicKeys, ...schemaValidationKeys, ...mirrorTopicKeys].map((key) => [key.name, key]),
 );

@@ -11,6 +11,7 @@ import {
 import type { PlainRecord } from '../../protocol/batch';
 import { decodeMembership, renderMembership } from '../../raft';
 import { EntryKind, type LogEntry } from '../../storage';
+import { mirrorSecretKeys } from '../config/mirror-config';
 import { METADATA_TOPIC_NAME } from '../metadata/topic-names';
 import { decodeLogStart } from '../partition/log/recovery';
 import { decodeProducerExpiry } from '../partition/producers/producer-snapshot';
@@ -39,6 +40,12 @@ const decoders: ReadonlyMap<string, Decode> = new Map<string, Decode>([
     (_key, value) => {
       if (value === null) return null;
       const record = decodeMetadataRecord(value);
+      if (
+        record.name === 'ConfigRecord' &&
+        mirrorSecretKeys.includes(record.value.name) &&
+        record.value.value !== null
+      )
+        return { name: record.name, key: null, value: { ...record.value, value: 'hidden' } };
       const isSecret = record.name === 'UserScramCredentialRecord';
       return { name: record.name, key: null, value: isSecret ? withoutSecrets(record.value) : record.value };
     },

@@ -9,6 +9,7 @@ import { describeClientMetrics } from '../config/client-metrics-config';
 import { type ConfigEntry, ResourceType } from '../config/config-entry';
 import { describeGroup } from '../config/group-config';
 import { MemoryLimit } from '../config/memory-limits';
+import { describeMirror, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../config/mirror-config';
 import { topicDescriber } from '../config/topic-config';
 import { clipped } from '../metadata/api-error';
 import { configsOf } from '../metadata/image';
@@ -21,7 +22,7 @@ type Response = InputOf<typeof DescribeConfigsResponse>;
 type Result = Response['results'][number];
 type Resource = DescribeConfigsRequest['resources'][number];
 
-const resourceTypes: readonly number[] = Object.values(ResourceType);
+const resourceTypes: readonly number[] = [...Object.values(ResourceType), MIRROR_RESOURCE_TYPE];
 
 /**
  * DescribeConfigs: v1-4.
@@ -118,6 +119,12 @@ function entriesOf(resource: Resource, source: Source): readonly ConfigEntry[] |
     case ResourceType.broker:
       if (resourceName === '') return describeAllBrokers(overrides, withDocumentation);
       return notThisBroker(resource, config.nodeId) ?? ofBroker;
+    case MIRROR_RESOURCE_TYPE: {
+      if (resourceName !== '')
+        return describeMirror([...overrides, ...(broker.mirrors?.statusOf(resourceName) ?? [])]);
+      const mirrors = [...metadata.image.resources.values()].filter(({ type }) => type === resourceType);
+      return describeMirror(mirrors.map(({ configs, name }) => [name, configs.get(MIRROR_STATE)!]));
+    }
     case ResourceType.brokerLogger:
       return notThisBroker(resource, config.nodeId) ?? describeLoggers(logLevels);
     case ResourceType.clientMetrics:

@@ -64,6 +64,8 @@ export interface BrokerServices {
   readonly shareStates: ShareStates;
   readonly shares: SharePartitions;
   readonly schemaLog: SchemaLog;
+  /** What this broker reports about a mirror, as the names and values of read-only settings. */
+  readonly mirrors?: { statusOf(name: string): Iterable<readonly [string, string]> };
   readonly fetchSessions: FetchSessions;
   readonly clientMetrics: ClientMetrics;
   readonly logger: Logger;

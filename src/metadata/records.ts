@@ -5,6 +5,7 @@ import {
   type MetadataRecord as KafkaRecord,
 } from '../../protocol';
 import { ResourceType } from '../config/config-entry';
+import { MIRROR_RESOURCE_TYPE } from '../config/mirror-config';
 import { entityOf, namesOf, type QuotaEntity } from '../quotas/entity';
 import type { DelegationToken } from '../security/sasl/delegation-token';
 import { type ScramCredential, type ScramMechanism, scramMechanisms } from '../security/sasl/scram';
@@ -97,6 +98,7 @@ const configuredTypes: readonly number[] = [
   ResourceType.broker,
   ResourceType.clientMetrics,
   ResourceType.group,
+  MIRROR_RESOURCE_TYPE,
 ];
 
 /** Indexed by Kafka's SecurityProtocol id. */

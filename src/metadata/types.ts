@@ -165,6 +165,8 @@ export interface CreatableTopic {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[];
   /** Chosen by the broker that the client asked, so that a retry recognises its own topic. */
   readonly topicId?: string;
+  /** The request is a mirror's, not a client's. */
+  readonly isOfMirror?: boolean;
 }
 
 export interface CreatedTopic {
@@ -203,6 +205,8 @@ export interface AlteredResource {
   }[];
   /** Settings that are not in the request return to their defaults. */
   readonly replacesAll: boolean;
+  /** The request is a mirror's, not a client's. */
+  readonly isOfMirror?: boolean;
 }
 
 /** The result for one item of a request. */

@@ -32,6 +32,7 @@ const mayWait = [
   'src/console/',
   'src/registry/',
   'src/rest/',
+  'src/mirror/',
 ];
 
 export const bans: readonly Ban[] = [

@@ -68,6 +68,18 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'share',
     'schema-log',
   ],
+  // Clones and mirrors of another cluster, with the same offsets; the broker's part is a bundle of its own.
+  mirror: [
+    ...ground,
+    'text',
+    'schema',
+    'security',
+    'client',
+    'partition',
+    'metadata',
+    'handlers',
+    'kafka-dir',
+  ],
   server: [...ground, 'quotas', 'security', 'cluster', 'handlers'],
   // Constructs everything over the host that it is given: the simulator builds it too.
   broker: [
@@ -82,6 +94,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'share',
     'schema-log',
     'handlers',
+    'mirror',
     'server',
   ],
   // A client for any Kafka broker; knows the protocol and nothing of how it is served.
@@ -173,6 +186,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'partition',
     'replicated',
   ],
+  // Backups of a data directory in a bucket; the S3 client is a bundle of its own.
+  'object-store': ['data-dir', 'kafka-dir'],
   // Import from and export to the log directories of Apache Kafka; a bundle of its own.
   'kafka-dir': [
     ...ground,
@@ -188,6 +203,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
   // Starts brokers on Node's host and a real directory, and applies seed data through the client.
   launch: [
+    'mirror',
     'text',
     'protocol',
     'protocol/batch',
@@ -245,6 +261,8 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'security',
     'metadata',
     'client',
+    'mirror',
+    'object-store',
     'data-dir',
     'kafka-dir',
     'test-controls',
@@ -292,6 +310,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
     'group/all',
     'transaction',
   ],
+  'src/mirror': ['common', 'clone', 'live', 'admin', '.'],
   'src/kafka-dir': ['.', 'import', 'export', 'bundle'],
   'src/broker': ['moves', '.'],
   'src/rest': ['.', 'consumer', 'routing', 'v2', 'v3', 'api'],
@@ -341,6 +360,8 @@ export const worldFiles = {
     'src/data-dir/location.ts',
     'src/data-dir/recover.ts',
     'src/kafka-dir/',
+    'src/mirror/clone/',
+    'src/object-store/',
     'src/client/',
   ],
   http: ['src/http/', 'src/apis/', 'src/console/'],
@@ -391,6 +412,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'node:tls': [...worldFiles.network],
   // Protections use what it computes; random numbers come from the host, except those of tools.
   'node:crypto': [
+    'src/object-store/backups.ts',
     'src/host/node/tls-alert.ts',
     'src/host/node/trust.ts',
     'src/host/node/host.ts',
@@ -437,6 +459,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   '@bokuweb/zstd-wasm': ['protocol/batch/'],
   // Key stores of Java, and names in certificates.
   'jks-js': ['src/security/tls/'],
+  '@aws-sdk/client-s3': ['src/object-store/s3.ts'],
   jose: ['src/security/sasl/jwt.ts'],
   asn1js: ['src/security/tls/asn1.ts'],
   '@peculiar/asn1-schema': ['src/security/tls/authority.ts'],

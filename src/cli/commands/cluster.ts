@@ -4,7 +4,7 @@ import { upgradeFeatures } from '../../client/membership';
 import { abandon, abandonCommand } from './cluster-abandon';
 import { add, balance, drain, remove } from './cluster-changes';
 import { status } from './cluster-status';
-import { backupCommand, recoverCommand, runBackup, runRecover } from './rescue';
+import { backupCommand, recoverCommand, restoreCommand, runBackup, runRecover, runRestore } from './rescue';
 import { inSession, type Session, withSessionOptions } from './session';
 
 const ofNode = (command: Argv) =>
@@ -74,6 +74,12 @@ export function clusterCommand(command: Argv): Argv {
       'Copy a data directory while its broker is running',
       backupCommand,
       runBackup,
+    )
+    .command(
+      'restore <from> <dir>',
+      'Download a backup from S3 into a new data directory',
+      restoreCommand,
+      runRestore,
     )
     .command('recover <dir>', 'Recover from the permanent loss of a majority', recoverCommand, runRecover)
     .demandCommand(1, 'Missing subcommand, for example: pyralog cluster status') as Argv;

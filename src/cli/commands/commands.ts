@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { aclCommand } from './acl';
 import { certificatesCommand, runCertificates } from './certificates';
+import { cloneCommand, runClone } from './clone';
 import { clusterCommand } from './cluster';
 import { consumeCommand, runConsume } from './consume';
 import { explainCommand, runExplain } from './explain';
@@ -10,6 +11,7 @@ import { groupCommand } from './group';
 import { healthCommand, runHealth } from './health';
 import { exportCommand, importCommand, runExport, runImport } from './import-export';
 import { logCommand } from './log';
+import { mirrorCommand } from './mirror';
 import { perfCommand } from './perf';
 import { produceCommand, runProduce } from './produce';
 import { quotaCommand } from './quota';
@@ -41,6 +43,8 @@ const commands: Readonly<Record<string, Command>> = {
   certificates: { declare: certificatesCommand, run: runCertificates },
   health: { declare: healthCommand, run: runHealth },
   explain: { declare: explainCommand, run: runExplain },
+  clone: { declare: cloneCommand, run: runClone },
+  mirror: { declare: mirrorCommand, run: null },
   log: { declare: logCommand, run: null },
   stray: { declare: strayCommand, run: null },
   import: { declare: importCommand, run: runImport },

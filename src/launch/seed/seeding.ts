@@ -1,4 +1,6 @@
 /** `--seed` and `KAFKA_CREATE_TOPICS`: data that is loaded into a broker before clients connect. */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { BeforeClients, RunningBroker } from '../../broker/broker';
 import { Cluster, type ClusterOptions } from '../../client/cluster';
 import { BrokerConnectionError } from '../../client/errors';
@@ -62,6 +64,8 @@ function linkRoute(broker: Pick<RunningBroker, 'nodeId' | 'connect'>): Route {
 
 export class Seeding {
   readonly #seeds = noSeeds(Date.now());
+  /** Folders that `pyralog clone` has written. */
+  readonly #clones: string[] = [];
   /** True if a single broker has been seeded since its last start. */
   #isDone = false;
 
@@ -88,6 +92,15 @@ export class Seeding {
   }
 
   #readFile(path: string): void {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) {
+      if (!existsSync(join(path, 'clone.json')))
+        throw new SeedError(
+          `Cannot read ${path}: it is a folder, but has no clone.json of a finished pyralog clone`,
+        );
+      this.#clones.push(path);
+      if (existsSync(join(path, 'schemas.jsonl'))) this.#readFile(join(path, 'schemas.jsonl'));
+      return;
+    }
     if (readSeeds(this.#seeds, fileSource(path), this.warn) === 0)
       this.warn(`${path}: the file has no seed data`);
   }
@@ -113,7 +126,8 @@ export class Seeding {
   ): Promise<void> {
     if (this.#isDone) return;
     const listener = openListener(config, bound);
-    const hasGaps = [...this.#seeds.records.values()].some((summary) => summary.hasGaps);
+    const hasGaps =
+      this.#clones.length > 0 || [...this.#seeds.records.values()].some((summary) => summary.hasGaps);
     if (broker !== undefined && (hasGaps || listener === undefined))
       return this.#into(linkRoute(broker), true, broker.services);
     if (listener === undefined)
@@ -128,17 +142,34 @@ export class Seeding {
       if (!hasClients && (await cluster.describe([])).brokers.length > 1) return;
       // First, because topics may validate their records.
       const schemas = await applySchemaSeeds(this.#seeds.schemas, services);
+      const cloned = await this.#loadClones(cluster, hasClients);
       const counts = await applySeeds(cluster, this.#seeds, hasClients, this.warn, route.dial !== undefined);
       this.#isDone = !hasClients;
-      this.logger.info(summaryOf(counts, schemas));
+      this.logger.info(summaryOf([...cloned, counts], schemas));
     } finally {
       await cluster.close();
     }
   }
+
+  async #loadClones(cluster: Cluster, hasClients: boolean): Promise<readonly SeedCounts[]> {
+    const counts: SeedCounts[] = [];
+    for (const folder of this.#clones) {
+      const { loadClone } = await import('../../mirror/mirror');
+      const loading = loadClone(cluster, folder, hasClients, this.warn).catch(
+        (error: NodeJS.ErrnoException) => {
+          throw error.code === undefined ? error : new SeedError(error.message, { cause: error });
+        },
+      );
+      counts.push(await loading);
+    }
+    return counts;
+  }
 }
 
 /** For example `Seeded 3 topics and 1 offset`. */
-function summaryOf({ offsets, records, topics }: SeedCounts, schemas: number): string {
+function summaryOf(all: readonly SeedCounts[], schemas: number): string {
+  const sum = (name: keyof SeedCounts): number => all.reduce((total, one) => total + one[name], 0);
+  const [topics, records, offsets] = [sum('topics'), sum('records'), sum('offsets')];
   const counts = Object.entries({ schema: schemas, topic: topics, record: records, offset: offsets }).filter(
     ([, count]) => count > 0,
   );

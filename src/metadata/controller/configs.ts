@@ -8,6 +8,7 @@ import { checkDynamicSettings, dynamicKey } from '../../config/dynamic-broker-ke
 import { checkGroupConfigs } from '../../config/group-config';
 import type { ConfigKey } from '../../config/keys';
 import { affectsTls } from '../../config/listener-keys';
+import { MIRROR_RESOURCE_TYPE } from '../../config/mirror-config';
 import { checkTopicConfigs } from '../../config/topic-config';
 import { topicKeyByName } from '../../config/topic-keys';
 import { type ApiError, refused } from '../api-error';
@@ -16,6 +17,7 @@ import type { MetadataRecord } from '../records';
 import { checkSchemasConfigs } from '../schemas-topic';
 import { checkTopicName } from '../topic-names';
 import type { AlteredResource, MetadataImage, Result } from '../types';
+import { checkMirroredTopic, planMirror } from './mirrors';
 import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
@@ -103,6 +105,12 @@ function planChanges(
   brokerLayers: DynamicSettings,
 ): PlannedChanges | Result {
   const { type, name, changes, replacesAll } = resource;
+  if (type === MIRROR_RESOURCE_TYPE) {
+    const after = checkShape(resource) ?? planMirror(image, resource);
+    return 'errorCode' in after
+      ? after
+      : { records: recordsOf(resource, configsOf(image, type, name), after), after };
+  }
   // Kafka checks the names of these resources after the operations on their settings.
   const isNamedLater = NAMED_LATER.has(type);
   const wrong = checkShape(resource) ?? (isNamedLater ? null : wrongName);
@@ -123,7 +131,9 @@ function planChanges(
   }
   const unsafe =
     type === ResourceType.topic
-      ? (checkSchemasConfigs(name, after, image) ?? checkTopicValidation(name, before, after, image))
+      ? (checkSchemasConfigs(name, after, image) ??
+        checkTopicValidation(name, before, after, image) ??
+        checkMirroredTopic(resource, before, after, image))
       : null;
   return unsafe ?? { records: recordsOf(resource, before, after), after };
 }

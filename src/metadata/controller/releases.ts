@@ -13,6 +13,7 @@ import {
 } from '../features';
 import type { MetadataRecord } from '../records';
 import type { MetadataImage } from '../types';
+import { checkBrokerMirrors } from './mirrors';
 import { checkBrokerValidates } from './schema-validation';
 
 function isOfFirstRelease(record: MetadataRecord): boolean {
@@ -62,7 +63,7 @@ function checkShareLevel(
 
 /** Why these records must not be written; null if all nodes can read them. */
 export function checkReleases(
-  { features, nodes, topicsByName }: MetadataImage,
+  { features, nodes, resources, topicsByName }: MetadataImage,
   records: readonly MetadataRecord[],
 ): ApiError | null {
   const isNewest = features.size === 0 || servesMoves(features);
@@ -72,7 +73,9 @@ export function checkReleases(
     if (drains && !isNewest) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
     if (record.kind !== 'register-broker' || record.broker.isFenced) continue;
     const { id, isControllerOnly, olderLevel } = record.broker;
-    const unchecked = checkBrokerValidates(record.broker, { topicsByName });
+    const unchecked =
+      checkBrokerValidates(record.broker, { topicsByName }) ??
+      checkBrokerMirrors(record.broker, { resources });
     if (unchecked !== null) return unchecked;
     if (isControllerOnly && !isNewest) return refused(ErrorCode.UNSUPPORTED_VERSION, UPGRADE_ADVICE);
     if (olderLevel !== undefined && isNewest)

@@ -11,6 +11,7 @@ import { newTopicId } from '../topic-id';
 import { checkTopicName, collisionKey, isInternalTopicName, METADATA_TOPIC_NAME } from '../topic-names';
 import type { CreatableTopic, CreatedTopic, Result } from '../types';
 import { checkAssignments } from './assignments';
+import { checkMirroredTopic } from './mirrors';
 import { charged } from './mutations';
 import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
 import { checkTopicValidation } from './schema-validation';
@@ -146,7 +147,10 @@ function checkConfigs(
   const wrong = checkTopicConfigs(topic.configs, config);
   if (wrong !== null) return refused(ErrorCode.INVALID_CONFIG, wrong);
   const values = new Map(topic.configs.map(({ name, value }) => [name, value!]));
-  return checkTopicValidation(topic.name, new Map(), values, image);
+  return (
+    checkTopicValidation(topic.name, new Map(), values, image) ??
+    checkMirroredTopic(topic, new Map(), values, image)
+  );
 }
 
 function chooseReplicas(

@@ -11,6 +11,7 @@ import type { Watchers } from '../log/purgatory';
 import { recoverState } from '../log/recovery';
 import { replayCommitted } from '../log/replay';
 import { decodeSavedState } from '../log/saved-state';
+import { notAppended } from '../outcomes';
 import type { ProducerState } from '../producers/producer-state';
 import { acknowledge } from '../raft/in-sync';
 import { RaftMembership } from '../raft/membership';
@@ -34,6 +35,7 @@ import { type AppendContext, Appends } from './append';
 import { deleteRecords, proposeLogStart } from './commands';
 import type { DrivenReplica, PartitionDriver } from './driver';
 import { endOffsetForEpoch, fetchBatches, listOffset, readableEnd } from './reads';
+import { decodeVerbatim, isVerbatim, mirroredOutcome, type VerbatimWrite, writeVerbatim } from './verbatim';
 
 /** The context shared by all partitions of a broker. */
 export interface PartitionContext extends AppendContext {
@@ -475,7 +477,22 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   }
 
   append(request: AppendRequest, listener: AppendListener): void {
-    this.appends.append(request, listener);
+    const { mirrorName } = this.#config;
+    if (mirrorName !== null) listener.done(mirroredOutcome(request, this.topicName, mirrorName));
+    else if (request.allowsGaps !== true || !isVerbatim(request.records))
+      return this.appends.append(request, listener);
+    else {
+      const done = (errorCode: ErrorCode): void => listener.done(notAppended(errorCode, -1));
+      this.writeVerbatim(decodeVerbatim(request.records), request.timeoutMs, done);
+    }
+    listener.ordered();
+  }
+
+  /** See `writeVerbatim`. A timeout of -1 is none. */
+  writeVerbatim(write: VerbatimWrite, timeoutMs: number, done: (errorCode: ErrorCode) => void): void {
+    const { appends, membership, traffic } = this;
+    const side = { appends, membership, traffic, log: this.#partitionLog, driver: this.#context.driver };
+    writeVerbatim(side, write, timeoutMs, done);
   }
 
   verify(writer: TransactionalWriter): ReturnType<MachinePartition['verify']> {
@@ -483,7 +500,9 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   }
 
   propose(batch: Buffer, done: (errorCode: ErrorCode) => void, transaction?: ProposedTransaction): number {
-    return this.appends.propose(batch, done, transaction);
+    if (this.#config.mirrorName === null) return this.appends.propose(batch, done, transaction);
+    done(ErrorCode.POLICY_VIOLATION);
+    return -1;
   }
 
   get proposalSizeBytesMax(): number {

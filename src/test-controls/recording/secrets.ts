@@ -2,6 +2,7 @@
 
 import { ResourceType } from '../../client/configs';
 import { isSensitiveKey } from '../../config/dynamic-broker-keys';
+import { MIRROR_RESOURCE_TYPE, mirrorSecretKeys } from '../../config/mirror-config';
 import type { JsonObject } from './readable';
 
 const HIDDEN = '[hidden]';
@@ -18,10 +19,13 @@ export function withoutSecrets(api: string, body: JsonObject): JsonObject | null
   };
   const hideSetting = (config: JsonObject): JsonObject =>
     config.value !== null && isSensitiveKey(config.name as string) ? hide(config, 'value') : config;
-  const hideSettings = (resource: JsonObject): JsonObject =>
-    resource.resourceType === ResourceType.broker
-      ? { ...resource, configs: each(resource.configs, hideSetting) }
-      : resource;
+  const hideOfMirror = (config: JsonObject): JsonObject =>
+    mirrorSecretKeys.includes(config.name as string) ? hide(config, 'value') : config;
+  const hideSettings = (resource: JsonObject): JsonObject => {
+    const isMirror = resource.resourceType === MIRROR_RESOURCE_TYPE;
+    if (!isMirror && resource.resourceType !== ResourceType.broker) return resource;
+    return { ...resource, configs: each(resource.configs, isMirror ? hideOfMirror : hideSetting) };
+  };
   let result = body;
   if (api === 'AlterConfigs' || api === 'IncrementalAlterConfigs')
     result = { ...body, resources: each(body.resources, hideSettings) };

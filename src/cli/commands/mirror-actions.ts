@@ -1,0 +1,266 @@
+/** What the subcommands of `pyralog mirror` do. */
+import { type Cluster, pause } from '../../client/cluster';
+import { committedOffsets } from '../../client/groups';
+import { partitionKey, partitionName } from '../../client/offsets';
+import { MIRROR_GENERATION } from '../../config/mirror-config';
+import {
+  beginPromotion,
+  defineMirror,
+  describeMirror,
+  listMirrors,
+  type MirrorDescription,
+  removeMirror,
+} from '../../mirror/admin/control';
+import { Standstill } from '../../mirror/admin/standstill';
+import { type Verification, verifyPartition } from '../../mirror/admin/verify';
+import { CopyError } from '../../mirror/common/errors';
+import { readGroups, type SourceGroup } from '../../mirror/common/groups';
+import { PartitionReader } from '../../mirror/common/partition-reader';
+import { matcherOf } from '../../mirror/common/patterns';
+import { describeSettings, isCompacted } from '../../mirror/common/settings';
+import { printable } from '../../text/printable';
+import { patternsOf } from './clone';
+import { connectToSource, type SourceArguments, sourceSettings } from './mirror-source';
+import { ArgumentError, tell } from './output';
+import type { Session } from './session';
+
+const POLL_MS = 100;
+/** Longer than a broker tries to reach the source. */
+const FIRST_ROUND_MS_MAX = 30_000;
+const PROGRESS_INTERVAL_MS = 2_000;
+
+interface Named {
+  readonly name: string;
+}
+
+interface StartArguments extends Named, SourceArguments {
+  readonly topics: string;
+  readonly exclude: string;
+  readonly groups: string;
+  readonly replicas: number | undefined;
+}
+
+/** Returns the first description that `isDone` accepts, or the last one within the time. */
+async function watch(
+  cluster: Cluster,
+  name: string,
+  timeoutMs: number,
+  isDone: (mirror: MirrorDescription, requestedMs: number) => boolean,
+) {
+  for (const deadlineMs = performance.now() + timeoutMs; ; await pause(POLL_MS)) {
+    const requestedMs = performance.now();
+    const mirror = await describeMirror(cluster, name);
+    if (isDone(mirror, requestedMs) || performance.now() > deadlineMs) return mirror;
+  }
+}
+
+export async function start(session: Session, argv: StartArguments): Promise<void> {
+  const { cluster } = session;
+  const { name } = argv;
+  const settings = await sourceSettings(argv);
+  for (const [key, text] of [
+    ['topics', argv.topics],
+    ['topics.exclude', argv.exclude],
+    ['groups', argv.groups],
+  ] as const)
+    settings.set(key, patternsOf(text).join());
+  if (argv.replicas !== undefined) settings.set('replication.factor', String(argv.replicas));
+  await defineMirror(cluster, name, settings);
+  const mirror = await watch(
+    cluster,
+    name,
+    FIRST_ROUND_MS_MAX,
+    ({ settings: stored, sync }) =>
+      sync?.generation === Number(stored[MIRROR_GENERATION]) && (sync.error !== null || sync.ageMs >= 0),
+  );
+  const { partitions, sync } = mirror;
+  if (sync?.error) {
+    const isRemoved =
+      partitions.length === 0 &&
+      (await removeMirror(cluster, name).then(
+        () => true,
+        () => false,
+      ));
+    throw new CopyError(
+      `${isRemoved ? `Mirror ${name} was not started` : `Mirror ${name} keeps trying`}: ${sync.error}`,
+    );
+  }
+  await session.show(mirror, async () => {
+    await session.line(
+      `Mirror ${name} copies ${partitions.length} partitions. See: pyralog mirror status ${name}`,
+    );
+    for (const note of notesOf(mirror)) await session.line(note);
+  });
+  if (sync?.problems.length) process.exitCode = 1;
+}
+
+function notesOf({ state, sync }: MirrorDescription): readonly string[] {
+  if (state !== 'mirroring') return [];
+  if (sync === null || (sync.ageMs < 0 && sync.error === null))
+    return ['The topics and groups have not been read yet'];
+  const lists = [
+    ['Settings that are not copied', sync.skippedKeys],
+    ['Groups whose offsets are beyond the copy', sync.groupsBehind],
+    ['Groups whose offsets are higher here than in the source', sync.groupsAhead],
+    ['Groups with members in the source', sync.groupsInSource],
+  ] as const;
+  return [
+    ...[sync.error ?? [], sync.problems].flat().map((problem) => `Problem: ${problem}`),
+    ...lists.filter(([, names]) => names.length > 0).map(([title, names]) => `${title}: ${names.join(', ')}`),
+  ];
+}
+
+/** The exit code is 1 if a partition is stopped, or topics and groups cannot be copied. */
+export async function status(
+  { cluster, line, show, table }: Session,
+  name: string | undefined,
+): Promise<void> {
+  const names = name === undefined ? await listMirrors(cluster) : [name];
+  const mirrors = await Promise.all(names.map((one) => describeMirror(cluster, one)));
+  await show(name === undefined ? mirrors : mirrors[0], async () => {
+    if (mirrors.length === 0) await line('There are no mirrors');
+    for (const mirror of mirrors) {
+      const { partitions, settings, state, sync } = mirror;
+      const groups = sync === null || state !== 'mirroring' ? '' : `, ${sync.groupCount} groups`;
+      await line(`${mirror.name}: ${state}, source ${settings['bootstrap.servers']}${groups}`);
+      const rows = partitions.map(({ sealedOffset, status: one, ...at }) => {
+        if (sealedOffset !== null) return [partitionName(at), 'promoted', sealedOffset, null, null];
+        const sourceEnd = one === null || one.sourceEndOffset < 0 ? null : one.sourceEndOffset;
+        return [
+          partitionName(at),
+          one?.state ?? 'offline',
+          one?.endOffset ?? null,
+          sourceEnd,
+          sourceEnd === null ? null : sourceEnd - one!.endOffset,
+        ];
+      });
+      if (rows.length > 0) await table(['PARTITION', 'STATE', 'END', 'SOURCE-END', 'LAG'], rows);
+      for (const one of partitions)
+        if (one.status?.reason) await line(`${partitionName(one)}: ${one.status.reason}`);
+      for (const note of notesOf(mirror)) await line(note);
+    }
+  });
+  const hasProblem = ({ partitions, sync }: MirrorDescription): boolean =>
+    Boolean(sync?.error || sync?.problems.length) ||
+    partitions.some((one) => one.status?.state === 'stopped');
+  if (mirrors.some(hasProblem)) process.exitCode = 1;
+}
+
+export async function promote(
+  { cluster, line, show }: Session,
+  {
+    force,
+    name,
+    quietMs,
+    waitMs,
+  }: Named & { readonly force: boolean; readonly quietMs: number; readonly waitMs: number },
+): Promise<void> {
+  if (!(quietMs >= 0 && waitMs >= 0))
+    throw new ArgumentError('--quiet-ms and --wait-ms: expected milliseconds');
+  const standstill = new Standstill(quietMs);
+  let obstacle = null as string | null;
+  let toldMs = performance.now();
+  const before = await watch(cluster, name, waitMs, (mirror, requestedMs) => {
+    const nowMs = performance.now();
+    obstacle = force || mirror.state !== 'mirroring' ? null : standstill.observe(mirror, requestedMs, nowMs);
+    if (obstacle === null || nowMs - toldMs < quietMs + PROGRESS_INTERVAL_MS) return obstacle === null;
+    toldMs = nowMs;
+    tell(`Waiting: ${printable(obstacle)}\n`);
+    return false;
+  });
+  if (obstacle !== null)
+    throw new CopyError(
+      `Mirror ${name} is not promoted after ${waitMs} ms: ${obstacle}. It goes on copying; --force does not wait`,
+    );
+  await beginPromotion(cluster, name);
+  const after = await watch(
+    cluster,
+    name,
+    Math.max(waitMs, cluster.timeoutMs),
+    ({ state }) => state === 'promoted',
+  );
+  if (after.state !== 'promoted') {
+    const open = after.partitions.find(({ sealedOffset }) => sealedOffset === null);
+    throw new CopyError(
+      `The promotion of ${name} goes on in the background${open ? `: ${partitionName(open)} cannot be written yet` : ''}`,
+    );
+  }
+  await show(after, async () => {
+    await line(`Mirror ${name} is promoted: clients can write to its ${after.partitions.length} partitions`);
+    if (force)
+      await line('Open transactions were aborted, and one that spans partitions may be here in part');
+    for (const note of notesOf(before)) await line(note);
+  });
+}
+
+export async function verify(session: Session, argv: Named & SourceArguments): Promise<void> {
+  const { cluster } = session;
+  const mirror = await describeMirror(cluster, argv.name);
+  const source = await connectToSource(argv, mirror.settings['bootstrap.servers'] ?? null, cluster.timeoutMs);
+  try {
+    const topics = [...new Set(mirror.partitions.map(({ topic }) => topic))];
+    const settings = await describeSettings(cluster, topics);
+    const patterns = patternsOf(mirror.settings.groups ?? '');
+    // Before the records, so that the copy has had time to reach these offsets.
+    const groups =
+      patterns.length === 0
+        ? []
+        : await readGroups(source, matcherOf(patterns), (name) => topics.includes(name));
+    let waitedMs = 0;
+    const wait = async (): Promise<boolean> => {
+      waitedMs += POLL_MS;
+      if (waitedMs <= cluster.timeoutMs && mirror.state === 'mirroring') await pause(POLL_MS);
+      return waitedMs <= cluster.timeoutMs;
+    };
+    const partitions: (Verification & { readonly topic: string; readonly partition: number })[] = [];
+    for (const { partition, sealedOffset, topic } of mirror.partitions) {
+      const [at, own] = [{ topic, partition }, settings.get(topic)!];
+      if (own instanceof Error) throw own;
+      const sides = {
+        source: new PartitionReader(source, at),
+        here: new PartitionReader(cluster, at),
+        isCompacted: isCompacted(own.copied),
+        sealedOffset,
+        wait,
+      };
+      partitions.push({ ...at, ...(await verifyPartition(sides)) });
+    }
+    const differences = [
+      ...(mirror.sync?.problems ?? []),
+      ...partitions.flatMap((one) =>
+        one.difference === null ? [] : [`${partitionName(one)}: ${one.difference}`],
+      ),
+    ];
+    for (const group of groups) {
+      let difference = await groupDifference(cluster, group);
+      while (difference !== null && (await wait())) difference = await groupDifference(cluster, group);
+      if (difference !== null) differences.push(difference);
+    }
+    await session.show({ partitions, groups: groups.length, differences }, async () => {
+      const rows = partitions.map((one) => [
+        partitionName(one),
+        one.startOffset,
+        one.endOffset,
+        one.equalBatches,
+        one.compactedBatches,
+      ]);
+      await session.table(['PARTITION', 'START', 'END', 'EQUAL-BATCHES', 'COMPACTED-BATCHES'], rows);
+      for (const difference of differences) await session.line(difference);
+      if (differences.length === 0)
+        await session.line(`No difference in ${partitions.length} partitions and ${groups.length} groups`);
+    });
+    if (differences.length > 0) process.exitCode = 1;
+  } finally {
+    await source.close();
+  }
+}
+
+/** A higher offset here is no difference: the group may have consumed here, or the source has moved on meanwhile. */
+async function groupDifference(cluster: Cluster, { group, offsets }: SourceGroup): Promise<string | null> {
+  const here = new Map(
+    (await committedOffsets(cluster, group)).map((one) => [partitionKey(one), one.offset]),
+  );
+  const behind = offsets.find((one) => (here.get(partitionKey(one)) ?? -1) < one.offset);
+  if (behind === undefined) return null;
+  return `group ${group}, ${partitionName(behind)}: offset ${behind.offset} in the source, ${here.get(partitionKey(behind)) ?? 'none'} here`;
+}

@@ -1,0 +1,77 @@
+/** The settings that a copied topic takes from its source. */
+import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../protocol';
+import type { Cluster } from '../../client/cluster';
+import { ResponseError } from '../../client/errors';
+import { ConfigSource, ResourceType } from '../../config/config-entry';
+import { checkValue, listElements } from '../../config/keys';
+import { isLocalTopicKey, mirrorTopicKeys } from '../../config/mirror-config';
+import { topicKeyByName } from '../../config/topic-keys';
+
+/** They decide which records are kept, so they are copied even if the topic has them from its broker's defaults. */
+const ALWAYS_COPIED: ReadonlySet<string> = new Set([
+  'cleanup.policy',
+  'delete.retention.ms',
+  'max.message.bytes',
+  'message.timestamp.type',
+  'min.compaction.lag.ms',
+  'retention.bytes',
+  'retention.ms',
+]);
+
+const TOPICS_PER_REQUEST = 100;
+
+export interface SourceSettings {
+  readonly copied: ReadonlyMap<string, string>;
+  /** Keys that the topic sets, but that have no meaning here or belong to each cluster. */
+  readonly skipped: readonly string[];
+}
+
+interface DescribedSetting {
+  readonly name: string;
+  readonly value: string | null;
+  readonly configSource: number;
+}
+
+export function sourceSettingsOf(described: readonly DescribedSetting[]): SourceSettings {
+  const copied = new Map<string, string>();
+  const skipped: string[] = [];
+  for (const { configSource, name, value } of described) {
+    if (value === null || (configSource !== ConfigSource.topic && !ALWAYS_COPIED.has(name))) continue;
+    if (mirrorTopicKeys.some((key) => key.name === name)) continue;
+    const key = topicKeyByName.get(name);
+    const isOfTiers = /^(?:remote|local\.retention)\./.test(name);
+    if (key === undefined || isOfTiers || isLocalTopicKey(name) || checkValue(key, value) !== null)
+      skipped.push(name);
+    else copied.set(name, value);
+  }
+  return { copied, skipped: skipped.sort() };
+}
+
+export const isCompacted = (settings: ReadonlyMap<string, string>): boolean =>
+  listElements(settings.get('cleanup.policy') ?? '').includes('compact');
+
+/** Each topic succeeds or fails separately. */
+export async function describeSettings(
+  source: Cluster,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, SourceSettings | ResponseError>> {
+  const found = new Map<string, SourceSettings | ResponseError>();
+  for (let from = 0; from < names.length; from += TOPICS_PER_REQUEST) {
+    const resources = names
+      .slice(from, from + TOPICS_PER_REQUEST)
+      .map((resourceName) => ({ resourceType: ResourceType.topic, resourceName, configurationKeys: null }));
+    const { results } = await (await source.any()).send(
+      { request: DescribeConfigsRequest, response: DescribeConfigsResponse },
+      { resources, includeSynonyms: false, includeDocumentation: false },
+    );
+    for (const { configs, errorCode, errorMessage, resourceName } of results) {
+      found.set(
+        resourceName,
+        errorCode === ErrorCode.NONE
+          ? sourceSettingsOf(configs)
+          : new ResponseError(errorCode, `Settings of topic ${resourceName}`, errorMessage || null),
+      );
+    }
+  }
+  return found;
+}

@@ -1,0 +1,190 @@
+/** Fetches all partitions that one broker of the source leads, over a connection of its own. */
+import {
+  ErrorCode,
+  FetchRequest,
+  FetchResponse,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+  zeroUuid,
+} from '../../../protocol';
+import type { Cluster } from '../../client/cluster';
+import type { Address, ClientConnection } from '../../client/connection';
+import { check, ResponseError } from '../../client/errors';
+import { byTopic, earliestTimestamp, latestTimestamp, partitionKey } from '../../client/offsets';
+import { TIMEOUT_MS } from './clients';
+import type { PartitionCopy, Position } from './partition-copy';
+import { problemOf } from './problems';
+import type { Timers } from './timers';
+
+const WAIT_MS = 500;
+/** While partitions are left out because they wait for their commits. */
+const SHORT_WAIT_MS = 20;
+const SIZE_BYTES_MAX = 16 << 20;
+const PARTITION_SIZE_BYTES_MAX = 4 << 20;
+/** Later versions name topics by id. */
+const NAMES_VERSION_MAX = 12;
+const NO_RECORDS = Buffer.alloc(0);
+
+interface Item {
+  readonly topic: string;
+  readonly partition: number;
+  readonly copy: PartitionCopy;
+  readonly position: Position;
+}
+
+/** False if the partition was given up or assigned again while its request was in flight. */
+const isAwaited = ({ copy, position }: Item): boolean => copy.isCurrent && copy.leader === position.leader;
+
+export class Fetcher {
+  /** The first partition with records always gets a batch, so those that were served move to the end. */
+  readonly #copies = new Set<PartitionCopy>();
+  #connection: ClientConnection | null = null;
+  #isRunning = false;
+
+  constructor(
+    private readonly nodeId: number,
+    private readonly source: Cluster,
+    private readonly timers: Timers,
+  ) {}
+
+  add(copy: PartitionCopy, address: Address): void {
+    this.#copies.add(copy);
+    if (!this.#isRunning) void this.#run(address);
+  }
+
+  close(): void {
+    this.#connection?.close();
+  }
+
+  async #run(address: Address): Promise<void> {
+    this.#isRunning = true;
+    try {
+      this.#connection = await this.source.open(address, TIMEOUT_MS);
+      for (let copies = this.#current(); copies.length > 0; copies = this.#current()) {
+        const busy = copies.filter(({ isBusy }) => isBusy);
+        if (busy.length > 0) await this.#awaitCommits(busy);
+        await this.#fetch(this.#connection);
+      }
+    } catch (error) {
+      const problem = problemOf(error);
+      for (const copy of this.#current()) copy.retry(problem);
+    }
+    this.close();
+    this.#isRunning = false;
+  }
+
+  #current(): PartitionCopy[] {
+    for (const copy of this.#copies)
+      if (this.timers.isClosed || !copy.isCurrent || copy.leader?.nodeId !== this.nodeId)
+        this.#copies.delete(copy);
+    return [...this.#copies];
+  }
+
+  /** A partition without a quorum must not hold up the others. */
+  #awaitCommits(busy: readonly PartitionCopy[]): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = this.timers.after(SHORT_WAIT_MS, resolve);
+      void Promise.all(busy.map(({ written }) => written)).then(() => {
+        if (busy.some(({ isBusy }) => isBusy)) return;
+        timer.cancel();
+        resolve();
+      });
+    });
+  }
+
+  async #fetch(connection: ClientConnection): Promise<void> {
+    const copies = this.#current();
+    const ready = copies.filter(({ isBusy }) => !isBusy);
+    const positions = await Promise.all(ready.map((copy) => copy.position()));
+    const items = ready.flatMap((copy, at): Item[] => {
+      const position = positions[at]!;
+      return position === null
+        ? []
+        : [{ topic: copy.replica.topicName, partition: copy.replica.index, copy, position }];
+    });
+    if (items.length === 0) return;
+    const hasIds = items.every(({ position }) => position.leader.topicId !== zeroUuid);
+    const exchange = {
+      request: FetchRequest,
+      response: FetchResponse,
+      ...(hasIds ? {} : { versionMax: NAMES_VERSION_MAX }),
+    };
+    const topics = [...byTopic(items)].map(([topic, list]) => ({
+      topic,
+      topicId: list[0]!.position.leader.topicId,
+      partitions: list.map(({ partition, position }) => ({
+        partition,
+        currentLeaderEpoch: position.leader.epoch,
+        fetchOffset: position.offset,
+        partitionMaxBytes: PARTITION_SIZE_BYTES_MAX,
+      })),
+    }));
+    const maxWaitMs = ready.length < copies.length ? SHORT_WAIT_MS : WAIT_MS;
+    const response = await connection.send(
+      exchange,
+      { maxWaitMs, minBytes: 1, maxBytes: SIZE_BYTES_MAX, topics },
+      maxWaitMs,
+    );
+    check(response.errorCode, 'Fetch');
+    const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]));
+    const byKey = new Map(items.map((item) => [partitionKey(item), item]));
+    const outOfRange: Item[] = [];
+    let isConclusive = response.throttleTimeMs === 0;
+    for (const { partitions, topic, topicId } of response.responses) {
+      for (const {
+        errorCode,
+        highWatermark,
+        logStartOffset,
+        partitionIndex,
+        preferredReadReplica,
+        records,
+      } of partitions) {
+        const key = partitionKey({ topic: topic || names.get(topicId)!, partition: partitionIndex });
+        const item = byKey.get(key);
+        byKey.delete(key);
+        if (item === undefined || this.timers.isClosed || !isAwaited(item)) isConclusive = false;
+        else if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(item);
+        else if (errorCode !== ErrorCode.NONE) item.copy.retry(new ResponseError(errorCode, 'Fetch').message);
+        else if (preferredReadReplica >= 0)
+          item.copy.retry(`the source redirects to its replica ${preferredReadReplica}`);
+        else {
+          const fetched = { records: records ?? NO_RECORDS, logStartOffset, highWatermark, isConclusive };
+          if (item.copy.take(item.position, fetched) && this.#copies.delete(item.copy))
+            this.#copies.add(item.copy);
+          isConclusive &&= fetched.records.length === 0;
+        }
+      }
+    }
+    if (outOfRange.length > 0) await this.#findBounds(connection, outOfRange);
+    if (response.throttleTimeMs > 0) await this.timers.pause(Math.min(response.throttleTimeMs, TIMEOUT_MS));
+  }
+
+  async #findBounds(connection: ClientConnection, items: readonly Item[]): Promise<void> {
+    const list = async (timestamp: number) => {
+      const topics = [...byTopic(items)].map(([name, some]) => ({
+        name,
+        partitions: some.map(({ partition, position }) => ({
+          partitionIndex: partition,
+          currentLeaderEpoch: position.leader.epoch,
+          timestamp,
+        })),
+      }));
+      const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
+      const response = await connection.send(exchange, { replicaId: -1, topics, timeoutMs: TIMEOUT_MS });
+      return new Map(
+        response.topics.flatMap(({ name, partitions }) =>
+          partitions.map(
+            (found) => [partitionKey({ topic: name, partition: found.partitionIndex }), found] as const,
+          ),
+        ),
+      );
+    };
+    const [starts, ends] = [await list(earliestTimestamp), await list(latestTimestamp)];
+    for (const item of items.filter(isAwaited)) {
+      const [start, end] = [starts.get(partitionKey(item))!, ends.get(partitionKey(item))!];
+      const errorCode = start.errorCode || end.errorCode;
+      if (errorCode === ErrorCode.NONE) item.copy.takeBounds(item.position, start.offset, end.offset);
+      else item.copy.retry(new ResponseError(errorCode, 'ListOffsets').message);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/** A bucket of S3 or a compatible server. This file is a bundle of its own, with the AWS SDK in it. */
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  PutObjectCommand,
+  paginateListObjectsV2,
+  S3Client,
+} from '@aws-sdk/client-s3';
+import type { Bucket, BucketOptions } from './bucket';
+
+/** With the SDK's backoff, a request outlasts about half a minute of throttling. */
+const ATTEMPTS_MAX = 8;
+const CONNECT_TIMEOUT_MS = 10_000;
+const IDLE_TIMEOUT_MS = 60_000;
+const BODY_ATTEMPTS_MAX = 3;
+
+/** Credentials come from the SDK's usual sources: variables, profiles, or the role of the pod or instance. */
+export function openBucket({ endpoint, name: Bucket, prefix, region }: BucketOptions): Bucket {
+  const client = new S3Client({
+    region,
+    ...(endpoint === null ? { followRegionRedirects: true } : { endpoint, forcePathStyle: true }),
+    maxAttempts: ATTEMPTS_MAX,
+    // Many compatible servers lack the newer checksums. The signature covers an upload, and its name a download.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    requestHandler: { connectionTimeout: CONNECT_TIMEOUT_MS, socketTimeout: IDLE_TIMEOUT_MS },
+  });
+  const explained = (action: string, key: string) => (error: NodeJS.ErrnoException) => {
+    const reason = `${error.message || error.code} (${error.code ?? error.name})`;
+    throw Object.assign(new Error(`Cannot ${action} s3://${Bucket}/${prefix}${key}: ${reason}`), {
+      code: 'S3',
+    });
+  };
+  const list = async (folder: string): Promise<ReadonlyMap<string, number>> => {
+    const sizes = new Map<string, number>();
+    for await (const { Contents = [] } of paginateListObjectsV2(
+      { client },
+      { Bucket, Prefix: prefix + folder },
+    ))
+      for (const { Key, Size } of Contents) sizes.set(Key!.slice(prefix.length + folder.length), Size!);
+    return sizes;
+  };
+  // The SDK does not retry once the response has begun.
+  const get = async (key: string, attempt = 1): Promise<Buffer> => {
+    const { Body } = await client.send(new GetObjectCommand({ Bucket, Key: prefix + key }));
+    return Body!.transformToByteArray().then(
+      (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length),
+      (error) => (attempt < BODY_ATTEMPTS_MAX ? get(key, attempt + 1) : Promise.reject(error)),
+    );
+  };
+  return {
+    list: (folder) => list(folder).catch(explained('list', folder)),
+    get: (key) => get(key).catch(explained('read', key)),
+    put: (key, Body) =>
+      client.send(new PutObjectCommand({ Bucket, Key: prefix + key, Body })).catch(explained('write', key)),
+    delete: (key) =>
+      client.send(new DeleteObjectCommand({ Bucket, Key: prefix + key })).catch(explained('delete', key)),
+    close: () => client.destroy(),
+  };
+}

@@ -1,0 +1,265 @@
+import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { commitOffsets, committedOffsets } from '../../../src/client/groups';
+import { clientSecurity } from '../../../src/client/security';
+import {
+  alterTopic,
+  createPartitions,
+  createTopics,
+  deleteRecords,
+  deleteTopics,
+  describeTopicConfig,
+} from '../../../src/client/topics';
+import { TransactionSession } from '../../../src/client/transaction-session';
+import { openTransaction } from '../../support/admin-broker';
+import { certificatePath } from '../../support/certificates';
+import { securedListener } from '../../support/secured-listener';
+import { waitUntil } from '../../support/wait';
+import { read, type Site, Sites, write } from './clusters';
+
+const sites = new Sites();
+let directory: string;
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'pyralog-mirror-'));
+});
+afterEach(async () => {
+  await sites.stop();
+  rmSync(directory, { recursive: true });
+});
+
+const eventually = (what: string, check: () => Promise<void>) =>
+  waitUntil(what, () => check().then(() => true), { intervalMs: 50 });
+const settingOf = async ({ client }: Site, topic: string, key: string) =>
+  (await describeTopicConfig(client, topic)).find((one) => one.key === key)?.value;
+const create = ({ client }: Site, name: string, configs: Record<string, string> = {}) =>
+  createTopics(client, [{ name, partitions: 1, replicationFactor: 1, configs: Object.entries(configs) }]);
+
+/** `orders` starts inside a batch, and ends with an aborted and an open transaction. `users` has compaction holes. */
+async function fill(source: Site) {
+  const { broker, client } = source;
+  await create(source, 'orders', { 'retention.ms': '86400000' });
+  await write(source, 'orders', 'a=1', 'b=2', 'c=3');
+  await deleteRecords(client, await client.topic('orders'), new Map([[0, 1]]));
+  await openTransaction(client, 'first', 'orders');
+  // A new producer with its id aborts it.
+  await TransactionSession.open(client, 'first', 60_000);
+  await eventually('the marker', async () => expect(await read(source, 'orders')).toBe('1..5 1:b=2 2:c=3'));
+  await create(source, 'users', { 'cleanup.policy': 'compact' });
+  for (const record of ['x=1', 'y=1', 'x=2', 'x=3']) await write(source, 'users', record);
+  await broker.test.compact('users');
+  await commitOffsets(client, 'shop', [{ topic: 'orders', partition: 0, offset: 2, metadata: 'note' }]);
+  return openTransaction(client, 'second', 'orders');
+}
+
+const SHOP = [{ topic: 'orders', partition: 0, offset: 2, metadata: 'note', leaderEpoch: -1 }];
+
+describe('mirror', () => {
+  test('follows a source with TLS and SASL, rejects writes, and is promoted once the source stands still', async () => {
+    const settings = new Map(
+      Object.entries({
+        'security.protocol': 'SASL_SSL',
+        'sasl.mechanism': 'PLAIN',
+        'ssl.truststore.location': certificatePath('ca'),
+      }),
+    );
+    const source = await sites.start(
+      { config: securedListener },
+      await clientSecurity(settings, null, { user: 'alice', password: 'secret' }),
+    );
+    const here = await sites.start();
+    here.broker.test.record();
+    const open = await fill(source);
+    const options = `--source ${source.broker.bootstrapServers} --source-ca ${certificatePath('ca')} --source-sasl alice --source-sasl-mechanism PLAIN --source-password-file ${directory}/password`;
+    writeFileSync(`${directory}/password`, 'wrong-secret');
+    expect(await here.run(`mirror start old ${options}`)).toMatch(
+      /Mirror old was not started: .*Authentication failed.*\nexit 1/,
+    );
+    expect(await here.run('mirror status')).toBe('There are no mirrors\n');
+    writeFileSync(`${directory}/password`, 'secret');
+    expect(await here.run(`mirror start old ${options}`)).toContain('Mirror old copies 2 partitions');
+    expect(await here.run(`mirror verify old ${options}`)).toContain(
+      'No difference in 2 partitions and 1 groups',
+    );
+    expect(await read(here, 'orders')).toBe('1..5 1:b=2 2:c=3');
+    expect(await read(here, 'orders', 'read_uncommitted')).toBe('1..6 1:b=2 2:c=3 3:=v 5:=v');
+    expect(await read(here, 'users')).toBe('0..4 1:y=1 3:x=3');
+    expect(await committedOffsets(here.client, 'shop')).toEqual(SHOP);
+    expect(
+      `${await here.run('mirror status --json')} ${here.log} ${JSON.stringify(here.broker.test.recorded())}`,
+    ).not.toContain('secret');
+
+    await expect(write(here, 'orders', 'd=4')).rejects.toThrow(
+      /read-only while mirror old copies it.*POLICY_VIOLATION/,
+    );
+    await expect(
+      alterTopic(here.client, 'orders', [{ operation: 'set', key: 'retention.ms', value: '1' }]),
+    ).rejects.toThrow('change it there');
+    await expect(
+      alterTopic(here.client, 'orders', [{ operation: 'delete', key: 'mirror.name', value: null }]),
+    ).rejects.toThrow('Only pyralog mirror');
+    expect((await create(here, 'stolen', { 'mirror.name': 'old' }))[0]!.error?.message).toContain(
+      'Only pyralog mirror',
+    );
+    expect(await here.run('mirror promote old --wait-ms 0')).toMatch(
+      /not promoted after 0 ms: orders-0 has an open transaction.*\nexit 1/,
+    );
+
+    await open.commit();
+    await createPartitions(source.client, 'orders', 2);
+    await alterTopic(source.client, 'orders', [{ operation: 'set', key: 'retention.ms', value: '-1' }]);
+    await commitOffsets(source.client, 'shop', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    await eventually('the marker', async () => expect(await read(source, 'orders')).toMatch(/^1\.\.7 /));
+    expect(await here.run('mirror promote old --quiet-ms 0')).toContain(
+      'clients can write to its 3 partitions',
+    );
+    expect([
+      await settingOf(here, 'orders', 'retention.ms'),
+      await settingOf(here, 'orders', 'mirror.name'),
+    ]).toEqual(['-1', undefined]);
+    expect(await committedOffsets(here.client, 'shop')).toMatchObject([{ offset: 1 }]);
+    await write(here, 'orders', 'd=4', 'e=5', 'f=6');
+    expect(await read(here, 'orders')).toBe('1..10 1:b=2 2:c=3 5:=v 7:d=4 8:e=5 9:f=6');
+    await write(source, 'users', 'z=1');
+    expect(await here.run(`mirror verify old ${options}`)).toMatch(
+      /users-0: the source has offsets 4 to 4, which are not here\nexit 1/,
+    );
+  });
+
+  test('stops partitions whose source was truncated or created again, and a forced promotion aborts transactions', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await fill(source);
+    await source.broker.test.snapshot('before');
+    await write(source, 'users', 'z=1');
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers} --groups=`);
+    await eventually('the copy', async () =>
+      expect(await read(here, 'users')).toBe('0..5 1:y=1 3:x=3 4:z=1'),
+    );
+    const shows = (pattern: RegExp) =>
+      eventually(String(pattern), async () => expect(await here.run('mirror status old')).toMatch(pattern));
+    await source.broker.test.restore('before');
+    await shows(/users-0: the source was truncated: it ends at offset 4, and the copy at 5\n.*exit 1/s);
+    await write(source, 'users', 'z=other');
+    await deleteTopics(source.client, ['orders']);
+    await create(source, 'orders');
+    await shows(
+      /orders-0: the topic was created again.*users-0: the source was truncated and written again/s,
+    );
+    expect(await here.run(`mirror verify old --timeout 30000`)).toContain(
+      'users-0: the batch at offset 4 differs',
+    );
+    await deleteTopics(here.client, ['users']);
+    await eventually('a new copy', async () =>
+      expect(await read(here, 'users')).toBe('0..5 1:y=1 3:x=3 4:z=other'),
+    );
+    await eventually('the transaction', async () =>
+      expect(await read(here, 'orders', 'read_uncommitted')).toMatch(/5:=v$/),
+    );
+    expect(await here.run('mirror promote old --force')).toContain('Open transactions were aborted');
+    expect(await read(here, 'orders')).toBe('1..7 1:b=2 2:c=3');
+  });
+
+  test('stops a compacted partition whose source was compacted during a pause beyond delete.retention.ms', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await create(source, 'users', { 'cleanup.policy': 'compact' });
+    await write(source, 'users', 'x=1');
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    await eventually('the copy', async () => expect(await read(here, 'users')).toBe('0..1 0:x=1'));
+    const shows = (text: string) =>
+      eventually(text, async () => expect(await here.run('mirror status old')).toContain(text));
+    source.broker.test.fault({ api: 'Fetch', error: 'NOT_LEADER_OR_FOLLOWER' });
+    await shows('waiting');
+    for (const record of ['y=1', 'y=2']) await write(source, 'users', record);
+    await source.broker.test.compact('users');
+    await here.broker.test.advance(25 * 3_600_000);
+    source.broker.test.removeFault();
+    await shows('deletions may be missing');
+    expect(await read(here, 'users')).toBe('0..1 0:x=1');
+  });
+});
+
+describe('clone', () => {
+  test('loads with its offsets, settings and groups, also into a cluster, and leaves the source as it was', async () => {
+    const source = await sites.start();
+    await fill(source);
+    source.broker.test.record();
+    const seed = join(directory, 'all');
+    expect(await source.run(`clone * --to ${seed}`)).toContain(
+      'Cloned 2 topics, 5 records, 1 group, 0 schemas',
+    );
+    const apis = new Set(
+      source.broker.test.recorded().flatMap((line) => (line as { api?: string }).api ?? []),
+    );
+    expect(
+      [...apis].filter(
+        (api) => !/^(?:ApiVersions|Metadata|List\w+|Describe\w+|\w*Fetch|FindCoordinator)$/.test(api),
+      ),
+    ).toEqual([]);
+    expect(apis).toContain('Fetch');
+    for (const nodes of [1, 3]) {
+      const here = await sites.start({ seed, nodes });
+      expect(await read(here, 'orders', 'read_uncommitted')).toBe('1..5 1:b=2 2:c=3 3:=v');
+      expect(await read(here, 'users')).toBe('0..4 1:y=1 3:x=3');
+      expect([
+        await settingOf(here, 'users', 'cleanup.policy'),
+        await settingOf(here, 'orders', 'retention.ms'),
+      ]).toEqual(['compact', '-1']);
+      expect(await committedOffsets(here.client, 'shop')).toEqual(SHOP);
+      // With the id and the sequence of the first producer of the source.
+      await write(here, 'orders', 'd=4', 'e=5', 'f=6');
+      expect(await read(here, 'orders')).toBe('1..8 1:b=2 2:c=3 5:d=4 6:e=5 7:f=6');
+    }
+  });
+
+  test('of a range ends its transactions as the source did, and has the schemas that its records name', async () => {
+    const schemas = [7, 8].map((id) => ({ subject: `s${id}`, id, schema: id === 7 ? '"string"' : '"long"' }));
+    const framed = { topic: 'typed', offset: 2 ** 30, value: Buffer.from([0, 0, 0, 0, 7, 0]) };
+    const source = await sites.start({ registry: true, seed: [...schemas, framed] });
+    const open = await fill(source);
+    await write(source, 'orders', 'd=4');
+    await open.commit();
+    await eventually('the marker', async () => expect(await read(source, 'orders')).toMatch(/^1\.\.8 /));
+    const [part, typed] = [join(directory, 'part'), join(directory, 'typed')];
+    expect(await source.run(`clone orders users --from 3 --until 6 --to ${part}`)).toContain(
+      'users is compacted, so it is copied whole',
+    );
+    const first = await sites.start({ seed: part });
+    expect([await read(first, 'orders'), await read(first, 'users')]).toEqual([
+      '3..7 5:=v',
+      '0..4 1:y=1 3:x=3',
+    ]);
+    expect(await committedOffsets(first.client, 'shop')).toMatchObject([{ offset: 3 }]);
+    expect(await source.run(`clone typed --to ${typed} -r ${source.broker.registryUrl}`)).toContain(
+      '1 schema',
+    );
+    const second = await sites.start({ seed: typed, registry: true });
+    expect(await read(second, 'typed')).toMatch(/^1073741824\.\.1073741825 1073741824:/);
+    expect(await (await fetch(`${second.broker.registryUrl}/schemas/ids/7/versions`)).json()).toEqual([
+      { subject: 's7', version: 1 },
+    ]);
+  });
+
+  test('names what is wrong with a command or a folder, and keeps records that are already there', async () => {
+    const source = await sites.start();
+    await fill(source);
+    const seed = join(directory, 'clone');
+    expect(await source.run(`clone nothing --to ${seed}`)).toContain('The source has no topic nothing');
+    expect(readdirSync(directory)).toEqual([]);
+    await source.run(`clone users --to ${seed}`);
+    expect(await source.run(`clone users --to ${seed}`)).toContain('already exists');
+    const storage = { directory: join(directory, 'data') };
+    await sites.start({ storage, seed: [{ topic: 'users', key: 'own', value: '1' }] });
+    await sites.stop();
+    const here = await sites.start({ storage, seed });
+    expect([await read(here, 'users'), here.log.join()]).toEqual([
+      '0..1 0:own=1',
+      expect.stringContaining('users-0 has other records'),
+    ]);
+    await expect(sites.start({ seed: directory })).rejects.toThrow('has no clone.json');
+    truncateSync(join(seed, 'users-0', '00000000000000000000.log'), 70);
+    await expect(sites.start({ seed })).rejects.toThrow(
+      /users-0: its files have 70 bytes, but \d+ were cloned/,
+    );
+  });
+});
