@@ -14,6 +14,7 @@ import type { Report } from '../report';
 import { freshTopic, type Suite, sourceFolder } from '../suite';
 import { createAndWait } from '../topics';
 import { confluentClient, installConfluentClient } from './confluent';
+import { runHttpClients } from './http-clients';
 import { kafkajsClient } from './kafkajs';
 import { kafkaOf, runNodeClient } from './node-client';
 import { compileDescriptorSets, FORMATS, type Format, RECORDS, SCHEMAS, type Scenario } from './schemas';
@@ -98,5 +99,6 @@ export const registrySuite: Suite = {
       const problem = await broker.stop();
       if (problem !== null) report.fail('the broker stops in order', problem);
     }
+    await runHttpClients(report);
   },
 };
