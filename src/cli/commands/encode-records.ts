@@ -1,4 +1,5 @@
 /** Encodes the JSON keys and values of `produce` with the schemas of their subjects. */
+
 import type { Argv } from 'yargs';
 import { RegistryError } from '../../client/registry-client';
 import type { RegistrySchemas } from '../../client/registry-schemas';
@@ -8,7 +9,7 @@ import type { ParsedSchema } from '../../schema/format';
 import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
 import type { InputRecord } from './input-records';
-import { ArgumentError } from './output';
+import { ArgumentError, tell } from './output';
 import { commandBudget, parseVersion } from './registry-options';
 
 const sides = ['key', 'value'] as const;
@@ -67,7 +68,10 @@ async function loadEncoder(
     if (error instanceof RegistryError && error.errorCode === 40401 && !selects(argv, side)) return null;
     throw error;
   });
-  if (found === null) return null;
+  if (found === null) {
+    if (side === 'value') tell(`Subject ${subject} does not exist, so values are written as they are`);
+    return null;
+  }
   const schema = await schemas.parse(found, subject);
   const message = argv[`${side}Message`];
   if (message !== undefined && schema.type !== 'PROTOBUF')

@@ -1,6 +1,6 @@
 /** Options for connecting to a schema registry. */
 import type { Argv } from 'yargs';
-import { RegistryClient } from '../../client/registry-client';
+import { RegistryClient, RegistryError } from '../../client/registry-client';
 import { RegistrySchemas } from '../../client/registry-schemas';
 import { registryOptions } from '../../client/registry-settings';
 import { BACKGROUND_STEPS, Budget } from '../../schema/budget';
@@ -104,9 +104,14 @@ export async function withRegistry<T>(
     throw new ArgumentError(
       '--registry-ca and --registry-cert need a registry URL that begins with https://',
     );
+  const hasCredentials = [...settings.keys()].some((key) => credentials.test(key));
   const client = new RegistryClient(options);
   try {
     return await work(new RegistrySchemas(client, BACKGROUND_STEPS));
+  } catch (error) {
+    if (error instanceof RegistryError && error.status === 401 && !hasCredentials)
+      error.message += '; use --registry-user or --registry-token-file';
+    throw error;
   } finally {
     client.close();
   }

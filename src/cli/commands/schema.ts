@@ -223,6 +223,16 @@ async function get(
   return write(text.endsWith('\n') ? text : `${text}\n`);
 }
 
+function isRegistryResponse(text: string): boolean {
+  try {
+    const { schema, ...others } = JSON.parse(text);
+    const known = /^(?:subject|version|id|guid|schemaType|references|metadata|ruleSet|ts|deleted)$/;
+    return typeof schema === 'string' && Object.keys(others).every((name) => known.test(name));
+  } catch {
+    return false;
+  }
+}
+
 async function contentOf(client: RegistryClient, path: string, argv: FileArguments): Promise<SchemaContent> {
   let schema: string;
   try {
@@ -230,6 +240,11 @@ async function contentOf(client: RegistryClient, path: string, argv: FileArgumen
   } catch (error) {
     throw new ArgumentError(`${path}: ${(error as Error).message}`);
   }
+  // As a JSON Schema it would be valid, and accept everything.
+  if (isRegistryResponse(schema))
+    throw new ArgumentError(
+      `${path} is a response of the registry, not a schema; save the schema with pyralog schema get`,
+    );
   const references: SchemaReference[] = [];
   for (const text of argv.reference ?? []) {
     const [, name, subject, version = 'latest'] = /^(.+?)=(.+?)(?::(\d+|latest))?$/.exec(text) ?? [];
@@ -279,6 +294,12 @@ async function check(
     { normalize },
   );
   if (!isCompatible) process.exitCode = 1;
+  // The first version of a subject passes, but so would a misspelled subject.
+  const isNew = isCompatible && (await unless([40401], client.versions(subject))) === null;
+  if (isNew)
+    tell(`Subject ${subject} has no versions, so nothing was compared; --against 1 makes that an error`);
+  else if (content.references?.length === 0 && messages.some((one) => /\breference\b/.test(one)))
+    tell('References are not inherited from earlier versions: repeat each --reference');
   const lines = [
     `${subject}: ${isCompatible ? 'compatible' : 'not compatible'}`,
     ...messages.map((one) => `  ${one}`),

@@ -178,7 +178,7 @@ test('schema reaches a registry that requires TLS and a password', async () => {
   save('password', 'secret\n');
   try {
     expect(await list()).toMatch(/Cannot reach the schema registry at https:.*certificate/);
-    expect(await list(...ca)).toContain('registry error 40101');
+    expect(await list(...ca)).toContain('(registry error 40101); use --registry-user');
     expect(
       await list(...ca, '--registry-user', 'alice', '--registry-password-file', join(directory, 'password')),
     ).toBe('[]\n');
@@ -210,4 +210,12 @@ test('--registry-cert presents a client certificate', async () => {
   } finally {
     await secured.stop();
   }
+});
+
+test('a response of the registry is not taken for a schema, and a missing subject is reported', async () => {
+  save('response.json', { subject: 'a', version: 1, id: 1, schema: '{}' });
+  expect(await run('schema add a @response.json --type JSON')).toContain('is a response of the registry');
+  save('int.avsc', '"int"');
+  expect(await run('schema check misspelled @int.avsc')).toContain('Subject misspelled has no versions');
+  expect(await run('produce unframed -r URL', '1\n')).toContain('Subject unframed-value does not exist');
 });
