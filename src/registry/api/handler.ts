@@ -51,7 +51,10 @@ export function createApiHandler(registry: Registry, server: ServerInfo): ApiHan
     const { route, params } = match;
     const takesBody = route.method === 'POST' || route.method === 'PUT';
     if (takesBody && !BODY_TYPES.includes(mediaTypeOf(headerOf(request, 'content-type'))))
-      return errorResponse(RegistryErrorCode.UNSUPPORTED_MEDIA_TYPE, 'HTTP 415 Unsupported Media Type');
+      return errorResponse(
+        RegistryErrorCode.UNSUPPORTED_MEDIA_TYPE,
+        `HTTP 415 Unsupported Media Type; Content-Type must be one of ${MEDIA_TYPES.join(', ')}`,
+      );
     const contentType = negotiate(headerOf(request, 'accept'), MEDIA_TYPES);
     if (contentType === null)
       return errorResponse(RegistryErrorCode.NOT_ACCEPTABLE, 'HTTP 406 Not Acceptable');

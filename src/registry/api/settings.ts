@@ -43,7 +43,13 @@ export function getConfig(call: Call): unknown {
 /** Merges; a field that is null or empty is removed. */
 export async function updateConfig(call: Call): Promise<unknown> {
   const subject = scopeOf(call, 'alter-config');
-  const fields = readBody(call);
+  const sent = readBody(call);
+  // GET spells the level differently, and clients send its response back.
+  const hasOnlyLevel =
+    Object.hasOwn(sent, 'compatibilityLevel') &&
+    sent.compatibilityLevel !== null &&
+    !Object.hasOwn(sent, 'compatibility');
+  const fields = hasOnlyLevel ? { ...sent, compatibility: sent.compatibilityLevel } : sent;
   const config = readConfig(fields, 'compatibility');
   checkRuleSet(config.defaultRuleSet);
   checkRuleSet(config.overrideRuleSet);

@@ -135,12 +135,18 @@ export async function getByMetadata(call: Call): Promise<unknown> {
 
 export async function register(call: Call): Promise<unknown> {
   const subject = call.subject('register');
-  const input = readSchemaInput(readBody(call));
+  const fields = readBody(call);
+  const input = readSchemaInput(fields);
   authorizeReferences(call, subject, input);
   const options = { normalize: call.flag('normalize') };
+  const explain = (error: unknown): never => {
+    const isInvalid = error instanceof RegistryError && error.errorCode === RegistryErrorCode.INVALID_SCHEMA;
+    if (!isInvalid || typeof fields.schemaType === 'string') throw error;
+    throw new RegistryError(error.errorCode, `${error.message} (without a schemaType, the type is AVRO)`);
+  };
   const found =
     call.writerError === null
-      ? await call.registry.registerAs(subject, input, options)
+      ? await call.registry.registerAs(subject, input, options).catch(explain)
       : await call.registry.submit(subject, input, options).findRegistered();
   if (found === null) throw call.writerError;
   const { schema, version } = found;

@@ -132,8 +132,17 @@ export class Call {
   }
 }
 
+const TOPIC_OPERATIONS: Readonly<Record<RegistryAction, string>> = {
+  describe: 'Describe',
+  read: 'Read or Write',
+  register: 'Write',
+  delete: 'Delete',
+  'describe-config': 'DescribeConfigs',
+  'alter-config': 'AlterConfigs',
+};
+
 export const forbidden = (action: RegistryAction, resource: string): RegistryError =>
   new RegistryError(
     RegistryErrorCode.FORBIDDEN,
-    `The caller lacks the permission '${action}' for ${resource}`,
+    `The caller lacks the permission '${action}' for ${resource}. ${resource === 'the registry' ? 'It follows the ACLs of the cluster' : `It needs ${TOPIC_OPERATIONS[action]} on the topic that has the subject's name, without -key or -value`}`,
   );

@@ -143,6 +143,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/b/versions', { schema: '{"type":"int","a":2,"b":1}' }, has({ id: 2 })],
     ['POST /subjects/c/versions?normalize=true', { schema: '{"type":"int","b":1,"a":2}' }, has({ id: 2 })],
     ['PUT /config/d', { normalize: true }, { normalize: true }],
+    ['PUT /config/level', { compatibilityLevel: 'NONE' }, { compatibility: 'NONE' }],
     ['POST /subjects/d/versions', { schema: '{"type":"int","b":1,"a":2}' }, has({ id: 2 })],
   ],
   'config is merged on update, and found whole': [
@@ -597,4 +598,14 @@ describe("Apicurio's API", () => {
       JSON.parse(INLINED),
     );
   });
+});
+
+test('errors name the assumed schema type, the media types and the missing ACL', async () => {
+  const registry = new TestRegistry();
+  const send = async (headers = {}) =>
+    (await registry.send('POST /subjects/a/versions', { schema: 'x' }, headers)).text;
+  expect(await send()).toContain('the type is AVRO');
+  expect(await send({ 'content-type': 'text/plain' })).toContain('application/json');
+  registry.access = { may: () => false, sees: () => false };
+  expect(await send()).toContain('needs Write on the topic');
 });
