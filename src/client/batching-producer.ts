@@ -21,6 +21,8 @@ const idExchange = { request: InitProducerIdRequest, response: InitProducerIdRes
 const BATCH_SIZE_BYTES = 512 * 1024;
 /** Building a batch holds the event loop. */
 const BATCH_RECORDS_MAX = 4_096;
+/** The batches of all partitions that are built in one turn of the event loop have about this many records. */
+const TURN_RECORDS_MAX = 2_048;
 const METADATA_AGE_MS_MAX = 5_000;
 /** Kafka reports a topic as unknown while it creates it. */
 const AUTO_CREATION_WAIT_MS = 2_000;
@@ -72,6 +74,8 @@ export class BatchingProducer {
   #topicsExpireMs = 0;
   #identity: Promise<Identity> | null = null;
   #turn = 0;
+  /** In the batches that were built in this turn of the event loop. */
+  #turnRecords = 0;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -138,6 +142,9 @@ export class BatchingProducer {
     const { key, partition, topic } = lane;
     this.#identity ??= this.#newIdentity();
     const { producerEpoch, producerId, sequences } = await this.#identity;
+    while (this.#turnRecords >= TURN_RECORDS_MAX) await new Promise((resolve) => setImmediate(resolve));
+    if (this.#turnRecords === 0) setImmediate(this.#endTurn);
+    this.#turnRecords += batch.length;
     const baseSequence = sequences.get(key) ?? 0;
     const records = batch.map(({ record }) => record);
     const result = await this.#produce(
@@ -171,6 +178,10 @@ export class BatchingProducer {
     await this.#write(lane, others.slice(0, middle));
     await this.#write(lane, others.slice(middle));
   }
+
+  readonly #endTurn = (): void => {
+    this.#turnRecords = 0;
+  };
 
   /** Retries within the timeout. Returns errors that a retry cannot fix. */
   #produce({ partition, topic }: Lane, records: Buffer) {

@@ -23,9 +23,13 @@ export function parseBody(bytes: Buffer): JsonValue {
   return parseJson(bytes, new Budget(JSON_STEPS_MAX, 'parsing one JSON value'));
 }
 
+/** Windows tools write a byte order mark, and REST Proxy skips it. */
+export const withoutBom = (body: Buffer): Buffer =>
+  body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body;
+
 /** null for an empty body. */
 export function optionalBody(bytes: Buffer, known: readonly string[]): Fields | null {
-  const value = bytes.length === 0 ? null : parseBody(bytes);
+  const value = bytes.length === 0 ? null : parseBody(withoutBom(bytes));
   return value === null ? null : new Fields(value, '', known);
 }
 

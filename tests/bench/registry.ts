@@ -14,7 +14,6 @@ import { costlySchema } from '../support/costly-schema';
 
 const at = process.argv.indexOf('--rounds');
 const ROUNDS = at < 0 ? 11 : Number(process.argv[at + 1]);
-const ONLY = process.argv.includes('--only') ? process.argv[process.argv.indexOf('--only') + 1] : null;
 const SCHEMAS = 10_000;
 const LOOK_UPS = 60_000;
 const CONNECTIONS = 32;
@@ -287,13 +286,10 @@ async function measureHttpStalls(): Promise<void> {
 
 async function main(): Promise<void> {
   try {
-    const parts = {
-      starts: measureStarts,
-      full: measureFull,
-      stalls: measureStalls,
-      http: measureHttpStalls,
-    };
-    for (const [name, measure] of Object.entries(parts)) if (name === (ONLY ?? name)) await measure();
+    await measureStarts();
+    await measureFull();
+    await measureStalls();
+    await measureHttpStalls();
   } finally {
     agent.destroy();
     rmSync(work, { recursive: true, force: true });

@@ -155,5 +155,12 @@ export function rotated<T>(items: readonly T[], turn: number): readonly T[] {
   return [...items.slice(first), ...items.slice(0, first)];
 }
 
-export const jsonList = (records: readonly PageRecord[]): string =>
-  `[${records.map(({ json }) => json).join(',')}]`;
+/** One join, because each further concatenation would copy the whole text again when it is sent. */
+export const jsonList = (records: readonly PageRecord[], prefix = '', suffix = ''): string =>
+  [
+    prefix,
+    '[',
+    ...records.flatMap(({ json }, index) => (index === 0 ? json : [',', json])),
+    ']',
+    suffix,
+  ].join('');

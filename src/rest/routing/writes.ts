@@ -3,7 +3,7 @@ import type { NewRecord } from '../../../protocol/batch';
 import type { Acknowledgement, BatchingProducer } from '../../client/batching-producer';
 import { partitionOf } from '../../client/partitioner';
 import { RestError } from '../errors';
-import { Fields } from '../fields';
+import { Fields, withoutBom } from '../fields';
 import { splitArray } from '../json-split';
 import { parseInTurns } from '../large-json';
 import { Pacer, type Turns } from '../pacer';
@@ -34,7 +34,7 @@ export async function readRecordList(
 ): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Fields }> {
   const body = await request.body(context.settings.bodySizeBytesMax);
   const pacer = new Pacer(turns);
-  const { elements, rest } = await splitArray(body, name, RECORDS_MAX, pacer);
+  const { elements, rest } = await splitArray(withoutBom(body), name, RECORDS_MAX, pacer);
   request.reserve(2 * body.length + RECORD_OVERHEAD_BYTES * elements.length);
   const value = rest.length === 0 ? null : await parseInTurns(rest, [], pacer);
   if (value === null) throw new RestError(errorCode, 'The request needs a body');

@@ -53,7 +53,11 @@ async function read(call: Call): Promise<ApiResponse> {
   let positions = await startOf(call, cluster);
   if (accepted !== EVENT_STREAM) {
     const page = await next(positions, timeoutMs);
-    const body = `{"records":${jsonList(page.records)},"cursor":"${cursorOf(rotated(page.positions, 1))}"}`;
+    const body = jsonList(
+      page.records,
+      '{"records":',
+      `,"cursor":"${cursorOf(rotated(page.positions, 1))}"}`,
+    );
     return responseOf(200, accepted, [body]);
   }
   let describedMs = performance.now();
@@ -82,6 +86,8 @@ function pageOptionsOf({
   request,
 }: Call): () => Omit<PageOptions, 'deadlineMs'> {
   const { isolation, readSizeBytesMax } = context.settings;
+  if (query.value('limit') !== null)
+    throw badRequest('The parameter for the number of records is count, not limit');
   const ofAccept = V2_FORMATS.find((format) => mediaTypeFor(format) === accepted);
   const value = query.choice('format', FORMATS) ?? ofAccept ?? 'binary';
   const shape = {

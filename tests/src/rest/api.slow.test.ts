@@ -134,6 +134,7 @@ describe('v2 metadata and produce', () => {
     ['GET /topics', undefined, { accept: 'text/html' }, '406 406'],
     ['GET /topics/missing', undefined, {}, '404 40403'],
     ['GET /topics/two/partitions/2', undefined, {}, '404 40402'],
+    ['GET /topics/two/records?limit=1', undefined, {}, '400 400'],
     ['GET /topics/two/records?cursor=x', undefined, {}, '400 400'],
     ['GET /topics/two/records?offset=99', undefined, {}, '400 40002'],
     ['POST /topics/two', '{"records":[{}]}', { 'content-type': 'application/json' }, '415 415'],
@@ -149,6 +150,7 @@ describe('v2 metadata and produce', () => {
   test.each([
     ['json', '', '422 422'],
     ['json', '{"records":[]}', '422 422'],
+    ['json', '\ufeff{"records":[]}', '422 422'],
     ['json', '{"records":[{"value":1}],"other":1}', '422 422'],
     ['json', '{"records":[{"value":1},{"valeu":1}]}', '422 422'],
     ['json', '{"records":[{"value":1},]}', '400 400'],
