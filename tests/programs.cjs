@@ -58,6 +58,12 @@ const COMMANDS = {
       options: '--records N --rounds N',
       about: "the console's first page and search; their effect on producers",
     },
+    import: {
+      file: 'tests/bench/import.ts',
+      build: true,
+      options: '--mb N',
+      about: "the import of Kafka's directory against cp, and after a kill",
+    },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
@@ -173,6 +179,11 @@ const COMMANDS = {
       options:
         '--count N --first N --seed N --kinds KIND,KIND --problems N --hang-ms N --plant FAULT --oracle --verdicts FILE --write FILE',
       about: 'malformed frames',
+    },
+    import: {
+      file: 'tests/fuzz/import.ts',
+      options: '--count N --first N',
+      about: 'damaged log directories of Kafka',
     },
     unauthenticated: {
       file: 'tests/fuzz/unauthenticated-run.ts',

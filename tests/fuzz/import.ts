@@ -1,0 +1,86 @@
+/**
+ * Damages one file of a Kafka log directory at a time, and imports the directory. The import must either be refused with
+ * a message and leave nothing behind, or write a store that verifies and that a broker starts on. Most changes to
+ * batches get a valid checksum again, so that they reach the decoders of metadata, groups and transactions.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { batchPositions, stampCrc } from '../../protocol/batch';
+import { withDirectory } from '../../src/data-dir/directory';
+import { IMPORT_FOLDER } from '../../src/data-dir/location';
+import { verifyReport } from '../../src/data-dir/verify';
+import { Broker } from '../../src/embedded';
+import { importKafka } from '../../src/kafka-dir/bundle/kafka-dir';
+import { type Files, sampleBroker, writeFiles } from '../src/kafka-dir/support/kafka-files';
+
+const EDGE_BYTES: readonly number[] = [0, 1, 2, 0x7f, 0x80, 0xff];
+
+function randomOf(seed: number): (bound: number) => number {
+  let state = seed;
+  return (bound) => {
+    state = (state + 0x9e3779b9) | 0;
+    const mixed = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
+    return (Math.imul(mixed ^ (mixed >>> 15), 0x735a2d97) >>> 8) % bound;
+  };
+}
+
+function damaged(seed: number): { readonly files: Files; readonly path: string } {
+  const below = randomOf(seed);
+  const files = sampleBroker();
+  const paths = Object.keys(files).filter((path) => files[path]!.length > 0);
+  const segments = paths.filter((path) => path.endsWith('.log'));
+  const candidates = below(5) === 0 ? paths : segments;
+  const path = candidates[below(candidates.length)]!;
+  const bytes = Buffer.from(files[path]!);
+  if (below(8) === 0) return { path, files: { ...files, [path]: bytes.subarray(0, below(bytes.length)) } };
+  for (let count = 1 + below(3); count > 0; count--)
+    bytes[below(bytes.length)] = below(2) === 0 ? below(256) : EDGE_BYTES[below(EDGE_BYTES.length)]!;
+  if (segments.includes(path) && below(4) > 0) for (const at of batchPositions(bytes)) stampCrc(bytes, at);
+  return { path, files: { ...files, [path]: bytes } };
+}
+
+/** Returns whether the directory was imported. */
+async function check(directory: string): Promise<boolean> {
+  try {
+    await importKafka({ directories: [directory] }, { warn: () => {}, progress: () => {} });
+  } catch (error) {
+    if ((error as Error).name !== 'KafkaDirectoryError') throw error;
+    assert(!existsSync(join(directory, IMPORT_FOLDER)), 'a refused import has left files');
+    return false;
+  }
+  assert.deepEqual((await withDirectory(directory, verifyReport)).damages, []);
+  const nodeId = await withDirectory(directory, async ({ inspection }) => inspection.identity!.nodeId);
+  const errors: string[] = [];
+  const broker = await Broker.start({
+    storage: { directory },
+    config: { 'journal.file.bytes': 1 << 20, 'node.id': nodeId },
+    log: ({ level, message }) => void (level === 'error' && errors.push(message)),
+  });
+  await broker.stop();
+  assert.deepEqual(errors, []);
+  return true;
+}
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({ options: { count: { type: 'string' }, first: { type: 'string' } } });
+  const [first, count] = [Number(values.first ?? 1), Number(values.count ?? 200)];
+  const outcomes = { imported: 0, refused: 0, failed: 0 };
+  for (let seed = first; seed < first + count; seed++) {
+    const { files, path } = damaged(seed);
+    const directory = writeFiles(mkdtempSync(join(tmpdir(), 'pyralog-fuzz-')), files);
+    try {
+      outcomes[(await check(directory)) ? 'imported' : 'refused']++;
+    } catch (error) {
+      outcomes.failed++;
+      console.error(`npm run fuzz -- import --first ${seed} --count 1 (${path})\n${(error as Error).stack}`);
+    }
+    rmSync(directory, { recursive: true, force: true });
+  }
+  console.log(outcomes);
+  if (outcomes.failed > 0) process.exitCode = 1;
+}
+
+void main();
