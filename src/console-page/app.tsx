@@ -109,13 +109,13 @@ function Sidebar() {
       <button
         type="button"
         class="button go-to"
-        aria-label="Go to"
-        title="Go to (Ctrl K)"
+        title="Go to"
+        aria-keyshortcuts="Control+K"
         onClick={() => openDialog(<Jump />)}
       >
         <Icon name="jump" />
         <span>Go to</span>
-        <kbd>Ctrl K</kbd>
+        <kbd />
       </button>
       <nav aria-label="Sections">
         {SECTIONS.filter(({ name }) => name !== 'tests' || tests !== null).map(({ name, title }) => (

@@ -134,7 +134,13 @@ export function recordColumns(
     ...(showsTopic
       ? [{ title: 'Topic', width: width((row) => row.topic, 80, 220), cell: (row: RecordRow) => row.topic }]
       : []),
-    { title: 'Partition', width: 72, isNumber: true, isOptional: true, cell: (row) => row.partition },
+    {
+      title: 'Partition',
+      width: 72,
+      isNumber: true,
+      isOptional: view !== 'fields',
+      cell: (row) => row.partition,
+    },
     {
       title: 'Offset',
       width: width((row) => `${row.offset} `, 64, 160),

@@ -163,6 +163,8 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
   ];
   const key = edits.key ?? original?.key ?? { encoding: 'null', text: '' };
   const value = edits.value ?? original?.value ?? { encoding: schemasOf('value')[0] ?? 'text', text: '' };
+  // Clients partition differently, so a record with its original key returns to its original partition.
+  const samePartition = edits.key === undefined ? from?.partition : undefined;
   const isIncomplete =
     from !== undefined &&
     (from.headers.length < from.headerCount ||
@@ -175,9 +177,15 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
 
   const submit = async (field: Fields): Promise<void> => {
     if (source === 'file') return importFile(field('topic'), file);
+    const partition =
+      field('partition') === ''
+        ? field('topic') === topic
+          ? samePartition
+          : undefined
+        : Number(field('partition'));
     const result = await call('produce', {
       topic: field('topic'),
-      ...(field('partition') === '' ? {} : { partition: Number(field('partition')) }),
+      ...(partition === undefined ? {} : { partition }),
       key: inputOf(key),
       value: inputOf(value),
       headers: headers.map((header) => ({ name: header.name, value: inputOf(header.value) })),
@@ -217,8 +225,7 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
             label="Partition"
             name="partition"
             min={0}
-            initial={from?.partition ?? ''}
-            placeholder="by key"
+            placeholder={samePartition === undefined ? 'by key' : `${samePartition}, as before`}
           />
         )}
       </div>

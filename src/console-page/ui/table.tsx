@@ -191,7 +191,9 @@ export function Table<Row>(props: TableProps<Row>) {
     );
   };
 
-  const isScrolled = hrefOf === undefined && rows.length > pageRows;
+  const minWidth = widthOf(columns, WIDTH_MIN);
+  // Without links in its rows, the keyboard can scroll a table only if the table takes the focus.
+  const isScrolled = hrefOf === undefined && (rows.length > pageRows || minWidth > width);
   return (
     <section
       ref={element}
@@ -200,7 +202,7 @@ export function Table<Row>(props: TableProps<Row>) {
       tabIndex={isScrolled ? 0 : undefined}
       onScroll={measure}
     >
-      <table aria-rowcount={rows.length + 1} style={{ minWidth: `${widthOf(columns, WIDTH_MIN)}px` }}>
+      <table aria-rowcount={rows.length + 1} style={{ minWidth: `${minWidth}px` }}>
         <thead>
           <tr aria-rowindex={1}>
             {columns.map((column) => (

@@ -23,6 +23,9 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
   broker: 'Broker',
 };
 
+/** Member ids end in a UUID, whose first part tells them apart. */
+const UUID_TAIL = /(-[\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+
 function toneOf({ level, kind }: BrokerEvent): string {
   if (level !== 'info') return level === 'warn' ? 'warning' : 'bad';
   return kind === 'group-stable' ? 'good' : kind === 'rebalance' ? 'info' : 'plain';
@@ -54,7 +57,7 @@ export function Timeline({ events, about, empty }: TimelineProps) {
               {timestamp(event.atMs, nowMs.value)}
             </time>
           </div>
-          <p>{event.message}</p>
+          <p title={event.message}>{event.message.replace(UUID_TAIL, '$1…')}</p>
         </li>
       ))}
     </ol>

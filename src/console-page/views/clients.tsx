@@ -67,10 +67,10 @@ const COLUMNS: readonly Column<Client>[] = [
 ];
 
 const REQUEST_COLUMNS: readonly Column<Client['requests'][number]>[] = [
-  { title: 'API', width: 140, cell: (row) => row.api },
-  { title: 'Count', width: 72, isNumber: true, cell: (row) => integer(row.count) },
+  { title: 'API', width: 132, cell: (row) => row.api },
+  { title: 'Count', width: 64, isNumber: true, cell: (row) => integer(row.count) },
   { title: 'Errors', width: 60, isNumber: true, cell: (row) => integer(row.errors) },
-  { title: 'Last error', cell: (row) => row.lastError },
+  { title: 'Last error', cell: (row) => <code title={row.lastError ?? undefined}>{row.lastError}</code> },
 ];
 
 function Traffic({ title, rows }: { title: string; rows: Client['writes'] }) {

@@ -75,8 +75,7 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     },
     {
       title: 'Read by',
-      width: 140,
-      isOptional: true,
+      width: 130,
       cell: (row) => row.memberIds.map((id) => clients.get(id) ?? id).join(', ') || NONE,
     },
     { title: 'End', width: 100, isNumber: true, isOptional: true, cell: (row) => row.endOffset ?? NONE },

@@ -105,7 +105,7 @@ function Problems({ problems }: { problems: readonly Problem[] }) {
     <section class="problems" aria-label="Problems">
       {problems.slice(0, PROBLEMS_MAX).map(({ level, message, topic, group, clientId }, at) => (
         <Notice key={at} tone={level === 'error' ? 'bad' : 'warning'}>
-          {message} {group !== undefined && <GroupLink group={group} />}{' '}
+          {message.replace(/\.?$/, '.')} {group !== undefined && <GroupLink group={group} />}{' '}
           {topic !== undefined && <TopicLink topic={topic} />}{' '}
           {clientId !== undefined && <ClientLink clientId={clientId} />}
         </Notice>

@@ -2,7 +2,7 @@ import type { TopicDetail } from '../../console/api';
 import { call } from '../core/api';
 import { bytes, duration, NONE } from '../core/format';
 import { go, link, parameter } from '../core/router';
-import { Button, ChangeButton, FilterBox, filtered } from '../ui/controls';
+import { Badge, Button, ChangeButton, FilterBox, filtered } from '../ui/controls';
 import {
   Confirm,
   closeDialog,
@@ -90,7 +90,7 @@ export function TopicSettings({ detail: { topic, configs, isInternal } }: { deta
       title: 'Value',
       cell: (row) => (
         <>
-          <code>{row.value || NONE}</code> <span class="muted">{readable(row)}</span>
+          <code>{row.value || NONE}</code> {readable(row) && <Badge>{readable(row)}</Badge>}
         </>
       ),
     },
