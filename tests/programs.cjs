@@ -215,6 +215,18 @@ const COMMANDS = {
       file: 'compat-tests/containers/run.ts',
       about: 'the image, testcontainers and compose files',
     },
+    console: {
+      file: 'compat-tests/console/run.ts',
+      build: true,
+      options: '--only WORD,WORD --quick',
+      about: 'the console in headless Chromium',
+    },
+    screenshots: {
+      file: 'compat-tests/console/screenshots.ts',
+      build: true,
+      options: '--out FOLDER',
+      about: 'pictures of the console; renews docs/console.png',
+    },
     kubernetes: {
       file: 'compat-tests/kubernetes/run.ts',
       build: true,

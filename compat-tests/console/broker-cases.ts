@@ -1,0 +1,193 @@
+/** Cases that need a broker of their own. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { Kafka, logLevel } from 'kafkajs';
+import { Cluster, parseBootstrap } from '../../src/client/cluster';
+import { commitOffsets } from '../../src/client/groups';
+import { createTopics } from '../../src/client/topics';
+import { Fleet } from '../../tests/support/fleet';
+import { freePort } from '../../tests/support/ports';
+import { startBroker, temporaryFolder } from './browser';
+import type { Case } from './case';
+import { producerOptions } from './shop';
+
+const overrides = (...settings: string[]): string[] => settings.flatMap((setting) => ['--override', setting]);
+
+export const brokerCases: readonly Case[] = [
+  {
+    name: 'login: a user without permissions sees no record and changes nothing',
+    async run({ open }) {
+      const broker = await startBroker(
+        [{ topic: 'private', value: 'top-secret' }],
+        overrides(
+          'listeners=SASL_PLAINTEXT://127.0.0.1:0',
+          'sasl.enabled.mechanisms=PLAIN',
+          'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="a" user_bob="b";',
+          'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+          'super.users=User:admin',
+        ),
+      );
+      const tab = await open(broker.url);
+      const logIn = async (user: string, password: string): Promise<void> => {
+        await tab.fill('User', user);
+        await tab.enter('Password', password);
+      };
+      await tab.visit('topics/private');
+      await logIn('bob', 'wrong');
+      await tab.page.getByRole('alert').waitFor();
+      await tab.audit();
+      await logIn('admin', 'a');
+      await tab.sees(tab.rows(), 'top-secret');
+      await tab.click('Log out');
+      await tab.page.getByLabel('Password').waitFor();
+      await logIn('bob', 'b');
+      await tab.sees('.failed', 'No permission');
+      for (const [path, text] of [
+        ['topics/private?record=private:0:0', 'No permission'],
+        ['search?q=secret', 'No record matches'],
+        ['clients', 'No permission'],
+        ['topics', 'No topics yet'],
+      ] as const) {
+        await tab.visit(path);
+        await tab.sees('main', text);
+        assert.doesNotMatch(await tab.page.content(), /top-secret/);
+      }
+      await tab.click('Create topic');
+      await tab.enter('Name', 'mine');
+      await tab.sees('dialog [role=alert]', /authoriz|permission/i);
+      await broker.process.stop();
+    },
+  },
+  {
+    name: 'restart: an empty broker shows how to connect, and the page recovers, here as read-only',
+    isSlow: true,
+    async run({ open }) {
+      const [folder, port] = [temporaryFolder(), await freePort()];
+      const first = await startBroker([], ['--admin-port', `${port}`], folder);
+      const tab = await open(first.url);
+      await tab.visit('');
+      await tab.sees('.empty', 'No topics yet', `:${first.process.port}`);
+      const send = (address: string, input: string) =>
+        execFileSync(process.execPath, ['dist/pyralog.js', 'produce', 'lasting', '-b', address], { input });
+      send(first.address, 'before');
+      await tab.rows('Topics').click();
+      await tab.sees(tab.rows(), 'before');
+      await first.process.kill();
+      await tab.sees('main', 'Reconnecting', 'before');
+      const second = await startBroker(
+        [],
+        ['--admin-port', `${port}`, ...overrides('console.mode=read-only')],
+        folder,
+      );
+      await tab.sees('.sidebar', 'read-only');
+      send(second.address, 'after');
+      await tab.sees(tab.rows(), /after.*before/);
+      await tab.counts(tab.page.locator('.notice, button:text("Produce")'), 0);
+      await second.process.stop();
+    },
+  },
+  {
+    name: 'tests: moved time and faults show a banner everywhere, and a snapshot is restored',
+    isSlow: true,
+    async run({ open }) {
+      const broker = await startBroker([{ topic: 'kept', value: 'saved' }], ['--test-controls']);
+      const tab = await open(broker.url);
+      await tab.visit('tests');
+      await tab.click('Save snapshot');
+      await tab.enter('Name', 'one');
+      await tab.sees(tab.rows('Snapshots'), 'one');
+      await tab.click('+1h');
+      await tab.sees('.toast', 'pyralog test advance 1h');
+      await tab.click('Inject fault');
+      await tab.enter('APIs', 'Produce');
+      await tab.sees(tab.rows('Faults'), 'NOT_LEADER_OR_FOLLOWER');
+      await tab.visit('groups');
+      await tab.sees('main > .notice', /the clock is (1 h|59 min).* ahead, 1 fault is active/);
+      await tab.visit('tests');
+      await tab.click('Remove fault 1');
+      await tab.click('Restore one');
+      await tab.click('Restore');
+      await tab.sees('.toast', 'Restored one');
+      await tab.counts(tab.page.locator('main > .notice'), 0);
+      await broker.process.stop();
+    },
+  },
+  {
+    name: 'cluster: one page shows the records and clients of three brokers, and one that is down',
+    isSlow: true,
+    async run({ open }) {
+      const settings = { 'num.partitions': '3', 'default.replication.factor': '3' };
+      const fleet = await Fleet.create({
+        size: 3,
+        folder: temporaryFolder(),
+        overrides: settings,
+        isDirect: true,
+      });
+      const [first, , last] = fleet.nodeIds as [number, number, number];
+      await fleet.start(fleet.nodeIds);
+      await fleet.serving();
+      const kafka = new Kafka({
+        clientId: 'spread',
+        brokers: [fleet.address(first)],
+        logLevel: logLevel.NOTHING,
+      });
+      const producer = kafka.producer(producerOptions);
+      await producer.connect();
+      const messages = [0, 1, 2].map((partition) => ({ partition, value: `from-${partition}` }));
+      await producer.send({ topic: 'wide', messages });
+      const tab = await open(`http://localhost:${await fleet.adminPort(first)}/`);
+      await tab.visit('topics/wide');
+      await tab.sees(tab.rows(), 'from-0', 'from-1', 'from-2');
+      await tab.visit('clients?q=spread');
+      await tab.rows('Clients').click();
+      await tab.sees('.panel', /to broker \d, \d, \d/);
+      await producer.disconnect();
+      await tab.visit('overview');
+      await tab.sees('.figures', '3 of 3');
+      await fleet.stop([last]);
+      await tab.sees(tab.rows('Brokers'), `${last} down`);
+      await tab.visit('topics/wide/partitions');
+      await tab.sees(tab.rows('Partitions'), `${last} out of sync`);
+      await fleet.end();
+    },
+  },
+  {
+    name: 'lists: 10,000 topics and groups render only the visible rows, and can be filtered and sorted',
+    isSlow: true,
+    async run({ open }) {
+      const broker = await startBroker([]);
+      const cluster = new Cluster({
+        bootstrap: parseBootstrap(broker.address)!,
+        clientId: 'many',
+        timeoutMs: 120_000,
+      });
+      for (let first = 0; first < 10_000; first += 1000) {
+        const numbers = Array.from({ length: 1000 }, (_, at) => first + at);
+        await createTopics(
+          cluster,
+          numbers.map((at) => ({ name: `topic-${at}`, partitions: 1, replicationFactor: 1, configs: [] })),
+        );
+        const offsets = [{ topic: 'topic-0', partition: 0, offset: 0 }];
+        await Promise.all(numbers.map((at) => commitOffsets(cluster, `group-${at}`, offsets)));
+      }
+      await cluster.close();
+      const tab = await open(broker.url);
+      for (const [noun, column] of [
+        ['topic', 'Topic'],
+        ['group', 'Group'],
+      ] as const) {
+        const rows = tab.rows(`${column}s`);
+        await tab.visit(`${noun}s`);
+        await tab.sees('.status', `10,000 ${noun}s`);
+        await tab.page.keyboard.press('End');
+        await tab.sees('tr:focus-within', `${noun}-9999`);
+        assert.ok((await rows.count()) < 50);
+        await tab.page.getByRole('searchbox').fill('-432');
+        await tab.counts(rows, 11);
+        await tab.click(column);
+        await tab.sees(rows.first(), `${noun}-4329`);
+      }
+      await broker.process.kill();
+    },
+  },
+];

@@ -1,0 +1,17 @@
+import type { ConsoleBroker, Tab } from './browser';
+
+export interface Context {
+  /** The shop's broker, which all cases share, and a new tab for it. */
+  shop(): Promise<{ broker: ConsoleBroker; tab: Tab }>;
+  /** A new tab for another broker. */
+  open(url: string): Promise<Tab>;
+}
+
+export interface Case {
+  readonly name: string;
+  /** Left out by `--quick`. */
+  readonly isSlow?: boolean;
+  /** What it needs in the shop's broker. */
+  readonly seed?: readonly object[];
+  readonly run: (context: Context) => Promise<void>;
+}

@@ -1,0 +1,251 @@
+/** Browsing, searching and writing records. Most cases are faults that users of other Kafka UIs have reported. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { waitUntil } from '../../tests/support/wait';
+import type { Case } from './case';
+import { producerOptions } from './shop';
+
+const numbered = (topic: string, count: number, more: (at: number) => object = () => ({})) =>
+  Array.from({ length: count }, (_, at) => ({ topic, value: `record-${at}.`, ...more(at) }));
+
+export const recordCases: readonly Case[] = [
+  {
+    name: 'records: large numbers stay exact in JSON, Avro and Protobuf, and decimals are decoded',
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/orders?q=key:order-48000');
+      await tab.rows().click();
+      await tab.sees('.panel', '"id": 9007199254740993');
+      await tab.visit('topics/payments?record=payments:0:0');
+      await tab.sees('.panel', 'Avro · schema 1', '9007199254740993', '12.50');
+      await tab.click('Hex');
+      await tab.sees('.hex', '00 00 00 00 01 82 80');
+      await tab.visit('topics/shipments?view=fields');
+      await tab.sees('.table', 'carrier', '9007199254740993', 'DHL');
+    },
+  },
+  {
+    name: 'records: twenty rows fit, the keyboard moves through them, and the panel has a URL',
+    seed: numbered('keys', 350),
+    async run({ shop }) {
+      const { tab } = await shop();
+      const { keyboard } = tab.page;
+      await tab.visit('topics/keys');
+      await tab.sees(tab.rows().first(), 'record-349.');
+      const [row, footer] = [
+        await tab.rows().nth(19).boundingBox(),
+        await tab.page.locator('.status').boundingBox(),
+      ];
+      assert.ok(row!.y + row!.height <= footer!.y, `row 20 ends at ${row!.y + row!.height}`);
+      await keyboard.press('ArrowDown');
+      await tab.sees('tr:focus-within', 'record-349.');
+      await keyboard.press('Enter');
+      await tab.sees('.panel', 'record-349.');
+      await keyboard.press('ArrowDown');
+      await tab.sees('.panel', 'record-348.');
+      await tab.page.reload();
+      await tab.sees('.panel', 'record-348.');
+      await keyboard.press('Escape');
+      await tab.counts(tab.page.locator('.panel'), 0);
+      await waitUntil('the oldest record', async () => {
+        await keyboard.press('End');
+        return (await tab.rows().last().textContent())?.includes('record-0.');
+      });
+      await tab.sees('.status', '350 records');
+      await tab.page.getByLabel('Position').fill('42');
+      await keyboard.press('Enter');
+      await tab.sees(tab.rows().first(), 'record-42.');
+      await keyboard.press('Escape');
+      await keyboard.press('/');
+      await keyboard.type('record-7.\n');
+      await tab.sees('.status', '1 found');
+    },
+  },
+  {
+    name: 'records: live records appear at the top, wait while one is open, and stop in a hidden tab',
+    seed: [{ topic: 'live' }],
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const producer = broker.client('live').producer(producerOptions);
+      await producer.connect();
+      const send = (value: string | null) => producer.send({ topic: 'live', messages: [{ key: '', value }] });
+      await tab.visit('topics/live');
+      await tab.sees('.empty', 'No records yet');
+      await send(null);
+      await tab.sees(tab.rows(), 'empty null');
+      await tab.rows().click();
+      await tab.sees('.panel', 'a tombstone');
+      await send('second');
+      await tab.click('↑ 1 new record');
+      await tab.sees(tab.rows().first(), 'second');
+      await tab.click('Close');
+
+      const hide = (isHidden: boolean) =>
+        tab.page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+          document.dispatchEvent(new Event('visibilitychange'))`);
+      await Promise.all([
+        tab.page.waitForEvent('requestfailed', (request) => request.url().endsWith('/tail')),
+        hide(true),
+      ]);
+      await send('third');
+      await hide(false);
+      await tab.sees(tab.rows().first(), 'third');
+      await tab.counts(tab.rows(), 3);
+      await producer.disconnect();
+    },
+  },
+  {
+    name: 'records: markers give no empty page and no lag, and appear on request',
+    isSlow: true,
+    seed: [{ topic: 'marked' }, { group: 'marked', topic: 'marked', partition: 0, offset: 1 }],
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const producer = broker.client('marked').producer({ ...producerOptions, transactionalId: 'marked' });
+      await producer.connect();
+      for (const [outcome, count] of [
+        ['commit', 1],
+        ['abort', 150],
+      ] as const) {
+        const transaction = await producer.transaction();
+        await transaction.send({ topic: 'marked', messages: Array(count).fill({ value: `to-${outcome}` }) });
+        await transaction[outcome]();
+      }
+      await producer.disconnect();
+      await tab.visit('groups/marked');
+      await tab.sees('main', 'Only transaction markers', 'up to date');
+      await tab.visit('topics/marked');
+      await tab.sees(tab.rows(), 'to-commit');
+      await tab.counts(tab.rows(), 1);
+      await tab.page.getByLabel('Aborted').check();
+      await tab.sees(tab.rows(), 'abort marker', 'aborted to-abort');
+    },
+  },
+  {
+    name: 'records: a compacted topic is counted by its records, and a value of 512 KB is shown in parts',
+    seed: [
+      { topic: 'sparse', configs: { 'cleanup.policy': 'compact' } },
+      ...numbered('sparse', 3, (at) => ({ key: `${at}`, offset: at * 50_000_000 })),
+      { topic: 'large', value: Array.from({ length: 75_000 }, (_, at) => 100_000 + at) },
+    ],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/sparse');
+      await tab.sees('.status', /^3 records /);
+      await tab.visit('topics/large?record=large:0:0');
+      await tab.sees('.panel', '513 KiB', '100298');
+      assert.ok((await tab.page.locator('body *').count()) < 2000);
+      await tab.click('Show more lines');
+      await tab.sees('.panel', '101198');
+    },
+  },
+  {
+    name: 'search: finds headers across topics, pauses and continues, adds a clicked value, and explains a bad query',
+    seed: [
+      ...numbered('haystack', 150),
+      { topic: 'needles', value: { size: 7 }, headers: { pin: 'golden' } },
+    ],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('search');
+      await tab.enter('Search records', 'header.pin:golden');
+      await tab.sees('.status', '1 found', 'Searched everything');
+      await tab.rows().click();
+      await tab.click('7');
+      assert.match(tab.page.url(), /q=header.pin:golden%20value.size:7/);
+      await tab.sees(tab.rows(), 'needles');
+      await tab.visit('search?q=record&topics=haystack');
+      await tab.sees('.status', '100 found', /Paused at \d+%/);
+      await tab.click('Continue search');
+      await tab.sees('.status', '150 found', 'Searched everything');
+      await tab.enter('Search records', '/(/');
+      await tab.sees('.failed', 'Invalid request');
+    },
+  },
+  {
+    name: 'records: produce, resend, download and import keep the bytes, and show their commands',
+    seed: [{ topic: 'original' }, { topic: 'copy' }],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/original');
+      await tab.click('Produce');
+      await tab.fill('Key', 'k');
+      await tab.fill('Value', '{"n": 9007199254740993}');
+      await tab.click('Add header');
+      await tab.fill('Name of header 1', 'source');
+      await tab.fill('Header 1', 'console');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 0', 'pyralog produce original');
+      await tab.rows().click();
+      await tab.click('Edit and resend');
+      await tab.fill('Key', 'k2');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 1');
+      await tab.click('Download records');
+      const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.click('Download')]);
+      const file = await download.path();
+      const saved = readFileSync(file, 'utf8')
+        .trimEnd()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      const common = ['{"n": 9007199254740993}', [{ name: 'source', value: 'console' }]];
+      assert.deepEqual(
+        saved.map(({ key, value, headers }) => [key, value, headers]),
+        [
+          ['k', ...common],
+          ['k2', ...common],
+        ],
+      );
+      await tab.visit('topics/copy');
+      await tab.sees('h1', 'copy');
+      await tab.click('Produce');
+      await tab.click('From a file');
+      await tab.page.locator('[type=file]').setInputFiles(file);
+      await tab.click('Send');
+      await tab.sees(tab.rows(), 'k2', '9007199254740993');
+    },
+  },
+  {
+    name: 'records: an edited Avro record is encoded with its schema',
+    isSlow: true,
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/payments?record=payments:0:0');
+      await tab.click('Edit and resend');
+      await tab.fill('Value', '{"id": "x"}');
+      await tab.click('Send');
+      await tab.page.locator('dialog [role=alert]').waitFor();
+      await tab.fill('Value', '{"id": 9007199254740995, "amount": "0.99"}');
+      await tab.click('Send');
+      await tab.sees('.toast', 'Wrote offset 30');
+      await tab.visit('topics/payments?record=payments:0:30');
+      await tab.sees('.panel', 'Avro', '9007199254740995', '0.99');
+    },
+  },
+  {
+    name: 'changes: a Debezium update without `before` is compared with the previous record, and has a history',
+    seed: [
+      [7, 'c', 'new'],
+      [8, 'c', 'other'],
+      [7, 'u', 'paid'],
+    ].map(([id, op, state]) => ({
+      topic: 'cdc',
+      key: { id },
+      value: {
+        before: null,
+        after: { id, state },
+        op,
+        ts_ms: 1,
+        source: { connector: 'postgresql', schema: 'public', table: 'orders' },
+      },
+    })),
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/cdc');
+      await tab.sees(tab.rows().first(), 'update public.orders id=7');
+      await tab.rows().first().click();
+      await tab.sees('.panel', 'state "new" "paid"', 'compared with the previous record');
+      await tab.page.getByRole('link', { name: 'History of this key' }).click();
+      await tab.sees('main', 'History of the key id=7', '2 found', '"new" → "paid"');
+    },
+  },
+];

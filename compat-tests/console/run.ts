@@ -1,0 +1,56 @@
+/**
+ * The console in headless Chromium, against broker processes. `--only` runs the cases whose titles contain one of the
+ * words, and `--quick` leaves out the slow ones. CHROMIUM names the browser, if it is not in /usr/bin.
+ */
+import assert from 'node:assert/strict';
+import { parseArgs } from 'node:util';
+import { killBrokers } from '../../tests/support/broker-process';
+import { Report } from '../report';
+import { brokerCases } from './broker-cases';
+import { type ConsoleBroker, launchBrowser, Tab } from './browser';
+import { recordCases } from './record-cases';
+import { screenCases } from './screen-cases';
+import { startClients, startShop } from './shop';
+
+async function main(): Promise<void> {
+  const { only = '', quick } = parseArgs({
+    options: { only: { type: 'string' }, quick: { type: 'boolean' } },
+  }).values;
+  const cases = [...recordCases, ...screenCases, ...brokerCases].filter(
+    ({ name, isSlow }) => !(quick && isSlow) && only.split(',').some((word) => name.includes(word)),
+  );
+  assert.notEqual(cases.length, 0, `No case has "${only}" in its title.`);
+  const report = new Report('console');
+  const browser = await launchBrowser();
+  let shop: Promise<ConsoleBroker> | undefined;
+  const start = async () => {
+    const broker = await startShop(cases.flatMap(({ seed = [] }) => seed));
+    await startClients(broker);
+    return broker;
+  };
+  for (const { name, run } of cases) {
+    const tabs: Tab[] = [];
+    const open = async (url: string) => tabs[tabs.push(await Tab.open(browser, url)) - 1]!;
+    await report.case(name, async () => {
+      await run({
+        open,
+        shop: async () => {
+          shop ??= start();
+          const broker = await shop;
+          return { broker, tab: await open(broker.url) };
+        },
+      });
+      assert.deepEqual(
+        tabs.flatMap(({ incidents }) => incidents),
+        [],
+      );
+    });
+    await Promise.all(tabs.map(({ page }) => page.context().close()));
+  }
+  await Promise.all([browser.close(), killBrokers()]);
+  console.log(`console: ${report.passed} passed, ${report.failed} failed`);
+  // The shop's clients would keep trying to reconnect.
+  process.exit(report.failed === 0 ? 0 : 1);
+}
+
+void main();

@@ -1,0 +1,224 @@
+/** Topics, groups, schemas, clients and the overview. */
+import assert from 'node:assert/strict';
+import {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponse,
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponse,
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse,
+} from '../../protocol';
+import { Cluster, parseBootstrap } from '../../src/client/cluster';
+import { joiningStreams } from '../../tests/support/streams-members';
+import type { Case } from './case';
+import { producerOptions } from './shop';
+
+const MARKUP = '<img src=x onerror=alert(1)>\u202e';
+const SHOWN = '<img src=x onerror=alert(1)>\\u202e';
+
+/** Each screen, with a text that it has once it is loaded, and a button that opens a dialog there. */
+const SCREENS: readonly (readonly [string, string, string?])[] = [
+  ['topics/orders?record=orders:0:100', 'Leader epoch', 'Edit and resend'],
+  ['groups/shipping', 'Assignor', 'Reset offsets'],
+  ['overview', 'ledger-1', 'Go to'],
+  ['topics', 'page-views', 'Create topic'],
+  ['topics/shop.public.customers?record=shop.public.customers:0:36', 'Before'],
+  ['topics/orders?view=fields', 'header.trace'],
+  ['topics/orders/partitions', 'topic id'],
+  ['topics/orders/clients', 'checkout'],
+  ['topics/emails/events', 'Records rejected'],
+  ['topics/orders/settings', 'retention.ms'],
+  ['topics/missing', 'Not found'],
+  ['search', 'Find a record', 'Keyboard shortcuts'],
+  ['search?q=cancelled', '100 found'],
+  ['groups', 'analytics'],
+  ['schemas', 'shipments-value'],
+  ['schemas/payments-value', 'currency'],
+  ['clients?client=mailer,User:ANONYMOUS,127.0.0.1', 'Records rejected'],
+  ['events?kind=rebalance', 'shipping'],
+  ['tests', 'A snapshot saves', 'Inject fault'],
+];
+
+function accessibility(
+  title: string,
+  screens: typeof SCREENS,
+  colorScheme: 'light' | 'dark',
+  width: number,
+): Case {
+  return {
+    name: `axe: ${title} no serious finding, ${colorScheme} and ${width} pixels wide`,
+    isSlow: screens.length > 1,
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.page.emulateMedia({ colorScheme });
+      await tab.page.setViewportSize({ width, height: 700 });
+      const failures: string[] = [];
+      const audit = () => tab.audit().catch((error: Error) => failures.push(error.message));
+      for (const [path, text, button] of screens) {
+        await tab.visit(path);
+        await tab.sees('main', text);
+        await audit();
+        if (button === undefined) continue;
+        await tab.click(button);
+        await audit();
+        await tab.page.keyboard.press('Escape');
+        await tab.counts(tab.page.locator('dialog'), 0);
+      }
+      assert.equal(failures.length, 0, failures.join('\n'));
+    },
+  };
+}
+
+export const screenCases: readonly Case[] = [
+  {
+    name: 'topics: create, configure, grow and delete, each with its command',
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics');
+      await tab.click('Create topic');
+      await tab.enter('Name', 'not valid');
+      await tab.page.locator('dialog [role=alert]').waitFor();
+      await tab.fill('Partitions', '2');
+      await tab.enter('Name', 'fresh');
+      await tab.sees('.toast', 'pyralog topic create fresh');
+      await tab.visit('topics/fresh/settings');
+      await tab.click('Edit retention.ms');
+      await tab.enter('Value', '7200000');
+      await tab.sees(tab.rows('Set for this topic'), 'retention.ms 7200000 2 h');
+      await tab.visit('topics/fresh/partitions');
+      await tab.click('Add partitions');
+      await tab.click('Add');
+      await tab.counts(tab.rows('Partitions'), 3);
+      await tab.visit('topics/fresh/settings');
+      await tab.click('Delete topic');
+      assert.ok(await tab.page.locator('dialog [type=submit]').isDisabled());
+      await tab.enter('Type its name to confirm', 'fresh');
+      await tab.sees('.toast', 'pyralog topic delete fresh');
+      await tab.fill('Filter topics', 'fresh');
+      await tab.sees('.empty', 'No topic matches');
+    },
+  },
+  {
+    name: 'groups: lag in records and time, causes of rebalances, and a reset with a preview',
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('groups/shipping');
+      await tab.sees('.timeline', 'Rebalance', /shipping-3-\S+ left/);
+      await tab.click('Reset offsets');
+      await tab.page.locator('dialog .notice.warning').waitFor();
+      assert.ok(await tab.page.locator('dialog [type=submit]').isDisabled());
+      await tab.visit('groups/analytics');
+      await tab.sees(tab.rows('Partitions').first(), /orders 0 40 \d+ \d+ min/);
+      await tab.click('Reset offsets');
+      await tab.sees('dialog', 'rereads 40', 'pyralog group seek analytics');
+      await tab.click('Reset');
+      await tab.sees(tab.rows('Partitions').first(), /orders 0 0 /);
+      await tab.page.getByRole('img', { name: 'Lag over time' }).waitFor();
+      await tab.page.getByTitle('Show the first unread record').first().click();
+      await tab.sees('.panel', 'Partition 0 · offset 0');
+    },
+  },
+  {
+    name: 'groups: consumer, share and streams groups show their members',
+    isSlow: true,
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const cluster = new Cluster({
+        bootstrap: parseBootstrap(broker.address)!,
+        clientId: 'modern',
+        timeoutMs: 30_000,
+      });
+      const joining = (groupId: string) => ({ groupId, memberId: 'member-1', memberEpoch: 0 });
+      const subscribedTopicNames = ['page-views'];
+      const connection = await cluster.coordinator('a-consumer');
+      await connection.send(
+        { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse },
+        { ...joining('a-consumer'), subscribedTopicNames, rebalanceTimeoutMs: 60_000, topicPartitions: [] },
+      );
+      await connection.send(
+        { request: ShareGroupHeartbeatRequest, response: ShareGroupHeartbeatResponse },
+        { ...joining('a-share'), subscribedTopicNames },
+      );
+      await connection.send(
+        { request: StreamsGroupHeartbeatRequest, response: StreamsGroupHeartbeatResponse },
+        {
+          ...joining('a-streams'),
+          endpointInformationEpoch: 0,
+          ...joiningStreams('page-views', 'a-streams'),
+        },
+      );
+      await cluster.close();
+      await tab.visit('groups');
+      for (const type of ['consumer', 'share', 'streams'])
+        await tab.sees(tab.rows('Groups'), new RegExp(`a-${type} (?!Dead|Empty)\\w+ ${type}`));
+      for (const type of ['consumer', 'share', 'streams']) {
+        await tab.visit(`groups/a-${type}`);
+        await tab.sees('main', `a-${type}`, 'Members 1', 'modern');
+      }
+    },
+  },
+  {
+    name: 'clients, schemas and overview: writers, a rejected record, a difference, an open transaction',
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/orders/clients');
+      await tab.sees(tab.rows('Writers'), 'checkout');
+      await tab.sees(tab.rows('Readers'), 'shipping-1');
+      await tab.visit('clients?q=mailer');
+      await tab.rows('Clients').click();
+      await tab.sees('.panel', 'MESSAGE_TOO_LARGE', 'Records rejected', /2,?048/);
+      await tab.page.keyboard.press('Control+k');
+      await tab.fill('Name', 'payments-v');
+      await tab.sees('dialog [aria-current]', 'payments-value');
+      await tab.page.keyboard.press('Enter');
+      await tab.sees('.diff ins', 'currency');
+      await tab.page.keyboard.type('go');
+      await tab.sees(tab.rows('Open transactions'), 'ledger-1', 'ledger-0');
+      await tab.page.getByRole('img', { name: 'Bytes in over time' }).waitFor();
+    },
+  },
+  {
+    name: 'markup and bidirectional characters appear as text in every field',
+    seed: [
+      { topic: 'markup', key: MARKUP, value: { [MARKUP]: MARKUP }, headers: { [MARKUP]: MARKUP } },
+      { group: MARKUP, topic: 'markup', partition: 0, offset: 0 },
+      { subject: MARKUP, schema: { type: 'enum', name: 'E', symbols: ['A'], doc: MARKUP } },
+    ],
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const producer = broker.client(MARKUP).producer({ ...producerOptions, transactionalId: MARKUP });
+      await producer.connect();
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'markup', messages: [{ value: MARKUP }] });
+      const name = encodeURIComponent(MARKUP);
+      const places = [
+        [
+          'topics/markup?record=markup:0:0',
+          '.table',
+          '[aria-label=Key]',
+          '[aria-label=Value]',
+          '[aria-label=Headers]',
+        ],
+        ['topics/markup?view=fields', 'thead'],
+        ['topics/markup/clients', '[aria-label=Writers]', '.table[aria-label=Groups]'],
+        ['groups', '.table'],
+        [`groups/${name}`, 'h1'],
+        ['schemas', '.table'],
+        [`schemas/${name}`, 'h1', '.diff'],
+        ['clients?q=img', '.table'],
+        ['overview', '[aria-label="Open transactions"]'],
+      ];
+      for (const [path, ...selectors] of places) {
+        await tab.visit(path!);
+        for (const selector of selectors) await tab.sees(selector, SHOWN);
+        assert.equal(await tab.page.locator('main img').count(), 0);
+        assert.doesNotMatch((await tab.page.locator('body').allInnerTexts()).join(), /\u202e/);
+      }
+      await transaction.abort();
+      await producer.disconnect();
+    },
+  },
+  accessibility('a record and its dialog have', SCREENS.slice(0, 1), 'light', 1280),
+  accessibility('every screen has', SCREENS, 'light', 1280),
+  accessibility('every screen has', SCREENS, 'dark', 800),
+];
