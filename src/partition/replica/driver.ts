@@ -39,8 +39,9 @@ export interface DrivenReplica {
 /**
  * Limit on replicas per turn; the others wait for the next one. When thousands are created or elected at
  * once, this broker still responds to its peers in time, and the first replicas need not wait for the last.
+ * With a lower limit, each step of replication or of an election on a busy broker waits for several turns.
  */
-const REPLICAS_PER_TURN = 128;
+const REPLICAS_PER_TURN = 512;
 
 /**
  * Reading and validating this many bytes takes about as long as writing them. So a batch of this size starts
