@@ -17,6 +17,8 @@ import { clusterAt } from '../group-load';
 import { busiest, type Gap, highest, makeTopic, untilWhole } from './failover';
 
 const SIGNALS = ['KILL', 'TERM', 'STOP'];
+/** As in the Java client. With the generator's 1 s, thousands of writers give up and dial again before their turn. */
+const DIAL_TIMEOUT = '--dial-timeout=10s';
 
 interface Load {
   readonly partitions: number;
@@ -48,7 +50,7 @@ async function measure(program: string, load: Load): Promise<Round> {
   await cluster.close();
   const writes = ['failover', '--client', 'raw', '--topic', 'written', '--rate', String(rate)];
   const times = ['--duration', `${beforeSeconds + afterSeconds}s`, '--at', `${beforeSeconds}s`];
-  const args = [...writes, ...times, `--kill-cmd=kill -${signal} ${nodes.pid(id)}`];
+  const args = [...writes, ...times, DIAL_TIMEOUT, `--kill-cmd=kill -${signal} ${nodes.pid(id)}`];
   const found = await report(args, { addresses: nodes.addresses, pids: [] });
   await nodes.end('SIGKILL');
   await nodes.remove();
