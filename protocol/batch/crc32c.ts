@@ -1,8 +1,8 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batches and of our own files.
  *
- * Uses native code, which is loaded on first use. JavaScript takes short ranges, where the view and the call that native
- * code needs would cost more than the sum, and all ranges on platforms without a native build.
+ * Uses native code, or the crc-32 package on platforms without a native build; both are loaded on first use. Short
+ * ranges are summed in place, because the view that a library needs would cost more than the sum.
  */
 import { assert } from '../../src/assert';
 
@@ -46,14 +46,18 @@ function compute(bytes: Uint8Array, from: number, to: number, seed: number): num
 /** Shared by all brokers of the process. It never changes once it is loaded. */
 const loaded: { native: Checksum | null } = { native: null };
 
+function loadFallback(): Checksum {
+  const { buf } = require('crc-32/crc32c') as typeof import('crc-32/crc32c');
+  return (bytes, seed) => buf(bytes, seed) >>> 0;
+}
+
 function loadNative(): Checksum {
-  const fallback: Checksum = (bytes, seed) => compute(bytes, 0, bytes.length, seed);
   try {
     const { crc32c: native } = require('@node-rs/crc32') as typeof import('@node-rs/crc32');
     // The binary may load and still compute wrong sums: test it with the check value of CRC-32C.
-    loaded.native = native('123456789', 0) === 0xe3069283 ? native : fallback;
+    loaded.native = native('123456789', 0) === 0xe3069283 ? native : loadFallback();
   } catch {
-    loaded.native = fallback;
+    loaded.native = loadFallback();
   }
   return loaded.native;
 }

@@ -453,6 +453,8 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     'src/host/node/globals.ts',
   ],
   'node:timers': ['src/host/node/globals.ts'],
+  'crc-32': ['protocol/batch/'],
+  'crc-32/crc32c': ['protocol/batch/'],
   '@node-rs/crc32': ['protocol/batch/'],
   snappy: ['protocol/batch/'],
   'lz4-napi': ['protocol/batch/'],
