@@ -64,6 +64,12 @@ const COMMANDS = {
       options: '--mb N',
       about: "the import of Kafka's directory against cp, and after a kill",
     },
+    mirror: {
+      file: 'tests/bench/mirror.ts',
+      build: true,
+      options: '--records N --source NAME',
+      about: 'throughput of a mirror against MirrorMaker 2, and its lag',
+    },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },
     image: { file: 'compat-tests/containers/figures.ts', about: 'size, start time and memory of the image' },
     tools: {
@@ -102,6 +108,11 @@ const COMMANDS = {
       file: 'tests/sim/registry-sim.ts',
       options: SEEDS,
       about: "the schema registry's store, with faults and compaction",
+    },
+    mirror: {
+      file: 'tests/sim/mirror-sim.ts',
+      options: SEEDS,
+      about: 'one cluster that mirrors another, with faults on both',
     },
     storage: {
       file: 'tests/sim/storage/storage-sim.ts',
@@ -237,11 +248,12 @@ const COMMANDS = {
       options: '--seed N --count N',
       about: "generated Avro schemas and payloads against Apache Avro's Java classes",
     },
+    s3: { file: 'compat-tests/s3/run.ts', build: true, about: 'backups to a real S3 server, with faults' },
     moving: {
       file: 'compat-tests/moving/run.ts',
       build: true,
       takesNames: true,
-      about: 'import from and export to real Kafka; name suites to run only those',
+      about: 'import, export, mirror and clone with real Kafka; name suites to run only those',
     },
     protoc: {
       file: 'tests/oracle/protoc/run.ts',
