@@ -11,6 +11,8 @@ import type { RequestContext } from './handler';
 import { reportClients } from './report-clients';
 import { explainDisk, explainShares, explainTopic, ledReplicas } from './report-replicas';
 
+/** Any client may send a query, and it is parsed on the event loop. The longest group id has half this size. */
+const QUERY_SIZE_BYTES_MAX = 65_536;
 const EVENTS_DEFAULT = 200;
 const EVENTS_MAX = 1_000;
 /** A commit marker follows each transaction, and a few producers may end theirs together. */
@@ -55,6 +57,7 @@ export async function report(text: Buffer, context: RequestContext): Promise<Buf
 }
 
 function queryOf(text: Buffer): { readonly name: keyof Reports } | null {
+  if (text.length > QUERY_SIZE_BYTES_MAX || text.toString('latin1', 0, 1) !== '{') return null;
   try {
     const { name, kinds, limit, ...names } = JSON.parse(text.toString());
     const isValid =

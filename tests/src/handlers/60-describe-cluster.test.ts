@@ -35,6 +35,19 @@ test('every version returns cluster id, controller and brokers', async () => {
   expect((await request(0, 1, true)).clusterAuthorizedOperations).toBe(8096);
 });
 
+test('rejects a report query that is not an object, or has more than 64 KiB', async () => {
+  const errorOf = async (query: unknown): Promise<number> => {
+    const body = {
+      includeClusterAuthorizedOperations: false,
+      reportQuery: Buffer.from(JSON.stringify(query)),
+    };
+    return (await broker.request(DescribeClusterRequest, DescribeClusterResponse, 2, body)).errorCode;
+  };
+  expect(await errorOf({ name: 'events', group: 'g'.repeat(32_767) })).toBe(ErrorCode.NONE);
+  expect(await errorOf({ name: 'events', group: 'g'.repeat(65_536) })).toBe(ErrorCode.INVALID_REQUEST);
+  expect(await errorOf('events')).toBe(ErrorCode.INVALID_REQUEST);
+});
+
 test('refuses controller endpoints and unknown endpoint types', async () => {
   expect(await request(1, 2)).toMatchObject({
     errorCode: ErrorCode.MISMATCHED_ENDPOINT_TYPE,
