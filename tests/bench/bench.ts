@@ -361,7 +361,8 @@ async function main(): Promise<number> {
     // Kafka is warmed up by the generator, whatever the scenario.
     if (against === 'kafka' || chosen.some(({ load }) => typeof load !== 'function')) await buildGenerator();
     if (!has('--built')) await runOk('npm', ['run', '--silent', 'build'], { timeoutMs: 300_000 });
-    await warmPageCache(Math.min(4096, 1024 * options.seconds));
+    // With --like, the warm-up turns fill it.
+    if (!isLike) await warmPageCache(Math.min(4096, 1024 * options.seconds));
     if (isLike) await measureParts(chosen, options, book);
     else failures = await measureAll(chosen, options, book);
   }

@@ -1,6 +1,6 @@
 /**
  * Compares Pyralog and Kafka at equal durability: both with fsync, both without, and both with their defaults. Each
- * part has its own brokers, and takes less than two minutes with the default rounds.
+ * part has its own brokers, and takes about two minutes with the default rounds.
  */
 import { alterConfigs, describeConfigs, ResourceType } from '../../src/client/configs';
 import { waitUntil } from '../support/wait';
