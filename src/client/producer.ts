@@ -235,7 +235,9 @@ export class Producer {
       this.#cluster.timeoutMs,
     );
     const result = response.responses[0]!.partitionResponses[0]!;
-    const message = result.recordErrors[0]?.batchIndexErrorMessage ?? result.errorMessage;
+    // The summary of schema validation has the first record's error, and also its position.
+    const detail = result.errorMessage?.startsWith('Schema validation') ? null : result.recordErrors[0];
+    const message = detail?.batchIndexErrorMessage ?? result.errorMessage;
     check(result.errorCode, about, message);
     return result.baseOffset;
   }

@@ -130,8 +130,14 @@ export class TopicWriter {
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, one) => total + one, 0);
 
-/** The broker rejects whole batches. This finds the record for the two usual causes, or else gives the first. */
+/** The broker rejects whole batches. This finds the record for the usual causes, or else gives the first. */
 function suspectOf(records: readonly PlacedRecord[], { errorCode, message }: ResponseError): PlacedRecord {
+  const [, size, index] = /Schema validation rejected a batch of (\d+): record (\d+)/.exec(message) ?? [];
+  if (index !== undefined) {
+    const partition = Number(/partition (\d+)/.exec(message)?.[1]);
+    const batch = records.filter((record) => record.partition === partition);
+    return (batch.length === Number(size) ? batch[Number(index)] : batch[0]) ?? records[0]!;
+  }
   const isCause = ({ key, timestamp }: PlacedRecord): boolean =>
     errorCode === ErrorCode.INVALID_TIMESTAMP
       ? message.includes(`timestamp ${timestamp} `)

@@ -216,6 +216,18 @@ test.each([
     { registry: true, seed: ['"int"', '"long"'].map((schema) => ({ subject: 'a', schema, id: 1 })) },
     'seed[1]: ',
   ],
+  [
+    {
+      registry: true,
+      seed: [
+        { subject: 't-value', schema: '"int"' },
+        { topic: 't', configs: { 'value.schema.validation': 'id' } },
+        { topic: 't', key: 'a', value: null },
+        { topic: 't', key: 'b', value: 'unframed' },
+      ],
+    },
+    'seed[3]: ',
+  ],
 ])('the start fails with %j', async (options, message) => {
   await expect(start(options)).rejects.toThrow(message);
 });
