@@ -21,11 +21,18 @@ export const hostNameOf = ({ host = '' }: IncomingHttpHeaders): string =>
 
 /** Stricter than the rest of the admin port: another machine of the network can claim `name` or `name.local`. */
 export function hostProblem(headers: IncomingHttpHeaders, { names }: HostPolicy): string | null {
-  const name = hostNameOf(headers);
-  const matches = (known: string): boolean =>
-    known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known;
-  const isAllowed = name !== '' && (ALWAYS_ALLOWED.test(name) || names.some(matches));
-  return isAllowed ? null : 'The name in the Host header is not allowed; add it to admin.allowed.hosts';
+  const isAllowed = (name: string): boolean =>
+    name !== '' &&
+    (ALWAYS_ALLOWED.test(name) ||
+      names.some((known) => (known.startsWith('*') ? name.endsWith(known.slice(1)) : name === known)));
+  const problemIn = (header: string): string =>
+    `The name in the ${header} header is not allowed; add it to admin.allowed.hosts`;
+  if (!isAllowed(hostNameOf(headers))) return problemIn('Host');
+  // Behind a proxy that replaces Host, the first of these is the name that the browser used.
+  const forwarded = headers['x-forwarded-host']?.toString().split(',', 1)[0]?.trim();
+  return forwarded === undefined || isAllowed(hostNameOf({ host: forwarded }))
+    ? null
+    : problemIn('X-Forwarded-Host');
 }
 
 /** A foreign page can send neither our header nor X-Forwarded-Host without a preflight, and none is granted. */

@@ -31,7 +31,7 @@ import {
 } from './ranges';
 import { Meter, scan } from './scan';
 import { type Filter, filterOf, previousOf, recordAt } from './search';
-import { HEADERS_MAX } from './stored-record';
+import { HEADERS_MAX, TEXT_SIZE_BYTES_MAX } from './stored-record';
 
 /** For one partition of one page, so that a long run of aborted records does not hold the page up. */
 const PAGE_BUDGET_BYTES = 32 * 1024 * 1024;
@@ -137,7 +137,7 @@ export async function readRecords(input: Input, context: Context): Promise<Recor
     // The offset for a time is that of the first later record.
     return { ...log, endOffset: Math.min(log.endOffset, offsets[at]! + (point.kind === 'time' ? 0 : 1)) };
   };
-  const ranges = input.has('cursor') ? parseCursor(input).ranges : logs.map(fromPosition);
+  const ranges = input.has('cursor') ? parseCursor(input, context).ranges : logs.map(fromPosition);
   const options = {
     isBackward,
     limit,
@@ -182,7 +182,9 @@ export async function readRecord(input: Input, context: Context): Promise<Record
 /** Each round sends the newest records since the last one and skips the rest, so nothing is buffered for a slow page. */
 export async function* tail(input: Input, context: Context): AsyncGenerator<TailLine | string> {
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
-  const start = input.has('cursor') ? parseCursor(input).ranges : await selectedLogs(input, context, []);
+  const start = input.has('cursor')
+    ? parseCursor(input, context).ranges
+    : await selectedLogs(input, context, []);
   const positions = new Map(endsOf(start).map((range) => [range.partition, range]));
   for (let round = 0; ; round++) {
     const logs = await selectedLogs(input, context, []);
@@ -245,6 +247,10 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
       if (record.kind !== 'record' || !(await filter.matches(record))) continue;
       if (record.headerCount > HEADERS_MAX)
         throw invalid(`The record at offset ${record.offset} has more than ${HEADERS_MAX} headers`);
+      if (record.sizeBytes > TEXT_SIZE_BYTES_MAX)
+        throw invalid(
+          `The record at offset ${record.offset} exceeds the limit of ${TEXT_SIZE_BYTES_MAX} bytes for a download; use pyralog consume --json`,
+        );
       piece += recordJson(record);
       if (piece.length < DOWNLOAD_PIECE_LENGTH) continue;
       yield piece;

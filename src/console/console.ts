@@ -21,13 +21,19 @@ import type { Failure, Session } from './api';
 import type { Apis, Context } from './context';
 import { ConsoleError, codeOf, invalid, statuses } from './errors';
 import { Input } from './input';
+import { LargeBatches } from './large-batches';
 import { Logins } from './logins';
 import { calls, isChange, streams } from './routes';
 import { Samples } from './samples';
 import { runTest, testStateOf } from './test-controls';
 
 const API_PATH = '/console/api/';
-const BODY_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+/** A body is parsed in one turn of the event loop, and before the ACLs of its topic can be checked. */
+const BODY_SIZE_BYTES_MAX = 256 * 1024;
+const PRODUCE_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+/** A cursor has an entry for each partition. */
+const CURSOR_SIZE_BYTES_MAX = 4 * 1024 * 1024;
+const CURSOR_ROUTES: readonly string[] = ['records', 'tail', 'search', 'history'];
 const LOGIN_SIZE_BYTES_MAX = 4096;
 /** The admin port has 64 connections, and probes need some of them. */
 const STREAMS_MAX = 16;
@@ -67,6 +73,9 @@ export class Console implements ConsoleServer {
     bodyTimeoutMs: TIMEOUT_MS,
     idleTimeoutMs: IDLE_TIMEOUT_MS,
   });
+  readonly #largeBatches = new LargeBatches();
+  /** By the host of a listener, which keeps the addresses that it was bound to. */
+  readonly #listenerAddresses = new Map<string, readonly string[]>();
   #streams = 0;
 
   constructor(private readonly options: ConsoleContext & { loadApis(): Promise<Apis> }) {}
@@ -79,9 +88,10 @@ export class Console implements ConsoleServer {
     response.setTimeout(IDLE_TIMEOUT_MS);
     try {
       exchange.checkRequestCount();
-      const visit = this.#admit(
+      const visit = await this.#admit(
         exchange,
-        request.socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '',
+        unmapped(request.socket.remoteAddress),
+        unmapped(request.socket.localAddress),
       );
       if (path.startsWith(API_PATH)) await this.#serveApi(path.slice(API_PATH.length), visit);
       else await exchange.send(pageFile(exchange.method, path));
@@ -103,7 +113,7 @@ export class Console implements ConsoleServer {
     }
   }
 
-  #admit(exchange: Exchange, address: string): Visit {
+  async #admit(exchange: Exchange, address: string, localAddress: string): Promise<Visit> {
     const problem = hostProblem(exchange.headers, this.options.hosts);
     if (problem !== null) throw new ConsoleError('forbidden', problem);
     const broker = this.options.brokers().find((one) => one.notReadyReason() !== 'stopping');
@@ -111,12 +121,34 @@ export class Console implements ConsoleServer {
     const policy = consolePolicyOf(broker.services);
     if (!policy.isOn) throw new ConsoleError('not-found', `The console is off: ${policy.reason}`);
     const proxies = broker.services.config.value('console.trusted.proxies');
-    if (policy.localReason !== null && !LOOPBACK.test(address) && !isDirectClient(proxies, address))
+    const isTrusted = LOOPBACK.test(address) || isDirectClient(proxies, address);
+    if (!isTrusted && policy.localReason !== null)
       throw new ConsoleError(
         'forbidden',
         `${policy.localReason}, so the console accepts only that machine and console.trusted.proxies; this request came from ${address}`,
       );
+    if (!isTrusted && !(await this.#hasListenerAt(localAddress, policy.listenerHosts, broker)))
+      throw new ConsoleError(
+        'forbidden',
+        `No Kafka listener is bound to ${localAddress}, so the console accepts only console.trusted.proxies there; this request came from ${address}`,
+      );
     return { exchange, broker, policy, address, token: String(exchange.headers[TOKEN_HEADER]) };
+  }
+
+  async #hasListenerAt(
+    localAddress: string,
+    hosts: readonly string[] | null,
+    { services }: RunningBroker,
+  ): Promise<boolean> {
+    if (hosts === null || LOOPBACK.test(localAddress)) return true;
+    for (const host of hosts) {
+      const addresses =
+        this.#listenerAddresses.get(host) ??
+        (await new Promise<readonly string[]>((resolve) => services.host.network.lookup(host, resolve)));
+      if (addresses.length > 0) this.#listenerAddresses.set(host, addresses);
+      if (addresses.includes(localAddress)) return true;
+    }
+    return false;
   }
 
   async #serveApi(name: string, visit: Visit): Promise<void> {
@@ -132,7 +164,7 @@ export class Console implements ConsoleServer {
     }
     const context = this.#contextOf(visit);
     try {
-      const input = await inputOf(exchange, BODY_SIZE_BYTES_MAX);
+      const input = await inputOf(exchange, bodySizeBytesMaxOf(name));
       if (policy.isReadOnly && isChange(name, input))
         throw new ConsoleError('read-only', 'console.mode is read-only');
       if (name === 'test')
@@ -143,6 +175,7 @@ export class Console implements ConsoleServer {
         await this.#stream(name, streams[name as keyof typeof streams](input, context), visit);
       else throw new ConsoleError('not-found', 'There is no such route');
     } finally {
+      this.#largeBatches.release(visit);
       context.cluster.destroy();
     }
   }
@@ -214,12 +247,14 @@ export class Console implements ConsoleServer {
       loadApis: this.options.loadApis,
       isSliceOver: () => host.monotonic.nowMs() >= sliceEndMs,
       pause: async (delayMs = 0) => {
-        // A live view polls with the delay; other requests only give up their turn.
+        // A live view polls with the delay, and holds no batch meanwhile; other requests only give up their turn.
+        if (delayMs > 0) this.#largeBatches.release(visit);
         await new Promise((resolve) => (delayMs > 0 ? setTimeout(resolve, delayMs) : setImmediate(resolve)));
         if (exchange.signal.aborted || broker.notReadyReason() === 'stopping')
           throw new ConsoleError('unavailable', 'The broker is stopping, or the page has left');
         sliceEndMs = host.monotonic.nowMs() + SLICE_MS;
       },
+      reserveLargeBatch: () => this.#largeBatches.reserve(visit),
       changed: (what, subject) =>
         logEvent(
           logLevels.named('broker'),
@@ -282,6 +317,13 @@ const permissionsOf = ({ address, broker }: Visit, principal: Principal): Permis
     remoteAddress: address,
     request: 'HTTP (console)',
   }) ?? everyRight;
+
+const unmapped = (address = ''): string => address.replace(/^::ffff:(?=\d+\.)/, '');
+
+function bodySizeBytesMaxOf(route: string): number {
+  if (route === 'produce') return PRODUCE_SIZE_BYTES_MAX;
+  return CURSOR_ROUTES.includes(route) ? CURSOR_SIZE_BYTES_MAX : BODY_SIZE_BYTES_MAX;
+}
 
 async function inputOf(exchange: Exchange, sizeBytesMax: number): Promise<Input> {
   const text = (await exchange.body(sizeBytesMax)).toString();

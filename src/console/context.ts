@@ -23,6 +23,8 @@ export interface Context {
   isSliceOver(): boolean;
   /** Lets Kafka requests run. Rejects if the page has left or the login has ended. */
   pause(delayMs?: number): Promise<void>;
+  /** Takes one of the few slots for large batches, until the request ends or pauses with a delay. @throws ConsoleError */
+  reserveLargeBatch(): void;
   /** Logs a change with its principal. */
   changed(what: string, subject?: Pick<EventSubject, 'group' | 'topic'>): void;
 }

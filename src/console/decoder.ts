@@ -44,6 +44,8 @@ export const DETAIL: Limits = {
 };
 
 const BASE64_SIZE_BYTES_MAX = 1024 * 1024;
+/** Of all headers of a row together. JSON can take six characters for a byte. */
+const HEADERS_SIZE_BYTES_MAX = 2 * 1024 * 1024;
 /** Larger JSON is recognized by its brackets alone. */
 const VALIDATED_SIZE_BYTES_MAX = 64 * 1024;
 /** For one request. Binary data can look like any number of schema ids. */
@@ -155,10 +157,19 @@ export class Decoder {
     }
     const view = (decoded: Decoded | null, stored: Buffer | null, length: number): Payload | null =>
       decoded && payloadOf(decoded, stored!, length, limits === DETAIL);
-    const headers = record.headers.slice(0, limits.headers).map((header) => ({
-      name: header.key.slice(0, limits.headerLength),
-      value: view(header.value && { bytes: header.value }, header.value, limits.headerLength),
-    }));
+    const headers: RecordRow['headers'] = [];
+    const valueSizeBytesMax = limits === DETAIL ? BASE64_SIZE_BYTES_MAX : limits.headerLength;
+    let headersBytes = 0;
+    for (const header of record.headers.slice(0, limits.headers)) {
+      // Copied, because a slice would keep the whole name in memory.
+      const name = Buffer.from(header.key.slice(0, limits.headerLength));
+      headersBytes += name.length + Math.min(header.value?.length ?? 0, valueSizeBytesMax);
+      if (headersBytes > HEADERS_SIZE_BYTES_MAX) break;
+      headers.push({
+        name: name.toString(),
+        value: view(header.value && { bytes: header.value }, header.value, limits.headerLength),
+      });
+    }
     return {
       topic,
       partition,

@@ -16,6 +16,13 @@ export type Candidate = Pick<
 const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 const INTEGER = /^-?\d{1,40}$/;
 
+/** Costs in steps of RE2, which are far slower than those of a native search or of skipping JSON. */
+const STEPS_PER_TEXT = 10;
+const SCAN_STEPS_PER_BYTE = 1 / 16;
+const LITERAL_STEPS_PER_BYTE_AND_CHARACTER = 1 / 256;
+/** The prefilter cannot pause, so a larger batch is tested record by record. */
+const PREFILTERED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
+
 /** Finds a text in bytes that are read as Latin-1: in either case, and also as JSON would escape it. */
 export function literalPattern(text: string): RegExp {
   const escaped = (form: string): string => Buffer.from(form).toString('hex').replace(/../g, '\\x$&');
@@ -61,10 +68,11 @@ const holds = (operator: Operator, order: number): boolean =>
       : order > 0 && operator[0] === '>';
 
 export class Matcher {
-  /** Texts of which a regular expression has seen only the beginning. */
+  /** Texts that were not tested in full, because their record had used up its steps. */
   shortenedTexts = 0;
   readonly prefilter: ScanOptions['prefilter'];
   readonly #tests: readonly ((candidate: Candidate) => boolean)[];
+  #stepsLeft = 0;
 
   /** @param hasSchemas  Records may name a schema, and then do not hold their text as it is. @throws ConsoleError */
   constructor(terms: readonly Term[], nowMs: number, hasSchemas: boolean) {
@@ -76,6 +84,7 @@ export class Matcher {
     if (!literal) return;
     const wanted = literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
     this.prefilter = (records) => {
+      if (records.length > PREFILTERED_SIZE_BYTES_MAX) return () => true;
       const text = records.toString('latin1');
       const find = (from: number): number => {
         wanted.lastIndex = from;
@@ -95,8 +104,27 @@ export class Matcher {
     };
   }
 
+  /** One record gets `MATCH_STEPS_MAX`. Each term has an equal share, plus what the earlier terms have left. */
   matches(candidate: Candidate): boolean {
-    return this.#tests.every((test) => test(candidate));
+    this.#stepsLeft = 0;
+    return this.#tests.every((test) => {
+      this.#stepsLeft += MATCH_STEPS_MAX / this.#tests.length;
+      return test(candidate);
+    });
+  }
+
+  /** Charges for a text, and returns how many of its bytes may be tested; -1 if it must be skipped. */
+  #allowedLength({ length }: Buffer, stepsPerByte: number): number {
+    const steps = this.#stepsLeft - STEPS_PER_TEXT;
+    const allowed = steps < 0 ? -1 : Math.min(length, Math.floor(steps / stepsPerByte));
+    this.#stepsLeft = Math.max(0, steps - Math.max(0, allowed) * stepsPerByte);
+    if (allowed < length) this.shortenedTexts++;
+    return allowed;
+  }
+
+  /** For tests in which the beginning of a text could give a wrong match. */
+  #allowsWhole(bytes: Buffer | null): bytes is Buffer {
+    return bytes !== null && this.#allowedLength(bytes, SCAN_STEPS_PER_BYTE) === bytes.length;
   }
 
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
@@ -118,17 +146,18 @@ export class Matcher {
     const test = this.#bytesTest(term);
     if (field === 'header')
       return ({ headers }) => headers.some(({ key, value }) => key === path[0] && test(value));
+    // The value comes last, because it is the most likely to use up the steps.
     if (field === 'any')
       return ({ headers, key, value }) =>
-        test(value) ||
         test(key) ||
-        headers.some((header) => test(header.value) || test(Buffer.from(header.key)));
+        headers.some((header) => test(header.value) || test(Buffer.from(header.key))) ||
+        test(value);
     if (path.length === 0) return (candidate) => test(candidate[field]);
     const isEquality = operator === ':' && term.pattern === null;
     const isNumeric = operator !== '~' && term.pattern === null && !term.isQuoted && NUMBER.test(text);
     const number = Number(text);
     return ({ [field]: bytes }) => {
-      const json = bytes && jsonAt(bytes, path);
+      const json = this.#allowsWhole(bytes) ? jsonAt(bytes, path) : null;
       if (json === null) return false;
       // Most comparisons are of short numbers, which need no further checks.
       if (isNumeric && json.length <= 15 && json.charCodeAt(0) > 0x2c && json.charCodeAt(0) <= 0x39)
@@ -142,18 +171,24 @@ export class Matcher {
 
   #bytesTest({ isQuoted, operator, pattern, text }: Term): (bytes: Buffer | null) => boolean {
     if (pattern !== null) {
-      const lengthMax = Math.floor(MATCH_STEPS_MAX / pattern.size);
       return (bytes) => {
-        if (bytes !== null && bytes.length > lengthMax) this.shortenedTexts++;
-        return bytes !== null && pattern.matches(bytes.toString('utf8', 0, lengthMax));
+        if (bytes === null) return false;
+        const length = this.#allowedLength(bytes, pattern.size);
+        return length >= 0 && pattern.matches(bytes.toString('utf8', 0, length));
       };
     }
     if (operator === '~') {
       const wanted = literalPattern(text);
-      return (bytes) => bytes !== null && bytes.toString('latin1').search(wanted) >= 0;
+      const stepsPerByte = SCAN_STEPS_PER_BYTE + text.length * LITERAL_STEPS_PER_BYTE_AND_CHARACTER;
+      return (bytes) => {
+        if (bytes === null) return false;
+        const length = this.#allowedLength(bytes, stepsPerByte);
+        return length >= 0 && bytes.toString('latin1', 0, length).search(wanted) >= 0;
+      };
     }
     if (operator !== ':')
-      return (bytes) => bytes !== null && holds(operator, compare(contentOf(bytes.toString()), text));
+      return (bytes) =>
+        this.#allowsWhole(bytes) && holds(operator, compare(contentOf(bytes.toString()), text));
     if (text === 'null' && !isQuoted) return (bytes) => bytes === null;
     const forms = [Buffer.from(text), Buffer.from(JSON.stringify(text))];
     return (bytes) => bytes !== null && forms.some((form) => form.equals(bytes));

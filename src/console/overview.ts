@@ -96,7 +96,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   return {
     clusterId: broker.clusterId,
     connect: {
-      listeners: broker.listeners.map((one) => ({
+      listeners: (seesCluster(context) ? broker.listeners : [listener]).map((one) => ({
         name: one.name,
         address: addressOf(broker.nodeId, one),
         protocol: config.listeners.find(({ name }) => name === one.name)?.securityProtocol ?? '',

@@ -12,6 +12,7 @@ import { type Context, commandOf } from './context';
 import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
+import { HEADERS_MAX } from './stored-record';
 
 const LINES_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 const CHUNK_SIZE_BYTES = 64 * 1024;
@@ -47,10 +48,10 @@ async function bytesOf(
 }
 
 async function typedRecord(input: Input, topic: string, context: Context): Promise<ProducedRecord> {
+  const listed = input.list('headers', (value) => typeof value === 'object');
+  if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
   const headers = [];
-  for (const header of input
-    .list('headers', (value) => typeof value === 'object')
-    .map((value) => new Input(value, 'A header')))
+  for (const header of listed.map((value) => new Input(value, 'A header')))
     headers.push({
       key: header.name('name'),
       value: await bytesOf(header.fields.value, 'header', topic, context),
@@ -82,6 +83,8 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
       } catch (error) {
         throw invalid(`line ${item.line}: ${(error as Error).message}`);
       }
+      if ((records.at(-1)!.headers?.length ?? 0) > HEADERS_MAX)
+        throw invalid(`line ${item.line}: there are more than ${HEADERS_MAX} headers`);
     }
     await context.pause();
   }

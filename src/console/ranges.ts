@@ -127,7 +127,14 @@ export const cursorOf = (ranges: readonly Range[], totalSpan = 0): string =>
     ranges.map(({ endOffset, partition, startOffset, topic }) => [topic, partition, startOffset, endOffset]),
   ]);
 
-export function parseCursor(input: Input): { ranges: Range[]; totalSpan: number } {
+export function parseCursor(input: Input, context: Context): { ranges: Range[]; totalSpan: number } {
+  const cursor = cursorIn(input);
+  // Otherwise the errors of a scan would tell whether a hidden topic or partition exists.
+  for (const topic of new Set(cursor.ranges.map((range) => range.topic))) demandRead(context, topic);
+  return cursor;
+}
+
+function cursorIn(input: Input): { ranges: Range[]; totalSpan: number } {
   const isOffset = (value: unknown): boolean => isIndex(value, Number.MAX_SAFE_INTEGER);
   try {
     const [totalSpan, rows] = JSON.parse(input.text('cursor')) as [

@@ -22,6 +22,7 @@ import { partitionName } from '../client/offsets';
 import type { RecordRow } from './api';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
+import { LARGE_BATCH_SIZE_BYTES } from './large-batches';
 import { leaderOf, type Range } from './ranges';
 import { StoredRecord } from './stored-record';
 
@@ -152,8 +153,8 @@ async function* scanBatch(
 }
 
 /** A large batch is decompressed on another thread. */
-async function decompressed({ broker }: Context, batch: Buffer, range: Range): Promise<Buffer> {
-  const { codecs } = broker.services.host;
+async function decompressed(context: Context, batch: Buffer, range: Range): Promise<Buffer> {
+  const { codecs } = context.broker.services.host;
   try {
     const cursor = new RecordCursor();
     cursor.open(batch, 0, Number.POSITIVE_INFINITY, codecs.hereSizeBytesMax);
@@ -161,23 +162,26 @@ async function decompressed({ broker }: Context, batch: Buffer, range: Range): P
   } catch {
     // The thread reports the error again if it is not about the size.
   }
-  const payload = Buffer.from(new Uint8Array(batch.subarray(HEADER_SIZE_BYTES)).buffer);
-  return new Promise((resolve, reject) =>
-    codecs.decompress(
-      compressionOf(batch, 0) as CompressionCode,
-      payload,
-      DECOMPRESSED_SIZE_BYTES_MAX,
-      (error, bytes) => {
-        if (error === null) return resolve(bytes);
-        const offsets = `offsets ${baseOffsetOf(batch, 0)} to ${nextOffsetOf(batch, 0) - 1}`;
-        reject(
-          new ConsoleError(
-            'invalid',
-            `${partitionName(range)}: the batch with ${offsets} cannot be shown: ${error.message}`,
-          ),
-        );
-      },
-    ),
+  const upTo = (sizeBytesMax: number): Promise<Buffer | Error> =>
+    new Promise((resolve) =>
+      codecs.decompress(
+        compressionOf(batch, 0) as CompressionCode,
+        // The thread takes this copy over.
+        Buffer.from(new Uint8Array(batch.subarray(HEADER_SIZE_BYTES)).buffer),
+        sizeBytesMax,
+        (error, bytes) => resolve(error ?? bytes),
+      ),
+    );
+  // The size is unknown until the batch is decompressed.
+  const small = await upTo(LARGE_BATCH_SIZE_BYTES);
+  if (Buffer.isBuffer(small)) return small;
+  context.reserveLargeBatch();
+  const large = await upTo(DECOMPRESSED_SIZE_BYTES_MAX);
+  if (Buffer.isBuffer(large)) return large;
+  const offsets = `offsets ${baseOffsetOf(batch, 0)} to ${nextOffsetOf(batch, 0) - 1}`;
+  throw new ConsoleError(
+    'invalid',
+    `${partitionName(range)}: the batch with ${offsets} cannot be shown: ${large.message}`,
   );
 }
 
@@ -214,6 +218,7 @@ async function fetchBatches(
   const committed = await fetch(1);
   const isStable = committed.errorCode !== ErrorCode.NONE || fetchOffset < committed.lastStableOffset;
   const { abortedTransactions, logStartOffset, records } = isStable ? committed : await fetch(0);
+  if ((records?.length ?? 0) > LARGE_BATCH_SIZE_BYTES) context.reserveLargeBatch();
   const all =
     records === null
       ? []

@@ -3,6 +3,7 @@
 import { partitionOf } from '../client/partitioner';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
+import { MATCH_STEPS_MAX } from '../text/regex/re2';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
 import { Decoder, frameOf, HISTORY, hasSchemas } from './decoder';
@@ -58,7 +59,9 @@ export function filterOf(terms: readonly Term[], decoder: Decoder, context: Cont
       ...(undecoded === '' ? [] : [`Some values were searched as bytes: ${undecoded}`]),
       ...(matcher.shortenedTexts === 0
         ? []
-        : [`The regular expression saw only the beginning of ${matcher.shortenedTexts} large texts`]),
+        : [
+            `${matcher.shortenedTexts} texts were not searched in full: their records exceed the limit of ${MATCH_STEPS_MAX} steps`,
+          ]),
     ],
   };
 }
@@ -152,7 +155,7 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
       one.pattern === null,
   );
   yield* run(input, context, {
-    ...(await rangesOf(input, () => logRanges(context, partitions, problems))),
+    ...(await rangesOf(input, context, () => logRanges(context, partitions, problems))),
     filter,
     problems,
     isPreferred: ({ partition, topic }) =>
@@ -168,7 +171,7 @@ export async function* history(input: Input, context: Context): AsyncGenerator<S
   const decoder = new Decoder(context);
   const problems: string[] = [];
   yield* run(input, context, {
-    ...(await rangesOf(input, async () =>
+    ...(await rangesOf(input, context, async () =>
       logRanges(context, await partitionsOf(context, topic, null), problems),
     )),
     filter: keyFilter(key),
@@ -180,9 +183,10 @@ export async function* history(input: Input, context: Context): AsyncGenerator<S
 
 async function rangesOf(
   input: Input,
+  context: Context,
   all: () => Promise<Range[]>,
 ): Promise<Pick<Search, 'ranges' | 'totalSpan'>> {
-  if (input.has('cursor')) return parseCursor(input);
+  if (input.has('cursor')) return parseCursor(input, context);
   const ranges = await all();
   return { ranges, totalSpan: spanOf(ranges) };
 }

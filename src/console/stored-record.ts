@@ -5,6 +5,8 @@ import type { RecordRow } from './api';
 
 /** A record can have millions of empty headers. */
 export const HEADERS_MAX = 10_000;
+/** The most of one record that is turned into text at once: the names of its headers, or a line of a download. */
+export const TEXT_SIZE_BYTES_MAX = 4 * 1024 * 1024;
 
 export class StoredRecord implements PlainRecord {
   readonly topic: string;
@@ -12,6 +14,7 @@ export class StoredRecord implements PlainRecord {
   readonly offset: number;
   readonly timestamp: number;
   readonly headerCount: number;
+  readonly sizeBytes: number;
   readonly #bytes: Buffer;
   readonly #keyAt: number;
   readonly #keyLength: number;
@@ -26,11 +29,13 @@ export class StoredRecord implements PlainRecord {
     readonly batch: Buffer,
     {
       bytes,
+      endAt,
       headerCount,
       headersAt,
       keyAt,
       keyLength,
       offset,
+      startAt,
       timestamp,
       valueAt,
       valueLength,
@@ -46,6 +51,7 @@ export class StoredRecord implements PlainRecord {
     this.#valueAt = valueAt;
     this.#valueLength = isMarker ? -1 : valueLength;
     this.headerCount = headerCount;
+    this.sizeBytes = endAt - startAt;
     this.#bytes = bytes;
     this.#headersAt = headersAt;
   }
@@ -61,14 +67,36 @@ export class StoredRecord implements PlainRecord {
       : this.#bytes.subarray(this.#valueAt, this.#valueAt + this.#valueLength);
   }
 
-  /** The first `HEADERS_MAX`. */
+  /** The first `HEADERS_MAX`, or as many as have `TEXT_SIZE_BYTES_MAX` of names. */
   get headers(): PlainRecord['headers'] {
-    const headerCount = Math.min(this.headerCount, HEADERS_MAX);
     this.#headers ??= headersOf({
       bytes: this.#bytes,
       headersAt: this.#headersAt,
-      headerCount,
+      headerCount: this.#decodedHeaderCount(),
     } as RecordCursor);
     return this.#headers;
+  }
+
+  #decodedHeaderCount(): number {
+    const countMax = Math.min(this.headerCount, HEADERS_MAX);
+    if (this.sizeBytes <= TEXT_SIZE_BYTES_MAX) return countMax;
+    let at = this.#headersAt;
+    /** Skips a name or a value. Its length is a zigzag varint, which is odd for null. */
+    const skipField = (): number => {
+      let zigzag = 0;
+      for (let shift = 0, byte = 0x80; byte >= 0x80; shift += 7) {
+        byte = this.#bytes[at++]!;
+        zigzag |= (byte & 0x7f) << shift;
+      }
+      const length = zigzag & 1 ? 0 : zigzag >>> 1;
+      at += length;
+      return length;
+    };
+    for (let count = 0, namesBytes = 0; count < countMax; count++) {
+      namesBytes += skipField();
+      if (namesBytes > TEXT_SIZE_BYTES_MAX) return count;
+      skipField();
+    }
+    return countMax;
   }
 }

@@ -19,9 +19,12 @@ export type ConsolePolicy =
       readonly loginListener: ListenerConfig | null;
       /** Why other machines need a declared proxy; null if they need none. */
       readonly localReason: string | null;
+      /** Other machines must connect to an address of one of these hosts; null if a listener binds all addresses. */
+      readonly listenerHosts: readonly string[] | null;
     };
 
 const LOOPBACK_HOST = /^(?:localhost|127\.[\d.]+|::1)$/;
+const WILDCARD_HOST = /^[0.:]*$/;
 
 export function consolePolicyOf({
   config,
@@ -65,5 +68,7 @@ export function consolePolicyOf({
     : listeners.every(({ host }) => LOOPBACK_HOST.test(host))
       ? 'The broker accepts Kafka clients only from its own machine'
       : null;
-  return { isOn: true, isReadOnly: mode === 'read-only', loginListener, localReason };
+  const hosts = listeners.map(({ host }) => host);
+  const listenerHosts = hosts.some((host) => WILDCARD_HOST.test(host)) ? null : hosts;
+  return { isOn: true, isReadOnly: mode === 'read-only', loginListener, localReason, listenerHosts };
 }

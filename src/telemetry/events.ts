@@ -64,6 +64,11 @@ export function logEvent(
 const EVENTS_MAX = 500;
 const CHARACTERS_MAX = 128 * 1024;
 const MESSAGE_LENGTH_MAX = 500;
+/**
+ * Events whose names together are longer have limits of their own, so that a few of them cannot displace the rest.
+ * Names are never cut: they decide who may see the event, and a cut name would match other ACLs.
+ */
+const ORDINARY_NAMES_LENGTH_MAX = 512;
 
 /** A client can repeat these at will, so equal ones are merged. The others form timelines. */
 const MERGED: readonly EventKind[] = [
@@ -84,7 +89,7 @@ interface Entry {
 
 export class EventLog {
   /** The entries of a kind are in the order of their last occurrence. */
-  readonly #rings = new Map<EventKind, { entries: Map<string | number, Entry>; characters: number }>();
+  readonly #rings = new Map<string, { entries: Map<string | number, Entry>; characters: number }>();
   #sequence = 0;
 
   constructor(
@@ -97,11 +102,13 @@ export class EventLog {
     // Copied, because a slice would keep the whole string in memory.
     const message =
       text.length <= MESSAGE_LENGTH_MAX ? text : `${Buffer.from(text.slice(0, MESSAGE_LENGTH_MAX))}…`;
-    const ring = this.#rings.get(kind) ?? { entries: new Map<string | number, Entry>(), characters: 0 };
-    this.#rings.set(kind, ring);
+    const names = [topic, group, transaction, clientId, principal].join('\0');
+    const ringName = names.length > ORDINARY_NAMES_LENGTH_MAX ? `${kind} with long names` : kind;
+    const ring = this.#rings.get(ringName) ?? { entries: new Map<string | number, Entry>(), characters: 0 };
+    this.#rings.set(ringName, ring);
     const { entries } = ring;
     const sequence = this.#sequence++;
-    const description = [message, topic, group, transaction, clientId, principal].join('\0');
+    const description = `${message}\0${names}`;
     const key = MERGED.includes(kind) ? description : sequence;
     const earlier = entries.get(key);
     const event: BrokerEvent = {

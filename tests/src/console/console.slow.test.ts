@@ -76,6 +76,7 @@ describe('a broker without security', () => {
     [{ host: 'rebound.example' }, 'admin.allowed.hosts'],
     [{ host: 'printer.local' }, 'admin.allowed.hosts'],
     [{ origin: 'http://localhost:1' }, 'other origins'],
+    [{ 'x-forwarded-host': 'rebound.example', origin: 'http://rebound.example' }, 'X-Forwarded-Host'],
     [{ origin: 'null' }, 'other origins'],
     [{ 'sec-fetch-site': 'same-site' }, 'other origins'],
     [{ 'x-pyralog-console': undefined }, 'is missing'],
@@ -120,6 +121,30 @@ describe('a broker without security', () => {
     expect(await api.stream('download', { topic: 'copy' })).toEqual(
       lines.map((one) => ({ ...one, topic: 'copy' })),
     );
+  });
+
+  test('large records are shown in part and not downloaded, and large requests are rejected', async () => {
+    await api.call('topic/create', { topic: 'large' });
+    const value = 'x'.repeat(100_000);
+    const producer = kafkaOf(broker).producer();
+    await producer.connect();
+    const headers = [{ a: 'b', ['n'.repeat(5_000_000)]: 'c' }, { h: Array(30).fill(value) }];
+    for (const one of headers)
+      await producer.send({ topic: 'large', compression: 1, messages: [{ value, headers: one }] });
+    await producer.disconnect();
+    const counts = async (offset: number): Promise<number[]> => {
+      const record = await api.call('record', { topic: 'large', partition: 0, offset });
+      return [record.headers.length, record.headerCount];
+    };
+    // More than there are slots for large batches, so each request must have released its own.
+    for (let round = 0; round < 5; round++) expect(await counts(0)).toEqual([1, 2]);
+    expect(await counts(1)).toEqual([20, 30]);
+    await expect(api.stream('download', { topic: 'large' })).rejects.toThrow('limit of 4194304 bytes');
+    await expect(api.call('topic', { topic: value.repeat(3) })).rejects.toThrow('limit of 262144 bytes');
+    const many = Array(10_001).fill({ name: 'h', value: null });
+    await expect(
+      api.call('produce', { topic: 'large', key: null, value: null, headers: many }),
+    ).rejects.toThrow('more than 10000');
   });
 
   test('markers and aborted records appear only on request, and are no lag', async () => {
@@ -238,7 +263,10 @@ test('a user has the permissions of a Kafka client, and admin.token has none', a
   const [broker, visitor] = await start({
     config: {
       ...authorizerSettings,
-      listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
+      listeners: 'SASL_PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0',
+      'listener.security.protocol.map': 'SASL_PLAINTEXT:SASL_PLAINTEXT,OTHER:SASL_PLAINTEXT',
+      'listener.name.other.plain.sasl.jaas.config':
+        authorizerSettings['listener.name.sasl_plaintext.plain.sasl.jaas.config'],
       'admin.token': 'monitor',
       'connection.failed.authentication.delay.ms': '0',
     },
@@ -276,6 +304,10 @@ test('a user has the permissions of a Kafka client, and admin.token has none', a
   ])
     expect([name, (await user.send(`/console/api/${name}`, request)).status]).toEqual([name, 403]);
   await expect(user.stream('search', { query: '', topics: [], cursor })).rejects.toThrow('forbidden');
+  const absent = JSON.stringify([1, [['absent', 0, 0, 1]]]);
+  await expect(user.stream('search', { query: '', topics: [], cursor: absent })).rejects.toThrow('forbidden');
+  expect((await root.call('overview', {})).connect.listeners).toHaveLength(2);
+  expect((await user.call('overview', {})).connect.listeners).toHaveLength(1);
   expect(
     (await user.stream('search', { query: 'secret', topics: [] })).flatMap(({ records }) => records),
   ).toEqual([]);

@@ -43,6 +43,16 @@ test.each([
   expect(() => new Matcher(parseQuery(query), 0, false)).toThrow(message);
 });
 
+test.each([
+  ['/needle/', { headers: Array(40).fill({ key: 'h', value: Buffer.alloc(10_000, 'x') }) }],
+  ['n'.repeat(256), { value: Buffer.alloc(3_000_000, 'x') }],
+])('the texts of one record share a limit of steps (%#)', (query, large) => {
+  const matcher = new Matcher(parseQuery(query), 0, false);
+  expect(matcher.matches({ ...record, ...large })).toBe(false);
+  expect(matcher.shortenedTexts).toBeGreaterThan(0);
+  expect(matcher.matches({ ...record, value: Buffer.from(query) })).toBe(true);
+});
+
 test('a change event shows decimals, dates and large numbers by its schema', () => {
   const fields = [
     { field: 'price', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } },

@@ -48,6 +48,14 @@ test('a flood of one kind is bounded in count and size, and displaces no other k
   expect(ofKind('group').map(({ message }) => message.length)).toEqual([501, 501, 501, 501]);
 });
 
+test('events with very long names keep them whole, and displace only each other', () => {
+  const events = new EventLog(1, () => 0);
+  events.add('info', { kind: 'access-denied', group: 'g' }, 'kept');
+  for (let at = 0; at < 9; at++)
+    events.add('info', { kind: 'access-denied', group: `${at}`.repeat(32_000) }, 'denied');
+  expect(events.all().map(({ group }) => group!.length)).toEqual([32_000, 32_000, 32_000, 32_000, 1]);
+});
+
 test('the topics of connections and the closed connections are bounded', () => {
   const clients = new ClientActivities();
   const session = { principal: { type: 'User', name: 'a' } };
