@@ -110,7 +110,7 @@ export function PayloadView({ name, payload, file, onSearch }: PayloadViewProps)
         </div>
       )}
       {view === 'Hex' && <HexView payload={payload} />}
-      {isTruncated && <Notice>Only the beginning is shown. A download of the topic has all of it.</Notice>}
+      {isTruncated && <Notice>Only the beginning is shown. pyralog consume prints all of it.</Notice>}
     </section>
   );
 }
