@@ -72,6 +72,8 @@ export class PartitionLog implements AckOwner {
   readonly #sizes = new CommittedSizes();
   /** Entries up to this index were in the log when it was opened. They are applied together. */
   #recoveredIndex = 0;
+  /** The log was opened with entries after its saved state. Stays true until a commit, even if they are truncated. */
+  #isRecovering = false;
   #recoveredStarts: RecoveredState['starts'] = NOTHING;
   #savedIndex = 0;
   /**
@@ -185,6 +187,7 @@ export class PartitionLog implements AckOwner {
     this.#endOffset = stored.endOffset;
     this.#highWatermark = state.highWatermark;
     this.#appliedIndex = state.appliedIndex;
+    this.#isRecovering = state.appliedIndex < stored.lastIndex;
     this.#savedIndex = stored.savedState?.index ?? 0;
     this.#recoveredStarts = state.starts;
     this.#storedIndex = 0;
@@ -363,8 +366,9 @@ export class PartitionLog implements AckOwner {
     const { acks, watchers } = this;
     const watermarkBefore = this.#highWatermark;
     const stableBefore = watchers.first === null ? 0 : this.lastStableOffset;
-    const isFirst = this.#appliedIndex < this.#recoveredIndex;
-    if (isFirst) this.#advanceRecovered();
+    const isFirst = this.#isRecovering;
+    this.#isRecovering = false;
+    if (this.#appliedIndex < this.#recoveredIndex) this.#advanceRecovered();
     let sizeBytes = 0;
     for (let index = this.#appliedIndex + 1; index <= commitIndex; index++) {
       const entry = acks.get(index)!;

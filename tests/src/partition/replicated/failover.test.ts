@@ -71,6 +71,28 @@ test('an isolated leader acknowledges nothing, steps down, and its uncommitted r
   expect(everywhere(cluster)).toEqual(Array(3).fill('0:a=1 1:b=2'));
 });
 
+// A state machine that starts while its log is opening has replayed nothing, and waits for this event.
+test('the listener hears that the log is recovered, even if all entries after the saved state are truncated', () => {
+  const cluster = started();
+  cluster.network.isolate(1);
+  cluster.request(cluster.replica(1), textBatch('x=1'));
+  cluster.elected(0, (id) => id !== 1);
+  cluster.stop(1);
+  cluster.start(1);
+  cluster.until(() => cluster.node(1).isRunning && cluster.replica(1).endOffset === 2);
+  const events: string[] = [];
+  cluster.replica(1).listen({
+    onLeading: () => events.push('leading'),
+    onFollowing: () => {},
+    onReplaced: () => events.push('replaced'),
+    onRecovered: () => events.push('recovered'),
+    onCommitted: () => events.push('committed'),
+  });
+  cluster.network.heal();
+  cluster.pass(5_000);
+  expect([cluster.replica(1).endOffset, events]).toEqual([1, ['recovered']]);
+});
+
 test('after a power cut of all machines the acknowledged records are there, and a replica leads', () => {
   const cluster = started();
   expect(shown(cluster.append(cluster.replica(1), textBatch('b=2')))).toBe('NONE 1');
