@@ -274,14 +274,20 @@ export class Episodes implements Record<Episode, () => Promise<void>> {
     await this.#random.pick(absent).stop();
     this.#records.forgetTopic(name);
     const topics = [{ name, topicId: zeroUuid }];
-    await site.until(async () => {
+    const isDeleted = async (): Promise<boolean> => {
       await this.#remedies.request((metadata, done) =>
         metadata.deleteTopics({ topics, timeoutMs: 1_000 }, done),
       );
       return this.#remedies.topics.every((topic) => topic.name !== name);
-    }, HEALS_WITHIN_MS);
+    };
+    const wasDeleted = await site.until(isDeleted, HEALS_WITHIN_MS);
     this.#records.forgetTopic(name);
     await site.startInAnyOrder(site.servers);
+    // A node that was just rolled back does not vote, so there may have been no majority without the absent one.
+    if (!wasDeleted) {
+      check(await site.until(isDeleted, HEALS_WITHIN_MS), () => `progress: ${name} cannot be deleted`);
+      this.#records.forgetTopic(name);
+    }
     await this.#remedies.settle('a deletion');
     const isFreed = await site.until(async () => !(await this.#records.isStored(name)), 500);
     check(isFreed, () => `freed: a disk still has records of the deleted topic ${name}`);
