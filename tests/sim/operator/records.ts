@@ -161,13 +161,22 @@ export class Records {
     check(silent.length === 0, () => `served-or-reported: ${silent.slice(0, 3)} are neither`);
   }
 
+  /** As in Kafka, one response may end at the end of a segment. */
   async #read(server: Server, topic: string): Promise<readonly string[]> {
-    const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 << 20 }] }];
-    const request = { maxWaitMs: 0, minBytes: 0, topics };
-    const response = await this.#connected(server, (connection) =>
-      connection.request({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
-    );
-    return recordsIn(response?.responses[0]?.partitions[0]?.records ?? Buffer.alloc(0));
+    const records: string[] = [];
+    for (let fetchOffset = 0; ; ) {
+      const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 << 20 }] }];
+      const request = { maxWaitMs: 0, minBytes: 0, topics };
+      const response = await this.#connected(server, (connection) =>
+        connection.request({ request: FetchRequest, response: FetchResponse }, 11, request, TIMEOUT_MS),
+      );
+      const partition = response?.responses[0]?.partitions[0];
+      const found = recordsIn(partition?.records ?? Buffer.alloc(0));
+      records.push(...found);
+      if (found.length === 0) return records;
+      fetchOffset = Number(found.at(-1)!.split('@')[1]) + 1;
+      if (fetchOffset >= partition!.highWatermark) return records;
+    }
   }
 }
 
