@@ -7,7 +7,7 @@ export type Point =
   | { readonly kind: 'offset'; readonly offset: number }
   | { readonly kind: 'time'; readonly timestampMs: number };
 
-/** null if the text is no position. */
+/** null if the text is not a position. */
 export function pointOf(word: string, nowMs: number): Point | null {
   if (/^(start|beginning|earliest|first)$/.test(word)) return { kind: 'start', plus: 0 };
   if (/^(end|latest|last)$/.test(word)) return { kind: 'end', minus: 0 };

@@ -49,7 +49,7 @@ function unwrap(bytes: Buffer): { payload: JsonNode; schema: ConnectSchema | und
     : { payload: root, schema: undefined };
 }
 
-/** The columns as JSON; null if the node is no row. MongoDB's rows are JSON in a string. */
+/** The columns as JSON; null if the node is not a row. MongoDB's rows are JSON in a string. */
 function columnsOf(
   node: JsonNode | undefined,
   schema: ConnectSchema | undefined,

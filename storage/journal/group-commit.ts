@@ -63,7 +63,7 @@ export interface Checkpoints {
   readonly isCaptured: boolean;
   /** Called when memory matches the journal, once the writes already formed are stored. */
   capture(isAtOnce: boolean): void;
-  /** So many journal records, with entries of this total size, became durable. */
+  /** Called when `recordCount` journal records, with `sizeBytes` of entries, have become durable. */
   stored(sizeBytes: number, recordCount: number): void;
   /** Nothing is in flight; the journal ends at `place`. */
   idle(position: JournalPosition): void;
