@@ -1,5 +1,7 @@
 /** Deletion of topics, by name or by id (KIP-516). */
+
 import { ErrorCode, zeroUuid } from '../../../protocol';
+import { MIRROR_NAME } from '../../config/mirror-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import type { MetadataRecord } from '../records';
 import { isProtectedSchemasTopic, schemasTopicMessage } from '../schemas-topic';
@@ -80,7 +82,8 @@ function checkDeletion(state: ControllerState, doomed: DoomedTopic): DeletedTopi
       ? failed(doomed, ErrorCode.UNKNOWN_TOPIC_ID, `No topic has the id ${topicId}.`)
       : failed(doomed, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No topic is named '${name}'.`);
   }
-  if (isProtectedSchemasTopic(topic.name, state.image))
+  // A mirror copies its topic again, which is the only repair of a stopped copy.
+  if (isProtectedSchemasTopic(topic.name, state.image) && !topic.configs.has(MIRROR_NAME))
     return failed(doomed, ErrorCode.POLICY_VIOLATION, schemasTopicMessage('it cannot be deleted'));
   return { name: topic.name, topicId: topic.id, errorCode: ErrorCode.NONE, errorMessage: null };
 }

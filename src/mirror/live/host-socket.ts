@@ -15,6 +15,15 @@ interface Listeners {
   close?: () => void;
 }
 
+/** The message of an OpenSSL error has addresses and source lines around its `reason`. */
+const reasonOf = ({
+  code,
+  library,
+  message,
+  reason,
+}: NodeJS.ErrnoException & { library?: string; reason?: string }) =>
+  library !== undefined && reason !== undefined ? `TLS failed: ${reason}` : message || code;
+
 export class HostSocket implements ClientSocket, StreamHandler {
   readonly #listeners: Listeners = {};
   readonly #chunk = Buffer.allocUnsafeSlow(CHUNK_SIZE_BYTES);
@@ -39,8 +48,9 @@ export class HostSocket implements ClientSocket, StreamHandler {
         socket.#stream = stream;
         if (error === null) resolve(socket);
         else {
-          const reason = error.message || (error as NodeJS.ErrnoException).code;
-          reject(new BrokerConnectionError('UNREACHABLE', `Cannot reach ${addressText(at)}: ${reason}`));
+          reject(
+            new BrokerConnectionError('UNREACHABLE', `Cannot reach ${addressText(at)}: ${reasonOf(error)}`),
+          );
         }
       });
     });
@@ -94,6 +104,6 @@ export class HostSocket implements ClientSocket, StreamHandler {
   onClose(error: Error | null): void {
     this.#stream = null;
     if (error === null) this.#listeners.close?.();
-    else this.#listeners.error?.(error);
+    else this.#listeners.error?.(new Error(reasonOf(error)));
   }
 }

@@ -166,7 +166,12 @@ export class ReplicatedStore implements SchemaStore {
   #prepare(base: LogState, records: Decision['records'], result: WriteResult): Attempt {
     const timestamp = this.#services.host.brokerTime.nowMs();
     const batch = buildBatch({ records: records.map(({ key, value }) => ({ timestamp, key, value })) });
-    const { batchSizeBytesMax } = this.#topic;
+    const { batchSizeBytesMax, mirrorName } = this.#topic;
+    if (mirrorName !== undefined) {
+      this.#pass(0, result);
+      const message = `Schemas are read-only while mirror ${mirrorName} copies ${SCHEMAS_TOPIC_NAME}: write to the source's registry, or run pyralog mirror promote ${mirrorName}`;
+      throw new RegistryError(RegistryErrorCode.OPERATION_NOT_PERMITTED, message);
+    }
     if (batch.length > batchSizeBytesMax) {
       this.#pass(0, result);
       const message = `The write needs ${batch.length} bytes, and max.message.bytes of ${SCHEMAS_TOPIC_NAME} is ${batchSizeBytesMax}`;

@@ -1,6 +1,7 @@
 /** Finds, creates and takes over the registry's topic. */
 import { ErrorCode } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
+import { MIRROR_NAME } from '../../config/mirror-config';
 import { resolveTopicConfig } from '../../config/topic-config';
 import { schemasTopicRequest } from '../../metadata/internal-topics';
 import {
@@ -36,6 +37,11 @@ export class SchemasTopic {
   /** As far as this broker knows. */
   get image(): TopicImage | undefined {
     return this.#services.metadata.image.topicsByName.get(SCHEMAS_TOPIC_NAME);
+  }
+
+  /** The mirror that copies the topic, which is read-only meanwhile. */
+  get mirrorName(): string | undefined {
+    return this.image?.configs.get(MIRROR_NAME);
   }
 
   get batchSizeBytesMax(): number {
