@@ -48,6 +48,7 @@ export const apiVersions: Handler<ApiVersionsRequest, Response> = {
         apiKeys: servedKeys.flatMap((apiKey) => advertised(apiKey, release)),
         supportedFeatures: byName(
           servedFeatures
+            .filter(({ isOnDemand, name }) => !isOnDemand || features.has(name))
             .map(({ name, minLevel, maxLevel }) => ({
               name,
               minVersion: minLevel,

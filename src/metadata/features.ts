@@ -6,6 +6,8 @@ export interface ServedFeature {
   readonly maxLevel: number;
   /** Can a finalized level be lowered again? */
   readonly isLowerable: boolean;
+  /** Finalized at its first use, and not listed in ApiVersions before: other clusters have only Kafka's features. */
+  readonly isOnDemand?: boolean;
 }
 
 export const METADATA_VERSION = 'metadata.version';
@@ -47,6 +49,14 @@ export const FIRST_SHARE_LEVEL = 1;
 export const supportsDeadLetters = (features: ReadonlyMap<string, number>): boolean =>
   (features.get(SHARE_VERSION) ?? 0) >= SHARE_VERSION_LEVEL;
 
+/** 1: the metadata log may hold mirrors (docs/mirror.md). Kafka has no such feature. */
+export const MIRROR_VERSION = 'pyralog.mirror.version';
+
+export const MIRROR_VERSION_LEVEL = 1;
+
+export const supportsMirrors = (features: ReadonlyMap<string, number>): boolean =>
+  (features.get(MIRROR_VERSION) ?? 0) >= MIRROR_VERSION_LEVEL;
+
 export const servedFeatures: readonly ServedFeature[] = [
   { name: METADATA_VERSION, minLevel: 7, maxLevel: METADATA_VERSION_LEVEL, isLowerable: false },
   // 1: flexible records in its log; 2: each transaction has its own epoch (KIP-890).
@@ -54,6 +64,7 @@ export const servedFeatures: readonly ServedFeature[] = [
   { name: GROUP_VERSION, minLevel: 0, maxLevel: 1, isLowerable: true },
   { name: STREAMS_VERSION, minLevel: 0, maxLevel: 1, isLowerable: true },
   { name: SHARE_VERSION, minLevel: 0, maxLevel: SHARE_VERSION_LEVEL, isLowerable: true },
+  { name: MIRROR_VERSION, minLevel: 0, maxLevel: MIRROR_VERSION_LEVEL, isLowerable: false, isOnDemand: true },
 ];
 
 /**
@@ -64,5 +75,5 @@ export const impliedFeatures: readonly string[] = ['kraft.version', 'eligible.le
 
 /** Levels that are finalized when a cluster starts for the first time. */
 export const initialFeatureLevels: ReadonlyMap<string, number> = new Map(
-  servedFeatures.map(({ name, maxLevel }) => [name, maxLevel]),
+  servedFeatures.filter(({ isOnDemand }) => !isOnDemand).map(({ name, maxLevel }) => [name, maxLevel]),
 );

@@ -14,6 +14,8 @@ import { MetadataLogError } from './errors';
 import {
   METADATA_VERSION,
   METADATA_VERSION_LEVEL,
+  MIRROR_VERSION,
+  MIRROR_VERSION_LEVEL,
   SHARE_VERSION,
   SHARE_VERSION_LEVEL,
   servedFeatures,
@@ -202,6 +204,7 @@ function encodeBroker(broker: BrokerImage, unregistered: boolean): Buffer {
   const olderLevels: Readonly<Record<string, number | undefined>> = {
     [METADATA_VERSION]: broker.olderLevel,
     [SHARE_VERSION]: broker.olderShareLevel,
+    [MIRROR_VERSION]: broker.olderMirrorLevel,
   };
   return encodeKafkaRecord(
     'RegisterBrokerRecord',
@@ -365,8 +368,11 @@ function scramMechanismOf(type: number, offset: number): ScramMechanism {
 }
 
 function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord' }>['value']): BrokerImage {
-  const level = value.features.find(({ name }) => name === METADATA_VERSION)?.maxSupportedVersion;
-  const shareLevel = value.features.find(({ name }) => name === SHARE_VERSION)?.maxSupportedVersion ?? 0;
+  const levelOf = (feature: string) =>
+    value.features.find(({ name }) => name === feature)?.maxSupportedVersion;
+  const level = levelOf(METADATA_VERSION);
+  const shareLevel = levelOf(SHARE_VERSION) ?? 0;
+  const mirrorLevel = levelOf(MIRROR_VERSION) ?? 0;
   return {
     id: value.brokerId,
     incarnation: value.incarnationId,
@@ -381,6 +387,7 @@ function decodeBroker(value: Extract<KafkaRecord, { name: 'RegisterBrokerRecord'
     isFenced: value.fenced,
     olderLevel: level !== undefined && level < METADATA_VERSION_LEVEL ? level : undefined,
     olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : undefined,
+    olderMirrorLevel: mirrorLevel < MIRROR_VERSION_LEVEL ? mirrorLevel : undefined,
     isControllerOnly: value.controllerOnly || undefined,
     hasRegistry: value.schemaRegistry || undefined,
   };

@@ -24,6 +24,8 @@ export interface BrokerImage {
   readonly olderLevel?: number | undefined;
   /** The highest `share.version` that it supports, if that is lower than in this release. */
   readonly olderShareLevel?: number | undefined;
+  /** The same for `pyralog.mirror.version`. */
+  readonly olderMirrorLevel?: number | undefined;
   /** It only keeps the metadata log (`process.roles=controller`). */
   readonly isControllerOnly?: boolean | undefined;
   /** It serves the schema registry (`registry.port`). */

@@ -16,6 +16,7 @@ export interface BrokerRegistration {
   /** See `BrokerImage`. */
   readonly olderLevel?: number | undefined;
   readonly olderShareLevel?: number | undefined;
+  readonly olderMirrorLevel?: number | undefined;
   readonly isControllerOnly?: boolean | undefined;
   readonly hasRegistry?: boolean | undefined;
 }
@@ -109,6 +110,7 @@ function saysTheSame(known: BrokerImage, registration: BrokerRegistration): bool
     known.rack === registration.rack &&
     known.olderLevel === registration.olderLevel &&
     known.olderShareLevel === registration.olderShareLevel &&
+    known.olderMirrorLevel === registration.olderMirrorLevel &&
     known.isControllerOnly === registration.isControllerOnly &&
     known.hasRegistry === registration.hasRegistry &&
     known.endpoints.length === registration.endpoints.length &&

@@ -17,7 +17,7 @@ import type { MetadataRecord } from '../records';
 import { checkSchemasConfigs } from '../schemas-topic';
 import { checkTopicName } from '../topic-names';
 import type { AlteredResource, MetadataImage, Result } from '../types';
-import { checkMirroredTopic, planMirror } from './mirrors';
+import { checkMirroredTopic, mirrorLevelRecords, planMirror } from './mirrors';
 import { checkTopicValidation } from './schema-validation';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
 
@@ -37,7 +37,7 @@ export function alterConfigs(
   { config }: Pick<ControllerContext, 'config'>,
 ): ControllerOutcome<readonly Result[]> {
   const { records, verdicts } = planRequest(state.image, request, config);
-  return { records, response: verdicts };
+  return { records: [...mirrorLevelRecords(state.image, records), ...records], response: verdicts };
 }
 
 /** The broker resources that the controller would accept, and the settings of broker `nodeId` afterwards. */

@@ -11,16 +11,20 @@ import {
   mirrorSourceKeys,
 } from '../../config/mirror-config';
 import { type ApiError, refused } from '../api-error';
-import { SHARE_VERSION, SHARE_VERSION_LEVEL } from '../features';
+import {
+  MIRROR_VERSION,
+  MIRROR_VERSION_LEVEL,
+  SHARE_VERSION,
+  SHARE_VERSION_LEVEL,
+  supportsMirrors,
+} from '../features';
 import { configsOf } from '../image';
+import type { MetadataRecord } from '../records';
 import type { AlteredResource, BrokerImage, MetadataImage } from '../types';
 
 type Settings = ReadonlyMap<string, string>;
 
 const invalid = (message: string): ApiError => refused(ErrorCode.INVALID_CONFIG, message);
-
-/** Mirrors came with the release that supports the second level of `share.version`. Older ones cannot read their records. */
-const isOfOlderRelease = ({ olderShareLevel }: BrokerImage): boolean => olderShareLevel !== undefined;
 
 const stateOf = (image: MetadataImage, name: string): string | undefined =>
   configsOf(image, MIRROR_RESOURCE_TYPE, name).get(MIRROR_STATE);
@@ -47,15 +51,32 @@ export function planMirror(image: MetadataImage, resource: AlteredResource): Set
   return state === 'mirroring' ? new Map(before).set(MIRROR_STATE, 'promoting') : before;
 }
 
+/**
+ * The record that finalizes the feature level, if a mirror is defined without it. It is committed with the definition,
+ * so `checkReleases` rejects both while any node lacks the level.
+ */
+export function mirrorLevelRecords(
+  { features }: MetadataImage,
+  records: readonly MetadataRecord[],
+): MetadataRecord[] {
+  const isDefinition = (record: MetadataRecord): boolean =>
+    record.kind === 'resource-config' &&
+    record.resourceType === MIRROR_RESOURCE_TYPE &&
+    record.name === MIRROR_GENERATION &&
+    record.value !== null;
+  return supportsMirrors(features) || !records.some(isDefinition)
+    ? []
+    : [{ kind: 'feature-level', name: MIRROR_VERSION, level: MIRROR_VERSION_LEVEL }];
+}
+
 /** A definition replaces the earlier one as a whole, so that a stored password cannot be sent to another address. */
 function planDefinition(image: MetadataImage, { changes, name }: AlteredResource): Settings | ApiError {
   const state = stateOf(image, name);
   if (state === 'promoting') return invalid(`Mirror ${name} is being promoted.`);
-  const older = [...image.nodes.values()].find(isOfOlderRelease);
-  if (older !== undefined) return invalid(`Broker ${older.id} runs an older release, which has no mirrors.`);
-  if ((image.features.get(SHARE_VERSION) ?? 0) < SHARE_VERSION_LEVEL)
+  // The first mirror rules out a downgrade, so the operator must have completed the upgrade.
+  if (!supportsMirrors(image.features) && (image.features.get(SHARE_VERSION) ?? 0) < SHARE_VERSION_LEVEL)
     return invalid(
-      `Mirrors need the feature levels of this release (${SHARE_VERSION} ${SHARE_VERSION_LEVEL}): run pyralog cluster upgrade.`,
+      `Mirrors need ${MIRROR_VERSION} ${MIRROR_VERSION_LEVEL}, which older releases cannot read. When all brokers run this one: pyralog cluster upgrade`,
     );
   const before = configsOf(image, MIRROR_RESOURCE_TYPE, name);
   const after = new Map(state === 'mirroring' ? before : []);
@@ -116,12 +137,12 @@ export function checkMirroredTopic(
   return invalid(`Mirror ${mirror} copies ${copied} of ${name} from its source: change it there.`);
 }
 
-/** A broker of an older release could not read the metadata log, also after a promotion. */
+/** For mirrors that were defined before they had a feature level: all brokers with `share.version` 2 could read them. */
 export function checkBrokerMirrors(
   broker: BrokerImage,
   { resources }: Pick<MetadataImage, 'resources'>,
 ): ApiError | null {
-  if (!isOfOlderRelease(broker)) return null;
+  if (broker.olderShareLevel === undefined) return null;
   const mirror = [...resources.values()].find(({ type }) => type === MIRROR_RESOURCE_TYPE);
   if (mirror === undefined) return null;
   return refused(

@@ -6,6 +6,7 @@ import { type ApiError, refused } from '../api-error';
 import {
   FIRST_RELEASE_LEVEL,
   METADATA_VERSION,
+  MIRROR_VERSION,
   SHARE_VERSION,
   servesMoves,
   TRANSACTION_VERSION,
@@ -37,27 +38,33 @@ function isOfFirstRelease(record: MetadataRecord): boolean {
   }
 }
 
-/** Rejects a `share.version` that a broker does not support, and a broker that does not support the current level. */
-function checkShareLevel(
+/** Features whose highest level a broker announces, and the field that has it if it is lower than in this release. */
+const ANNOUNCED = [
+  [SHARE_VERSION, 'olderShareLevel'],
+  [MIRROR_VERSION, 'olderMirrorLevel'],
+] as const;
+
+/** Rejects a level that a broker does not support, and a broker that does not support the current level. */
+function checkLevel(
   { features, nodes }: Pick<MetadataImage, 'features' | 'nodes'>,
   record: MetadataRecord,
+  [name, field]: (typeof ANNOUNCED)[number],
 ): ApiError | null {
-  if (record.kind === 'feature-level' && record.name === SHARE_VERSION) {
+  if (record.kind === 'feature-level' && record.name === name) {
     const { level } = record;
-    const older = [...nodes.values()].find(({ olderShareLevel = level }) => olderShareLevel < level);
+    const older = [...nodes.values()].find((node) => (node[field] ?? level) < level);
     if (older === undefined) return null;
     return refused(
       ErrorCode.INVALID_UPDATE_VERSION,
-      `Broker ${older.id} runs an older release, which does not support ${SHARE_VERSION} ${level}.`,
+      `Broker ${older.id} runs an older release, which does not support ${name} ${level}.`,
     );
   }
   if (record.kind !== 'register-broker' || record.broker.isFenced) return null;
-  const level = features.get(SHARE_VERSION) ?? 0;
-  const { id, olderShareLevel = level } = record.broker;
-  if (olderShareLevel >= level) return null;
+  const level = features.get(name) ?? 0;
+  if ((record.broker[field] ?? level) >= level) return null;
   return refused(
     ErrorCode.UNSUPPORTED_VERSION,
-    `Broker ${id} runs an older release, which does not support ${SHARE_VERSION} ${level} of the cluster.`,
+    `Broker ${record.broker.id} runs an older release, which does not support ${name} ${level} of the cluster.`,
   );
 }
 
@@ -85,8 +92,10 @@ export function checkReleases(
       );
   }
   for (const record of records) {
-    const unsupported = checkShareLevel({ features, nodes }, record);
-    if (unsupported !== null) return unsupported;
+    for (const feature of ANNOUNCED) {
+      const unsupported = checkLevel({ features, nodes }, record, feature);
+      if (unsupported !== null) return unsupported;
+    }
   }
   const older = [...nodes.values()].find(({ olderLevel }) => olderLevel !== undefined);
   const unknown = older && records.find((record) => !isOfFirstRelease(record));

@@ -6,6 +6,7 @@ import {
   FIRST_RELEASE_LEVEL,
   FIRST_SHARE_LEVEL,
   METADATA_VERSION_LEVEL,
+  MIRROR_VERSION_LEVEL,
   SHARE_VERSION_LEVEL,
 } from '../features';
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
@@ -29,6 +30,8 @@ interface Decision {
   readonly level?: number;
   /** The highest `share.version` of the sender. Releases without dead letters omit it. */
   readonly shareLevel?: number;
+  /** Its highest `pyralog.mirror.version`. Releases without that feature omit it. */
+  readonly mirrorLevel?: number;
 }
 
 interface Decided {
@@ -129,7 +132,11 @@ export class MetadataLink implements MetadataPeers {
       done(null);
       return;
     }
-    const levels = { level: METADATA_VERSION_LEVEL, shareLevel: SHARE_VERSION_LEVEL };
+    const levels = {
+      level: METADATA_VERSION_LEVEL,
+      shareLevel: SHARE_VERSION_LEVEL,
+      mirrorLevel: MIRROR_VERSION_LEVEL,
+    };
     const body = encode({ change, request, timeoutMs, ...levels } satisfies Decision);
     this.#peers.request(nodeId, DECIDE, body, timeoutMs + RESPONSE_GRACE_MS, (error, result) => {
       if (error !== null) {
@@ -239,13 +246,19 @@ export class MetadataLink implements MetadataPeers {
 
   /** An endpoint without a host gets the address from which the broker connected. */
   #addressed(from: PeerIdentity, decision: Decision): BrokerRegistration {
-    const { level = FIRST_RELEASE_LEVEL, request, shareLevel = FIRST_SHARE_LEVEL } = decision;
+    const {
+      level = FIRST_RELEASE_LEVEL,
+      mirrorLevel = 0,
+      request,
+      shareLevel = FIRST_SHARE_LEVEL,
+    } = decision;
     const registration = request as BrokerRegistration;
     const address = this.#peers.peer(from.nodeId)?.remoteAddress ?? '';
     return {
       ...registration,
       olderLevel: level < METADATA_VERSION_LEVEL ? level : registration.olderLevel,
       olderShareLevel: shareLevel < SHARE_VERSION_LEVEL ? shareLevel : registration.olderShareLevel,
+      olderMirrorLevel: mirrorLevel < MIRROR_VERSION_LEVEL ? mirrorLevel : registration.olderMirrorLevel,
       endpoints: registration.endpoints.map((one) => (one.host === '' ? { ...one, host: address } : one)),
     };
   }

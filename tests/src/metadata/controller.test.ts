@@ -4,7 +4,7 @@ import { registerBroker } from '../../../src/metadata/controller/brokers';
 import { deleteTopics } from '../../../src/metadata/controller/deletions';
 import { allocateProducerIdBlock } from '../../../src/metadata/controller/producer-ids';
 import { type CreateTopics, createTopics } from '../../../src/metadata/controller/topics';
-import { servedFeatures } from '../../../src/metadata/features';
+import { initialFeatureLevels } from '../../../src/metadata/features';
 import type { MetadataMachine } from '../../../src/metadata/log/machine';
 import type { MetadataRecord } from '../../../src/metadata/records';
 import type { CreatableTopic } from '../../../src/metadata/types';
@@ -341,7 +341,7 @@ describe('brokers and producer ids', () => {
     const machine = metadataMachine({});
     const first = registerBroker(machine, registration, 0);
     // Its own record comes after those of the features.
-    const epoch = servedFeatures.length;
+    const epoch = initialFeatureLevels.size;
     expect(first).toEqual({
       records: [
         { kind: 'feature-level', name: 'metadata.version', level: 33 },

@@ -1,7 +1,10 @@
+import { pbkdf2Sync } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { describeFeatures } from '../../../src/client/features';
 import { commitOffsets, committedOffsets } from '../../../src/client/groups';
+import { alterCredentials } from '../../../src/client/quotas';
 import { clientSecurity } from '../../../src/client/security';
 import {
   alterTopic,
@@ -125,6 +128,90 @@ describe('mirror', () => {
     expect(await here.run(`mirror verify old ${options}`)).toMatch(
       /users-0: the source has offsets 4 to 4, which are not here\nexit 1/,
     );
+  });
+
+  test('authenticates with SCRAM and a client certificate, and names a missing certificate', async () => {
+    const config = {
+      ...securedListener,
+      'ssl.truststore.location': certificatePath('ca'),
+      'listener.name.sasl_ssl.ssl.client.auth': 'required',
+    };
+    const settings = new Map(
+      Object.entries({
+        'security.protocol': 'SASL_SSL',
+        'sasl.mechanism': 'PLAIN',
+        'ssl.truststore.location': certificatePath('ca'),
+        'ssl.keystore.location': certificatePath('alice'),
+      }),
+    );
+    const source = await sites.start(
+      { config },
+      await clientSecurity(settings, null, { user: 'alice', password: 'secret' }),
+    );
+    const salt = Buffer.from('salt');
+    const bob = {
+      name: 'bob',
+      mechanism: 2,
+      iterations: 4096,
+      salt,
+      saltedPassword: pbkdf2Sync('hidden', salt, 4096, 64, 'sha512'),
+    };
+    await alterCredentials(source.client, { deletions: [], upsertions: [bob] });
+    await create(source, 'orders');
+    await write(source, 'orders', 'a=1');
+    const here = await sites.start();
+    writeFileSync(`${directory}/password`, 'hidden');
+    const start = `mirror start old --source ${source.broker.bootstrapServers} --source-ca ${certificatePath('ca')} --source-sasl bob --source-password-file ${directory}/password`;
+    expect(await here.run(start)).toMatch(
+      /Mirror old was not started: \S+ TLS failed: .*certificate required\nexit 1/,
+    );
+    expect(await here.run(`${start} --source-cert ${certificatePath('bob')}`)).toContain(
+      'copies 1 partition',
+    );
+    await eventually('the copy', async () => expect(await read(here, 'orders')).toBe('0..1 0:a=1'));
+    expect(await here.run('mirror status --json')).not.toMatch(/hidden|PRIVATE KEY/);
+    const { features } = await describeFeatures(await here.client.any());
+    expect(features).toContainEqual({
+      name: 'pyralog.mirror.version',
+      minVersion: 0,
+      maxVersion: 1,
+      level: 1,
+    });
+  });
+
+  test('lets the registry serve a copied _schemas read-only, and continue its ids after the promotion', async () => {
+    const [source, here] = [await sites.start({ registry: true }), await sites.start({ registry: true })];
+    const register = async ({ broker }: Site, subject: string, type: string) => {
+      const [headers, body] = [
+        { 'content-type': 'application/json' },
+        JSON.stringify({ schema: `"${type}"` }),
+      ];
+      return (
+        await fetch(`${broker.registryUrl}/subjects/${subject}/versions`, { method: 'POST', headers, body })
+      ).json();
+    };
+    const serves = (...subjects: string[]) =>
+      eventually('the schemas', async () =>
+        expect(await (await fetch(`${here.broker.registryUrl}/subjects`)).json()).toEqual(subjects),
+      );
+    await register(source, 'erased', 'int');
+    await register(source, 'first', 'string');
+    for (const query of ['', '?permanent=true'])
+      await fetch(`${source.broker.registryUrl}/subjects/erased${query}`, { method: 'DELETE' });
+    await source.broker.test.compact('_schemas');
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    await serves('first');
+    expect(await register(here, 'first', 'string')).toMatchObject({ id: 2 });
+    expect(await register(here, 'own', 'long')).toEqual({
+      error_code: 42205,
+      message: expect.stringContaining('read-only while mirror old copies _schemas'),
+    });
+    expect((await deleteTopics(here.client, ['_schemas']))[0]!.error).toBeNull();
+    await register(source, 'second', 'float');
+    await serves('first', 'second');
+    expect(await here.run('mirror promote old --quiet-ms 0')).toContain('is promoted');
+    expect(await register(here, 'own', 'long')).toMatchObject({ id: 4 });
+    expect((await deleteTopics(here.client, ['_schemas']))[0]!.error?.message).toContain('cannot be deleted');
   });
 
   test('stops partitions whose source was truncated or created again, and a forced promotion aborts transactions', async () => {

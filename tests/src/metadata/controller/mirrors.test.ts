@@ -1,14 +1,22 @@
+import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { MIRROR_RESOURCE_TYPE } from '../../../../src/config/mirror-config';
+import { alterConfigs } from '../../../../src/metadata/controller/configs';
+import { updateFeatures } from '../../../../src/metadata/controller/features';
 import { checkBrokerMirrors, planMirror } from '../../../../src/metadata/controller/mirrors';
+import { checkReleases } from '../../../../src/metadata/controller/releases';
 import { emptyImage, ImageEdit } from '../../../../src/metadata/image';
-import { decodeMetadataRecord, type MetadataRecord } from '../../../../src/metadata/records';
+import {
+  decodeMetadataRecord,
+  encodeMetadataRecord,
+  type MetadataRecord,
+} from '../../../../src/metadata/records';
 import type { BrokerImage } from '../../../../src/metadata/types';
 
 const TOPIC_ID = '00000000-0000-0000-0000-000000000007';
 const DEFINITION = { 'bootstrap.servers': 'kafka:9092', topics: '*' };
 const older: BrokerImage = {
   id: 2,
-  incarnation: '',
+  incarnation: TOPIC_ID,
   epoch: 0,
   endpoints: [],
   rack: null,
@@ -33,21 +41,17 @@ function imageOf(state: string, ...more: readonly MetadataRecord[]) {
   return edit.done(1);
 }
 
-function plan(
-  image: ReturnType<typeof imageOf>,
-  values: Record<string, string | null>,
-  isOfMirror = false,
-): string {
+type Image = ReturnType<typeof imageOf>;
+
+function resourceOf(values: Record<string, string | null>, isOfMirror: boolean) {
   const changes = Object.entries(values).map(
     ([name, value]) => ({ name, value, operation: value === null ? 'delete' : 'set' }) as const,
   );
-  const result = planMirror(image, {
-    type: MIRROR_RESOURCE_TYPE,
-    name: 'old',
-    changes,
-    replacesAll: false,
-    isOfMirror,
-  });
+  return { type: MIRROR_RESOURCE_TYPE, name: 'old', changes, replacesAll: false, isOfMirror };
+}
+
+function plan(image: Image, values: Record<string, string | null>, isOfMirror = false): string {
+  const result = planMirror(image, resourceOf(values, isOfMirror));
   return 'errorCode' in result ? result.errorMessage! : [...result.keys()].sort().join();
 }
 
@@ -84,16 +88,55 @@ test.each([
   expect(plan(imageOf(state), values, isOfMirror)).toMatch(expected);
 });
 
-test('mirrors and older releases exclude each other', () => {
-  expect(plan(imageOf('mirroring', { kind: 'register-broker', broker: older }), DEFINITION)).toContain(
-    'Broker 2 runs an older release',
-  );
-  expect(
-    plan(imageOf('mirroring', { kind: 'feature-level', name: 'share.version', level: 1 }), DEFINITION),
-  ).toContain('cluster upgrade');
-  expect(checkBrokerMirrors(older, imageOf('promoted'))?.errorMessage).toContain(
-    'does not support mirror old',
-  );
+describe('pyralog.mirror.version', () => {
+  const LEVEL = { kind: 'feature-level', name: 'pyralog.mirror.version', level: 1 } as const;
+  const withoutLevel: MetadataRecord = {
+    kind: 'register-broker',
+    broker: { ...older, olderShareLevel: undefined, olderMirrorLevel: 0 },
+  };
+  const recordsOf = (image: Image, values: Record<string, string>, validateOnly = false) =>
+    alterConfigs(
+      { image },
+      { nodeId: 1, resources: [resourceOf(values, CLAIM in values)], validateOnly },
+      { config: defaultBrokerConfig() },
+    ).records;
+
+  test('is finalized before the first definition, and only then', () => {
+    expect(recordsOf(imageOf('mirroring'), DEFINITION)[0]).toEqual(LEVEL);
+    expect(recordsOf(imageOf('mirroring'), DEFINITION, true)).toEqual([]);
+    expect(recordsOf(imageOf('mirroring', LEVEL), DEFINITION)).not.toContainEqual(LEVEL);
+  });
+
+  test('waits for a completed upgrade, and for every node', () => {
+    const notUpgraded = imageOf('mirroring', { kind: 'feature-level', name: 'share.version', level: 1 });
+    expect(plan(notUpgraded, DEFINITION)).toContain('cluster upgrade');
+    const mixed = imageOf('mirroring', withoutLevel);
+    expect(checkReleases(mixed, recordsOf(mixed, DEFINITION))?.errorMessage).toBe(
+      'Broker 2 runs an older release, which does not support pyralog.mirror.version 1.',
+    );
+  });
+
+  test('keeps older nodes out, and cannot be lowered', () => {
+    const image = imageOf('promoted', LEVEL);
+    expect(checkReleases(image, [withoutLevel])?.errorMessage).toContain(
+      'pyralog.mirror.version 1 of the cluster',
+    );
+    const updates = [{ name: LEVEL.name, level: 0, upgradeType: 'unsafe-downgrade' }] as const;
+    expect(updateFeatures({ image }, { updates, validateOnly: false }).response.errorMessage).toContain(
+      'The metadata log is written for level 1',
+    );
+  });
+
+  test('is part of a stored registration', () => {
+    expect(decodeMetadataRecord(encodeMetadataRecord(withoutLevel), 0)).toEqual(withoutLevel);
+  });
+
+  test('a mirror from before this level continues in a rolling upgrade, and keeps out brokers without mirrors', () => {
+    const mixed = imageOf('mirroring', withoutLevel);
+    const claim = recordsOf(mixed, { [CLAIM]: 'mirroring 1 1' });
+    expect([claim.length, checkReleases(mixed, [...claim, withoutLevel])]).toEqual([1, null]);
+    expect(checkBrokerMirrors(older, mixed)?.errorMessage).toContain('does not support mirror old');
+  });
 });
 
 test('the stored form of a setting of a mirror stays readable', () => {
