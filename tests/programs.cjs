@@ -61,7 +61,7 @@ const COMMANDS = {
     import: {
       file: 'tests/bench/import.ts',
       build: true,
-      options: '--mb N',
+      options: '--mb N --partitions N --records N --rounds N',
       about: "the import of Kafka's directory against cp, and after a kill",
     },
     mirror: {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.*;
 /**
  * `Moving ADDRESS STEP...` runs these steps against a broker. `write`: the records and offsets that a move must keep.
  * `secure`: an ACL, a user and a quota. `print`: all records and offsets. `settings`: what ZooKeeper would have.
- * `continue`: one more transaction, and the offset of its record.
+ * `more`: further records and a group offset. `continue`: one more transaction, and the offset of its record.
  */
 public class Moving {
   static final TopicPartition TRIMMED = new TopicPartition("trimmed", 0);
@@ -28,6 +28,7 @@ public class Moving {
       switch (step) {
         case "write" -> write(admin);
         case "secure" -> secure(admin);
+        case "more" -> more(admin);
         case "print" -> print(admin);
         case "settings" -> settings(admin);
         case "continue" -> System.out.println("continued at " + transaction(producer("open"), "later", true));
@@ -42,10 +43,10 @@ public class Moving {
   static void write(Admin admin) throws Exception {
     var eager = Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0");
     admin.createTopics(List.of(
-        new NewTopic("plain", 3, (short) 1).configs(Map.of("retention.ms", "999999999")),
-        new NewTopic("trimmed", 1, (short) 1),
-        new NewTopic("compacted", 1, (short) 1).configs(eager),
-        new NewTopic("txn", 1, (short) 1))).all().get();
+        new NewTopic("plain", 3, (short) -1).configs(Map.of("retention.ms", "999999999")),
+        new NewTopic("trimmed", 1, (short) -1),
+        new NewTopic("compacted", 1, (short) -1).configs(eager),
+        new NewTopic("txn", 1, (short) -1))).all().get();
     var producer = producer(null);
     for (String topic : TOPICS) producer.partitionsFor(topic);
     for (int number = 0; number < 30; number++) {
@@ -70,6 +71,14 @@ public class Moving {
     member.close();
     while (read(COMPACTED, "read_uncommitted").size() > 4) Thread.sleep(200);
     transaction(producer("open"), "open", null);
+  }
+
+  static void more(Admin admin) throws Exception {
+    var producer = producer(null);
+    for (int number = 0; number < 6; number++) producer.send(new ProducerRecord<>("plain", number % 3, "more", "v" + number));
+    producer.flush();
+    admin.deleteRecords(Map.of(TRIMMED, RecordsToDelete.beforeOffset(13))).all().get();
+    admin.alterConsumerGroupOffsets("readers", Map.of(TRIMMED, new OffsetAndMetadata(22, "later"))).all().get();
   }
 
   /** Also commits the record's offset for a group. `isCommit` null leaves the transaction open. */

@@ -10,7 +10,7 @@ import { Postgres } from '../connect/postgres';
 import { Worker } from '../connect/worker';
 import { fetchJars } from '../jvm';
 import type { Suite } from '../suite';
-import { RealKafka, whilePyralogRuns } from './real-kafka';
+import { type KafkaRelease, RealKafka, whilePyralogRuns } from './real-kafka';
 
 export interface Move {
   readonly kafka: RealKafka;
@@ -26,19 +26,23 @@ const NAME = 'moving';
 const WITHIN_MS = 900_000;
 
 /** Debezium takes its snapshot on Kafka. After the move it must send only what has changed since. */
-export const debeziumMoveSuite = (name: string, move: (steps: Move) => Promise<void>): Suite => ({
+export const debeziumMoveSuite = (
+  name: string,
+  move: (steps: Move) => Promise<void>,
+  release: KafkaRelease = { jars: 'java' },
+): Suite => ({
   name,
   programs: ['java', 'mvn', 'pg_virtualenv', 'psql'],
   timeoutMs: WITHIN_MS,
   broker: null,
   async prepare() {
-    await fetchJars('java');
+    await fetchJars(release.jars);
     await fetchJars('connect');
   },
   async run({ report }) {
     const folder = mkdtempSync(join(tmpdir(), 'compat-moving-'));
     const directory = join(folder, 'data');
-    const kafka = await RealKafka.create({ jars: 'java' }, folder, directory);
+    const kafka = await RealKafka.create(release, folder, directory);
     await kafka.format();
     const database = await Postgres.start();
     const before = (): Promise<void> =>
@@ -65,10 +69,15 @@ export const debeziumMoveSuite = (name: string, move: (steps: Move) => Promise<v
   },
 });
 
-export const debeziumImportSuite = debeziumMoveSuite('debezium-import', async (steps) => {
-  await steps.kafka.whileRunning(steps.before);
-  await whilePyralogRuns(steps.directory, ({ address }) => steps.after(address));
-});
+export const debeziumImportSuite = (name: string, release: KafkaRelease): Suite =>
+  debeziumMoveSuite(
+    name,
+    async (steps) => {
+      await steps.kafka.whileRunning(steps.before);
+      await whilePyralogRuns(steps.directory, ({ address }) => steps.after(address));
+    },
+    release,
+  );
 
 async function withWorker(bootstrap: string, use: (worker: Worker) => Promise<void>): Promise<void> {
   const worker = new Worker(bootstrap, NAME);

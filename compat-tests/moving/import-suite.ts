@@ -1,13 +1,18 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { IMPORT_FOLDER, importedStore } from '../../src/data-dir/location';
+import { BrokerProcess } from '../../tests/support/broker-process';
+import { waitUntil } from '../../tests/support/wait';
 import { fetchJars } from '../jvm';
 import { runOk } from '../process';
 import type { Suite } from '../suite';
-import { compileJava, type KafkaRelease, RealKafka, runJava, whilePyralogRuns } from './real-kafka';
+import { compileJava, type KafkaRelease, RealKafka, runSteps, whilePyralogRuns } from './real-kafka';
 
 const CASE_WITHIN_MS = 600_000;
+const KILL_ATTEMPTS_MAX = 10;
 
 /** Kafka writes a directory; the Java client must read the same from Pyralog, from Kafka again, and from an export. */
 export const importSuite = (name: string, release: KafkaRelease): Suite => ({
@@ -23,15 +28,12 @@ export const importSuite = (name: string, release: KafkaRelease): Suite => ({
     const folder = mkdtempSync(join(tmpdir(), 'compat-moving-'));
     const [directory, exported] = [join(folder, 'data'), join(folder, 'exported')];
     const print = release.usesZooKeeper ? ['print'] : ['print', 'settings'];
-    const client = async (address: string, ...steps: string[]): Promise<string> =>
-      // The client logs its warnings there too.
-      (await runJava('Moving', [address, ...steps])).replace(/^.*\b(?:WARN|ERROR)\b.*\n/gm, '');
     const check = (title: string, body: () => Promise<void>) => report.case(title, body, CASE_WITHIN_MS);
     try {
       const kafka = await RealKafka.create(release, folder, directory);
       await kafka.format();
       const write = release.usesZooKeeper ? ['write'] : ['secure', 'write'];
-      const expected = await kafka.whileRunning(() => client(kafka.bootstrap, ...write, ...print));
+      const expected = await kafka.whileRunning(() => runSteps(kafka.bootstrap, ...write, ...print));
       const continued = `${expected}continued at 8\n`;
 
       await check(
@@ -44,25 +46,35 @@ export const importSuite = (name: string, release: KafkaRelease): Suite => ({
           assert.match(expected, /^copiers txn-0 4 \nreaders trimmed-0 20 note\nreaders resume at 20$/m);
         },
       );
-      await check('Pyralog imports it at its first start, and returns the same', async () => {
-        assert.equal(await whilePyralogRuns(directory, ({ address }) => client(address, ...print)), expected);
-      });
+      await check(
+        'Pyralog imports it at its first start, also after kills, and returns the same',
+        async () => {
+          const before = checksums(directory);
+          // Each start finds the files of the one before, which have fewer logs than it waits for.
+          for (const logCount of [1, 7]) await killDuringImport(directory, logCount);
+          assert.equal(
+            await whilePyralogRuns(directory, ({ address }) => runSteps(address, ...print)),
+            expected,
+          );
+          assert.deepEqual(checksums(directory), before);
+        },
+      );
       await check('Kafka serves an export, and accepts transactions', async () => {
         await runOk(process.execPath, ['dist/pyralog.js', 'export', directory, '--to', exported]);
         const other = await RealKafka.create({ jars: release.jars }, join(folder, 'other'), exported);
         assert.equal(
-          await other.whileRunning(() => client(other.bootstrap, ...print, 'continue')),
+          await other.whileRunning(() => runSteps(other.bootstrap, ...print, 'continue')),
           continued,
         );
       });
       await check('Kafka still starts on the imported directory', async () => {
-        assert.equal(await kafka.whileRunning(() => client(kafka.bootstrap, ...print)), expected);
+        assert.equal(await kafka.whileRunning(() => runSteps(kafka.bootstrap, ...print)), expected);
       });
       await check(
         'Pyralog starts there again, and the producer of the open transaction continues',
         async () => {
           const printed = await whilePyralogRuns(directory, ({ address }) =>
-            client(address, ...print, 'continue'),
+            runSteps(address, ...print, 'continue'),
           );
           assert.equal(printed, continued);
         },
@@ -72,3 +84,31 @@ export const importSuite = (name: string, release: KafkaRelease): Suite => ({
     }
   },
 });
+
+/** Of Kafka's files, by name. */
+export const checksums = (directory: string): readonly string[] =>
+  readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((name) => !name.startsWith(IMPORT_FOLDER) && statSync(join(directory, name)).isFile())
+    .map(
+      (name) =>
+        `${name} ${createHash('sha1')
+          .update(readFileSync(join(directory, name)))
+          .digest('hex')}`,
+    )
+    .sort();
+
+/** Starts Pyralog, and kills it when its import has begun this many logs. */
+async function killDuringImport(directory: string, logCount: number): Promise<void> {
+  const logs = join(`${importedStore(directory)}.unfinished`, 'logs');
+  const args = ['--host', '127.0.0.1', '--port', '0', '--admin-port', '-1', '--data-dir', directory];
+  // The import takes milliseconds, so on a busy machine it may end before the kill.
+  for (let attempt = 0; attempt < KILL_ATTEMPTS_MAX; attempt++) {
+    const broker = new BrokerProcess({ args });
+    const isDue = (): boolean => existsSync(importedStore(directory)) || readdirSync(logs).length >= logCount;
+    await waitUntil('the import to write', isDue, { intervalMs: 0, state: () => broker.describe() });
+    await broker.kill();
+    if (!existsSync(importedStore(directory))) return;
+    rmSync(join(directory, IMPORT_FOLDER), { recursive: true });
+  }
+  assert.fail('every import was complete before the kill');
+}

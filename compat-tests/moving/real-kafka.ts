@@ -1,6 +1,6 @@
 /** A single Apache Kafka broker from Maven Central, and Java programs that talk to a broker. */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { PeerNode, randomId } from '../../tests/differential/peer';
 import { type BrokerProcess, startBrokerProcess } from '../../tests/support/broker-process';
 import { freePorts } from '../../tests/support/ports';
@@ -21,6 +21,62 @@ export const AUTHORIZER = [
   'super.users=User:ANONYMOUS',
 ];
 
+/** Small internal topics, and no waiting for a rebalance or for the cleaner. */
+export const testSettings = (replicationFactor: number): readonly string[] => [
+  `default.replication.factor=${replicationFactor}`,
+  ...['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'].flatMap((topic) => [
+    `${topic}.replication.factor=${replicationFactor}`,
+    `${topic}.num.partitions=3`,
+  ]),
+  'transaction.state.log.min.isr=1',
+  'share.coordinator.state.topic.min.isr=1',
+  'group.initial.rebalance.delay.ms=0',
+  'log.cleaner.backoff.ms=200',
+  'log.cleaner.dedupe.buffer.size=2000000',
+];
+
+/** Kafka then writes a snapshot of its metadata after a few records instead of every hour. */
+export const FREQUENT_SNAPSHOTS = 'metadata.log.max.record.bytes.between.snapshots=1000';
+
+function server(
+  { jars }: KafkaRelease,
+  main: string,
+  folder: string,
+  port: number,
+  settings: readonly string[],
+): PeerNode {
+  const file = join(folder, 'server.properties');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(file, settings.join('\n'));
+  return new PeerNode(basename(folder), ['java', ...virtualMachine(jars, 512), main], file, port);
+}
+
+/** @param folder  Gets its properties file and its log. */
+export const kafkaServer = (
+  release: KafkaRelease,
+  folder: string,
+  port: number,
+  settings: readonly string[],
+): PeerNode => server(release, 'kafka.Kafka', folder, port, settings);
+
+export const zooKeeperServer = (release: KafkaRelease, folder: string, port: number): PeerNode =>
+  server(release, 'org.apache.zookeeper.server.ZooKeeperServerMain', join(folder, 'zookeeper'), port, [
+    `dataDir=${join(folder, 'zookeeper')}`,
+    'admin.enableServer=false',
+    'clientPortAddress=127.0.0.1',
+    `clientPort=${port}`,
+  ]);
+
+export async function formatStorage(
+  { jars }: KafkaRelease,
+  { file }: PeerNode,
+  clusterId: string,
+  options: readonly string[] = [],
+): Promise<void> {
+  const args = ['kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', file, ...options];
+  await runOk('java', [...virtualMachine(jars), ...args], { timeoutMs: JAVA_WITHIN_MS });
+}
+
 export class RealKafka {
   readonly #release: KafkaRelease;
   readonly #node: PeerNode;
@@ -33,14 +89,13 @@ export class RealKafka {
   }
 
   /** Configures node 1, which stores its data in `directory` and everything else in `folder`. */
-  static async create(release: KafkaRelease, folder: string, directory: string): Promise<RealKafka> {
+  static async create(
+    release: KafkaRelease,
+    folder: string,
+    directory: string,
+    settings: readonly string[] = [],
+  ): Promise<RealKafka> {
     const [port, other] = (await freePorts(2)) as [number, number];
-    const nodeOf = (name: string, main: string, listens: number, settings: readonly string[]): PeerNode => {
-      const file = join(folder, name, 'server.properties');
-      mkdirSync(join(folder, name), { recursive: true });
-      writeFileSync(file, settings.join('\n'));
-      return new PeerNode(name, ['java', ...virtualMachine(release.jars, 512), main], file, listens);
-    };
     const quorum = release.usesZooKeeper
       ? ['broker.id=1', `zookeeper.connect=127.0.0.1:${other}`, `listeners=PLAINTEXT://127.0.0.1:${port}`]
       : [
@@ -51,37 +106,26 @@ export class RealKafka {
           `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${other}`,
           ...AUTHORIZER,
         ];
-    const node = nodeOf('kafka', 'kafka.Kafka', port, [
+    const node = kafkaServer(release, join(folder, 'kafka'), port, [
       ...quorum,
       `log.dirs=${directory}`,
-      ...['offsets.topic', 'transaction.state.log'].flatMap((topic) => [
-        `${topic}.replication.factor=1`,
-        `${topic}.num.partitions=3`,
-      ]),
-      'transaction.state.log.min.isr=1',
-      'group.initial.rebalance.delay.ms=0',
-      'log.cleaner.backoff.ms=200',
-      'log.cleaner.dedupe.buffer.size=2000000',
+      ...testSettings(1),
+      ...settings,
     ]);
-    const zooKeeper = release.usesZooKeeper
-      ? nodeOf('zookeeper', 'org.apache.zookeeper.server.ZooKeeperServerMain', other, [
-          `dataDir=${join(folder, 'zookeeper')}`,
-          'admin.enableServer=false',
-          'clientPortAddress=127.0.0.1',
-          `clientPort=${other}`,
-        ])
-      : null;
+    const zooKeeper = release.usesZooKeeper ? zooKeeperServer(release, folder, other) : null;
     return new RealKafka(release, node, zooKeeper);
   }
 
+  get port(): number {
+    return this.#node.port;
+  }
+
   get bootstrap(): string {
-    return `127.0.0.1:${this.#node.port}`;
+    return `127.0.0.1:${this.port}`;
   }
 
   async format(): Promise<void> {
-    if (this.#zooKeeper !== null) return;
-    const args = ['kafka.tools.StorageTool', 'format', '-t', randomId(), '-c', this.#node.file];
-    await runOk('java', [...virtualMachine(this.#release.jars), ...args], { timeoutMs: JAVA_WITHIN_MS });
+    if (this.#zooKeeper === null) await formatStorage(this.#release, this.#node, randomId());
   }
 
   /** Runs it for the time of `use`, and then stops it gracefully. */
@@ -120,9 +164,16 @@ export async function compileJava(name: string): Promise<void> {
   await runOk('javac', ['-J-XX:TieredStopAtLevel=1', ...args, file], { timeoutMs: JAVA_WITHIN_MS });
 }
 
-/** Runs a compiled class of this folder with Kafka's Java client, and returns its output. */
-export function runJava(name: string, args: readonly string[]): Promise<string> {
+/** The arguments of `java` for a compiled class of this folder, with Kafka's Java client. */
+export function javaArguments(name: string): readonly string[] {
   const flags = virtualMachine('java');
-  const classPath = flags.at(-1) + delimiter + cacheFolder('moving');
-  return runOk('java', [...flags.slice(0, -1), classPath, name, ...args], { timeoutMs: JAVA_WITHIN_MS });
+  return [...flags.slice(0, -1), flags.at(-1) + delimiter + cacheFolder('moving'), name];
 }
+
+/** Returns the output of the class. */
+export const runJava = (name: string, args: readonly string[]): Promise<string> =>
+  runOk('java', [...javaArguments(name), ...args], { timeoutMs: JAVA_WITHIN_MS });
+
+/** Runs steps of `Moving.java`, and returns their output without the client's warnings. */
+export const runSteps = async (address: string, ...steps: readonly string[]): Promise<string> =>
+  (await runJava('Moving', [address, ...steps])).replace(/^.*\b(?:WARN|ERROR)\b.*\n/gm, '');

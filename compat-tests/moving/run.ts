@@ -3,8 +3,11 @@
  * client reads from both. Needs a JDK and Maven, and PostgreSQL for Debezium.
  */
 import { runSuites } from '../runner';
+import { clusterImportSuite } from './cluster-import-suite';
 import { debeziumImportSuite } from './debezium-suite';
 import { importSuite } from './import-suite';
+import { liveImportSuite } from './live-import-suite';
+import { migratedImportSuite } from './migrated-import-suite';
 import { debeziumMirrorSuite, mirrorSuite } from './mirror-suite';
 
 runSuites(
@@ -12,7 +15,13 @@ runSuites(
     importSuite('import-4.4', { jars: 'java' }),
     importSuite('import-3.9', { jars: 'kafka-3.9' }),
     importSuite('import-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
-    debeziumImportSuite,
+    liveImportSuite,
+    clusterImportSuite('import-cluster-4.4', { jars: 'java', hasDedicatedController: true }),
+    clusterImportSuite('import-cluster-3.9', { jars: 'kafka-3.9', isKilled: true }),
+    clusterImportSuite('import-cluster-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
+    migratedImportSuite,
+    debeziumImportSuite('debezium-import', { jars: 'java' }),
+    debeziumImportSuite('debezium-import-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
     mirrorSuite,
     debeziumMirrorSuite,
   ],

@@ -13,6 +13,9 @@ export const importedStore = (directory: string): string => join(directory, IMPO
 /** Where an import into a directory of its own writes until it is complete. */
 export const IMPORT_STAGING = 'import.unfinished';
 
+/** An empty file in a store that was imported without its ACLs, which were in ZooKeeper. The first start removes it. */
+export const ZOOKEEPER_IMPORT = 'imported-from-zookeeper';
+
 export function storeDirectory(directory: string): string {
   const imported = importedStore(directory);
   return existsSync(imported) && !existsSync(join(directory, 'identity')) ? imported : directory;

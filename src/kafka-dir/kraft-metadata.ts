@@ -2,10 +2,27 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import {
+  array,
+  decode,
+  decodeControlKey,
   decodeMetadataRecord as decodeKafkaRecord,
+  int16,
+  int32,
   type MetadataRecord as KafkaRecord,
+  message,
+  string,
+  struct,
+  uint16,
+  uuid,
 } from '../../protocol';
-import { baseOffsetOf, batchPositions, isControl, nextOffsetOf, recordsOf } from '../../protocol/batch';
+import {
+  baseOffsetOf,
+  batchPositions,
+  isControl,
+  leaderEpochOf,
+  nextOffsetOf,
+  recordsOf,
+} from '../../protocol/batch';
 import { ResourceType } from '../config/config-entry';
 import { resourceKey } from '../metadata/image';
 import { decodeMetadataRecord, type MetadataRecord } from '../metadata/records';
@@ -37,14 +54,35 @@ export interface ResourceConfigs {
   readonly values: Map<string, string>;
 }
 
-/** Record types without a schema in `protocol/`, or whose contents do not outlive Kafka's processes. */
-const Type = { begin: 23, end: 24, abort: 25, registerController: 27, unregisterController: 29 } as const;
-/** Registration and fencing of brokers, no-ops, the state of a ZooKeeper migration, and clearing of ELRs. */
-const SKIPPED_TYPES: ReadonlySet<number> = new Set([0, 1, 7, 8, 17, 20, 21, 28]);
+/** Record types without a schema in `protocol/`. */
+const Type = { migration: 21, begin: 23, end: 24, abort: 25 } as const;
+/** Registration of nodes, fencing of brokers, no-ops, and clearing of ELRs. */
+const SKIPPED_TYPES: ReadonlySet<number> = new Set([0, 1, 7, 8, 17, 20, 27, 28, 29]);
+/** The states of a migration from ZooKeeper in which ZooKeeper may have newer metadata. */
+const MIGRATING_STATES: readonly number[] = [1, 2];
 const PREFIX_BYTES = 3;
 const NO_LEADER_CHANGE = -2;
 /** The snapshot at offset 0 comes from formatting; the first controller copies its records to the log. */
-const SNAPSHOT = /^(?!0{20})(\d{20})-\d{10}\.checkpoint$/;
+const SNAPSHOT = /^(?!0{20})\d{20}-\d{10}\.checkpoint$/;
+const ControlType = { snapshotFooter: 4, voters: 6 } as const;
+
+/** The controllers of a dynamic quorum (KIP-853). */
+const VotersRecord = message({
+  name: 'VotersRecord',
+  versions: [0, 0],
+  flexibleFrom: 0,
+  fields: {
+    version: int16,
+    voters: array(
+      struct({
+        voterId: int32,
+        voterDirectoryId: uuid,
+        endpoints: array(struct({ name: string, host: string, port: uint16 })),
+        kRaftVersionFeature: struct({ minSupportedVersion: int16, maxSupportedVersion: int16 }),
+      }),
+    ),
+  },
+});
 
 export class KraftMetadata {
   /** By id. */
@@ -53,9 +91,13 @@ export class KraftMetadata {
   readonly configs = new Map<string, ResourceConfigs>();
   /** The current ACLs, SCRAM credentials, quotas and delegation tokens. */
   readonly security = new Map<string, MetadataRecord>();
-  controllerIds = new Set<number>();
+  /** The voters of the quorum; empty if they are not known. */
+  controllerIds: readonly number[] = [];
   nextProducerId = 0;
   endOffset = 0;
+  /** The leader epoch of the last record. */
+  epoch = -1;
+  isMigrating = false;
   /** The records of an open metadata transaction (KIP-868), which count only when it ends. */
   #pending: { readonly value: Buffer; readonly offset: number }[] | null = null;
 
@@ -63,12 +105,11 @@ export class KraftMetadata {
   static read(folder: PartitionFolder, warn: (message: string) => void): Promise<KraftMetadata> {
     return concerning(folder.path, async () => {
       const metadata = new KraftMetadata();
+      // A static quorum is listed here, and a dynamic one in the log.
+      const state = (await textIfThere(join(folder.path, 'quorum-state'))) ?? '';
+      metadata.controllerIds = [...state.matchAll(/"voterId":(\d+)/g)].map((match) => Number(match[1]));
       await metadata.#readSnapshot(folder.path);
       await metadata.#readLog(folder, (message) => warn(`${folder.path}: ${message}`));
-      // A static quorum is listed here; a dynamic one only by the registrations of its controllers.
-      const state = (await textIfThere(join(folder.path, 'quorum-state'))) ?? '';
-      const voters = [...state.matchAll(/"voterId":(\d+)/g)].map((match) => Number(match[1]));
-      if (voters.length > 0) metadata.controllerIds = new Set(voters);
       return metadata;
     });
   }
@@ -81,12 +122,13 @@ export class KraftMetadata {
     let hasFooter = false;
     for await (const { batches } of readBatches([file])) {
       for (const at of batchPositions(batches)) {
-        hasFooter = isControl(batches, at) && baseOffsetOf(batches, at) > 0;
+        hasFooter = controlRecords(batches, at).at(-1)?.type === ControlType.snapshotFooter;
         this.#replayBatch(batches, at, 0);
       }
     }
     if (!hasFooter) throw new KafkaDirectoryError(`the snapshot ${basename(path)} is incomplete`);
     this.endOffset = Number(name.slice(0, 20));
+    this.epoch = Number(name.slice(21, 31));
   }
 
   async #readLog({ segments }: PartitionFolder, onTornTail: (message: string) => void): Promise<void> {
@@ -101,12 +143,17 @@ export class KraftMetadata {
         checkFollows(baseOffsetOf(batches, at));
         this.#replayBatch(batches, at, this.endOffset);
         this.endOffset = nextOffsetOf(batches, at);
+        this.epoch = leaderEpochOf(batches, at);
       }
     }
     checkFollows(needed.at(-1)?.baseOffset ?? 0);
   }
 
   #replayBatch(batches: Buffer, at: number, fromOffset: number): void {
+    for (const { type, value } of controlRecords(batches, at)) {
+      if (type !== ControlType.voters || value === null) continue;
+      this.controllerIds = decode(VotersRecord, 0, value, 0).voters.map(({ voterId }) => voterId);
+    }
     if (isControl(batches, at)) return;
     for (const { offset, value } of recordsOf(batches, at)) {
       if (offset < fromOffset) continue;
@@ -125,11 +172,8 @@ export class KraftMetadata {
   }
 
   #replay(value: Buffer, offset: number): void {
-    const type = value[1]!;
-    if ((type === Type.registerController || type === Type.unregisterController) && value.length >= 7) {
-      const id = value.readInt32BE(PREFIX_BYTES);
-      if (type === Type.registerController) this.controllerIds.add(id);
-      else this.controllerIds.delete(id);
+    if (value[1] === Type.migration) {
+      this.isMigrating = MIGRATING_STATES.includes(value[PREFIX_BYTES]!);
       return;
     }
     const record = decodeKafkaRecord(value);
@@ -211,4 +255,10 @@ export class KraftMetadata {
       throw new KafkaDirectoryError(`the record at offset ${offset} names the unknown topic id ${id}`);
     return topic;
   }
+}
+
+/** Empty for a batch of other records. */
+function controlRecords(batches: Buffer, at: number): readonly { type: number; value: Buffer | null }[] {
+  const records = isControl(batches, at) ? [...recordsOf(batches, at)] : [];
+  return records.map(({ key, value }) => ({ type: key === null ? -1 : decodeControlKey(key), value }));
 }

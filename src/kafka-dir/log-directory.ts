@@ -19,8 +19,12 @@ export interface PartitionFolder {
   readonly startOffset: number;
   /** Kafka has synced all records below this offset, so a log that ends earlier has lost some. */
   readonly recoveryPoint: number;
-  /** The last leader epoch that this replica knows; -1 if none. */
-  readonly leaderEpoch: number;
+  /** As of its last checkpoint. */
+  readonly highWatermark: number;
+  /** The leader epochs in which this replica has led or appended, ascending. */
+  readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
+  /** Its broker has shut down cleanly, so the log ends at the recovery point. */
+  readonly wasClosed: boolean;
   /** Kafka's cleaner has worked on it. */
   readonly wasCompacted: boolean;
 }
@@ -30,7 +34,8 @@ export interface LogDirectory {
   /** null: written before Kafka 2.4. */
   readonly clusterId: string | null;
   readonly nodeId: number;
-  readonly usesZooKeeper: boolean;
+  /** Its `meta.properties` is of a broker with ZooKeeper. A migration to KRaft does not change that. */
+  readonly beganWithZooKeeper: boolean;
   readonly partitions: readonly PartitionFolder[];
   /** The folder of the KRaft metadata log. */
   readonly metadata: PartitionFolder | null;
@@ -38,6 +43,7 @@ export interface LogDirectory {
 
 export const META_PROPERTIES = 'meta.properties';
 export const START_OFFSETS = 'log-start-offset-checkpoint';
+export const HIGH_WATERMARKS = 'replication-offset-checkpoint';
 export const PARTITION_METADATA = 'partition.metadata';
 /** Folders that end in `-delete`, `-future` or `-stray` do not match. */
 const PARTITION_FOLDER = /^([\w.-]+)-(0|[1-9]\d{0,8})$/;
@@ -45,13 +51,27 @@ const FOLDERS_AT_ONCE = 8;
 
 export const partitionName = (topic: string, index: number): string => `${topic}-${index}`;
 
+/** -1 if the replica knows none. */
+export const lastEpochOf = ({ epochs }: PartitionFolder): number => epochs.at(-1)?.epoch ?? -1;
+
 /** @throws KafkaDirectoryError, and errors of the file system */
-export async function readLogDirectory(path: string): Promise<LogDirectory> {
+export async function readLogDirectory(
+  path: string,
+  warn: (message: string) => void = () => {},
+): Promise<LogDirectory> {
   const names = await readdir(path);
   const identity = await readIdentity(path);
   const starts = await readOffsets(join(path, START_OFFSETS));
-  const recoveryPoints = await readOffsets(join(path, 'recovery-point-offset-checkpoint'));
-  const cleaned = await readOffsets(join(path, 'cleaner-offset-checkpoint'));
+  // Kafka starts without these, too.
+  const readHints = (name: string): Promise<ReadonlyMap<string, number>> =>
+    readOffsets(join(path, name)).catch((error: unknown) => {
+      if (!(error instanceof KafkaDirectoryError)) throw error;
+      warn(`${error.message}. Importing without it`);
+      return new Map();
+    });
+  const recoveryPoints = await readHints('recovery-point-offset-checkpoint');
+  const highWatermarks = await readHints(HIGH_WATERMARKS);
+  const cleaned = await readHints('cleaner-offset-checkpoint');
   const folders: PartitionFolder[] = [];
   await inParallel(names, FOLDERS_AT_ONCE, async (name) => {
     const [, topic, index] = PARTITION_FOLDER.exec(name) ?? [];
@@ -68,7 +88,9 @@ export async function readLogDirectory(path: string): Promise<LogDirectory> {
       segments,
       startOffset: Math.max(starts.get(name) ?? 0, segments[0]?.baseOffset ?? 0),
       recoveryPoint: recoveryPoints.get(name) ?? 0,
-      leaderEpoch: await readLastEpoch(join(folder, 'leader-epoch-checkpoint')),
+      highWatermark: highWatermarks.get(name) ?? 0,
+      epochs: await readEpochs(join(folder, 'leader-epoch-checkpoint')),
+      wasClosed: names.includes('.kafka_cleanshutdown') && recoveryPoints.has(name),
       wasCompacted: cleaned.has(name),
     });
   });
@@ -83,7 +105,7 @@ export async function readLogDirectory(path: string): Promise<LogDirectory> {
 
 async function readIdentity(
   directory: string,
-): Promise<Pick<LogDirectory, 'clusterId' | 'nodeId' | 'usesZooKeeper'>> {
+): Promise<Pick<LogDirectory, 'clusterId' | 'nodeId' | 'beganWithZooKeeper'>> {
   const path = join(directory, META_PROPERTIES);
   const text = await textIfThere(path);
   if (text === null)
@@ -98,7 +120,7 @@ async function readIdentity(
   if (!/^\d+$/.test(id) || Number(id) >= 0x7fff_ffff)
     throw new KafkaDirectoryError(`${path} has no valid ${idKey}`);
   const clusterId = values.get('cluster.id')?.trim() || null;
-  return { clusterId, nodeId: Number(id), usesZooKeeper: version === '0' };
+  return { clusterId, nodeId: Number(id), beganWithZooKeeper: version === '0' };
 }
 
 /** The entries of a checkpoint file, which has a version, a count and a line for each entry. */
@@ -118,8 +140,9 @@ async function readOffsets(path: string): Promise<ReadonlyMap<string, number>> {
   return new Map(entries.map(([, topic, index, offset]) => [`${topic}-${index}`, Number(offset)]));
 }
 
-async function readLastEpoch(path: string): Promise<number> {
-  return Number((await readCheckpoint(path, /^(-?\d{1,10}) -?\d+$/)).at(-1)?.[1] ?? -1);
+async function readEpochs(path: string): Promise<PartitionFolder['epochs']> {
+  const entries = await readCheckpoint(path, /^(-?\d{1,10}) (-?\d+)$/);
+  return entries.map(([, epoch, offset]) => ({ epoch: Number(epoch), startOffset: Number(offset) }));
 }
 
 async function readTopicId(path: string): Promise<string | null> {
@@ -131,15 +154,4 @@ async function readTopicId(path: string): Promise<string | null> {
   return Buffer.from(id, 'base64url')
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-}
-
-/** Whether a process holds Kafka's lock of the directory. Only Linux tells, and not across containers. */
-export async function isLockedByKafka(directory: string): Promise<boolean> {
-  const lock = await stat(join(directory, '.lock'), { bigint: true }).catch(() => null);
-  const locks = lock === null ? null : await textIfThere('/proc/locks').catch(() => null);
-  if (lock === null || locks === null) return false;
-  const hex = (value: bigint): string => value.toString(16).padStart(2, '0');
-  const major = (lock.dev >> 8n) & 0xfffn;
-  const minor = (lock.dev & 0xffn) | ((lock.dev >> 12n) & 0xfff00n);
-  return locks.includes(` ${hex(major)}:${hex(minor)}:${lock.ino} `);
 }

@@ -3,11 +3,14 @@
  * existing data is refused, unless it can import that data. A directory that the start has used before opens, with a
  * warning about other data.
  */
+import { existsSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BrokerConfig } from '../config/broker-config';
-import { IMPORT_FOLDER, IMPORT_STAGING, storeDirectory } from '../data-dir/location';
+import { IMPORT_FOLDER, IMPORT_STAGING, storeDirectory, ZOOKEEPER_IMPORT } from '../data-dir/location';
+import { ACLS_IN_ZOOKEEPER, allowsEveryoneWithoutAcls } from '../data-dir/zookeeper-acls';
 import { DataDirectoryError } from './directory-broker';
 import {
+  hasIdentity,
   hasKafkaData,
   namesIn,
   numberedNodes,
@@ -35,7 +38,7 @@ export interface PlannedStart extends Omit<Remedy, 'settings'> {
 
 export interface CheckedDirectory {
   readonly warnings: readonly string[];
-  /** Imports Kafka's data, and must precede the start; null if there is none to import. @throws DataDirectoryError */
+  /** Imports Kafka's data or completes an import, and must precede the start; null if there is none. @throws DataDirectoryError */
   readonly importData: (() => Promise<void>) | null;
 }
 
@@ -75,7 +78,23 @@ export async function checkDirectory(planned: PlannedStart): Promise<CheckedDire
       );
     return { warnings: [], importData: await planKafkaImport(directory, config, start.output, refusal) };
   }
-  return { warnings: found.map(({ advice, what }) => `${what}. ${advice}`), importData: null };
+  const warnings = found.map(({ advice, what }) => `${what}. ${advice}`);
+  return { warnings, importData: checkZooKeeperImport(start) };
+}
+
+/** Checks the first start after `pyralog import` of a cluster with ZooKeeper. Returns the function that records it. */
+function checkZooKeeperImport({ config, directory, nodes }: PlannedStart): CheckedDirectory['importData'] {
+  const directories =
+    nodes === null ? [directory] : Array.from({ length: nodes }, (_, at) => join(directory, String(at)));
+  const marks = directories
+    .map((each) => join(storeDirectory(each), ZOOKEEPER_IMPORT))
+    .filter((path) => existsSync(path));
+  if (marks.length === 0) return null;
+  if (allowsEveryoneWithoutAcls(config))
+    throw new DataDirectoryError(`${directory} was imported from Apache Kafka, but ${ACLS_IN_ZOOKEEPER}.`);
+  return async () => {
+    for (const path of marks) rmSync(path, { force: true });
+  };
 }
 
 async function checkSingle(start: PlannedStart): Promise<readonly ForeignData[]> {
@@ -87,8 +106,6 @@ async function checkSingle(start: PlannedStart): Promise<readonly ForeignData[]>
   const ofNodes = node === undefined ? [] : [await dataOf(start, node, false)];
   return [...(await kafkaDataBeside(directory)), ...ofNodes];
 }
-
-const hasIdentity = (directory: string): boolean => namesIn(storeDirectory(directory)).includes('identity');
 
 /** @throws DataDirectoryError  if the broker cannot run on its directory as configured */
 async function checkOwner(start: PlannedStart, own: StoredNode): Promise<void> {

@@ -22,6 +22,9 @@ export function namesIn(directory: string): readonly string[] {
   }
 }
 
+export const hasIdentity = (directory: string): boolean =>
+  namesIn(storeDirectory(directory)).includes('identity');
+
 /** null unless the directory has a valid identity file. Opening the store reports a damaged one. */
 export async function storedNode(directory: string): Promise<StoredNode | null> {
   try {

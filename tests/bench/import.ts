@@ -1,6 +1,7 @@
 /**
- * Compares `pyralog import` with `cp` and `sync` of the same Kafka directory, and reports its peak memory. Before that
- * it kills an import halfway, and checks that the next one begins again. `--mb` is the size of the directory.
+ * Compares `pyralog import` with `cp` and `sync` of the same Kafka directory, and checks its peak memory. Before that
+ * it kills an import halfway, and checks that the next one begins again. `--mb` is the size of the directory; the
+ * default batch of 16 KB is what a busy producer with default settings sends.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -16,23 +17,38 @@ import { SegmentWriter } from '../../src/kafka-dir/segment-writer';
 import { kraftNode, topicRecords, writeFiles } from '../src/kafka-dir/support/kafka-files';
 import { waitUntil } from '../support/wait';
 
-const TOPICS: readonly string[] = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
-const RECORDS_PER_BATCH = 16;
-const BATCHES_PER_WRITE = 64;
+const WRITE_SIZE_BYTES = 1 << 20;
+const RECORD_SIZE_BYTES = 1_000;
+const KILLED_MB = 200;
+const MEMORY_MB_MAX = 200;
 const WITH_USAGE =
   'process.on("exit", () => console.log(JSON.stringify(process.resourceUsage()))); require("./dist/pyralog.js")';
 
-/** Batches of 16 KB, as a producer with default settings sends them. */
-async function generate(directory: string, sizeBytes: number): Promise<void> {
-  writeFiles(directory, kraftNode(TOPICS.flatMap((name) => topicRecords(name))));
-  const record = { timestamp: Date.now(), key: null, value: randomBytes(1_000) };
-  const batch = buildBatch({ leaderEpoch: 0, records: Array(RECORDS_PER_BATCH).fill(record) });
-  const batches = Buffer.concat(Array(BATCHES_PER_WRITE).fill(batch));
-  for (const topic of TOPICS) {
+interface Shape {
+  readonly sizeMb: number;
+  readonly partitionCount: number;
+  readonly recordsPerBatch: number;
+}
+
+/** The batches are those of an idempotent producer, which is the default since Kafka 3.0. */
+async function generate(
+  directory: string,
+  { partitionCount, recordsPerBatch, sizeMb }: Shape,
+): Promise<void> {
+  const topics = Array.from({ length: partitionCount }, (_, index) => `t${index}`);
+  writeFiles(directory, kraftNode(topics.flatMap((name) => topicRecords(name))));
+  const record = { timestamp: Date.now(), key: null, value: randomBytes(RECORD_SIZE_BYTES) };
+  const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0 };
+  const batch = buildBatch({ leaderEpoch: 0, records: Array(recordsPerBatch).fill(record), ...producer });
+  const sizeBytes = (sizeMb * 1e6) / partitionCount;
+  const batches = Buffer.concat(
+    Array(Math.ceil(Math.min(sizeBytes, WRITE_SIZE_BYTES) / batch.length)).fill(batch),
+  );
+  for (const topic of topics) {
     const writer = new SegmentWriter(join(directory, `${topic}-0`), 0);
     let offset = 0;
-    for (let written = 0; written < sizeBytes / TOPICS.length; written += batches.length) {
-      for (let at = 0; at < batches.length; at += batch.length, offset += RECORDS_PER_BATCH)
+    for (let written = 0; written < sizeBytes; written += batches.length) {
+      for (let at = 0; at < batches.length; at += batch.length, offset += recordsPerBatch)
         setBaseOffset(batches, at, offset);
       await writer.add(batches);
     }
@@ -52,7 +68,12 @@ async function killHalfway(directory: string): Promise<void> {
   assert(!existsSync(importedStore(directory)), 'a killed import looks complete');
   execFileSync(process.execPath, ['dist/pyralog.js', 'import', directory]);
   execFileSync(process.execPath, ['dist/pyralog.js', 'log', 'verify', directory]);
-  rmSync(join(directory, IMPORT_FOLDER), { recursive: true });
+}
+
+/** Waits until the file system has freed the blocks, so that the next run does not pay for that. */
+function remove(path: string): void {
+  rmSync(path, { recursive: true });
+  execFileSync('sync');
 }
 
 function timed(
@@ -66,24 +87,40 @@ function timed(
 }
 
 async function main(): Promise<void> {
-  const sizeMb = Number(parseArgs({ options: { mb: { type: 'string' } } }).values.mb ?? 1_000);
+  const text = { type: 'string' } as const;
+  const { values } = parseArgs({ options: { mb: text, partitions: text, records: text, rounds: text } });
+  const shape = {
+    sizeMb: Number(values.mb ?? 1_000),
+    partitionCount: Number(values.partitions ?? 8),
+    recordsPerBatch: Number(values.records ?? 16),
+  };
   const folder = mkdtempSync(join(tmpdir(), 'pyralog-bench-'));
   const [directory, copy] = [join(folder, 'kafka'), join(folder, 'copy')];
   try {
-    await generate(directory, sizeMb * 1e6);
+    await generate(directory, { sizeMb: KILLED_MB, partitionCount: 8, recordsPerBatch: 16 });
     await killHalfway(directory);
-    const copied = timed('sh', ['-c', 'cp -r --reflink=never "$0" "$1" && sync "$1"/*/*', directory, copy]);
-    rmSync(copy, { recursive: true });
-    const imported = timed(process.execPath, ['-e', WITH_USAGE, 'pyralog', 'import', directory]);
-    const usage: NodeJS.ResourceUsage = JSON.parse(imported.output.trim().split('\n').at(-1)!);
-    const peakMb = usage.maxRSS / 1024;
-    console.log(`CPU time: ${usage.userCPUTime / 1e6} s user, ${usage.systemCPUTime / 1e6} s system`);
+    remove(directory);
+    await generate(directory, shape);
+    const speeds: number[] = [];
+    let peakMb = 0;
+    for (let round = 0; round < Number(values.rounds ?? 3); round++) {
+      const copied = timed('sh', ['-c', 'cp -r --reflink=never "$0" "$1" && sync', directory, copy]);
+      remove(copy);
+      const imported = timed(process.execPath, ['-e', WITH_USAGE, 'pyralog', 'import', directory]);
+      remove(join(directory, IMPORT_FOLDER));
+      const usage: NodeJS.ResourceUsage = JSON.parse(imported.output.trim().split('\n').at(-1)!);
+      peakMb = Math.max(peakMb, (usage.maxRSS * 1024) / 1e6);
+      speeds.push(copied.seconds / imported.seconds);
+      const cpu = `${(usage.userCPUTime / 1e6).toFixed(2)} s user, ${(usage.systemCPUTime / 1e6).toFixed(2)} s system`;
+      console.log(
+        `cp and sync ${copied.seconds.toFixed(2)} s, import ${imported.seconds.toFixed(2)} s (${cpu})`,
+      );
+    }
+    const median = speeds.sort((left, right) => left - right)[speeds.length >> 1]!;
     console.log(
-      `${sizeMb} MB: cp and sync ${copied.seconds.toFixed(2)} s, import ${imported.seconds.toFixed(2)} s`,
+      `${shape.sizeMb} MB: median speed ${median.toFixed(2)} of cp, peak memory ${peakMb.toFixed(0)} MB`,
     );
-    console.log(
-      `speed ${(copied.seconds / imported.seconds).toFixed(2)} of cp, peak memory ${peakMb.toFixed(0)} MiB`,
-    );
+    assert(peakMb <= MEMORY_MB_MAX, `the import needed more than ${MEMORY_MB_MAX} MB of memory`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -72,7 +72,12 @@ export const runExport = (argv: Arguments & { readonly to: string }): Promise<vo
       '  process.roles=broker,controller',
       `  node.id=${nodeId}`,
       `  controller.quorum.voters=${nodeId}@localhost:9093`,
+      '  controller.listener.names=CONTROLLER',
+      '  listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
       `  log.dirs=${directory}`,
+      '  offsets.topic.replication.factor=1',
+      '  transaction.state.log.replication.factor=1',
+      '  transaction.state.log.min.isr=1',
     ];
   });
 

@@ -13,6 +13,7 @@ import { listElements } from '../../config/keys';
 import { baseKeyOfListenerKey } from '../../config/listener-keys';
 import { clientListener, withClientPort } from '../../config/listeners';
 import { parseProperties, readProperties } from '../../config/properties';
+import { hasIdentity, hasKafkaData } from '../../launch/directory-contents';
 import { forLocalNodes, LOCAL_NODES_MAX, localNodeOverrides, ONE_COPY } from '../../launch/local-nodes';
 import type { Logger } from '../../telemetry/logger';
 import { decodeText } from '../../text/encoding';
@@ -113,12 +114,15 @@ function nodesDirectory(
 function checkOneDirectory(setting: string, environment: Environment | null): void {
   const directories = listElements(setting);
   if (directories.length < 2) return;
-  const hasData = (path: string): boolean =>
-    ['identity', '0/identity'].some((name) => existsSync(join(path, name)));
+  const hasData = (path: string): boolean => hasIdentity(path) || hasIdentity(join(path, '0'));
   const key = environment?.variableOf.get('log.dirs') ?? 'log.dirs';
+  const own = directories.find(hasData);
+  const advice =
+    own === undefined && directories.some(hasKafkaData)
+      ? `They contain Apache Kafka's data. Import it, with the directories of any other nodes: pyralog import ${directories.join(' ')}`
+      : `Use ${key}=${own ?? directories[0]}`;
   throw new UsageError(
-    `${key}=${directories.join()}: only one data directory is supported, ${directories.length} are named. ` +
-      `Use ${key}=${directories.find(hasData) ?? directories[0]}`,
+    `${key}=${directories.join()}: only one data directory is supported, ${directories.length} are named. ${advice}`,
   );
 }
 

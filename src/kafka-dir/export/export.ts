@@ -2,10 +2,13 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { encodeGroupRecord } from '../../../protocol';
-import { batchPositions } from '../../../protocol/batch';
+import { batchPositions, maxTimestampOf, producerIdOf } from '../../../protocol/batch';
 import { readClusterId } from '../../../storage';
+import { type BrokerConfig, defaultBrokerConfig, withDynamicSettings } from '../../config/broker-config';
+import { ResourceType } from '../../config/config-entry';
 import { type OpenedDirectory, withDirectory } from '../../data-dir/directory';
 import { lockDirectory } from '../../host/node/directory-lock';
+import { type ClusterImage, resourceKey } from '../../metadata/image';
 import {
   CONSUMER_OFFSETS_TOPIC_NAME,
   SHARE_STATE_TOPIC_NAME,
@@ -19,6 +22,7 @@ import { infoOf } from '../../partition/producers/producer-entry';
 import { ProducerState } from '../../partition/producers/producer-state';
 import type { MachineRecord } from '../../replicated/machine';
 import { concerning, counted, KafkaDirectoryError, someOf } from '../errors';
+import { ExpiringTopics } from '../expiry';
 import { checkSpace, inParallel, sizeText, syncDirectory, writeDurably } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
 import { META_PROPERTIES, PARTITION_METADATA, partitionName, START_OFFSETS } from '../log-directory';
@@ -77,11 +81,12 @@ async function exportOpened(
 ): Promise<Exported> {
   const cluster = new StoredCluster(opened);
   const clusterId = await commonClusterId(opened);
-  const { image, nextProducerId } = await cluster.metadata();
+  const metadata = await cluster.metadata();
+  const { image } = metadata;
   const tasks = tasksOf(image, cluster, reporter);
   const nodeId = options.nodeId ?? (opened.length === 1 ? opened[0]!.inspection.identity!.nodeId : 1);
   const directory = resolve(options.to);
-  const copy = new ExportCopy(directory, tasks, reporter);
+  const copy = new ExportCopy(directory, tasks, kafkaConfig(image), reporter);
   // The copy has credentials, so it is no more accessible than the original.
   const mode = ((await stat(opened[0]!.directory)).mode & 0o777) | 0o700;
   await inNewDirectory(directory, mode, async () => {
@@ -94,6 +99,8 @@ async function exportOpened(
         topic,
         leaderEpochs: topic.partitions.map(({ index }) => epochs.get(partitionName(topic.name, index))!),
       }));
+    // Mirrored and cloned batches have the source's ids. Kafka would take a new producer with one of them for the old.
+    const nextProducerId = Math.max(metadata.nextProducerId, copy.producerIdMax + 1);
     const units = kraftRecords({ image, nextProducerId, nodeId, topics }, reporter.warn);
     const records = units.map((unit) => unit.map((value) => ({ key: null, value })));
     await copy.writeRecords(partitionName(METADATA_TOPIC_NAME, 0), METADATA_TOPIC_ID, records);
@@ -112,6 +119,12 @@ async function exportOpened(
   const topicCount = new Set(ofUsers.map(({ topic }) => topic)).size;
   const summary = `Exported ${counted(topicCount, 'topic')} with ${counted(ofUsers.length, 'partition')} (${sizeText(copy.totalSizeBytes)}), ${counted(copy.groupCount, 'group')}.`;
   return { directory, nodeId, summary };
+}
+
+/** Kafka's defaults, with the dynamic settings for all brokers. */
+function kafkaConfig({ resources }: ClusterImage): BrokerConfig {
+  const cluster = resources.get(resourceKey(ResourceType.broker, ''))?.configs ?? new Map();
+  return withDynamicSettings(defaultBrokerConfig(), { broker: new Map(), cluster });
 }
 
 async function commonClusterId(opened: readonly OpenedDirectory[]): Promise<string> {
@@ -192,16 +205,20 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
 
 class ExportCopy {
   readonly totalSizeBytes: number;
+  /** -1 if no batch has a producer. */
+  producerIdMax = -1;
   readonly #directory: string;
   readonly #tasks: readonly Task[];
   readonly #reporter: Reporter;
   readonly #nowMs = Date.now();
   readonly #outcomes = new TransactionOutcomes(this.#nowMs);
+  readonly #expiring: ExpiringTopics;
   readonly #offsets: GroupOffset[] = [];
   readonly #startOffsets: string[] = [];
   #doneSizeBytes = 0;
 
-  constructor(directory: string, tasks: readonly Task[], reporter: Reporter) {
+  constructor(directory: string, tasks: readonly Task[], config: BrokerConfig, reporter: Reporter) {
+    this.#expiring = new ExpiringTopics(config, this.#nowMs);
     this.#directory = directory;
     this.#tasks = tasks;
     this.#reporter = reporter;
@@ -249,6 +266,8 @@ class ExportCopy {
     const { aborted } = this.#outcomes;
     if (aborted.size > 0)
       this.#reporter.warn(`Aborted ${counted(aborted.size, 'open transaction')} in the export`);
+    const expiry = this.#expiring.warning('Pyralog', 'Kafka');
+    if (expiry !== null) this.#reporter.warn(expiry);
   }
 
   #copyPartition({ index, name, replica, topic }: Task): Promise<void> {
@@ -256,8 +275,13 @@ class ExportCopy {
     return this.#writeFolder(name, topic.id, startOffset, async (writer) => {
       const producers = new ProducerState();
       let count = 0;
+      let segmentCount = 0;
+      let timestamp = -1;
       for await (const { batches, startsSegment } of replica.chunks()) {
+        if (startsSegment) segmentCount++;
         for (const at of batchPositions(batches)) {
+          if (segmentCount === 1) timestamp = Math.max(timestamp, maxTimestampOf(batches, at));
+          this.producerIdMax = Math.max(this.producerIdMax, producerIdOf(batches, at));
           const info = infoOf(batches, at);
           if (info?.isTransactional !== true) continue;
           producers.append(++count, info);
@@ -267,6 +291,7 @@ class ExportCopy {
         this.#doneSizeBytes += batches.length;
         this.#reporter.progress(this.#doneSizeBytes, this.totalSizeBytes);
       }
+      if (timestamp >= 0) this.#expiring.note(topic.name, topic.configs, timestamp);
       const end = { endOffset, leaderEpoch: lastTerm };
       const markers = this.#outcomes.markers(
         { topic: topic.name, partition: index },

@@ -1,6 +1,7 @@
 /** The metadata log of an exported broker, in records that Kafka 3.9 and later read. */
 import { encodeMetadataRecord as encodeKafkaRecord } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
+import { mirrorTopicKeys } from '../../config/mirror-config';
 import { ownKeys } from '../../config/own-keys';
 import { schemaValidationKeys } from '../../config/schema-validation';
 import { ownTopicKeys } from '../../config/topic-keys';
@@ -30,7 +31,7 @@ const KAFKA_3_9_LEVEL = 21;
 const isOwnKey = (name: string): boolean =>
   ownTopicKeys.has(name) ||
   ownKeys.some(([own]) => own === name) ||
-  schemaValidationKeys.some((key) => key.name === name);
+  [...schemaValidationKeys, ...mirrorTopicKeys].some((key) => key.name === name);
 
 /** The values of the records, in units that must stay in one batch. */
 export function kraftRecords(

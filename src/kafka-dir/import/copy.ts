@@ -7,9 +7,10 @@ import { offsetRecord } from '../../coordinator/group/offset-records';
 import { LogLoader } from '../../data-dir/log-loader';
 import { CONSUMER_OFFSETS_TOPIC_NAME, TRANSACTION_STATE_TOPIC_NAME } from '../../metadata/internal-topics';
 import { encodeMetadataRecord, type MetadataRecord } from '../../metadata/records';
-import { isInternalTopicName, METADATA_TOPIC_ID } from '../../metadata/topic-names';
+import { METADATA_TOPIC_ID } from '../../metadata/topic-names';
 import type { MachineRecord } from '../../replicated/machine';
 import { concerning, counted, KafkaDirectoryError, someOf } from '../errors';
+import { ExpiringTopics } from '../expiry';
 import { inParallel } from '../files';
 import { replayGroups } from '../groups';
 import { partitionName } from '../log-directory';
@@ -50,7 +51,9 @@ export class ImportCopy {
   readonly #outcomes: TransactionOutcomes;
   /** By partition name. */
   readonly #ends = new Map<string, { readonly endOffset: number; readonly term: number }>();
-  readonly #expiring = new Set<string>();
+  readonly #expiring: ExpiringTopics;
+  /** Topics that have group offsets and no folder. */
+  readonly #unknownTopics = new Set<string>();
   /** The configuration with the imported defaults for all brokers. */
   readonly #config: BrokerConfig;
   #unfinished: Promise<void>[] = [];
@@ -65,6 +68,7 @@ export class ImportCopy {
         : [],
     );
     this.#config = withDynamicSettings(options.config, { broker: new Map(defaults), cluster: new Map() });
+    this.#expiring = new ExpiringTopics(this.#config, options.nowMs);
   }
 
   async run(): Promise<void> {
@@ -136,15 +140,18 @@ export class ImportCopy {
     await loader.add(Buffer.concat(markers));
     this.#producerIdMax = Math.max(this.#producerIdMax, loader.producerIdMax);
     await this.#finish(task, loader, source.endOffset + markers.length, leaderEpoch);
-    const { cleanupPolicies, retentionMs } = resolveTopicConfig(topic.configs, this.#config);
+    const { cleanupPolicies } = resolveTopicConfig(topic.configs, this.#config);
     if (loader.gapCount > 0 && !cleanupPolicies.compact) {
       this.#options.warn(
         `${partition.source.path} lacks ${counted(loader.gapCount, 'offset')} between its records. Either it was compacted once, or a segment file is missing`,
       );
     }
-    const isLimited = cleanupPolicies.delete && retentionMs >= 0 && !topic.configs.has('retention.ms');
-    if (isLimited && source.firstSegmentTimestamp < this.#options.nowMs - retentionMs)
-      this.#expiring.add(topic.name);
+    if (source.endOffset < partition.highWatermark) {
+      this.#options.warn(
+        `${partition.source.path} ends at offset ${source.endOffset}, and Kafka had committed records up to ${partition.highWatermark}. No replica has the rest`,
+      );
+    }
+    this.#expiring.note(topic.name, topic.configs, source.firstSegmentTimestamp);
   }
 
   async #copyGroups(task: Task): Promise<void> {
@@ -157,8 +164,10 @@ export class ImportCopy {
       warn(`Skipping ${counted(unknownCount, 'record')} of unknown types in ${task.partition.source.path}`);
     const records = offsets.flatMap(({ committed, group, partition, topic }) => {
       const endOffset = this.#ends.get(partitionName(topic, partition))?.endOffset;
-      // The topic was deleted.
-      if (endOffset === undefined) return [];
+      if (endOffset === undefined) {
+        this.#checkDeleted(group, topic, partition);
+        return [];
+      }
       this.groups.add(group);
       if (committed.offset > endOffset) {
         warn(
@@ -171,6 +180,17 @@ export class ImportCopy {
       });
     });
     await this.#writeState(task, [...others, ...records], 0);
+  }
+
+  /** Kafka removes the offsets of a deleted topic. With ZooKeeper they are the only trace of folders on other brokers. */
+  #checkDeleted(group: string, topic: string, partition: number): void {
+    if (!this.#options.plan.usesZooKeeper) return;
+    if (this.#ends.has(partitionName(topic, 0))) {
+      throw new KafkaDirectoryError(
+        `group ${group} has an offset of ${partitionName(topic, partition)}, which is on another broker or in another of the log.dirs. Name all directories of the cluster: pyralog import DIR DIR...`,
+      );
+    }
+    this.#unknownTopics.add(topic);
   }
 
   async #writeState(task: Task, records: readonly MachineRecord[], epochMin: number): Promise<void> {
@@ -247,11 +267,12 @@ export class ImportCopy {
     const { warn } = this.#options;
     const { aborted } = this.#outcomes;
     if (aborted.size > 0) warn(`Aborted ${counted(aborted.size, 'transaction')} that Kafka had left open`);
-    const expiring = [...this.#expiring].filter((name) => !isInternalTopicName(name)).sort();
-    if (expiring.length === 0) return;
-    const hours = resolveTopicConfig(new Map(), this.#config).retentionMs / 3_600_000;
-    warn(
-      `Records of ${someOf(expiring)} are older than the default retention of ${hours} hours. The broker deletes them unless it has the log.retention.* settings that Kafka had`,
-    );
+    if (this.#unknownTopics.size > 0) {
+      warn(
+        `Skipping the group offsets of ${someOf([...this.#unknownTopics].sort())}. Those topics were deleted, or are on brokers whose directories were not named`,
+      );
+    }
+    const expiry = this.#expiring.warning('Kafka', 'The broker');
+    if (expiry !== null) warn(expiry);
   }
 }

@@ -1,11 +1,11 @@
 /** The import by a single broker that is started on Kafka's log directory. */
 import { existsSync } from 'node:fs';
 import type { BrokerConfig } from '../../config/broker-config';
-import { booleanValue } from '../../config/keys';
 import { isAlone } from '../../config/quorum';
+import { ACLS_IN_ZOOKEEPER, allowsEveryoneWithoutAcls, hasAuthorizer } from '../../data-dir/zookeeper-acls';
 import { counted, KafkaDirectoryError } from '../errors';
 import type { Reporter } from '../reporter';
-import { carryOut, randomAt, sourceAt } from './import';
+import { carryOut, randomAt } from './import';
 import { planImport } from './plan';
 import { stageBeside } from './staging';
 
@@ -33,20 +33,15 @@ export async function planFirstStart(
   });
   if (plan.absentIds.length > 0)
     throw new KafkaDirectoryError(`its cluster also has broker ${plan.absentIds.join(', ')}. ${ofCluster}`);
-  const hasAuthorizer = (config.value('authorizer.class.name')?.trim() ?? '') !== '';
-  if (plan.usesZooKeeper && hasAuthorizer && booleanValue(config.value('allow.everyone.if.no.acl.found')!)) {
-    throw new KafkaDirectoryError(
-      'its ACLs are in ZooKeeper, and without them allow.everyone.if.no.acl.found=true would open every topic. Set it to false until you have added the ACLs again',
-    );
-  }
+  if (plan.usesZooKeeper && allowsEveryoneWithoutAcls(config))
+    throw new KafkaDirectoryError(ACLS_IN_ZOOKEEPER);
   const aclCount = plan.records.filter(({ kind }) => kind === 'acl').length;
-  if (aclCount > 0 && !hasAuthorizer)
+  if (aclCount > 0 && !hasAuthorizer(config))
     reporter.warn(
       `Kafka had ${counted(aclCount, 'ACL')}, which have no effect without authorizer.class.name`,
     );
   const clusterId = config.clusterId ?? plan.clusterId;
   if (plan.clusterId !== null && clusterId !== plan.clusterId)
     reporter.warn(`Using the configured cluster.id=${clusterId} instead of Kafka's ${plan.clusterId}`);
-  return () =>
-    carryOut({ ...plan, clusterId }, () => stageBeside(sourceAt(plan, directory)), config, reporter);
+  return () => carryOut({ ...plan, clusterId }, () => stageBeside(directory, plan.sources), config, reporter);
 }

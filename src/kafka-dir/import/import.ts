@@ -1,17 +1,18 @@
 /** Imports the log directories of a stopped Kafka cluster. Kafka's files are only read. */
 import { stat } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { type LogStore, nodeDisk, writeJoinedCluster } from '../../../storage';
 import { foundingOf } from '../../cluster/formation';
 import { type BrokerConfig, defaultBrokerConfig } from '../../config/broker-config';
 import { offlineHost } from '../../data-dir/directory';
+import { ZOOKEEPER_IMPORT } from '../../data-dir/location';
 import { promised, withStore } from '../../data-dir/offline-store';
 import type { Random } from '../../host/host';
 import { monotonicMs, nodeHost } from '../../host/node/host';
 import { randomUuid } from '../../metadata/topic-id';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import { concerning, counted, KafkaDirectoryError } from '../errors';
-import { checkSpace, sizeText } from '../files';
+import { checkSpace, sizeText, syncDirectory, writeDurably } from '../files';
 import { readLogDirectory } from '../log-directory';
 import type { Reporter } from '../reporter';
 import { ImportCopy } from './copy';
@@ -56,13 +57,27 @@ export async function importKafka(options: ImportOptions, reporter: Reporter): P
   const nodes = plan.nodes.map((node) =>
     dataDirectory ? { ...node, directory: resolve(dataDirectory) } : node,
   );
-  const stage = (directory: string): Promise<Staging> =>
-    merged === null ? stageBeside(sourceAt(plan, directory)) : stageIn(directory, plan.sources);
+  const aclCount = plan.records.filter(({ kind }) => kind === 'acl').length;
+  if (aclCount > 0)
+    reporter.warn(
+      `Kafka had ${counted(aclCount, 'ACL')}, which have no effect without authorizer.class.name`,
+    );
+  const stage = async (directory: string): Promise<Staging> => {
+    const staging = await (merged === null ? stageBeside : stageIn)(directory, plan.sources);
+    return plan.usesZooKeeper ? withZooKeeperMark(staging) : staging;
+  };
   return { nodes, summary: await carryOut({ ...plan, nodes }, stage, config, reporter) };
 }
 
-export const sourceAt = ({ sources }: ImportPlan, directory: string): ImportPlan['sources'][number] =>
-  sources.find(({ path }) => path === directory)!;
+/** The settings are not known here, so the first start checks that they are safe without ZooKeeper's ACLs. */
+const withZooKeeperMark = (staging: Staging): Staging => ({
+  ...staging,
+  async prepare(importId) {
+    await writeDurably(join(staging.path, ZOOKEEPER_IMPORT), '');
+    await syncDirectory(staging.path);
+    await staging.prepare(importId);
+  },
+});
 
 /** Returns the summary. */
 export async function carryOut(
@@ -155,7 +170,7 @@ async function withStores<T>(
   return result!;
 }
 
-/** Finds a running Kafka whose lock is not visible, as in another container. */
+/** Finds a Kafka that was started meanwhile. */
 async function checkUnchanged({ sources }: ImportPlan): Promise<void> {
   for (const source of sources) {
     if (JSON.stringify(await readLogDirectory(source.path)) !== JSON.stringify(source))

@@ -7,13 +7,20 @@ import { checkTopicName } from '../../metadata/topic-names';
 import { counted, KafkaDirectoryError, someOf } from '../errors';
 import { KraftMetadata, type KraftPartition } from '../kraft-metadata';
 import {
-  isLockedByKafka,
   type LogDirectory,
+  lastEpochOf,
   type PartitionFolder,
   partitionName,
   readLogDirectory,
 } from '../log-directory';
-import { mostComplete, type PlannedPartition, type PlannedTopic, replicasByName } from './planned-topic';
+import { checkStopped } from '../running';
+import {
+  highWatermarkOf,
+  mostComplete,
+  type PlannedPartition,
+  type PlannedTopic,
+  replicasByName,
+} from './planned-topic';
 import { clusterRecords, topicConfigs } from './settings';
 import { zooKeeperTopics } from './zookeeper';
 
@@ -51,7 +58,7 @@ export interface ImportPlan {
 /** @throws KafkaDirectoryError, and errors of the file system */
 export async function planImport(options: PlanOptions): Promise<ImportPlan> {
   const { config, merged, random, warn } = options;
-  const sources = await readSources(options.directories);
+  const sources = await readSources(options.directories, warn);
   const metadata = await newestMetadata(sources, warn);
   const folders = sources.flatMap(({ partitions }) => partitions);
   const givenIds = [...new Set(sources.map(({ nodeId }) => nodeId))];
@@ -69,13 +76,8 @@ export async function planImport(options: PlanOptions): Promise<ImportPlan> {
     merged === null
       ? nodesOf(sources, metadata, absentIds)
       : [{ nodeId, directory: sources[0]!.path, isVoter: true }];
-  // Settings for one broker describe its listeners and its machine, so those of several cannot be merged.
   const newIds = new Map(
-    merged === null
-      ? givenIds.map((id) => [id, id])
-      : brokerIds.length === 1
-        ? [[brokerIds[0]!, nodeId]]
-        : [],
+    merged === null ? givenIds.map((id) => [id, id]) : brokerIds.map((id) => [id, nodeId]),
   );
   const onOneBroker = (topic: PlannedTopic): PlannedTopic => ({
     ...topic,
@@ -93,12 +95,14 @@ export async function planImport(options: PlanOptions): Promise<ImportPlan> {
   };
 }
 
-async function readSources(paths: readonly string[]): Promise<readonly LogDirectory[]> {
+async function readSources(
+  paths: readonly string[],
+  warn: PlanOptions['warn'],
+): Promise<readonly LogDirectory[]> {
   const sources: LogDirectory[] = [];
   for (const path of new Set(paths.map((each) => resolve(each)))) {
-    if (await isLockedByKafka(path))
-      throw new KafkaDirectoryError(`Kafka is running on ${path}: stop it first`);
-    sources.push(await readLogDirectory(path));
+    await checkStopped(path);
+    sources.push(await readLogDirectory(path, warn));
   }
   const [first, ...others] = sources.filter(({ clusterId }) => clusterId !== null);
   const foreign = others.find(({ clusterId }) => clusterId !== first!.clusterId);
@@ -124,19 +128,20 @@ async function newestMetadata(
   sources: readonly LogDirectory[],
   warn: PlanOptions['warn'],
 ): Promise<KraftMetadata | null> {
-  const ofKraft = sources.filter(({ usesZooKeeper }) => !usesZooKeeper);
-  if (ofKraft.length === 0) return null;
-  if (ofKraft.length < sources.length)
-    throw new KafkaDirectoryError('the cluster is being migrated from ZooKeeper: finish the migration first');
-  let newest: { readonly metadata: KraftMetadata; readonly epoch: number } | null = null;
+  let newest: KraftMetadata | null = null;
   for (const { metadata: folder } of sources) {
     if (folder === null) continue;
     const metadata = await KraftMetadata.read(folder, warn);
-    const epoch = folder.leaderEpoch;
-    if (newest === null || (epoch - newest.epoch || metadata.endOffset - newest.metadata.endOffset) > 0)
-      newest = { metadata, epoch };
+    if (newest === null || (metadata.epoch - newest.epoch || metadata.endOffset - newest.endOffset) > 0)
+      newest = metadata;
   }
-  if (newest !== null && newest.metadata.endOffset > 0) return newest.metadata;
+  if (newest?.isMigrating) {
+    throw new KafkaDirectoryError(
+      "the cluster is being migrated from ZooKeeper: finish the migration first. If it is finished, name the controllers' directories too; if it was reverted, remove __cluster_metadata-0",
+    );
+  }
+  if (newest !== null && newest.endOffset > 0) return newest;
+  if (sources.every(({ beganWithZooKeeper }) => beganWithZooKeeper)) return null;
   throw new KafkaDirectoryError(
     `${sources[0]!.path} has no records in __cluster_metadata-0, which has the topics and their settings. ` +
       'Name the metadata.log.dir too: pyralog import DIR METADATA_DIR',
@@ -176,21 +181,28 @@ async function kraftTopics(
         for (const nodeId of complete) holders.add(nodeId);
         continue;
       }
-      const source = copies.find(({ nodeId }) => nodeId === partition.leader) ?? (await mostComplete(copies));
-      const leaderEpoch = Math.max(partition.leaderEpoch, source.leaderEpoch);
-      partitions.push({ index, source, replicas: partition.replicas, leaderEpoch });
+      // A leader that has crashed may have lost records that its followers have.
+      const leader = copies.find(({ nodeId, wasClosed }) => nodeId === partition.leader && wasClosed);
+      const source = leader ?? (await mostComplete(copies));
+      const leaderEpoch = Math.max(partition.leaderEpoch, ...copies.map(lastEpochOf));
+      partitions.push({
+        index,
+        source,
+        replicas: partition.replicas,
+        leaderEpoch,
+        highWatermark: highWatermarkOf(copies),
+      });
     }
     topics.push({ name, id, configs, partitions });
   }
   if (missing.length > 0) {
     const absent = [...holders].filter((id) => !givenIds.includes(id));
-    const where =
+    const all = 'Name all directories of the cluster: pyralog import DIR DIR...';
+    const advice =
       absent.length > 0
-        ? `The in-sync replicas are on broker ${absent.join(', ')}`
-        : 'The folders are missing, belong to a deleted topic of the same name, or are in another of the log.dirs';
-    throw new KafkaDirectoryError(
-      `there is no complete copy of ${someOf(missing)}. ${where}. Name all directories of the cluster: pyralog import DIR DIR...`,
-    );
+        ? `The in-sync replicas are on broker ${absent.join(', ')}. ${all}`
+        : `Its folder is missing, or belongs to a deleted topic of the same name. If Kafka stopped while it created the topic, start and stop it once. Otherwise the folder may be in another of the log.dirs. ${all}`;
+    throw new KafkaDirectoryError(`there is no complete copy of ${someOf(missing)}. ${advice}`);
   }
   if (unused.size > 0)
     warn(
@@ -211,7 +223,7 @@ function nodesOf(
   absentIds: readonly number[],
 ): readonly PlannedNode[] {
   const ids = [...new Set(sources.map(({ nodeId }) => nodeId))].sort((left, right) => left - right);
-  const controllerIds = metadata?.controllerIds.size ? [...metadata.controllerIds] : ids;
+  const controllerIds = metadata?.controllerIds.length ? metadata.controllerIds : ids;
   const voterIds = controllerIds.filter((id) => ids.includes(id));
   // Controllers that start empty could found a cluster of their own if they were a majority.
   const lacking =

@@ -10,6 +10,8 @@ export interface PlannedPartition {
   readonly replicas: readonly number[];
   /** No client has seen a higher one. */
   readonly leaderEpoch: number;
+  /** Consumers may have read up to here. */
+  readonly highWatermark: number;
 }
 
 export interface PlannedTopic {
@@ -29,14 +31,28 @@ export function replicasByName(folders: readonly PartitionFolder[]): Map<string,
   return replicas;
 }
 
-/** The longest among the replicas with the newest leader epoch. */
+export const highWatermarkOf = (replicas: readonly PartitionFolder[]): number =>
+  Math.max(...replicas.map(({ highWatermark }) => highWatermark));
+
+/** As in a Raft election: the replica whose last batch has the newest leader epoch, and the longest of those. */
 export async function mostComplete(replicas: readonly PartitionFolder[]): Promise<PartitionFolder> {
-  const epoch = Math.max(...replicas.map(({ leaderEpoch }) => leaderEpoch));
-  const newest = replicas.filter(({ leaderEpoch }) => leaderEpoch === epoch);
-  if (newest.length === 1) return newest[0]!;
-  const ends: number[] = [];
-  // The torn tail of the chosen replica is reported when it is copied.
-  for (const { path, segments } of newest)
-    ends.push(await concerning(path, () => endOffsetOf(segments, { onTornTail: () => {} })));
-  return newest[ends.indexOf(Math.max(...ends))]!;
+  if (replicas.length === 1) return replicas[0]!;
+  const ends = [];
+  for (const replica of replicas) {
+    const { epochs, path, recoveryPoint, segments, wasClosed } = replica;
+    // The torn tail of the chosen replica is reported when it is copied.
+    const endOffset = wasClosed
+      ? recoveryPoint
+      : await concerning(path, () => endOffsetOf(segments, { onTornTail: () => {} }));
+    const epoch = epochs.findLast(({ startOffset }) => startOffset < endOffset)?.epoch ?? -1;
+    ends.push({ replica, epoch, endOffset });
+  }
+  // A follower learns of deleted records later than its leader.
+  ends.sort(
+    (left, right) =>
+      right.epoch - left.epoch ||
+      right.endOffset - left.endOffset ||
+      right.replica.startOffset - left.replica.startOffset,
+  );
+  return ends[0]!.replica;
 }

@@ -4,6 +4,7 @@ import { checkClientMetricsConfigs } from '../../config/client-metrics-config';
 import { ResourceType } from '../../config/config-entry';
 import { checkDynamicSettings, isSensitiveKey } from '../../config/dynamic-broker-keys';
 import { checkGroupConfigs } from '../../config/group-config';
+import { mirrorTopicKeys } from '../../config/mirror-config';
 import { checkTopicConfigs } from '../../config/topic-config';
 import type { Random } from '../../host/host';
 import { resourceKey } from '../../metadata/image';
@@ -49,7 +50,9 @@ export function topicConfigs(
   metadata: KraftMetadata,
   { config, warn }: Omit<SettingsContext, 'random'>,
 ): Settings {
-  const values = metadata.configs.get(resourceKey(ResourceType.topic, topic))?.values ?? new Map();
+  const values = new Map(metadata.configs.get(resourceKey(ResourceType.topic, topic))?.values);
+  // An earlier export may have written these, and the topic would belong to a mirror that does not exist.
+  for (const { name } of mirrorTopicKeys) values.delete(name);
   const check = (some: Settings): string | null =>
     checkTopicConfigs(
       [...some].map(([name, value]) => ({ name, value })),
@@ -64,7 +67,7 @@ export function internalConfigs(topic: string, config: BrokerConfig): Settings {
   return new Map(configs.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
 }
 
-/** @param newIds  The brokers whose own settings are kept, from Kafka's id to the one here. */
+/** @param newIds  Of the brokers that are imported, from Kafka's id to the one here. Several may become one. */
 export function clusterRecords(
   metadata: KraftMetadata,
   newIds: ReadonlyMap<number, number>,
@@ -76,43 +79,65 @@ export function clusterRecords(
       ? { ...record, credential: { ...record.credential, decoyKey } }
       : record,
   );
-  const settings = [...metadata.configs.values()]
-    .filter(({ type, values }) => type !== ResourceType.topic && values.size > 0)
-    .flatMap((resource) => resourceRecords(resource, newIds, context));
+  const resources = [...metadata.configs.values()].filter(({ type }) => type !== ResourceType.topic);
+  const isOfOneBroker = ({ name, type }: ResourceConfigs): boolean =>
+    type === ResourceType.broker && name !== '';
+  const settings = [
+    ...resources.filter((resource) => !isOfOneBroker(resource)),
+    ...brokerResources(resources.filter(isOfOneBroker), newIds, context),
+  ].flatMap((resource) => resourceRecords(resource, context));
   return [...settings, ...security];
+}
+
+/** The settings of single brokers, under their new ids. A merged broker keeps those on which all agree. */
+function brokerResources(
+  resources: readonly ResourceConfigs[],
+  newIds: ReadonlyMap<number, number>,
+  { warn }: SettingsContext,
+): readonly ResourceConfigs[] {
+  const valuesOf = (id: number): Settings | undefined =>
+    resources.find(({ name }) => name === String(id))?.values;
+  const kept = new Map<number, Map<string, string>>();
+  for (const { name: id, values } of resources) {
+    const newId = newIds.get(Number(id));
+    const merged = [...newIds.keys()].filter((other) => newIds.get(other) === newId);
+    for (const [name, value] of values) {
+      // Kafka keeps the settings of a broker that was removed.
+      if (newId === undefined) warn(`Skipping the setting ${name} of broker ${id}, which has no partitions`);
+      else if (merged.every((other) => valuesOf(other)?.get(name) === value))
+        kept.set(newId, (kept.get(newId) ?? new Map()).set(name, value));
+      else if (!KEEPS_RECORDS.test(name))
+        warn(`Skipping the setting ${name} of broker ${id}: the other brokers do not have that value`);
+      else {
+        throw new KafkaDirectoryError(
+          `the brokers differ in ${name}, so they cannot become one. Give all the same value in Kafka, or import without --data-dir`,
+        );
+      }
+    }
+  }
+  return [...kept].map(([id, values]) => ({ type: ResourceType.broker, name: String(id), values }));
 }
 
 function resourceRecords(
   { name, type, values }: ResourceConfigs,
-  newIds: ReadonlyMap<number, number>,
   { config, warn }: SettingsContext,
 ): readonly MetadataRecord[] {
-  const recordsOf = (
-    owner: string,
-    resourceName: string,
-    check: (values: Settings) => string | null,
-  ): MetadataRecord[] =>
+  const recordsOf = (owner: string, check: (values: Settings) => string | null): MetadataRecord[] =>
     [...accepted(owner, values, check, warn)].map(([key, value]) => ({
       kind: 'resource-config',
       resourceType: type,
-      resourceName,
+      resourceName: name,
       name: key,
       value,
     }));
   if (type === ResourceType.group)
-    return recordsOf(`group ${name}`, name, (some) => checkGroupConfigs(some, config));
+    return recordsOf(`group ${name}`, (some) => checkGroupConfigs(some, config));
   if (type === ResourceType.clientMetrics)
-    return recordsOf(
-      `client metrics ${name}`,
-      name,
-      (some) => checkClientMetricsConfigs(some)?.message ?? null,
-    );
+    return recordsOf(`client metrics ${name}`, (some) => checkClientMetricsConfigs(some)?.message ?? null);
   if (type !== ResourceType.broker)
-    return recordsOf(name, name, () => `resources of type ${type} are not supported`);
+    return recordsOf(name, () => `resources of type ${type} are not supported`);
   const layer = name === '' ? 'cluster' : 'broker';
-  const newName = name === '' ? '' : newIds.get(Number(name));
   const check = (some: Settings): string | null => {
-    if (newName === undefined) return 'that broker does not exist here';
     const problem = checkDynamicSettings(
       { broker: new Map(), cluster: new Map(), [layer]: some },
       layer,
@@ -121,5 +146,5 @@ function resourceRecords(
     // The message may quote the value.
     return problem !== null && isSensitiveKey([...some.keys()].at(-1)!) ? 'it cannot be set here' : problem;
   };
-  return recordsOf(name === '' ? 'all brokers' : `broker ${name}`, String(newName), check);
+  return recordsOf(name === '' ? 'all brokers' : `broker ${name}`, check);
 }

@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { isStoreName } from '../../../storage';
-import { IMPORT_FOLDER, IMPORT_STAGING, importedStore } from '../../data-dir/location';
+import { IMPORT_FOLDER, IMPORT_STAGING, importedStore, ZOOKEEPER_IMPORT } from '../../data-dir/location';
 import { type DirectoryLock, lockDirectory } from '../../host/node/directory-lock';
 import { KafkaDirectoryError } from '../errors';
 import { syncDirectory } from '../files';
@@ -32,7 +32,9 @@ async function commitBeside(directory: string): Promise<void> {
 }
 
 /** Stages inside Kafka's log directory. */
-export async function stageBeside(source: LogDirectory): Promise<Staging> {
+export async function stageBeside(directory: string, sources: readonly LogDirectory[]): Promise<Staging> {
+  const source = sources.find(({ path }) => path === directory)!;
+  const others = sources.filter((other) => other !== source && other.nodeId === source.nodeId);
   const folder = join(source.path, IMPORT_FOLDER);
   const path = unfinishedStore(source.path);
   await mkdir(folder, { recursive: true });
@@ -51,7 +53,7 @@ export async function stageBeside(source: LogDirectory): Promise<Staging> {
   return {
     path,
     async prepare(importId) {
-      await writeReceipt(source, importId);
+      await writeReceipt(source, others, importId);
       await syncDirectory(source.path);
       isPrepared = true;
     },
@@ -96,7 +98,9 @@ export async function stageIn(directory: string, sources: readonly LogDirectory[
   await releasingOnError(lock, async () => {
     const names = (await readdir(directory)).filter((name) => name !== 'lock' && name !== 'lost+found');
     const isInterrupted = names.includes(IMPORT_STAGING) && !names.includes('identity');
-    const leftovers = isInterrupted ? names.filter(isStoreName) : [];
+    const leftovers = isInterrupted
+      ? names.filter((name) => isStoreName(name) || name === ZOOKEEPER_IMPORT)
+      : [];
     if (names.length > leftovers.length + Number(isInterrupted))
       throw new KafkaDirectoryError(`${directory} is not empty. An import needs a new data directory`);
     for (const name of leftovers) await remove(join(directory, name));

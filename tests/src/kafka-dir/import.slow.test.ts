@@ -7,11 +7,15 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  statfsSync,
   statSync,
+  truncateSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
+import { ProduceRequest, ProduceResponse } from '../../../protocol';
+import { buildBatch } from '../../../protocol/batch';
 import { describeAcls } from '../../../src/client/acls';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { committedOffsets } from '../../../src/client/groups';
@@ -23,12 +27,15 @@ import { IMPORT_FOLDER, importedStore } from '../../../src/data-dir/location';
 import { verifyReport } from '../../../src/data-dir/verify';
 import { Broker, type BrokerOptions } from '../../../src/embedded';
 import { exportKafka, importKafka } from '../../../src/kafka-dir/bundle/kafka-dir';
+import { KraftMetadata } from '../../../src/kafka-dir/kraft-metadata';
+import { readLogDirectory } from '../../../src/kafka-dir/log-directory';
 import { segmentName } from '../../../src/kafka-dir/segments';
 import { uuidToBase64 } from '../../../src/metadata/topic-id';
 import {
   batch,
   CLUSTER_ID,
   checkpoint,
+  committed,
   type Files,
   kraftNode,
   partition,
@@ -37,6 +44,7 @@ import {
   topicIdOf,
   topicRecords,
   writeFiles,
+  zooKeeperNode,
 } from './support/kafka-files';
 
 const work = mkdtempSync(join(tmpdir(), 'pyralog-import-'));
@@ -100,6 +108,11 @@ async function stateOf(cluster: Cluster): Promise<Record<string, unknown>> {
   return { ...state, g: offsets.map(({ offset, topic }) => `${topic} ${offset}`).sort() };
 }
 
+const AUTHORIZER = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
 const SAMPLE = {
   plain: '10..13: 10 11 12 / 10 11 12',
   compacted: '0..30: 1 13 15 22 / 1 13 15 22',
@@ -119,10 +132,6 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
   const before = filesIn(directory);
   // What a killed import leaves.
   writeFiles(`${importedStore(directory)}.unfinished`, { identity: 'torn', 'logs/x/1.data': '' });
-  const config = {
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS',
-  };
   await onBroker(
     directory,
     async (cluster, broker) => {
@@ -149,7 +158,7 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
       await transaction.commit();
       await producer.disconnect();
     },
-    { config },
+    { config: AUTHORIZER },
   );
   const log = lines.join('\n');
   expect(log).toContain('Skipping the setting message.format.version of topic plain');
@@ -182,9 +191,6 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
 
 const without = (files: Files, prefix: string): Files =>
   Object.fromEntries(Object.entries(files).filter(([path]) => !path.startsWith(prefix)));
-const zooKeeperNode = (nodeId: number): Files => ({
-  'meta.properties': `version=0\nbroker.id=${nodeId}\ncluster.id=${CLUSTER_ID}\n`,
-});
 
 test.each<[string, Files]>([
   [
@@ -212,6 +218,14 @@ test.each<[string, Files]>([
   ['record type 99 is unknown', sampleBroker([Buffer.from([1, 99, 0, 0])])],
   ['has no records in __cluster_metadata-0', without(sampleBroker(), '__cluster_metadata-0')],
   ['orders-0 is on another broker', { ...zooKeeperNode(1), ...partition('orders', 1, { 0: [] }) }],
+  [
+    'group g has an offset of orders-1, which is on another broker',
+    {
+      ...zooKeeperNode(1),
+      ...partition('orders', 0, { 0: [] }),
+      ...partition('__consumer_offsets', 0, { 0: [recordBatch(0, [committed('g', 'orders', 0, 1)])] }),
+    },
+  ],
 ])('a start is refused and changes nothing: %s', async (reason, files) => {
   const directory = writeFiles(mkdtempSync(join(work, 'bad-')), files);
   const before = [readdirSync(directory), filesIn(directory)];
@@ -221,11 +235,13 @@ test.each<[string, Files]>([
 
 test('with ZooKeeper, the longest replica is kept for ever, and only known topics are compacted', async () => {
   const keyed = (key: string): Buffer =>
-    recordBatch(0, [{ key: Buffer.from(key), value: Buffer.from('{}') }]);
+    recordBatch(0, [{ key: Buffer.from(key), value: Buffer.from('{"algorithm":"x"}') }]);
   const first = create('zk-1', { ...zooKeeperNode(1), ...partition('orders', 0, { 0: [batch([0])] }) });
   const second = create('zk-2', {
     ...zooKeeperNode(2),
     'cleaner-offset-checkpoint': checkpoint('cleaned 0 1'),
+    'replication-offset-checkpoint': checkpoint('orders 0 3'),
+    ...partition('__consumer_offsets', 0, { 0: [recordBatch(0, [committed('g', 'elsewhere', 0)])] }),
     ...partition('orders', 0, { 0: [batch([0]), batch([1]), batch([2]).subarray(0, 30)] }),
     ...partition('cleaned', 0, { 0: [batch([0])] }),
     ...partition('workers', 0, { 0: [keyed('session-key')] }),
@@ -236,12 +252,22 @@ test('with ZooKeeper, the longest replica is kept for ever, and only known topic
   expect(lines.join('\n')).toMatch(
     /Compacted: cleaned, my-offsets, workers\.\n.*orders-0: the last 30 bytes/,
   );
+  expect(lines.join('\n')).toMatch(/committed records up to 3.*Skipping the group offsets of elsewhere/s);
+  const config = { ...AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' };
+  for (const directory of [second, join(work, 'merged')])
+    await expect(
+      onBroker(directory, stateOf, { config: { ...config, 'node.id': directory === second ? 2 : 1 } }),
+    ).rejects.toThrow('would open every topic');
   await onBroker(join(work, 'merged'), async (cluster) => {
     expect(await contents(cluster, 'orders')).toBe('0..2: 0 1 / 0 1');
     expect(await describeTopicConfig(cluster, 'orders')).toContainEqual(
       expect.objectContaining({ key: 'retention.ms', value: '-1' }),
     );
   });
+  // Only the first start is checked.
+  expect(
+    await onBroker(join(work, 'merged'), (cluster) => contents(cluster, 'orders'), { config }),
+  ).toContain('0..2');
 });
 
 test('the nodes of a cluster get equal replicas, also after a kill between their commits', async () => {
@@ -266,4 +292,71 @@ test('the nodes of a cluster get equal replicas, also after a kill between their
     const { logs } = await withDirectory(directory, async ({ inspection }) => inspection);
     expect(logs.find(({ key }) => key.topicId === topicIdOf('orders'))?.endOffset).toBe(7);
   }
+});
+
+test('an import that does not fit on the volume is refused, and leaves nothing', async () => {
+  const directory = create('large', sampleBroker());
+  const { blocks, bsize } = statfsSync(directory);
+  // A sparse file.
+  truncateSync(join(directory, 'plain-0', segmentName(12)), blocks * bsize);
+  await expect(importKafka({ directories: [directory] }, reporter)).rejects.toThrow(/the copy needs .* free/);
+  expect(existsSync(join(directory, IMPORT_FOLDER))).toBe(false);
+});
+
+test("a start is refused when Kafka has written to another of the node's log.dirs since the import", async () => {
+  const { 'meta.properties': identity, ...metadata } = kraftNode([
+    ...topicRecords('a'),
+    ...topicRecords('b'),
+  ]);
+  const directories = [metadata, {}].map((files, at) =>
+    create(`disk-${at}`, {
+      ...files,
+      'meta.properties': identity!,
+      ...partition('ab'[at]!, 0, { 0: [batch([0])] }),
+    }),
+  );
+  await importKafka({ directories }, reporter);
+  expect(await onBroker(directories[0]!, (cluster) => contents(cluster, 'b'))).toBe('0..1: 0 / 0');
+  appendFileSync(join(directories[1]!, 'b-0', segmentName(0)), batch([1]));
+  await expect(onBroker(directories[0]!, stateOf)).rejects.toThrow('Kafka has written to b-0');
+});
+
+test('both directions warn of records that the default retention would delete', async () => {
+  const old = buildBatch({ leaderEpoch: 0, records: [{ timestamp: 1, key: null, value: null }] });
+  const directory = create('old', {
+    ...kraftNode([...topicRecords('old'), ...topicRecords('kept', { 'retention.ms': '-1' })]),
+    ...partition('old', 0, { 0: [old] }),
+    ...partition('kept', 0, { 0: [old] }),
+  });
+  await importKafka({ directories: [directory] }, reporter);
+  await exportKafka({ directories: [directory], to: join(work, 'old-exported') }, reporter);
+  expect(lines).toEqual([
+    expect.stringMatching(/^Records of old are older .* 168 hours\. The broker deletes them/),
+    expect.stringMatching(/^Records of old are older .* 168 hours\. Kafka deletes them/),
+  ]);
+});
+
+// As after a mirror or a clone, whose batches have the producer ids of their source.
+test('Kafka hands out no producer id that an exported batch has', async () => {
+  const [directory, to] = [join(work, 'foreign-ids'), join(work, 'foreign-ids-exported')];
+  await onBroker(directory, async (cluster) => {
+    const records = batch([0], { producerId: 7_000, producerEpoch: 0, baseSequence: 0 });
+    const { id } = await cluster.retrying(() => cluster.topic('t', true));
+    const topicId = Buffer.from(id, 'base64url')
+      .toString('hex')
+      .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+    const { responses } = await (await cluster.any()).send(
+      { request: ProduceRequest, response: ProduceResponse },
+      {
+        transactionalId: null,
+        acks: -1,
+        timeoutMs: 30_000,
+        topicData: [{ name: 't', topicId, partitionData: [{ index: 0, records }] }],
+      },
+    );
+    expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+  });
+  await exportKafka({ directories: [directory], to }, reporter);
+  const { metadata } = await readLogDirectory(to);
+  expect((await KraftMetadata.read(metadata!, reporter.warn)).nextProducerId).toBe(7_001);
 });

@@ -99,10 +99,36 @@ export const kraftNode = (records: readonly Buffer[], nodeId = 1): Files => ({
   [`__cluster_metadata-0/${segmentName(0)}`]: recordBatch(0, records),
 });
 
-const committed = (group: string, topic: string, offset: number) =>
+export const zooKeeperNode = (nodeId: number): Files => ({
+  'meta.properties': `version=0\nbroker.id=${nodeId}\ncluster.id=${CLUSTER_ID}\n`,
+});
+
+export const controlBatch = (offset: number, type: number, value: Buffer): Buffer =>
+  recordBatch(offset, [{ key: Buffer.from([0, 0, 0, type]), value }], { isControl: true });
+
+/** A snapshot of the metadata log. @param controls  The batches after its header, from offset 1 on. */
+export function snapshot(
+  endOffset: number,
+  epoch: number,
+  records: readonly Buffer[],
+  controls: readonly Buffer[] = [],
+  hasFooter = true,
+): Files {
+  const first = 1 + controls.length;
+  const batches = [
+    controlBatch(0, 3, Buffer.alloc(11)),
+    ...controls,
+    ...(records.length > 0 ? [recordBatch(first, records)] : []),
+    ...(hasFooter ? [controlBatch(first + records.length, 4, Buffer.alloc(3))] : []),
+  ];
+  const name = `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`;
+  return { [`__cluster_metadata-0/${name}`]: Buffer.concat(batches) };
+}
+
+export const committed = (group: string, topic: string, offset: number, partition = 0) =>
   encodeGroupRecord(
     'OffsetCommit',
-    { group, topic, partition: 0 },
+    { group, topic, partition },
     { offset, leaderEpoch: 7, metadata: 'note', commitTimestamp: timestamp },
   );
 
