@@ -163,7 +163,7 @@ export function releaseMessages<E extends Entry>(raft: Raft<E>): void {
 
 /** An acknowledgement covers earlier ones, so only the last of several in a row is sent. */
 function release<E extends Entry>(raft: Raft<E>, message: Message<E>): void {
-  const last = raft.messages[raft.messages.length - 1];
+  const last = raft.messages.at(-1);
   const isCovered =
     message.kind === 'append-accepted' &&
     last?.kind === 'append-accepted' &&

@@ -38,7 +38,7 @@ export function openReads<E extends Entry>(raft: Raft<E>): void {
 
 /** Do reads wait for a heartbeat round that has not begun? All reads since the last Ready share one. */
 export function needsReadRound<E extends Entry>(raft: Raft<E>): boolean {
-  const newest = raft.pendingReads[raft.pendingReads.length - 1];
+  const newest = raft.pendingReads.at(-1);
   return newest !== undefined && newest.index >= 0 && newest.sequence > raft.readSequence;
 }
 

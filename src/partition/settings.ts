@@ -1,7 +1,7 @@
 /** Turns the settings of a topic into those of its log and of the validation of its batches. */
 
 import type { ValidateConfig } from '../../protocol/batch';
-import type { LogConfig } from '../../storage';
+import type { FullDiskUse, LogConfig } from '../../storage';
 import type { TopicConfig } from '../config/topic-config';
 import type { Random } from '../host/host';
 
@@ -14,15 +14,18 @@ export function logConfigOf(
   config: TopicConfig,
   replicaCount: number,
   random: Pick<Random, 'below'>,
+  fullDiskUse: FullDiskUse = 'none',
 ): LogConfig {
   const jitterMs = Math.min(config.segmentJitterMs, config.segmentMs);
   // Compaction skips the newest segment, so records must not stay there longer than `max.compaction.lag.ms`.
   const { compact } = config.cleanupPolicies;
   const ageMsMax = compact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
+  // One literal: in Node 20, a spread that adds a key gives each log's settings a hidden class of their own.
   return {
     segmentSizeBytesMax: config.segmentSizeBytes,
     segmentAgeMsMax: ageMsMax - (jitterMs > 0 ? random.below(jitterMs) : 0),
     writeCaching: replicaCount === 1 ? config.writeCaching : null,
+    fullDiskUse,
   };
 }
 

@@ -201,8 +201,7 @@ export class PartitionRegistry implements Partitions {
     }
     const { host, store, driver, self, logger } = this.#context;
     const key = { topicId, partition: index };
-    const { fullDiskUse = 'none' } = spec;
-    const logConfig = { ...logConfigOf(spec.config, spec.replicas.length, host.random), fullDiskUse };
+    const logConfig = logConfigOf(spec.config, spec.replicas.length, host.random, spec.fullDiskUse);
     const found = store.log(key);
     if (found !== undefined) store.configure(found, logConfig);
     assert(spec.voters !== undefined || spec.replicas.length === 1);

@@ -69,7 +69,7 @@ export class InSyncReplicas {
     if (lag !== undefined) this.#lags = this.#lags.filter((each) => each !== lag);
     if (matchIndex < commitIndex) {
       const behind = { nodeId: id.nodeId, index: commitIndex, sinceMs: this.#clock.nowMs() };
-      this.#lags = this.#lags.concat(behind);
+      this.#lags = [...this.#lags, behind];
     }
     return true;
   }

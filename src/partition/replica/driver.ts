@@ -17,8 +17,13 @@ export type StoreEvents = Pick<
   | 'snapshotState'
 >;
 
+/** What a replica needs in the next turn: nothing, the first half, or both. */
+export type TurnMark = 'none' | 'store' | 'finish';
+
 /** A replica, as seen by the driver. */
 export interface DrivenReplica {
+  /** Starts as `none`; only the driver uses it. Sets of marked replicas would be rehashed in every turn. */
+  turnMark: TurnMark;
   readonly log: StoredLog;
   /** First half of a turn: passes Raft's new state and entries to the store. No client gets a response yet. */
   takeReady(): void;
@@ -76,9 +81,7 @@ export class PartitionDriver implements LogDriver {
   #store: LogStore | null = null;
   readonly #replicas = new Map<StoredLog, DrivenReplica>();
   /** In the order in which they were marked. */
-  readonly #marked = new Set<DrivenReplica>();
-  /** The marked replicas that need the second half of the turn too. */
-  readonly #markedToFinish = new Set<DrivenReplica>();
+  #marked: DrivenReplica[] = [];
   /** Replicas whose entries were stored in the current callback. */
   #stored: DrivenReplica[] = [];
   #placeWaiters: PlaceWaiter[] = [];
@@ -181,15 +184,16 @@ export class PartitionDriver implements LogDriver {
 
   /** Schedules `replica` for the end of this event loop turn. */
   mark(replica: DrivenReplica): void {
-    this.#markedToFinish.add(replica);
     this.markToStore(replica);
+    replica.turnMark = 'finish';
   }
 
   /** Like `mark`, for the first half of the turn only. */
   markToStore(replica: DrivenReplica): void {
     this.#markedByPlaced?.push(replica);
-    if (this.#marked.has(replica)) return;
-    this.#marked.add(replica);
+    if (replica.turnMark !== 'none') return;
+    replica.turnMark = 'store';
+    this.#marked.push(replica);
     this.schedule();
   }
 
@@ -257,12 +261,13 @@ export class PartitionDriver implements LogDriver {
   #onTurn(): void {
     assert(this.#store !== null);
     if (this.#isClosed) return;
-    const turning = this.#nextMarked();
-    if (this.#marked.size > turning.length) this.schedule();
+    const turning = this.#marked;
+    this.#marked = turning.length > this.#replicasPerTurn ? turning.splice(this.#replicasPerTurn) : [];
+    if (this.#marked.length > 0) this.schedule();
     const finishing: DrivenReplica[] = [];
     for (const replica of turning) {
-      this.#marked.delete(replica);
-      if (this.#markedToFinish.delete(replica)) finishing.push(replica);
+      if (replica.turnMark === 'finish') finishing.push(replica);
+      replica.turnMark = 'none';
       replica.takeReady();
     }
     this.#store.flush();
@@ -273,15 +278,5 @@ export class PartitionDriver implements LogDriver {
   /** Responses are sent before any parked fetch starts to read. */
   #scheduleWoken(): void {
     if (this.woken.length > 0) this.#host.endOfTurn(this.#wake);
-  }
-
-  #nextMarked(): readonly DrivenReplica[] {
-    if (this.#marked.size <= this.#replicasPerTurn) return [...this.#marked];
-    const next: DrivenReplica[] = [];
-    for (const replica of this.#marked) {
-      next.push(replica);
-      if (next.length === this.#replicasPerTurn) break;
-    }
-    return next;
   }
 }

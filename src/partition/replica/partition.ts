@@ -33,7 +33,7 @@ import type {
 } from '../types';
 import { type AppendContext, Appends } from './append';
 import { deleteRecords, proposeLogStart } from './commands';
-import type { DrivenReplica, PartitionDriver } from './driver';
+import type { DrivenReplica, PartitionDriver, TurnMark } from './driver';
 import { endOffsetForEpoch, fetchBatches, listOffset, readableEnd } from './reads';
 import { decodeVerbatim, isVerbatim, mirroredOutcome, type VerbatimWrite, writeVerbatim } from './verbatim';
 
@@ -75,6 +75,8 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   readonly #partitionLog: PartitionLog;
   readonly membership: RaftMembership;
   readonly appends: Appends;
+  /** See `DrivenReplica`. */
+  turnMark: TurnMark = 'none';
   #config: TopicConfig;
   /** Copies of the log to other brokers that are in progress. */
   #copyCount = 0;
@@ -110,9 +112,8 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
   configure(config: TopicConfig): void {
     this.#config = config;
     const { store, host } = this.#context;
-    const { fullDiskUse = 'none' } = this.log.config;
-    const logConfig = logConfigOf(config, this.replicas.length, host.random);
-    store.configure(this.log, { ...logConfig, fullDiskUse });
+    const { fullDiskUse } = this.log.config;
+    store.configure(this.log, logConfigOf(config, this.replicas.length, host.random, fullDiskUse));
     this.mark();
   }
 

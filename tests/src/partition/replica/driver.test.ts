@@ -33,7 +33,7 @@ test.each([
   driver.attach(world.store);
   let runCount = 0;
   for (let at = 0; at < markedCount; at++) {
-    const replica: Pick<DrivenReplica, 'takeReady'> = { takeReady: () => void runCount++ };
+    const replica: Partial<DrivenReplica> = { turnMark: 'none', takeReady: () => void runCount++ };
     driver.markToStore(replica as DrivenReplica);
   }
   let inFirstTurn = -1;
