@@ -93,7 +93,7 @@ export const ownKeys = [
   ['disk.blocking.ms', 'INT', '1', '[0,...]', 'read-only'],
   ['journal.file.bytes', 'INT', '67108864', '[1048576,...]', 'read-only'],
   ['journal.bypass.bytes', 'INT', '102400', '[4096,...]', 'read-only'],
-  ['journal.lazy.bytes', 'INT', '16777216', '[1048576,...]', 'read-only'],
+  ['journal.lazy.bytes', 'INT', '33554432', '[1048576,...]', 'read-only'],
   // Large batches that are kept in memory for fetches. -1: a sixteenth of the memory, at most 64 MiB.
   ['journal.recent.bytes', 'LONG', '-1', '[-1,...]', 'read-only'],
   // Records that were read for consumers but not yet sent. Above this limit, fetch responses are shortened.

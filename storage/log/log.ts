@@ -173,7 +173,7 @@ class WritableLog implements StoredLog {
   }
 
   get savedState(): SavedState | null {
-    return this.states[this.states.length - 1] ?? null;
+    return this.states.at(-1) ?? null;
   }
 
   get tailCount(): number {

@@ -9,6 +9,7 @@ import { ROW_SIZE_BYTES } from '../format/rows';
 import type { Extent, Segment } from '../log/segment';
 import type { TailEntry } from '../log/tail-entry';
 import { EntryKind, type LogStoreOptions } from '../types';
+import { FEW_LOGS_SIZE_BYTES } from './lazy-memory';
 
 /** Enough for consumers that keep up. Less memory is also faster, because it is reused sooner. */
 const KEPT_SIZE_BYTES_MAX = 64 << 20;
@@ -48,7 +49,8 @@ export class Extents {
     this.#idle = idle;
     const wanted = journal.recentSizeBytesMax ?? -1;
     const share = Math.min((disk.memorySizeBytes ?? 0) / 16, KEPT_SIZE_BYTES_MAX);
-    this.#keptSizeBytesMax = wanted >= 0 ? wanted : Math.max(share, journal.lazySizeBytesMax);
+    const leastBytes = Math.min(journal.lazySizeBytesMax, FEW_LOGS_SIZE_BYTES);
+    this.#keptSizeBytesMax = wanted >= 0 ? wanted : Math.max(share, leastBytes);
     const slabSizeBytes = roundUp(this.#keptSizeBytesMax / SLABS, disk.alignmentBytes);
     this.#arena = new Arena(disk, {
       slabSizeBytes: Math.max(slabSizeBytesMin, Math.min(slabSizeBytes, SLAB_SIZE_BYTES_MAX)),

@@ -8,6 +8,15 @@ import type { TailEntry } from '../log/tail-entry';
 /** A log with little to write takes a block of the disk in each of its files, and perhaps one for their directory. */
 const LOG_SIZE_BYTES = 3 * 4096;
 
+/**
+ * The limit grows with the number of logs in memory, up to the configured maximum. Each write to a segment has a fixed
+ * cost, so thousands of logs need room to collect several batches each, and a few logs gain nothing from it.
+ */
+export const FEW_LOGS_SIZE_BYTES = 16 << 20;
+const SIZE_BYTES_PER_LOG = 64 << 10;
+/** Room for the entries that arrive while others are written to their segments. */
+const HEADROOM_BYTES = 8 << 20;
+
 export class LazyMemory {
   readonly #arena: Arena;
   readonly #sizeBytesMax: number;
@@ -18,7 +27,7 @@ export class LazyMemory {
   #durableSequence: number;
   #sizeBytes = 0;
   #logCount = 0;
-  /** The current limit. After a start it is above `sizeBytesMax` until the replayed entries are written. */
+  /** After a start it is above `sizeBytesMax` until the replayed entries are written. */
   #sizeBytesCap = 0;
 
   constructor(arena: Arena, sizeBytesMax: number, durableSequence: number) {
@@ -43,13 +52,19 @@ export class LazyMemory {
 
   /** If true, the next journal write waits until some entries are in their segments. */
   get isFull(): boolean {
-    return this.#sizeBytes >= this.#sizeBytesCap;
+    const isStarting = this.#sizeBytesCap !== this.#sizeBytesMax;
+    return this.#sizeBytes >= (isStarting ? this.#sizeBytesCap : this.#limitBytes);
+  }
+
+  get #limitBytes(): number {
+    return Math.min(this.#sizeBytesMax, Math.max(FEW_LOGS_SIZE_BYTES, this.#logCount * SIZE_BYTES_PER_LOG));
   }
 
   /** If true, entries are written to their segments even in small pieces. */
   get isPressed(): boolean {
-    const half = this.#sizeBytesMax / 2;
-    return this.#sizeBytes > half || this.#arena.usedSizeBytes > half + this.#arena.slabSizeBytes;
+    const limitBytes = this.#limitBytes;
+    const easyBytes = Math.max(limitBytes / 2, limitBytes - HEADROOM_BYTES);
+    return this.#sizeBytes > easyBytes || this.#arena.usedSizeBytes > easyBytes + this.#arena.slabSizeBytes;
   }
 
   /** Called after a start, when `hold` was called for all replayed entries. */
