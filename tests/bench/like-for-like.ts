@@ -24,7 +24,7 @@ export interface PartOptions {
 }
 
 /** Seconds of load before the first round of a part, shared among its scenarios. */
-const WARM_UP_S = { kafka: 27, ours: 7, floor: 1.5 };
+const WARM_UP_S = { broker: 27, floor: 1.5 };
 const FLUSH_KEY = 'log.flush.interval.messages';
 
 /** Runs `load` while Kafka fsyncs every record. A second JVM would need a second warm-up. */
@@ -94,8 +94,9 @@ async function measureWarm(part: readonly Scenario[], options: PartOptions): Pro
     }
   };
   try {
-    await warmUp(kafka, WARM_UP_S.kafka);
-    for (const brokers of [ours, caching]) await warmUp(brokers, WARM_UP_S.ours);
+    await warmUp(kafka, WARM_UP_S.broker);
+    // V8 compiles for about 15 s, and the journal files are filled with zeros before their first use.
+    await Promise.all([ours, caching].map((brokers) => warmUp(brokers, WARM_UP_S.broker)));
     await warmUp(floor, WARM_UP_S.floor);
     for (const scenario of part) {
       const load = (brokers: Brokers) => () => withStolenTime(() => turn(scenario, brokers, seconds));
