@@ -212,7 +212,10 @@ export class BrokerMetadata implements Metadata {
     const isLed =
       told !== undefined &&
       (told.leaderId === nodeId ? partition?.isHandingOver === true : peers?.isAlive(told.leaderId) === true);
-    if (isLed) return { ...told, offlineReplicas };
+    if (isLed) {
+      const { leaderId, leaderEpoch, inSyncReplicas } = told;
+      return { leaderId, leaderEpoch, inSyncReplicas, offlineReplicas };
+    }
     return {
       leaderId: -1,
       leaderEpoch: Math.max(told?.leaderEpoch ?? -1, this.#epochWithoutLeader(topicId, partitionIndex)),
