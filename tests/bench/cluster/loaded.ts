@@ -3,10 +3,10 @@
  * partition has a producer with its own connection. Every round starts a new cluster.
  *
  *   npm run bench -- failover [--partitions 300,3000] [--signals KILL,TERM] [--rate 6000] [--rounds 3]
- *     [--before 5] [--after 3] [--against COMMIT]
+ *     [--before 5] [--after 3] [--against COMMIT,…]
  *
  * `--before` and `--after` are the seconds of load around the signal; by default `--after` grows with the partitions.
- * `--against` also takes the path of a built `pyralog.js`, and alternates between the two builds.
+ * `--against` also takes the path of a built `pyralog.js`, and alternates between the builds.
  */
 import { buildOf } from '../../support/earlier-build';
 import { median } from '../../support/statistics';
@@ -113,9 +113,9 @@ async function main(): Promise<number> {
   const { after } = commandArgs();
   const loads = loadsOf();
   const roundCount = positive('--rounds', after('--rounds', '3'));
-  const against = after('--against', '');
   const builds = new Map([['this build', PROGRAM]]);
-  if (against !== '') builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
+  for (const against of after('--against', '').split(',').filter(Boolean))
+    builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
   await buildGenerator();
   const rows = [['partitions', 'signal', 'build', ...Object.values(COLUMNS)]];
   for (const load of loads) {
