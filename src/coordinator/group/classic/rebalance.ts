@@ -3,6 +3,7 @@
 import { ErrorCode } from '../../../../protocol';
 import { assert } from '../../../assert';
 import { logEvent } from '../../../telemetry/events';
+import { counted } from '../../../text/counted';
 import { Deadline } from '../../deadlines';
 import { type GroupContext, nothingToWrite, type Step } from '../context';
 import { aboveFloor } from '../epoch-floor';
@@ -194,7 +195,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): Step {
     logger,
     'info',
     { kind: 'group-stable', group: groupId, epoch: generationId },
-    `Group ${groupId} has generation ${generationId} with ${group.members.size} members.`,
+    `Group ${groupId} has generation ${generationId} with ${counted(group.members.size, 'member')}.`,
   );
   for (const member of group.members.values()) {
     member.isNew = false;

@@ -6,13 +6,13 @@
 import { ErrorCode } from '../../../../protocol';
 import type { MetadataImage } from '../../../metadata/types';
 import type { MachineRecord } from '../../../replicated/machine';
-import { logEvent } from '../../../telemetry/events';
 import { compilePattern } from '../../../text/regex/re2';
 import { type Assignment, NOTHING } from '../assignors/assignment';
 import { isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
 import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
+import { DATA_REPLACED, logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics, isHashCurrent, sameNames, topicIdsOf } from '../modern/topics';
 import type { ConsumerGroup } from './group';
@@ -72,15 +72,12 @@ export function advance(
       records.push(epochRecord(groupId, epoch, hash));
       const cause = isNew
         ? `${changed.memberId} joined`
-        : mustAssign
-          ? `the subscription or assignor of ${changed.memberId} changed`
-          : 'a subscribed topic was created, deleted or got more partitions';
-      logEvent(
-        context.logger,
-        'debug',
-        { kind: 'rebalance', group: groupId, epoch: group.epoch },
-        `Group ${groupId} rebalances after epoch ${group.epoch}: ${cause}.`,
-      );
+        : isBelowFloor(context, group.epoch)
+          ? DATA_REPLACED
+          : mustAssign
+            ? `the subscription or assignor of ${changed.memberId} changed`
+            : TOPICS_CHANGED;
+      logRebalance(context, group, cause);
     }
   }
 

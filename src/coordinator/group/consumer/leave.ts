@@ -8,6 +8,7 @@ import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
 import { knownMember } from '../modern/members';
 import { OWNS_NOTHING, withZeroEpochs } from '../modern/owned';
+import { logRebalance } from '../modern/rebalance';
 import { hashOfTopics } from '../modern/topics';
 import type { ConsumerGroup } from './group';
 import type { ConsumerMember } from './member';
@@ -20,6 +21,7 @@ export function removeMembers(
   table: GroupTable,
   group: ConsumerGroup,
   members: readonly ConsumerMember[],
+  cause = `${members.map(({ memberId }) => memberId).join(', ')} left`,
 ): Omit<Change<unknown>, 'response'> {
   const { context } = table;
   const { groupId } = group;
@@ -41,6 +43,7 @@ export function removeMembers(
   const topics = left.flatMap((member) => group.topicNamesOf(member));
   const epoch = nextGroupEpoch(context, group.epoch);
   records.push(epochRecord(groupId, epoch, hashOfTopics(topics, context.image())));
+  logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));
   return {

@@ -5,6 +5,7 @@ import { compilePattern, matchForOneTurn } from '../../../text/regex/re2';
 import { nothingToWrite, type Step } from '../context';
 import { nextGroupEpoch } from '../epoch-floor';
 import type { GroupTable } from '../group';
+import { logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { hashOfTopics, sameNames } from '../modern/topics';
 import type { ConsumerGroup } from './group';
 import { epochRecord, patternRecord } from './records';
@@ -123,7 +124,13 @@ function keep(
     ...(found.get(subscribedTopicRegex) ?? []),
   ]);
   const hash = hashOfTopics(names, context.image());
-  if (isNew || hash !== group.topicsHash)
+  if (isNew || hash !== group.topicsHash) {
     records.push(epochRecord(groupId, nextGroupEpoch(context, group.epoch), hash));
+    logRebalance(
+      context,
+      group,
+      isNew ? 'the topics that match a subscribed pattern changed' : TOPICS_CHANGED,
+    );
+  }
   return { records, settled: () => {}, replayed: () => {} };
 }

@@ -4,6 +4,7 @@ import type { BrokerConfig } from '../../../config/broker-config';
 import { listElements } from '../../../config/keys';
 import type { MachineRecord } from '../../../replicated/machine';
 import { logEvent } from '../../../telemetry/events';
+import { counted } from '../../../text/counted';
 import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { assignors } from '../assignors/assignors';
 import { inHashOrder, stringHash } from '../assignors/hash-order';
@@ -81,7 +82,7 @@ export function newTargets(
     context.logger,
     'info',
     { kind: 'group-stable', group: group.groupId, epoch },
-    `Group ${group.groupId}: epoch ${epoch}, assigned by ${name} to ${members.size} members.`,
+    `Group ${group.groupId}: epoch ${epoch}, assigned by ${name} to ${counted(members.size, 'member')}.`,
   );
   return { targets: assigned, records };
 }

@@ -11,5 +11,5 @@ export const timeouts: Readonly<MemberTimeouts<ConsumerGroup, ConsumerMember>> =
     classic?.sessionTimeoutMs ?? groupSetting(context, groupId, 'consumer.session.timeout.ms'),
   revocationTimeoutMs: ({ classic, rebalanceTimeoutMs, state }) =>
     classic === null && state === 'unrevoked' ? rebalanceTimeoutMs : null,
-  removeMember: (table, group, member) => removeMembers(table, group, [member]),
+  removeMember: (table, group, member, cause) => removeMembers(table, group, [member], cause),
 });

@@ -12,7 +12,12 @@ export interface TimeoutPolicy<Group, Member> {
   sessionTimeoutMs(context: GroupContext, groupId: string, member: Member): number;
   /** null: no revocation timeout applies to the member in its current state. */
   revocationTimeoutMs(member: Member): number | null;
-  removeMember(table: GroupTable, group: Group, member: Member): Omit<Change<unknown>, 'response'>;
+  removeMember(
+    table: GroupTable,
+    group: Group,
+    member: Member,
+    cause: string,
+  ): Omit<Change<unknown>, 'response'>;
 }
 
 /** Schedules the member timeouts of one group type. A timeout that expires removes the member from its group. */
@@ -82,7 +87,7 @@ export class MemberTimeouts<Group extends ModernGroup<Member>, Member extends Mo
       `Group ${group.groupId}: member ${memberId} was removed, because ${reason}.`,
     );
     return {
-      ...this.#policy.removeMember(table, group, member),
+      ...this.#policy.removeMember(table, group, member, `${memberId} was removed, because ${reason}`),
       settled: (errorCode) => {
         // The write failed, for example on a full disk. Try again after another session timeout.
         if (errorCode !== ErrorCode.NONE && group.members.has(memberId))

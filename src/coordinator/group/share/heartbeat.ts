@@ -15,6 +15,7 @@ import type { GroupTable } from '../group';
 import { LEAVE_GROUP_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
 import { isFull, knownMember } from '../modern/members';
+import { DATA_REPLACED, logRebalance, TOPICS_CHANGED } from '../modern/rebalance';
 import { heartbeatError } from '../modern/requests';
 import { groupSetting } from '../modern/settings';
 import { isTargetDue } from '../modern/target';
@@ -122,6 +123,11 @@ function stay(
     if (isNewEpoch) {
       epoch = nextGroupEpoch(context, epoch);
       records.push(epochRecord(groupId, epoch, hash));
+      logRebalance(
+        context,
+        group,
+        rebalanceCause(context, group, before, profile, hash !== group.topicsHash),
+      );
     }
   }
   const target = reconcileTargetOf(context, group, profile, epoch, nowMs);
@@ -161,6 +167,20 @@ function stay(
       if (toBegin !== null) kept.waitForStates(nowMs);
     },
   };
+}
+
+function rebalanceCause(
+  context: GroupContext,
+  group: ShareGroup,
+  before: ShareMember,
+  { memberId, subscribedTopicNames }: ShareMember,
+  haveTopicsChanged: boolean,
+): string {
+  if (!group.members.has(memberId)) return `${memberId} joined`;
+  if (isBelowFloor(context, group.epoch)) return DATA_REPLACED;
+  if (!sameNames(before.subscribedTopicNames, subscribedTopicNames))
+    return `the subscription of ${memberId} changed`;
+  return haveTopicsChanged ? TOPICS_CHANGED : 'the state of new partitions was initialized';
 }
 
 /** Not yet in the table if records will create it. */

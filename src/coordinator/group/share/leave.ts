@@ -1,5 +1,6 @@
 import type { Change, GroupContext } from '../context';
 import { nextGroupEpoch } from '../epoch-floor';
+import { logRebalance } from '../modern/rebalance';
 import { hashOfTopics } from '../modern/topics';
 import type { ShareGroup } from './group';
 import type { ShareMember } from './member';
@@ -10,6 +11,7 @@ export function removeMember(
   context: GroupContext,
   group: ShareGroup,
   { memberId }: ShareMember,
+  cause = `${memberId} left`,
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
   const left = [...group.members.values()].filter((member) => member.memberId !== memberId);
@@ -19,6 +21,7 @@ export function removeMember(
     context.image(),
   );
   const records = [...memberTombstones(groupId, memberId), epochRecord(groupId, epoch, hash)];
+  logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.
   if (left.length === 0) records.push(targetEpochRecord(groupId, epoch, 0));
   return { records, replayed: () => group.deadlines.remove(context, memberId) };

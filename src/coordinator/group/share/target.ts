@@ -2,6 +2,7 @@
 
 import type { MachineRecord } from '../../../replicated/machine';
 import { logEvent } from '../../../telemetry/events';
+import { counted } from '../../../text/counted';
 import { type Assignment, sameAssignment } from '../assignors/assignment';
 import { inCopiedOrder, stringHash } from '../assignors/hash-order';
 import { assignSimply } from '../assignors/simple';
@@ -63,7 +64,7 @@ export function newTargets(
     context.logger,
     'info',
     { kind: 'group-stable', group: group.groupId, epoch },
-    `Group ${group.groupId}: epoch ${epoch}, assigned to ${members.size} members.`,
+    `Group ${group.groupId}: epoch ${epoch}, assigned to ${counted(members.size, 'member')}.`,
   );
   return { targets: assigned, records };
 }

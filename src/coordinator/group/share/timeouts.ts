@@ -9,5 +9,5 @@ export const timeouts: Readonly<MemberTimeouts<ShareGroup, ShareMember>> = new M
   unit: 'partitions',
   sessionTimeoutMs: (context, groupId) => groupSetting(context, groupId, 'share.session.timeout.ms'),
   revocationTimeoutMs: () => null,
-  removeMember: ({ context }, group, member) => removeMember(context, group, member),
+  removeMember: ({ context }, group, member, cause) => removeMember(context, group, member, cause),
 });

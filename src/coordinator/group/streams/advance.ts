@@ -10,6 +10,7 @@ import type { GroupContext } from '../context';
 import { aboveFloor, isBelowFloor, nextGroupEpoch } from '../epoch-floor';
 import { GroupError } from '../modern/group-error';
 import { membersWith } from '../modern/members';
+import { DATA_REPLACED, logRebalance } from '../modern/rebalance';
 import { isReconciled } from '../modern/reconciling-group';
 import { isTargetDue } from '../modern/target';
 import { hashOfTopics } from '../modern/topics';
@@ -80,9 +81,10 @@ export function advance(
 
   const configs = assignmentConfigs(context, groupId);
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
+  // A static member that comes back from another address keeps its tasks.
+  const hasMemberChanged = request.instanceId === null ? hasChanged : !sameForTasks(before, changed);
   const mustAssign =
-    // A static member that comes back from another address keeps its tasks.
-    (request.instanceId === null ? hasChanged : !sameForTasks(before, changed)) ||
+    hasMemberChanged ||
     isBelowFloor(context, stored.epoch) ||
     topicsHash !== stored.topicsHash ||
     validatedTopologyEpoch !== stored.validatedTopologyEpoch ||
@@ -91,6 +93,7 @@ export function advance(
   if (mustAssign) {
     const next = { ...stored, epoch, topicsHash, validatedTopologyEpoch, assignmentConfigs: configs };
     records.push(epochRecord(groupId, next));
+    logRebalance(context, group, rebalanceCause(context, group, hasMemberChanged ? changed : null, next));
   }
 
   let target: TargetTasks = group.targetOf(changed);
@@ -133,6 +136,27 @@ export function advance(
   if (hasMoved) records.push(currentRecord(groupId, member));
   if (configured.topology.trouble !== null) status.push(configured.topology.trouble);
   return { member, records, hasMoved, configured, offsets, configs, status };
+}
+
+/** @param member  The member whose heartbeat changed its metadata, if any. */
+function rebalanceCause(
+  context: GroupContext,
+  group: StreamsGroup,
+  member: StreamsMember | null,
+  next: StreamsGroup['stored'],
+): string {
+  const { stored } = group;
+  if (member !== null) {
+    const { instanceId, memberId } = member;
+    const isKnown = group.members.has(memberId) || group.memberOf(instanceId) !== undefined;
+    return isKnown ? `the metadata of ${memberId} changed` : `${memberId} joined`;
+  }
+  if (isBelowFloor(context, stored.epoch)) return DATA_REPLACED;
+  if (next.topicsHash !== stored.topicsHash)
+    return 'a topic of the topology was created, deleted or got more partitions';
+  return next.validatedTopologyEpoch !== stored.validatedTopologyEpoch
+    ? 'the topology became valid or invalid'
+    : 'the settings for standby tasks changed';
 }
 
 const delayed = (reason: string): StatusDetail => ({

@@ -8,6 +8,7 @@ import { LEAVE_GROUP_STATIC_EPOCH } from '../modern/epochs';
 import { GroupError } from '../modern/group-error';
 import { knownMember } from '../modern/members';
 import { withZeroEpochs } from '../modern/owned';
+import { logRebalance } from '../modern/rebalance';
 import type { StreamsGroup } from './group';
 import type { StreamsMember } from './member';
 import { currentRecord, epochRecord, memberTombstones, targetEpochRecord } from './records';
@@ -19,6 +20,7 @@ export function removeMember(
   { context }: GroupTable,
   group: StreamsGroup,
   { memberId }: StreamsMember,
+  cause = `${memberId} left`,
 ): Omit<Change<unknown>, 'response'> {
   const { groupId } = group;
   const epoch = nextGroupEpoch(context, group.stored.epoch);
@@ -26,6 +28,7 @@ export function removeMember(
     ...memberTombstones(groupId, memberId),
     epochRecord(groupId, { ...group.stored, epoch }),
   ];
+  logRebalance(context, group, cause);
   // No member is left whose heartbeat could trigger a new target assignment.
   if (group.memberCount === 1) records.push(targetEpochRecord(groupId, epoch, 0));
   return { records, replayed: () => group.deadlines.remove(context, memberId) };

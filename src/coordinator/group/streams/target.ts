@@ -6,6 +6,7 @@ import { listElements } from '../../../config/keys';
 import { configsOf } from '../../../metadata/image';
 import type { MachineRecord } from '../../../replicated/machine';
 import { logEvent } from '../../../telemetry/events';
+import { counted } from '../../../text/counted';
 import type { GroupContext } from '../context';
 import { groupSetting } from '../modern/settings';
 import { changedTargets, inAssignorOrder } from '../modern/target';
@@ -83,7 +84,7 @@ export function newTargets(
     context.logger,
     'info',
     { kind: 'group-stable', group: groupId, epoch },
-    `Group ${groupId}: epoch ${epoch}, assigned by ${ASSIGNOR} to ${members.size} members.`,
+    `Group ${groupId}: epoch ${epoch}, assigned by ${ASSIGNOR} to ${counted(members.size, 'member')}.`,
   );
   return { targets, records };
 }
