@@ -1,4 +1,5 @@
 /** What each client connection has sent and fetched. The request path only increments fields here. */
+import { ErrorCode } from '../../protocol';
 
 /** Bytes of record batches between one connection and one topic. */
 export class TopicTraffic {
@@ -53,6 +54,8 @@ export class ClientActivity {
   }
 
   failed(apiKey: number, errorCode: number): void {
+    // These are ordinary steps of the classic group protocol.
+    if (errorCode === ErrorCode.MEMBER_ID_REQUIRED || errorCode === ErrorCode.REBALANCE_IN_PROGRESS) return;
     this.errors ??= new Map();
     const errors = this.errors.get(apiKey) ?? { count: 0, lastErrorCode: 0 };
     errors.count++;

@@ -79,7 +79,7 @@ const MERGED: readonly EventKind[] = [
   'connection-closed',
   'broker',
 ];
-const FAILURES: readonly EventKind[] = ['records-rejected', 'access-denied'];
+const FAILURES: readonly EventKind[] = ['records-rejected', 'access-denied', 'authentication-failed'];
 
 interface Entry {
   readonly event: BrokerEvent;
@@ -108,7 +108,8 @@ export class EventLog {
     this.#rings.set(ringName, ring);
     const { entries } = ring;
     const sequence = this.#sequence++;
-    const description = `${message}\0${names}`;
+    // A client that tries again comes from another port.
+    const description = `${kind === 'connection-closed' ? message.replace(/:\d+: /, ': ') : message}\0${names}`;
     const key = MERGED.includes(kind) ? description : sequence;
     const earlier = entries.get(key);
     const event: BrokerEvent = {

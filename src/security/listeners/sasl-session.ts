@@ -87,7 +87,8 @@ export class SaslSession implements ClientSession, SaslDialogue {
     if (this.#state === 'open')
       return { reason: `the session of ${principalText(this.principal)} has expired` };
     const errorCode = this.#state === 'exchange' ? ErrorCode.ILLEGAL_SASL_STATE : undefined;
-    return { reason: `a request with API key ${apiKey} before authentication`, errorCode };
+    const advice = errorCode === undefined ? "; check that the client's security.protocol has SASL" : '';
+    return { reason: `a request with API key ${apiKey} before authentication${advice}`, errorCode };
   }
 
   get #isOver(): boolean {

@@ -1,4 +1,5 @@
-import { ClientActivities } from '../../../src/telemetry/client-activity';
+import { ErrorCode } from '../../../protocol';
+import { ClientActivities, ClientActivity } from '../../../src/telemetry/client-activity';
 import { EventLog, logEvent } from '../../../src/telemetry/events';
 import { LogLevels } from '../../../src/telemetry/levels';
 import type { Logger } from '../../../src/telemetry/logger';
@@ -33,6 +34,16 @@ test('repeated failures are merged, and repeated steps of a timeline are not', (
     events.add('info', { kind: 'records-rejected', topic: 't' }, 'rejected');
   }
   expect(messagesOf(events)).toEqual(['2 rejected', '1 joined', '1 joined']);
+});
+
+test('the retries of a client are merged although their ports differ, and the steps of a rebalance are no errors', () => {
+  const events = new EventLog(1, () => 0);
+  for (const port of [1, 2]) events.add('warn', { kind: 'connection-closed' }, `from ::1:${port}: no SASL`);
+  expect(messagesOf(events)).toEqual(['2 from ::1:2: no SASL']);
+  const activity = new ClientActivity(new ClientActivities(), 0);
+  activity.failed(11, ErrorCode.MEMBER_ID_REQUIRED);
+  activity.failed(11, ErrorCode.UNKNOWN_MEMBER_ID);
+  expect(activity.errors?.get(11)?.count).toBe(1);
 });
 
 test('a flood of one kind is bounded in count and size, and displaces no other kind', () => {
