@@ -55,8 +55,8 @@ const COMMANDS = {
     console: {
       file: 'tests/bench/console.ts',
       build: true,
-      options: '--records N --rounds N',
-      about: "the console's first page and search; their effect on producers",
+      options: '--only WORD,WORD --records N --items N --rounds N',
+      about: "the console's first page, search and lists; their effect on producers",
     },
     import: {
       file: 'tests/bench/import.ts',

@@ -46,7 +46,7 @@ export const brokerCases: readonly Case[] = [
         ['topics/private?record=private:0:0', 'No permission'],
         ['search?q=secret', 'No record matches'],
         ['clients', 'No permission'],
-        ['topics', 'No topics yet'],
+        ['topics', 'No topics that you may see'],
       ] as const) {
         await tab.visit(path);
         await tab.sees('main', text);
@@ -96,6 +96,12 @@ export const brokerCases: readonly Case[] = [
       await tab.click('Save snapshot');
       await tab.enter('Name', 'one');
       await tab.sees(tab.rows('Snapshots'), 'one');
+      await tab.visit('topics/kept');
+      await tab.click('Produce');
+      await tab.fill('Value', 'later');
+      await tab.click('Send');
+      await tab.sees(tab.rows(), /later.*saved/);
+      await tab.visit('tests');
       await tab.click('+1h');
       await tab.sees('.toast', 'pyralog test advance 1h');
       await tab.click('Inject fault');
@@ -109,6 +115,9 @@ export const brokerCases: readonly Case[] = [
       await tab.click('Restore');
       await tab.sees('.toast', 'Restored one');
       await tab.counts(tab.page.locator('main > .notice'), 0);
+      await tab.visit('topics/kept');
+      await tab.sees(tab.rows(), 'saved');
+      await tab.counts(tab.rows(), 1);
       await broker.process.stop();
     },
   },

@@ -67,8 +67,8 @@ export class Tab {
     readonly url: string,
   ) {}
 
-  static async open(browser: Browser, url: string): Promise<Tab> {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 700 }, timezoneId: 'UTC' });
+  static async open(browser: Browser, url: string, timezoneId = 'UTC'): Promise<Tab> {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 700 }, timezoneId });
     const tab = new Tab(page, url);
     page.setDefaultTimeout(WAIT_TIMEOUT_MS);
     page.on('pageerror', (error) => tab.incidents.push(error.stack ?? error.message));

@@ -3,8 +3,8 @@ import type { ConsoleBroker, Tab } from './browser';
 export interface Context {
   /** The shop's broker, which all cases share, and a new tab for it. */
   shop(): Promise<{ broker: ConsoleBroker; tab: Tab }>;
-  /** A new tab for another broker. */
-  open(url: string): Promise<Tab>;
+  /** A new tab for another broker, or in another time zone than UTC. */
+  open(url: string, timezoneId?: string): Promise<Tab>;
 }
 
 export interface Case {

@@ -1,5 +1,6 @@
 /** Browsing, searching and writing records. Most cases are faults that users of other Kafka UIs have reported. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { waitUntil } from '../../tests/support/wait';
 import type { Case } from './case';
@@ -91,12 +92,17 @@ export const recordCases: readonly Case[] = [
       await hide(false);
       await tab.sees(tab.rows().first(), 'third');
       await tab.counts(tab.rows(), 3);
+      await tab.enter('Search this topic', 'fourth');
+      await tab.sees('.status', '0 found', 'Searched everything');
+      await hide(true);
+      await send('fourth');
+      await hide(false);
+      await tab.sees(tab.rows(), 'fourth');
       await producer.disconnect();
     },
   },
   {
     name: 'records: markers give no empty page and no lag, and appear on request',
-    isSlow: true,
     seed: [{ topic: 'marked' }, { group: 'marked', topic: 'marked', partition: 0, offset: 1 }],
     async run({ shop }) {
       const { tab, broker } = await shop();
@@ -111,6 +117,8 @@ export const recordCases: readonly Case[] = [
         await transaction[outcome]();
       }
       await producer.disconnect();
+      await tab.visit('groups?q=marked');
+      await tab.sees(tab.rows('Groups'), /marked 0 0 0 s/);
       await tab.visit('groups/marked');
       await tab.sees('main', 'Only transaction markers', 'up to date');
       await tab.visit('topics/marked');
@@ -118,6 +126,90 @@ export const recordCases: readonly Case[] = [
       await tab.counts(tab.rows(), 1);
       await tab.page.getByLabel('Aborted').check();
       await tab.sees(tab.rows(), 'abort marker', 'aborted to-abort');
+    },
+  },
+  {
+    name: 'records: live rows of a transaction follow its outcome',
+    isSlow: true,
+    seed: [{ topic: 'pending' }],
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const producer = broker.client('pending').producer({ ...producerOptions, transactionalId: 'pending' });
+      await producer.connect();
+      await tab.visit('topics/pending');
+      for (const outcome of ['commit', 'abort'] as const) {
+        const transaction = await producer.transaction();
+        await transaction.send({ topic: 'pending', messages: [{ value: `to-${outcome}` }] });
+        await tab.sees(tab.rows(), `open transaction to-${outcome}`);
+        await transaction[outcome]();
+        await tab.counts(tab.page.getByText('open transaction'), 0);
+        await tab.counts(tab.rows(), 1);
+      }
+      await tab.sees(tab.rows(), 'to-commit');
+      await producer.disconnect();
+    },
+  },
+  {
+    name: 'records: an open topic appears when it is created, and starts over when it is replaced',
+    isSlow: true,
+    async run({ shop }) {
+      const { tab, broker } = await shop();
+      const run = (input: string, ...args: string[]) =>
+        execFileSync(process.execPath, ['dist/pyralog.js', ...args, '-b', broker.address], { input });
+      await tab.visit('topics/reborn');
+      await tab.sees('.failed', 'Not found');
+      run('old-0\nold-1', 'produce', 'reborn');
+      await tab.sees(tab.rows(), 'old-1');
+      run('', 'topic', 'delete', 'reborn');
+      run('new-0\nnew-1\nnew-2', 'produce', 'reborn');
+      await tab.sees(tab.rows(), /new-2.*new-1.*new-0/);
+      await tab.counts(tab.rows(), 3);
+    },
+  },
+  {
+    name: 'records: binary numbers are decoded, a closed dialog keeps its draft, and its command writes the same record',
+    isSlow: true,
+    seed: [{ topic: 'counts', keyBase64: 'AAAAKg==', value: '{"name":"M\\u00fcller"}' }],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/counts?q=key:42&record=counts:0:0');
+      await tab.sees(tab.rows(), '42 0x0000002a', 'Müller');
+      await tab.sees('.panel', 'As an int: 42');
+      await tab.visit('topics/counts');
+      await tab.click('Produce');
+      await tab.fill('Value', `{"it's": 1,}`);
+      await tab.page.keyboard.press('Escape');
+      await tab.counts(tab.page.locator('dialog'), 0);
+      await tab.click('Produce');
+      await tab.sees('dialog', 'not valid JSON');
+      await tab.click('Send');
+      const command = await tab.page.locator('.toast code').textContent();
+      execFileSync('sh', ['-c', `pyralog() { "$0" dist/pyralog.js "$@"; }; ${command}`, process.execPath]);
+      await tab.counts(tab.rows().filter({ hasText: `{"it's": 1,}` }), 2);
+    },
+  },
+  {
+    name: 'records: a position is read as on the command line, and a time in the zone of the browser',
+    isSlow: true,
+    seed: [
+      { topic: 'hours', configs: { 'retention.ms': -1 } },
+      ...numbered('hours', 24, (at) => ({ key: 'k', timestamp: Date.UTC(2026, 4, 1, at) })),
+      { topic: 'hours', key: 'k', value: 'late', timestamp: Date.UTC(2026, 3, 1) },
+    ],
+    async run({ shop, open }) {
+      const tab = await open((await shop()).broker.url, 'Asia/Tokyo');
+      await tab.visit('topics/hours');
+      for (const [position, first] of [
+        ['2026-05-01 12:00:00', '2026-05-01 12:00:00 0 3 k record-3.'],
+        ['-2', 'record-23.'],
+      ] as const) {
+        await tab.page.getByLabel('Position').fill(position);
+        await tab.page.keyboard.press('Enter');
+        await tab.sees(tab.rows().first(), first);
+      }
+      await tab.counts(tab.rows(), 2);
+      await tab.visit('topics/hours/history?of=hours:0:0');
+      await tab.sees(tab.rows().first(), 'late');
     },
   },
   {
@@ -157,6 +249,8 @@ export const recordCases: readonly Case[] = [
       await tab.sees('.status', '100 found', /Paused at \d+%/);
       await tab.click('Continue search');
       await tab.sees('.status', '150 found', 'Searched everything');
+      await tab.enter('Search records', 'size:7');
+      await tab.sees('.empty', 'No record matches', 'for a field, write value.size:7');
       await tab.enter('Search records', '/(/');
       await tab.sees('.failed', 'Invalid request');
     },
@@ -205,7 +299,7 @@ export const recordCases: readonly Case[] = [
     },
   },
   {
-    name: 'records: an edited Avro record is encoded with its schema',
+    name: 'records: edited Avro and Protobuf records are encoded with their schemas',
     isSlow: true,
     async run({ shop }) {
       const { tab } = await shop();
@@ -219,6 +313,14 @@ export const recordCases: readonly Case[] = [
       await tab.sees('.toast', 'Wrote offset 30');
       await tab.visit('topics/payments?record=payments:0:30');
       await tab.sees('.panel', 'Avro', '9007199254740995', '0.99');
+      await tab.visit('topics/shipments?record=shipments:0:0');
+      await tab.sees('.panel', 'Protobuf Shipment');
+      await tab.click('Edit and resend');
+      await tab.fill('Value', '{"carrier": "UPS"}');
+      await tab.enter('Message', 'Parcel');
+      await tab.sees('dialog [role=alert]', 'expected one of Shipment');
+      await tab.enter('Message', 'Shipment');
+      await tab.sees('.toast', 'Wrote offset 12');
     },
   },
   {
@@ -241,7 +343,7 @@ export const recordCases: readonly Case[] = [
     async run({ shop }) {
       const { tab } = await shop();
       await tab.visit('topics/cdc');
-      await tab.sees(tab.rows().first(), 'update public.orders id=7');
+      await tab.sees(tab.rows().first(), 'update public.orders id=7', '"new" → "paid"');
       await tab.rows().first().click();
       await tab.sees('.panel', 'state "new" "paid"', 'compared with the previous record');
       await tab.page.getByRole('link', { name: 'History of this key' }).click();

@@ -30,7 +30,8 @@ async function main(): Promise<void> {
   };
   for (const { name, run } of cases) {
     const tabs: Tab[] = [];
-    const open = async (url: string) => tabs[tabs.push(await Tab.open(browser, url)) - 1]!;
+    const open = async (url: string, timezoneId?: string) =>
+      tabs[tabs.push(await Tab.open(browser, url, timezoneId)) - 1]!;
     await report.case(name, async () => {
       await run({
         open,

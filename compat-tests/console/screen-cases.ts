@@ -83,7 +83,7 @@ export const screenCases: readonly Case[] = [
       await tab.sees('.toast', 'pyralog topic create fresh');
       await tab.visit('topics/fresh/settings');
       await tab.click('Edit retention.ms');
-      await tab.enter('Value', '7200000');
+      await tab.enter('Value', '2h');
       await tab.sees(tab.rows('Set for this topic'), 'retention.ms 7200000 2 h');
       await tab.visit('topics/fresh/partitions');
       await tab.click('Add partitions');
@@ -107,8 +107,10 @@ export const screenCases: readonly Case[] = [
       await tab.click('Reset offsets');
       await tab.page.locator('dialog .notice.warning').waitFor();
       assert.ok(await tab.page.locator('dialog [type=submit]').isDisabled());
+      await tab.visit('groups?q=analytics');
+      await tab.sees(tab.rows('Groups'), /orders 0 [\d,]+ \d+ min/);
       await tab.visit('groups/analytics');
-      await tab.sees(tab.rows('Partitions').first(), /orders 0 40 \d+ \d+ min/);
+      await tab.sees(tab.rows('Partitions').first(), /orders 0 40 \d+ \d+ \d+ min/);
       await tab.click('Reset offsets');
       await tab.sees('dialog', 'rereads 40', 'pyralog group seek analytics');
       await tab.click('Reset');
@@ -119,8 +121,7 @@ export const screenCases: readonly Case[] = [
     },
   },
   {
-    name: 'groups: consumer, share and streams groups show their members',
-    isSlow: true,
+    name: 'groups: consumer, share and streams groups show their members and causes',
     async run({ shop }) {
       const { tab, broker } = await shop();
       const cluster = new Cluster({
@@ -153,20 +154,26 @@ export const screenCases: readonly Case[] = [
         await tab.sees(tab.rows('Groups'), new RegExp(`a-${type} (?!Dead|Empty)\\w+ ${type}`));
       for (const type of ['consumer', 'share', 'streams']) {
         await tab.visit(`groups/a-${type}`);
-        await tab.sees('main', `a-${type}`, 'Members 1', 'modern');
+        await tab.sees('main', `a-${type}`, 'Members 1', 'modern', 'Behind unknown', 'member-1 joined');
       }
     },
   },
   {
     name: 'clients, schemas and overview: writers, a rejected record, a difference, an open transaction',
     async run({ shop }) {
-      const { tab } = await shop();
+      const { tab, broker } = await shop();
       await tab.visit('topics/orders/clients');
       await tab.sees(tab.rows('Writers'), 'checkout');
       await tab.sees(tab.rows('Readers'), 'shipping-1');
       await tab.visit('clients?q=mailer');
       await tab.rows('Clients').click();
-      await tab.sees('.panel', 'MESSAGE_TOO_LARGE', 'Records rejected', /2,?048/);
+      await tab.sees(
+        '.panel',
+        'MESSAGE_TOO_LARGE',
+        'Records rejected',
+        /2,?048/,
+        `Told to use ${broker.address}`,
+      );
       await tab.page.keyboard.press('Control+k');
       await tab.fill('Name', 'payments-v');
       await tab.sees('dialog [aria-current]', 'payments-value');
@@ -181,6 +188,11 @@ export const screenCases: readonly Case[] = [
     name: 'markup and bidirectional characters appear as text in every field',
     seed: [
       { topic: 'markup', key: MARKUP, value: { [MARKUP]: MARKUP }, headers: { [MARKUP]: MARKUP } },
+      {
+        topic: 'markup-changes',
+        key: MARKUP,
+        value: { op: 'c', source: { table: MARKUP }, after: { [MARKUP]: MARKUP } },
+      },
       { group: MARKUP, topic: 'markup', partition: 0, offset: 0 },
       { subject: MARKUP, schema: { type: 'enum', name: 'E', symbols: ['A'], doc: MARKUP } },
     ],
@@ -190,6 +202,10 @@ export const screenCases: readonly Case[] = [
       await producer.connect();
       const transaction = await producer.transaction();
       await transaction.send({ topic: 'markup', messages: [{ value: MARKUP }] });
+      const rejected = broker.client(MARKUP).producer(producerOptions);
+      await rejected.connect();
+      await assert.rejects(rejected.send({ topic: 'emails', messages: [{ value: 'x'.repeat(5000) }] }));
+      await rejected.disconnect();
       const name = encodeURIComponent(MARKUP);
       const places = [
         [
@@ -206,6 +222,9 @@ export const screenCases: readonly Case[] = [
         ['schemas', '.table'],
         [`schemas/${name}`, 'h1', '.diff'],
         ['clients?q=img', '.table'],
+        [`clients?client=${name},User:ANONYMOUS,127.0.0.1`, '.panel h2'],
+        ['events?kind=records-rejected', '.timeline'],
+        ['topics/markup-changes?record=markup-changes:0:0', '.table', '[aria-label=Change]'],
         ['overview', '[aria-label="Open transactions"]'],
       ];
       for (const [path, ...selectors] of places) {

@@ -1,6 +1,6 @@
 /**
- * Takes screenshots of every screen of the console, with the data of a small shop, and renews docs/console.png.
- * `--out` names the folder for the others.
+ * Takes screenshots of every screen of the console, wide and light as well as narrow and dark, with the data
+ * of a small shop, and renews docs/console.png. `--out` names the folder for the others.
  */
 import { copyFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -14,6 +14,7 @@ import { startClients, startShop } from './shop';
 /** The name of each picture, its path, and the button to click there. */
 const SCREENS: readonly (readonly [string, string, string?])[] = [
   ['topics', 'topics'],
+  ['record', 'topics/orders?record=orders:0:100'],
   ['fields', 'topics/orders?view=fields'],
   ['changes', 'topics/shop.public.customers?record=shop.public.customers:0:36'],
   ['resend', 'topics/orders?record=orders:0:100', 'Edit and resend'],
@@ -23,8 +24,10 @@ const SCREENS: readonly (readonly [string, string, string?])[] = [
   ['topic-events', 'topics/emails/events'],
   ['settings', 'topics/orders/settings'],
   ['search', 'search?q=value.total>200'],
+  ['no-match', 'search?q=status:paid'],
   ['groups', 'groups'],
   ['group', 'groups/shipping'],
+  ['group-lag', 'groups/analytics'],
   ['reset', 'groups/analytics', 'Reset offsets'],
   ['schemas', 'schemas'],
   ['subject', 'schemas/payments-value'],
@@ -62,16 +65,17 @@ async function main(): Promise<void> {
       () => void clients.sell(Math.round(6 + 4 * Math.sin(Date.now() / 3000))),
       250,
     );
-    for (const [at, [name, path, button]] of SCREENS.entries()) {
-      await page.emulateMedia({ colorScheme: at % 3 === 2 ? 'dark' : 'light' });
+    for (const [name, path, button] of SCREENS) {
       await tab.visit(path);
       if (button !== undefined) await tab.click(button);
       await capture(tab, join(out, `${name}.png`));
+      await page.emulateMedia({ colorScheme: 'dark' });
+      await page.setViewportSize({ width: 800, height: 700 });
+      await capture(tab, join(out, `${name}-dark-800.png`));
+      await page.emulateMedia({ colorScheme: 'light' });
+      await page.setViewportSize({ width: 1280, height: 700 });
     }
     clearInterval(traffic);
-    await page.setViewportSize({ width: 800, height: 700 });
-    await tab.visit('topics/orders?record=orders:0:100');
-    await capture(tab, join(out, 'narrow.png'));
     await clients.stop();
     console.log([`Wrote docs/console.png and ${out}`, ...tab.incidents].join('\n'));
   } finally {

@@ -23,7 +23,7 @@ export function recordJson(record: PrintedRecord): string {
   return `{${printableJson(json.join(','))}}\n`;
 }
 
-function bytesJson(name: string, bytes: Buffer | null): Record<string, string | null> {
+export function bytesJson(name: string, bytes: Buffer | null): Record<string, string | null> {
   if (bytes === null) return { [name]: null };
   const text = bytes.toString('utf8');
   const isText = !text.includes('\ufffd') || Buffer.from(text).equals(bytes);

@@ -17,38 +17,50 @@ export interface Gathered<Report> {
   readonly missingBrokers: number[];
 }
 
+/** undefined if the broker does not respond, or does not know this report. */
+export async function requestReport<Name extends keyof Reports>(
+  cluster: Cluster,
+  nodeId: number,
+  name: Name,
+  query: Reports[Name]['query'],
+): Promise<Reports[Name]['report'] | undefined> {
+  const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
+  try {
+    const connection = await cluster.broker(nodeId);
+    const { report } = await connection.send(exchange, {
+      includeClusterAuthorizedOperations: false,
+      reportQuery,
+    });
+    return report ? JSON.parse(report.toString()) : undefined;
+  } catch (error) {
+    if (error instanceof BrokerConnectionError) return undefined;
+    throw error;
+  }
+}
+
 export async function gatherReports<Name extends keyof Reports>(
   cluster: Cluster,
   name: Name,
   query: Reports[Name]['query'],
 ): Promise<Gathered<Reports[Name]['report']>> {
-  const reportQuery = Buffer.from(JSON.stringify({ ...query, name }));
-  const request = async (nodeId: number): Promise<Buffer | null> => {
-    try {
-      const connection = await cluster.broker(nodeId);
-      return (await connection.send(exchange, { includeClusterAuthorizedOperations: false, reportQuery }))
-        .report;
-    } catch (error) {
-      if (error instanceof BrokerConnectionError) return null;
-      throw error;
-    }
-  };
   const nodeIds = (await cluster.describe([])).brokers
     .map(({ id }) => id)
     .sort((left, right) => left - right);
   let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<null>((resolve) => {
+  const timeout = new Promise<undefined>((resolve) => {
     // A single broker has no others whose reports would wait for it.
-    if (nodeIds.length > 1) timer = setTimeout(resolve, REPORT_TIMEOUT_MS, null);
+    if (nodeIds.length > 1) timer = setTimeout(resolve, REPORT_TIMEOUT_MS, undefined);
   });
-  const texts = await Promise.all(nodeIds.map((nodeId) => Promise.race([request(nodeId), timeout]))).finally(
-    () => clearTimeout(timer),
-  );
+  const all = await Promise.all(
+    nodeIds.map((nodeId) => Promise.race([requestReport(cluster, nodeId, name, query), timeout])),
+  ).finally(() => clearTimeout(timer));
   return {
     reports: new Map(
-      nodeIds.flatMap((nodeId, at) => (texts[at] ? [[nodeId, JSON.parse(`${texts[at]}`)]] : [])),
+      nodeIds.flatMap((nodeId, at) =>
+        all[at] === undefined ? [] : [[nodeId, all[at] as Reports[Name]['report']]],
+      ),
     ),
-    missingBrokers: nodeIds.filter((_, at) => !texts[at]),
+    missingBrokers: nodeIds.filter((_, at) => all[at] === undefined),
   };
 }
 

@@ -177,7 +177,7 @@ function Console() {
   return (
     <div class="console">
       <Sidebar />
-      <main>
+      <main class={error ? 'offline' : ''}>
         {error && <Notice tone="bad">{error.message} What you see may be out of date. Reconnecting…</Notice>}
         <TestBanner />
         <View key={route.value.path.slice(0, 2).join('/')} />

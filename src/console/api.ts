@@ -38,7 +38,10 @@ export interface Calls {
 
   records: Call<RecordsRequest, RecordPage>;
   record: Call<RecordAddress, RecordDetail>;
-  produce: Call<ProduceRequest, Change & { records: RecordAddress[] }>;
+  /** What has become of records whose transactions were open, in the same order. At most 5,000. */
+  outcomes: Call<{ records: OpenRecord[] }, { outcomes: Outcome[] }>;
+  /** `records` has the first 1,000 of `count`. */
+  produce: Call<ProduceRequest, Change & { count: number; records: RecordAddress[] }>;
 
   groups: Call<Empty, { groups: GroupSummary[] } & Gathered>;
   group: Call<{ group: string }, GroupDetail>;
@@ -59,7 +62,10 @@ export interface Calls {
 }
 
 export interface Streams {
-  /** Records from `cursor` on, oldest first, as they arrive. An idle stream sends an empty line every few seconds. */
+  /**
+   * Records from `cursor` on, oldest first, as they arrive. An idle stream sends an empty line every few seconds.
+   * Fails with `conflict` if the topic was replaced.
+   */
   tail: Stream<TailRequest, TailLine>;
   search: Stream<SearchRequest, SearchLine>;
   /** The records of one key, newest first: a search that starts in the key's partition, with complete `change`s. */
@@ -119,9 +125,13 @@ export interface Session {
   needsLogin: boolean;
   /** Such as `User:ANONYMOUS`; null until the user has logged in. */
   principal: string | null;
+  /** ACLs may hide topics, groups and events from the principal. */
+  isRestricted: boolean;
   hasSchemas: boolean;
   /** null without --test-controls, or if this browser may not use them. */
   tests: TestState | null;
+  /** For the banner, which every user sees. null without --test-controls. */
+  testEffects: { isFrozen: boolean; movedMs: number; activeFaults: number } | null;
 }
 
 export interface TestState {
@@ -149,16 +159,27 @@ export interface Payload {
   isTruncated: boolean;
   sizeBytes: number;
   schemaId?: number;
+  /** The full name of a Protobuf message. */
+  message?: string;
   /** Why a payload with a schema id was not decoded. */
   problem?: string;
   /** The stored bytes. Only in `record`, and only up to 1 MiB. */
   base64?: string;
 }
 
+/** `record`: committed. */
+export type Outcome = 'record' | 'open' | 'aborted';
+
+export interface OpenRecord extends RecordAddress {
+  producerId: number;
+}
+
 export interface RecordRow extends RecordAddress {
   timestampMs: number;
   /** `aborted`, `commit` and `abort` appear only with `showHidden`. `open`: its transaction has not ended. */
-  kind: 'record' | 'open' | 'aborted' | 'commit' | 'abort';
+  kind: Outcome | 'commit' | 'abort';
+  /** Only if `open`, for `outcomes`. */
+  producerId?: number;
   key: Payload | null;
   value: Payload | null;
   /** In lists the first 20, with values of up to 200 characters. */
@@ -188,7 +209,7 @@ export interface DataChange {
   table: string;
   /** Such as `id=7`. */
   key: string;
-  /** `previous-record`: the event has no `before`, so the key's previous record was used (`record` and `history`). */
+  /** `previous-record`: the event has no `before`, or only its key, so the key's previous record was used. */
   comparedWith: 'before' | 'previous-record' | 'nothing';
   /** Values are JSON, with decimals and dates decoded; null if that side is unknown. Lists have 8 fields at most. */
   fields: { name: string; before: string | null; after: string | null; isChanged: boolean }[];
@@ -245,7 +266,7 @@ export interface SearchRequest {
    * Terms that must all match: `word`, `"two words"` and `/regex/` anywhere; `key:7` (equal), `key~7` (contains),
    * `key:/regex/`, and the same for `value`, `header.NAME`, `key.PATH` and `value.PATH`; `>`, `>=`, `<`, `<=` for paths,
    * `offset`, `partition` and `time`; `value:null`; `-term` negates. Values and path segments may be JSON strings:
-   * `value."a b".0:"x y"`.
+   * `value."a b".0:"x y"`. docs/console.md has the rest.
    */
   query: string;
   /** Empty: every topic that the user may read, except internal ones. */
@@ -262,6 +283,10 @@ export interface SearchRequest {
 export interface SearchLine {
   records: RecordRow[];
   progress: SearchProgress;
+  /** In the first line of a search of one topic: where the search began, for `tail`. */
+  tailCursor?: string;
+  /** In the first line of a search: how each term was read. */
+  meanings?: string[];
 }
 
 export interface SearchProgress {
@@ -270,9 +295,11 @@ export interface SearchProgress {
   scannedRecords: number;
   /** From 0 to 1, by offsets, including earlier requests of the same search. */
   fraction: number;
-  /** `limit` and `budget` (of bytes) can be continued with `next`. */
   end?: 'done' | 'limit' | 'budget';
+  /** Continues after this line. In the last line unless it is `done`, and in a few others each second. */
   next?: string;
+  /** In the last line of the first request: the partitions that have not had a turn. */
+  waitingPartitions?: number;
   /** What could not be searched, with the reason. */
   problems?: string[];
 }
@@ -286,12 +313,12 @@ export interface DownloadRequest {
   to?: string;
 }
 
-/** `schema`: JSON, encoded with that schema or with the latest version of that subject. */
+/** `schema`: JSON, encoded with that schema or with the latest version of that subject; for Protobuf as `message`, or else as the first message. */
 export type PayloadInput =
   | null
   | { text: string }
   | { base64: string }
-  | { text: string; schema: { id: number } | { subject: string } };
+  | { text: string; schema: ({ id: number } | { subject: string }) & { message?: string } };
 
 export type ProduceRequest = { topic: string } & (
   | {
@@ -315,7 +342,7 @@ export interface TopicSummary {
   offsetSpan: number;
   /** Of the leaders' logs. */
   sizeBytes: number;
-  /** null if it is empty. */
+  /** The timestamp of its newest record; null if it is empty. */
   lastWriteMs: number | null;
   isCompacted: boolean;
   /** Partitions without a leader, or with replicas that are out of sync. */
@@ -342,7 +369,7 @@ export interface TopicDetail extends Gathered {
   /** null without Describe on the cluster. */
   writers: TopicClient[] | null;
   readers: TopicClient[] | null;
-  groups: { group: string; lag: number }[];
+  groups: { group: string; lag: number | null }[];
 }
 
 export interface TopicClient extends Traffic {
@@ -368,6 +395,10 @@ export interface GroupSummary {
   topics: string[];
   /** In offsets; null: unknown. */
   lag: number | null;
+  /** The age of the oldest first unread record; null if unknown, as without Read on the topics. */
+  lagMs: number | null;
+  /** Some partitions with lag were not read, so `lagMs` is a lower bound. */
+  isLagMsPartial: boolean;
 }
 
 export interface GroupDetail extends Gathered {
@@ -387,7 +418,10 @@ export interface GroupDetail extends Gathered {
     target: { topic: string; partitions: number[] }[] | null;
   }[];
   partitions: GroupPartition[];
-  lag: number;
+  /** Of the partitions whose lag is known; null if none of them has lag and another's is unknown. */
+  lag: number | null;
+  /** The lag of some partition is unknown, so `lag` and `lagMs` are lower bounds. */
+  isLagPartial: boolean;
   lagMs: number | null;
   /** Samples of the total lag, oldest first, taken whenever a page requests this group or the list. */
   trend: { atMs: number; lag: number }[];
@@ -424,6 +458,8 @@ export interface ResetRequest {
 
 export interface ResetResult extends Change {
   partitions: { topic: string; partition: number; from: number | null; to: number; endOffset: number }[];
+  /** The time that `to` stands for; null for other positions. */
+  timestampMs: number | null;
   /** Why it cannot be executed now, such as active members. */
   obstacle: string | null;
 }

@@ -16,6 +16,7 @@ import { recordJson } from '../client/record-lines';
 import type { RecordDetail, RecordPage, RecordRow, TailLine } from './api';
 import type { Context } from './context';
 import { DETAIL, Decoder } from './decoder';
+import { addEarlierStates } from './earlier-states';
 import { ConsoleError, codeOf, invalid } from './errors';
 import type { Input } from './input';
 import { parseQuery } from './query';
@@ -28,6 +29,7 @@ import {
   partitionsOf,
   type Range,
   spanOf,
+  topicIdOf,
 } from './ranges';
 import { Meter, scan } from './scan';
 import { type Filter, filterOf, previousOf, recordAt } from './search';
@@ -35,6 +37,9 @@ import { HEADERS_MAX, TEXT_SIZE_BYTES_MAX } from './stored-record';
 
 /** For one partition of one page, so that a long run of aborted records does not hold the page up. */
 const PAGE_BUDGET_BYTES = 32 * 1024 * 1024;
+/** How far back the earlier states of change events are looked for. */
+const PAGE_STATES_BYTES = 8 * 1024 * 1024;
+const TAIL_STATES_BYTES = 1024 * 1024;
 const TAIL_INTERVAL_MS = 200;
 const TAIL_RECORDS_MAX = 200;
 const TAIL_IDLE_ROUNDS = 15;
@@ -98,7 +103,9 @@ async function readPage(
       }
     } catch (error) {
       if (codeOf(error) === null || codeOf(error) === 'forbidden' || codeOf(error) === 'busy') throw error;
-      problems.push((error as Error).message);
+      problems.push(
+        `${(error as Error).message}; offsets ${rest.startOffset} to ${rest.endOffset - 1} are not shown.`,
+      );
       rest.endOffset = rest.startOffset;
       await context.pause();
     }
@@ -146,11 +153,12 @@ export async function readRecords(input: Input, context: Context): Promise<Recor
     decoder: new Decoder(context),
   };
   const page = await readPage(context, ranges, options, problems);
+  await addEarlierStates(page.records, options.decoder, PAGE_STATES_BYTES, context);
   const rest = ranges.filter(({ endOffset, startOffset }) => startOffset < endOffset);
   return {
     ...page,
     next: rest.length === 0 ? null : cursorOf(rest),
-    tailCursor: cursorOf(endsOf(logs)),
+    tailCursor: cursorOf(endsOf(logs), 0, topicIdOf(context, input.name('topic'))),
     problems,
   };
 }
@@ -182,19 +190,18 @@ export async function readRecord(input: Input, context: Context): Promise<Record
 /** Each round sends the newest records since the last one and skips the rest, so nothing is buffered for a slow page. */
 export async function* tail(input: Input, context: Context): AsyncGenerator<TailLine | string> {
   const terms = parseQuery(input.has('query') ? input.text('query') : '');
-  const start = input.has('cursor')
-    ? parseCursor(input, context).ranges
-    : await selectedLogs(input, context, []);
+  const topic = input.name('topic');
+  const { ranges: start, topicId } = input.has('cursor')
+    ? parseCursor(input, context)
+    : { ranges: await selectedLogs(input, context, []), topicId: topicIdOf(context, topic) };
   const positions = new Map(endsOf(start).map((range) => [range.partition, range]));
   for (let round = 0; ; round++) {
     const logs = await selectedLogs(input, context, []);
     const ranges = logs.map((log) => {
       const position = positions.get(log.partition)?.endOffset ?? 0;
-      // A position beyond the end is from a topic that has been replaced.
-      return {
-        ...log,
-        startOffset: position > log.endOffset ? log.startOffset : Math.max(position, log.startOffset),
-      };
+      if (topicId !== topicIdOf(context, topic) || position > log.endOffset)
+        throw new ConsoleError('conflict', `The records of topic ${topic} have been replaced`);
+      return { ...log, startOffset: Math.max(position, log.startOffset) };
     });
     const hasNews = spanOf(ranges) > 0;
     const decoder = new Decoder(context);
@@ -208,12 +215,13 @@ export async function* tail(input: Input, context: Context): AsyncGenerator<Tail
     const problems: string[] = [];
     const { records } = await readPage(context, ranges, options, problems);
     if (problems.length > 0) throw new ConsoleError('unavailable', problems[0]!);
+    await addEarlierStates(records, decoder, TAIL_STATES_BYTES, context);
     for (const end of endsOf(logs)) positions.set(end.partition, end);
     if (hasNews)
       yield {
         records: records.reverse(),
         skipped: spanOf(ranges),
-        cursor: cursorOf([...positions.values()]),
+        cursor: cursorOf([...positions.values()], 0, topicId),
       };
     else if (round % TAIL_IDLE_ROUNDS === 0) yield '\n';
     await context.pause(TAIL_INTERVAL_MS);

@@ -1,13 +1,15 @@
 /** Reads Debezium's change events, with or without the `schema` of Kafka Connect's JSON converter. */
 import { type JsonNode, jsonBytesOf, membersOf, parseJson, plainValueOf } from '../text/json-syntax';
 import type { DataChange } from './api';
+import type { ConnectSchema } from './connect-schema';
 
 const EVENT_SIZE_BYTES_MAX = 256 * 1024;
 const VALUE_LENGTH_MAX = 1_000;
-const DECIMAL_LENGTH_MAX = 200;
+const DECIMAL_SIZE_BYTES_MAX = 150;
 const SCALE_MAX = 1_000;
 /** PostgreSQL does not send a large value that has not changed. */
 const UNAVAILABLE = '"__debezium_unavailable_value"';
+const PLACEHOLDER = /^(?:null|false|""|\[\]|"?0(?:\.0+)?"?|"1970-01-01(?:T00:00:00(?:\.0+)?Z?)?")$/;
 
 const operations: ReadonlyMap<string, DataChange['operation']> = new Map([
   ['c', 'create'],
@@ -21,13 +23,13 @@ const operations: ReadonlyMap<string, DataChange['operation']> = new Map([
 /** Fractional digits of a second, by the start of the type's name. */
 const precisions: Readonly<Record<string, number>> = { '': 3, Micro: 6, Nano: 9 };
 
-interface ConnectSchema {
-  readonly field?: string;
-  readonly name?: string;
-  readonly parameters?: { readonly scale?: string };
-  readonly fields?: readonly ConnectSchema[];
+/** A key or value as JSON, with the schema if that is not in the JSON. */
+export interface Part {
+  readonly bytes: Buffer;
+  readonly connectSchema?: ConnectSchema | undefined;
 }
 
+type Columns = ReadonlyMap<string, string>;
 type Fields = ReadonlyMap<string, JsonNode>;
 
 const fieldsOf = (node: JsonNode | undefined): Fields =>
@@ -40,20 +42,17 @@ const fieldsOf = (node: JsonNode | undefined): Fields =>
 const textOf = (node: JsonNode | undefined): string =>
   node?.kind === 'string' ? (plainValueOf(node) as string) : '';
 
-function unwrap(bytes: Buffer): { payload: JsonNode; schema: ConnectSchema | undefined } {
+function unwrap({ bytes, connectSchema }: Part): { payload: JsonNode; schema: ConnectSchema | undefined } {
   const root = parseJson(bytes);
   const fields = fieldsOf(root);
   const [payload, schema] = [fields.get('payload'), fields.get('schema')];
   return payload && schema
     ? { payload, schema: (plainValueOf(schema) ?? undefined) as ConnectSchema | undefined }
-    : { payload: root, schema: undefined };
+    : { payload: root, schema: connectSchema };
 }
 
 /** The columns as JSON; null if the node is not a row. MongoDB's rows are JSON in a string. */
-function columnsOf(
-  node: JsonNode | undefined,
-  schema: ConnectSchema | undefined,
-): ReadonlyMap<string, string> | null {
+function columnsOf(node: JsonNode | undefined, schema: ConnectSchema | undefined): Columns | null {
   const row = textOf(node).startsWith('{') ? parseJson(Buffer.from(textOf(node))) : node;
   if (row?.kind !== 'object') return null;
   const schemas = new Map(schema?.fields?.map((one) => [one.field, one]));
@@ -70,9 +69,11 @@ function logicalValue(node: JsonNode, schema: ConnectSchema | undefined): string
     /^(?:io\.debezium\.(?:time|data)|org\.apache\.kafka\.connect\.data)\.(\w+)$/.exec(
       schema?.name ?? '',
     )?.[1] ?? '';
-  if (type === 'Decimal') return decimalOf(textOf(node), Number(schema!.parameters?.scale));
+  const bytesOf = (text: JsonNode | undefined): Buffer =>
+    Buffer.from(textOf(text), schema!.hasLatin1Bytes === true ? 'latin1' : 'base64');
+  if (type === 'Decimal') return decimalOf(bytesOf(node), Number(schema!.parameters?.scale));
   if (type === 'VariableScaleDecimal' && node.kind === 'object')
-    return decimalOf(textOf(fieldsOf(node).get('value')), (plainValueOf(node) as { scale: number }).scale);
+    return decimalOf(bytesOf(fieldsOf(node).get('value')), (plainValueOf(node) as { scale: number }).scale);
   const digits = jsonBytesOf(node).toString('latin1', 0, 21);
   const [, unit = '', kind] = /^(Micro|Nano|)(Date|Timestamp|Time)$/.exec(type) ?? [];
   if (kind === undefined || !/^-?\d{1,19}$/.test(digits)) return null;
@@ -87,12 +88,11 @@ function logicalValue(node: JsonNode, schema: ConnectSchema | undefined): string
   return kind === 'Date' ? `"${day}"` : `"${day}T${clock}"`;
 }
 
-/** @param base64  A big-endian number in two's complement. */
-function decimalOf(base64: string, scale: number): string | null {
-  const bytes = Buffer.from(base64, 'base64');
+/** @param bytes  A big-endian number in two's complement. */
+function decimalOf(bytes: Buffer, scale: number): string | null {
   if (
     bytes.length === 0 ||
-    base64.length > DECIMAL_LENGTH_MAX ||
+    bytes.length > DECIMAL_SIZE_BYTES_MAX ||
     !Number.isInteger(scale) ||
     Math.abs(scale) > SCALE_MAX
   )
@@ -103,7 +103,7 @@ function decimalOf(base64: string, scale: number): string | null {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-function eventOf(value: Buffer) {
+function eventOf(value: Part) {
   const { payload, schema } = unwrap(value);
   const fields = fieldsOf(payload);
   const side = (name: string) =>
@@ -119,14 +119,32 @@ function eventOf(value: Buffer) {
   };
 }
 
-function keyText(key: Buffer | null): string {
-  if (key === null) return '';
-  const { payload, schema } = (key.length <= EVENT_SIZE_BYTES_MAX && orNull(() => unwrap(key))) || {};
-  const columns = orNull(() => columnsOf(payload, schema));
-  return columns
-    ? [...columns].map(([name, value]) => `${name}=${value}`).join(', ')
-    : key.toString('utf8', 0, VALUE_LENGTH_MAX);
+function keyColumnsOf(key: Part | null): Columns | null {
+  if (key === null || key.bytes.length > EVENT_SIZE_BYTES_MAX) return null;
+  return orNull(() => {
+    const { payload, schema } = unwrap(key);
+    return columnsOf(payload, schema);
+  });
 }
+
+/**
+ * With PostgreSQL's default REPLICA IDENTITY, `before` has only the key. The other columns are absent, or in a
+ * delete event they are null, or empty where the table allows no null.
+ */
+function hasOnlyKey(
+  { after, before, operation, source }: ReturnType<typeof eventOf>,
+  key: Columns | null,
+): boolean {
+  if (before === null || key === null || textOf(source.get('connector')) !== 'postgresql') return false;
+  const others = [...before].filter(([name]) => !key.has(name));
+  return operation === 'delete'
+    ? others.every(([, value]) => PLACEHOLDER.test(value))
+    : others.length === 0 && (after?.size ?? 0) > before.size;
+}
+
+/** Whether the previous record of its key would add to a change. */
+export const lacksEarlierState = ({ comparedWith, operation }: DataChange): boolean =>
+  comparedWith === 'nothing' && (operation === 'update' || operation === 'delete');
 
 /** A record may hold anything, and what does not have the expected form is no change event. */
 function orNull<T>(read: () => T): T | null {
@@ -139,19 +157,27 @@ function orNull<T>(read: () => T): T | null {
 
 /** null if the value is no change event. @param previous  The value of the key's previous record. */
 export function changeOf(
-  key: Buffer | null,
-  value: Buffer,
-  previous: Buffer | null,
+  key: Part | null,
+  value: Part,
+  previous: Part | null,
   fieldsMax: number,
 ): DataChange | null {
-  if (value.length > EVENT_SIZE_BYTES_MAX || !value.includes('"op"') || !value.includes('"source"'))
+  const { bytes } = value;
+  if (bytes.length > EVENT_SIZE_BYTES_MAX || !bytes.includes('"op"') || !bytes.includes('"source"'))
     return null;
   const event = orNull(() => eventOf(value));
   if (event?.operation === undefined || event.source.size === 0) return null;
   const { after, operation, source } = event;
-  const before =
-    event.before ??
-    (previous && previous.length <= EVENT_SIZE_BYTES_MAX ? orNull(() => eventOf(previous).after) : null);
+  const keyColumns = keyColumnsOf(key);
+  const own = hasOnlyKey(event, keyColumns) ? null : event.before;
+  const earlier =
+    own === null && previous !== null && previous.bytes.length <= EVENT_SIZE_BYTES_MAX
+      ? orNull(() => eventOf(previous).after)
+      : null;
+  const before = own ?? earlier ?? (operation === 'delete' && event.before !== null ? keyColumns : null);
+  const keyText = keyColumns
+    ? [...keyColumns].map(([name, column]) => `${name}=${column}`).join(', ')
+    : (key?.bytes.toString('utf8', 0, VALUE_LENGTH_MAX) ?? '');
   const short = (text: string | undefined): string | null =>
     text === undefined
       ? null
@@ -179,8 +205,8 @@ export function changeOf(
       .filter(Boolean)
       .join('.')
       .slice(0, VALUE_LENGTH_MAX),
-    key: keyText(key).slice(0, VALUE_LENGTH_MAX),
-    comparedWith: event.before !== null ? 'before' : before !== null ? 'previous-record' : 'nothing',
+    key: keyText.slice(0, VALUE_LENGTH_MAX),
+    comparedWith: own !== null ? 'before' : earlier !== null ? 'previous-record' : 'nothing',
     fields: fields.slice(0, fieldsMax),
   };
 }

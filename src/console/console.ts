@@ -33,7 +33,7 @@ const BODY_SIZE_BYTES_MAX = 256 * 1024;
 const PRODUCE_SIZE_BYTES_MAX = 16 * 1024 * 1024;
 /** A cursor has an entry for each partition. */
 const CURSOR_SIZE_BYTES_MAX = 4 * 1024 * 1024;
-const CURSOR_ROUTES: readonly string[] = ['records', 'tail', 'search', 'history'];
+const CURSOR_ROUTES: readonly string[] = ['outcomes', 'records', 'tail', 'search', 'history'];
 const LOGIN_SIZE_BYTES_MAX = 4096;
 /** The admin port has 64 connections, and probes need some of them. */
 const STREAMS_MAX = 16;
@@ -251,7 +251,10 @@ export class Console implements ConsoleServer {
         if (delayMs > 0) this.#largeBatches.release(visit);
         await new Promise((resolve) => (delayMs > 0 ? setTimeout(resolve, delayMs) : setImmediate(resolve)));
         if (exchange.signal.aborted || broker.notReadyReason() === 'stopping')
-          throw new ConsoleError('unavailable', 'The broker is stopping, or the page has left');
+          throw new ConsoleError(
+            'unavailable',
+            exchange.signal.aborted ? 'The page has left' : 'The broker is stopping',
+          );
         sliceEndMs = host.monotonic.nowMs() + SLICE_MS;
       },
       reserveLargeBatch: () => this.#largeBatches.reserve(visit),
@@ -276,7 +279,8 @@ export class Console implements ConsoleServer {
     const { broker, policy } = visit;
     const { config, host, metadata, startedAtMs } = broker.services;
     const principal = this.#principalOf(visit);
-    const tests = principal && this.#testsFor(visit, permissionsOf(visit, principal));
+    const tests = principal && this.options.tests && (await testStateOf(this.options.tests));
+    const mayTest = principal !== null && this.#testsFor(visit, permissionsOf(visit, principal)) !== null;
     return {
       version: principal === null ? '' : version,
       clusterId: principal === null ? '' : broker.clusterId,
@@ -286,8 +290,16 @@ export class Console implements ConsoleServer {
       isReadOnly: policy.isReadOnly,
       needsLogin: policy.loginListener !== null,
       principal: principal && principalText(principal),
+      isRestricted:
+        principal === null ||
+        !permissionsOf(visit, principal).sees(Operation.alter, Resource.cluster, CLUSTER_NAME),
       hasSchemas: config.int('registry.port') >= 0 || metadata.image.topicsByName.has(SCHEMAS_TOPIC_NAME),
-      tests: tests && (await testStateOf(tests)),
+      tests: mayTest ? tests : null,
+      testEffects: tests && {
+        isFrozen: tests.isFrozen,
+        movedMs: tests.movedMs,
+        activeFaults: tests.faults.filter(({ isOver }) => !isOver).length,
+      },
     };
   }
 

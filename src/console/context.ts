@@ -1,4 +1,5 @@
 /** What a route of the console may use. */
+import { addressText } from '../../protocol';
 import type { RunningBroker } from '../broker/broker';
 import type { Cluster } from '../client/cluster';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
@@ -38,8 +39,44 @@ export const seesTopic = (
   operation: number = Operation.describe,
 ): boolean => permissions.sees(operation, Resource.topic, topic);
 
-/** A command line for a POSIX shell. */
-export const commandOf = (...args: readonly (string | number)[]): string =>
-  ['pyralog', ...args]
+/** The listener that users are told to connect to. */
+export const clientListenerOf = ({ broker }: Context): RunningBroker['listeners'][number] =>
+  broker.listeners.find(({ name }) => name !== broker.services.config.interBrokerListenerName) ??
+  broker.listeners[0]!;
+
+/** Empty if the broker has no such listener. */
+export function advertisedAddress(
+  { broker, hostName }: Context,
+  nodeId: number,
+  { name, port }: { name: string; port: number },
+): string {
+  const endpoint = broker.services.advertisedEndpoint(nodeId, {
+    listenerName: name,
+    localAddress: hostName,
+    localPort: port,
+  });
+  return endpoint === null ? '' : addressText(endpoint);
+}
+
+/** Adds the options that make a command reach this cluster. */
+export function withConnection(command: string, context: Context): string {
+  const { broker, principal } = context;
+  const listener = clientListenerOf(context);
+  const address = advertisedAddress(context, broker.nodeId, listener);
+  const protocol =
+    broker.services.config.listeners.find(({ name }) => name === listener.name)?.securityProtocol ?? '';
+  const options = [
+    /^(?:(?:localhost|127\.0\.0\.1):9092)?$/.test(address) ? [] : ['-b', address],
+    protocol.endsWith('SSL') ? '--tls' : [],
+    protocol.startsWith('SASL') ? ['--sasl', principal.replace(/^User:/, '')] : [],
+  ].flat();
+  return `${command} ${shellWords(...options)}`.trimEnd();
+}
+
+export const commandOf = (...args: readonly (string | number)[]): string => shellWords('pyralog', ...args);
+
+/** Quoted for a POSIX shell. */
+export const shellWords = (...args: readonly (string | number)[]): string =>
+  args
     .map((arg) => (/^[\w@%+=:,./-]+$/.test(`${arg}`) ? arg : `'${`${arg}`.replaceAll("'", `'\\''`)}'`))
     .join(' ');

@@ -1,5 +1,6 @@
 /** Turns stored records into what the page shows, with the schemas that the user may read. */
 import { isUtf8 } from 'node:buffer';
+import { producerIdOf } from '../../protocol/batch';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import type { RestSchema, RestSchemas } from '../rest/context';
 import { Budget, INLINE_STEPS } from '../schema/budget';
@@ -14,16 +15,17 @@ import {
   VALUE_SCHEMA_HEADER,
 } from '../schema/framing';
 import type { Payload, RecordRow } from './api';
-import { changeOf } from './changes';
+import { changeOf, lacksEarlierState, type Part } from './changes';
+import { type ConnectSchema, connectSchemaOf } from './connect-schema';
 import type { Context } from './context';
 import { ConsoleError, codeOf, invalid } from './errors';
 import type { StoredRecord } from './stored-record';
 
 /** A key or value, with its JSON in `bytes` if a schema has decoded it. */
-export interface Decoded {
-  readonly bytes: Buffer;
+export interface Decoded extends Part {
   readonly format?: Payload['format'];
   readonly schemaId?: number;
+  readonly message?: string;
   readonly problem?: string;
 }
 
@@ -86,6 +88,7 @@ export function frameOf(
 
 export class Decoder {
   readonly #schemas = new Map<string, Promise<RestSchema | null>>();
+  readonly #connectSchemas = new Map<RestSchema, ConnectSchema | undefined>();
 
   constructor(private readonly context: Context) {}
 
@@ -121,12 +124,17 @@ export class Decoder {
       const { indexes, end } =
         type === 'PROTOBUF' ? readMessageIndexes(prefix, start, prefix.length) : { indexes: [], end: start };
       const payload = header === null ? bytes.subarray(end) : bytes;
-      const text = codecOf(schema, indexes).decode(
-        payload,
-        'readable',
-        new Budget(PAYLOAD_STEPS, 'decoding'),
-      );
-      return { bytes: Buffer.from(text), format: formats[type], schemaId: schema.id };
+      const codec = codecOf(schema, indexes);
+      const text = codec.decode(payload, 'readable', new Budget(PAYLOAD_STEPS, 'decoding'));
+      if (type === 'AVRO' && !this.#connectSchemas.has(schema))
+        this.#connectSchemas.set(schema, connectSchemaOf(schema.parsed.source.text));
+      return {
+        bytes: Buffer.from(text),
+        format: formats[type],
+        schemaId: schema.id,
+        connectSchema: this.#connectSchemas.get(schema),
+        ...(type === 'PROTOBUF' ? { message: codec.recordName! } : {}),
+      };
     } catch (error) {
       if (codeOf(error) === null) throw error;
       return {
@@ -145,15 +153,11 @@ export class Decoder {
   ): Promise<RecordRow> {
     const { headerCount, kind, offset, partition, timestamp: timestampMs, topic } = record;
     const [key, value] = [await this.decode(record, 'key'), await this.decode(record, 'value')];
-    let change = value && changeOf(key?.bytes ?? null, value.bytes, null, limits.changedFields);
-    if (
-      change?.comparedWith === 'nothing' &&
-      /^(?:update|delete)$/.test(change.operation) &&
-      previous !== undefined
-    ) {
+    let change = value && changeOf(key, value, null, limits.changedFields);
+    if (change && lacksEarlierState(change) && previous !== undefined) {
       const earlier = await previous();
       const before = earlier && (await this.decode(earlier, 'value'));
-      if (before) change = changeOf(key?.bytes ?? null, value!.bytes, before.bytes, limits.changedFields);
+      if (before) change = changeOf(key, value!, before, limits.changedFields);
     }
     const view = (decoded: Decoded | null, stored: Buffer | null, length: number): Payload | null =>
       decoded && payloadOf(decoded, stored!, length, limits === DETAIL);
@@ -176,6 +180,7 @@ export class Decoder {
       offset,
       timestampMs,
       kind,
+      ...(kind === 'open' ? { producerId: producerIdOf(record.batch, 0) } : {}),
       key: view(key, record.key, limits.length),
       value: view(value, record.value, limits.length),
       headers,
@@ -186,7 +191,7 @@ export class Decoder {
 }
 
 function payloadOf(
-  { bytes, format = formatOf(bytes), ...rest }: Decoded,
+  { bytes, format = formatOf(bytes), connectSchema: _, ...rest }: Decoded,
   stored: Buffer,
   length: number,
   hasBase64: boolean,

@@ -46,3 +46,9 @@ export function codeOf(error: unknown): Code | null {
   if (name === 'RejectedRequestError') return status === 503 ? 'busy' : 'invalid';
   return /^(?:Payload|Schema|Limit|JsonSyntax)Error$/.test(name ?? '') ? 'invalid' : null;
 }
+
+/** For `catch`: an expected error leaves a part of a view unknown. */
+export function unlessExpected(error: unknown): null {
+  if (codeOf(error) === null) throw error;
+  return null;
+}

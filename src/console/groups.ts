@@ -1,84 +1,18 @@
-/** Lists and describes groups of all types, and moves their offsets. */
+/** Describes groups of all types, and moves their offsets. */
 import { findGroup, type GroupDescription } from '../client/group-descriptions';
 import { commitOffsets, deleteGroup } from '../client/groups';
 import { groupOffsets } from '../client/lag';
 import { comparePartitions, partitionKey, type TopicPartition } from '../client/offsets';
-import { gatherEvents, gatherReports, joined } from '../client/reports';
-import { moveShareGroup, sharePartitions } from '../client/share-groups';
+import { gatherEvents } from '../client/reports';
+import { moveShareGroup } from '../client/share-groups';
 import { nodeIdOfInProcessHost } from '../config/in-process-listener';
-import { Operation } from '../security/authorizer/actions';
 import { counted } from '../text/counted';
-import type { Calls, Change, GroupDetail, GroupPartition, ResetResult } from './api';
-import { type Context, commandOf, seesTopic } from './context';
-import { ConsoleError, codeOf, invalid } from './errors';
+import type { Change, GroupDetail, GroupPartition, ResetResult } from './api';
+import { type Context, commandOf, seesTopic, withConnection } from './context';
+import { ConsoleError, invalid } from './errors';
+import { ageOf, FirstUnread } from './first-unread';
 import type { Input } from './input';
-import { logRanges, offsetsOf, partitionsOf, type Range } from './ranges';
-import { Meter, scan } from './scan';
-import type { StoredRecord } from './stored-record';
-
-/** Each of these costs a request to a broker. */
-const LOOK_UPS_MAX = 200;
-const UNREAD_BUDGET_BYTES = 1024 * 1024;
-
-function unlessExpected(error: unknown): null {
-  if (codeOf(error) === null) throw error;
-  return null;
-}
-
-/** `none`: the range has only markers and aborted records. null: unknown. */
-async function firstUnread(context: Context, unread: Range): Promise<StoredRecord | 'none' | null> {
-  if (!seesTopic(context, unread.topic, Operation.read)) return null;
-  const [range, meter] = [{ ...unread }, new Meter()];
-  const options = {
-    isBackward: false,
-    showHidden: false,
-    expected: 1,
-    isExhausted: () => meter.bytes > UNREAD_BUDGET_BYTES,
-  };
-  const next = await scan(context, range, options, meter).next().catch(unlessExpected);
-  if (next === null) return null;
-  return next.done !== true ? next.value : range.startOffset < range.endOffset ? null : 'none';
-}
-
-export async function groupSummaries(
-  context: Context,
-  query: { topic?: string },
-): Promise<Calls['groups']['response']> {
-  const gathered = await gatherReports(context.cluster, 'groups', query);
-  // While a group moves to another coordinator, both may report it.
-  const reports = [...new Map(joined(gathered).map((report) => [report.group, report])).values()];
-  let lookUps = 0;
-  const onlyMarkers = new Map<string, boolean>();
-  for (const report of reports) {
-    if (report.type === 'share' && lookUps++ < LOOK_UPS_MAX) {
-      const all = (await sharePartitions(context.cluster, report.group).catch(unlessExpected)) ?? [];
-      const partitions = all.filter(({ topic }) => (query.topic ?? topic) === topic);
-      report.topics = [...new Set(partitions.map(({ topic }) => topic))];
-      for (const { lag } of partitions) if (lag !== null) report.lag = (report.lag ?? 0) + lag;
-    }
-    for (const [topic, partition, startOffset, endOffset] of report.nearEnd) {
-      const key = `${topic} ${partition} ${startOffset}`;
-      if (!onlyMarkers.has(key) && lookUps++ < LOOK_UPS_MAX)
-        onlyMarkers.set(
-          key,
-          (await firstUnread(context, { topic, partition, startOffset, endOffset })) === 'none',
-        );
-      if (onlyMarkers.get(key) === true) report.lag! -= endOffset - startOffset;
-    }
-  }
-  const groups = reports
-    .map(({ nearEnd: _, ...summary }) => summary)
-    .sort((left, right) => (left.group < right.group ? -1 : 1));
-  return { groups, missingBrokers: gathered.missingBrokers };
-}
-
-export async function listGroups(_input: Input, context: Context): Promise<Calls['groups']['response']> {
-  const list = await groupSummaries(context, {});
-  if (list.groups.length <= LOOK_UPS_MAX)
-    for (const { group, lag } of list.groups)
-      if (lag !== null) context.samples.lag(context.principal, group, context.nowMs, lag);
-  return list;
-}
+import { logRanges, offsetsOf, partitionsOf } from './ranges';
 
 async function existingGroup(group: string, { cluster }: Context): Promise<GroupDescription> {
   const description = await findGroup(cluster, group);
@@ -104,14 +38,17 @@ export async function describeGroup(input: Input, context: Context): Promise<Gro
       memberId,
       instanceId,
       clientId,
-      host,
+      host: host.replace(/^\//, ''),
       assigned,
       target: JSON.stringify(target) === JSON.stringify(assigned) ? null : target,
     };
   });
   const partitions = await partitionLags(description, members, context);
   const { events: timeline, missingBrokers } = await gatherEvents(context.cluster, { group, limit: 200 });
-  const lag = partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0);
+  const isLagPartial = partitions.some((one) => one.lag === null);
+  const known = partitions.reduce((sum, one) => sum + (one.lag ?? 0), 0);
+  const lag = known === 0 && (isLagPartial || partitions.length === 0) ? null : known;
+  const ages = partitions.flatMap((one) => (one.lag && one.lagMs !== null ? one.lagMs : []));
   return {
     group,
     type,
@@ -122,11 +59,9 @@ export async function describeGroup(input: Input, context: Context): Promise<Gro
     members,
     partitions,
     lag,
-    lagMs: partitions.reduce<number | null>(
-      (max, { lagMs }) => (lagMs === null ? max : Math.max(max ?? 0, lagMs)),
-      null,
-    ),
-    trend: context.samples.lag(context.principal, group, context.nowMs, lag),
+    isLagPartial,
+    lagMs: lag === 0 ? 0 : ages.length === 0 ? null : ages.reduce((max, ageMs) => Math.max(max, ageMs)),
+    trend: lag === null ? [] : context.samples.lag(context.principal, group, context.nowMs, lag),
     timeline,
     missingBrokers,
   };
@@ -160,13 +95,14 @@ async function partitionLags(
     for (const { partitions, topic } of assigned)
       for (const partition of partitions) rowOf({ topic, partition }).memberIds.push(memberId);
   }
-  let lookUps = 0;
+  const firstUnread = new FirstUnread(context);
   for (const log of await logRanges(context, [...rows.values()])) {
     const row = rowOf(log);
     const { endOffset, startOffset } = log;
     row.endOffset = endOffset;
     if (row.offset === null) {
       row.note = 'Nothing is committed yet';
+      if (startOffset === endOffset) Object.assign(row, { lag: 0, lagMs: 0 });
       continue;
     }
     const from = Math.max(row.offset, startOffset);
@@ -178,15 +114,12 @@ async function partitionLags(
           : null;
     // A share group acknowledges records out of order, so only the broker knows its lag.
     row.lag ??= Math.max(0, endOffset - from);
-    const unread =
-      row.lag > 0 && lookUps++ < LOOK_UPS_MAX
-        ? await firstUnread(context, { ...log, startOffset: from })
-        : null;
+    const unread = row.lag > 0 ? await firstUnread.find({ ...log, startOffset: from }) : null;
     if (unread === 'none')
       Object.assign(row, { lag: 0, note: 'Only transaction markers or aborted records are left' });
     else if (unread !== null) {
       row.nextOffset = unread.offset;
-      row.lagMs = unread.timestamp < 0 ? null : Math.max(0, context.nowMs - unread.timestamp);
+      row.lagMs = ageOf(unread.timestamp, context);
       if (unread.kind === 'open') row.note = 'The next record belongs to an open transaction';
     }
     if (row.lag === 0) row.lagMs = 0;
@@ -227,7 +160,8 @@ export async function resetOffsets(input: Input, context: Context): Promise<Rese
     await (description.type === 'share' ? moveShareGroup : commitOffsets)(cluster, group, offsets);
     context.changed(`run ${command}`, { group });
   }
-  return { command, partitions, obstacle };
+  const timestampMs = point.kind === 'time' ? point.timestampMs : null;
+  return { command: withConnection(command, context), partitions, timestampMs, obstacle };
 }
 
 export async function removeGroup(input: Input, context: Context): Promise<Change> {
@@ -236,5 +170,5 @@ export async function removeGroup(input: Input, context: Context): Promise<Chang
   if (error !== null) throw error;
   const command = commandOf('group', 'delete', group);
   context.changed(`run ${command}`, { group });
-  return { command };
+  return { command: withConnection(command, context) };
 }

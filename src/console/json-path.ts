@@ -9,26 +9,29 @@ const CLOSE_OBJECT = 0x7d;
 const OPEN_ARRAY = 0x5b;
 const CLOSE_ARRAY = 0x5d;
 const SPACE = 0x20;
+const MINUS = 0x2d;
+const POINT = 0x2e;
+const ZERO = 0x30;
 
-function skipSpace(bytes: Buffer, from: number): number {
+function skipSpace(bytes: Buffer, from: number, end: number): number {
   let at = from;
-  while (at < bytes.length && bytes[at]! <= SPACE) at++;
+  while (at < end && bytes[at]! <= SPACE) at++;
   return at;
 }
 
-function endOfValue(bytes: Buffer, from: number): number {
+function endOfValue(bytes: Buffer, from: number, end: number): number {
   let depth = 0;
-  for (let at = from; at < bytes.length; at++) {
+  for (let at = from; at < end; at++) {
     const byte = bytes[at]!;
     if (byte === QUOTE) {
-      for (at++; at < bytes.length && bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH) at++;
+      for (at++; at < end && bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH) at++;
       if (depth === 0) return at + 1;
     } else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) depth++;
     else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) {
       if (--depth <= 0) return at + 1 + depth;
     } else if (depth === 0 && (byte === COMMA || byte <= SPACE)) return at;
   }
-  return bytes.length;
+  return end;
 }
 
 /** The content of a JSON string; other JSON stays as it is. */
@@ -52,30 +55,75 @@ function isName(bytes: Buffer, start: number, end: number, name: string): boolea
 }
 
 /** Where the member or element begins; -1 if there is none. */
-function childAt(bytes: Buffer, start: number, segment: string): number {
+function childAt(bytes: Buffer, start: number, end: number, segment: string): number {
   const isObject = bytes[start] === OPEN_OBJECT;
   if (!isObject && bytes[start] !== OPEN_ARRAY) return -1;
-  for (let at = start, index = 0; index === 0 || bytes[at] === COMMA; index++) {
-    at = skipSpace(bytes, at + 1);
+  for (let at = start, index = 0; at < end && (index === 0 || bytes[at] === COMMA); index++) {
+    at = skipSpace(bytes, at + 1, end);
     if (isObject) {
-      const end = endOfValue(bytes, at);
-      const isFound = isName(bytes, at, end, segment);
-      at = skipSpace(bytes, end);
-      if (bytes[at] !== COLON) return -1;
-      at = skipSpace(bytes, at + 1);
+      const nameEnd = endOfValue(bytes, at, end);
+      const isFound = isName(bytes, at, nameEnd, segment);
+      at = skipSpace(bytes, nameEnd, end);
+      if (at >= end || bytes[at] !== COLON) return -1;
+      at = skipSpace(bytes, at + 1, end);
       if (isFound) return at;
     } else if (`${index}` === segment) return at;
-    at = skipSpace(bytes, endOfValue(bytes, at));
+    at = skipSpace(bytes, endOfValue(bytes, at, end), end);
   }
   return -1;
 }
 
-/** The JSON at the path; null if there is none. */
-export function jsonAt(bytes: Buffer, path: readonly string[]): string | null {
-  let at = skipSpace(bytes, 0);
-  for (const segment of path) {
-    at = childAt(bytes, at, segment);
-    if (at < 0) return null;
+/** The path leads into an array without an index, so it may have several values. */
+export const SEVERAL = -2;
+/** Each level reads its elements twice. */
+const ARRAYS_MAX = 4;
+
+const isIndex = (segment: string): boolean => /^\d+$/.test(segment);
+
+/** Where the value at the path begins, in the JSON from `start` to `end`; -1 if there is none; or `SEVERAL`. */
+export function positionOf(bytes: Buffer, start: number, end: number, path: readonly string[]): number {
+  let at = skipSpace(bytes, start, end);
+  for (let depth = 0; depth < path.length && at >= 0; depth++)
+    at = bytes[at] === OPEN_ARRAY && !isIndex(path[depth]!) ? SEVERAL : childAt(bytes, at, end, path[depth]!);
+  return at;
+}
+
+/** The JSON at the path. In an array, `*` is each element, and a name is that member of each element. Skip empty texts. */
+export function* jsonAt(bytes: Buffer, path: readonly string[], start = 0, arrays = 0): Generator<string> {
+  const { length } = bytes;
+  let at = skipSpace(bytes, start, length);
+  for (const [depth, segment] of path.entries()) {
+    if (bytes[at] === OPEN_ARRAY && !isIndex(segment)) {
+      const rest = path.slice(segment === '*' ? depth + 1 : depth);
+      for (let isFirst = true; arrays < ARRAYS_MAX && (isFirst || bytes[at] === COMMA); isFirst = false) {
+        at = skipSpace(bytes, at + 1, length);
+        // Lets the caller count the elements that have no value.
+        yield '';
+        yield* jsonAt(bytes, rest, at, arrays + 1);
+        at = skipSpace(bytes, endOfValue(bytes, at, length), length);
+      }
+      return;
+    }
+    at = childAt(bytes, at, length, segment);
+    if (at < 0) return;
   }
-  return bytes.toString('utf8', at, endOfValue(bytes, at)) || null;
+  yield bytes.toString('utf8', at, endOfValue(bytes, at, length));
+}
+
+/** A number of up to 15 digits without an exponent, which one division gives exactly; NaN for other JSON. */
+export function shortNumberAt(bytes: Buffer, start: number, end: number): number {
+  const sign = bytes[start] === MINUS ? -1 : 1;
+  let digits = 0;
+  let count = 0;
+  let divisor = 0;
+  for (let at = sign < 0 ? start + 1 : start; at < end; at++) {
+    const byte = bytes[at]!;
+    if (byte >= ZERO && byte <= ZERO + 9 && count++ < 15) {
+      digits = 10 * digits + byte - ZERO;
+      divisor *= 10;
+    } else if (byte === POINT && divisor === 0) divisor = 1;
+    else if (byte === COMMA || byte === CLOSE_OBJECT || byte === CLOSE_ARRAY || byte <= SPACE) break;
+    else return Number.NaN;
+  }
+  return count === 0 ? Number.NaN : (sign * digits) / (divisor || 1);
 }

@@ -1,9 +1,11 @@
 /** Tests records against a query. */
-import { pointOf } from '../client/points';
 import { MATCH_STEPS_MAX } from '../text/regex/re2';
+import { compare, comparesNumbers, formsOf, holds, literalPattern } from './comparisons';
 import { invalid } from './errors';
+import { strictPointOf } from './input';
 import { contentOf, jsonAt } from './json-path';
-import type { Operator, Term } from './query';
+import { prefilterOf } from './prefilter';
+import type { Term } from './query';
 import type { ScanOptions } from './scan';
 import type { StoredRecord } from './stored-record';
 
@@ -13,59 +15,13 @@ export type Candidate = Pick<
   'headers' | 'key' | 'offset' | 'partition' | 'timestamp' | 'value'
 >;
 
-const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
-const INTEGER = /^-?\d{1,40}$/;
+const NO_BYTES = Buffer.alloc(0);
+const DECIMAL = /^-?\d{1,13}\.\d+$/;
 
 /** Costs in steps of RE2, which are far slower than those of a native search or of skipping JSON. */
 const STEPS_PER_TEXT = 10;
 const SCAN_STEPS_PER_BYTE = 1 / 16;
 const LITERAL_STEPS_PER_BYTE_AND_CHARACTER = 1 / 256;
-/** The prefilter cannot pause, so a larger batch is tested record by record. */
-const PREFILTERED_SIZE_BYTES_MAX = 2 * 1024 * 1024;
-
-/** Finds a text in bytes that are read as Latin-1: in either case, and also as JSON would escape it. */
-export function literalPattern(text: string): RegExp {
-  const escaped = (form: string): string => Buffer.from(form).toString('hex').replace(/../g, '\\x$&');
-  const parts = [...text].map((character) => {
-    const cases = new Set([character, character.toLowerCase(), character.toUpperCase()]);
-    if (/^[\w .:,@=-]$/.test(character)) return `[${[...cases].map(escaped).join('')}]`;
-    const unicode = (form: string): string =>
-      form
-        .split('')
-        .map(
-          (unit) =>
-            `\\\\u${unit
-              .charCodeAt(0)
-              .toString(16)
-              .padStart(4, '0')
-              .replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`)}`,
-        )
-        .join('');
-    // Alternatives that begin alike would make the search backtrack exponentially.
-    if (character === '\\') return '\\\\';
-    const short = character === '/' ? '\\/' : JSON.stringify(character).slice(1, -1);
-    const forms = [...cases]
-      .filter((form) => [...form].length === 1)
-      .flatMap((form) => [escaped(form), unicode(form)]);
-    return `(?:${[...new Set([...forms, ...(short.length === 2 ? [escaped(short)] : [])])].join('|')})`;
-  });
-  return new RegExp(parts.join(''), 'g');
-}
-
-/** Negative if `left` is less. Whole numbers are compared exactly. NaN if only one of them is a number. */
-function compare(left: string, right: string): number {
-  if (!NUMBER.test(right)) return left < right ? -1 : left > right ? 1 : 0;
-  if (!NUMBER.test(left)) return Number.NaN;
-  const isLong = left.length > 15 && INTEGER.test(left) && INTEGER.test(right);
-  return isLong ? Number(BigInt(left) - BigInt(right)) : Number(left) - Number(right);
-}
-
-const holds = (operator: Operator, order: number): boolean =>
-  order === 0
-    ? operator === ':' || operator.endsWith('=')
-    : order < 0
-      ? operator[0] === '<'
-      : order > 0 && operator[0] === '>';
 
 export class Matcher {
   /** Texts that were not tested in full, because their record had used up its steps. */
@@ -80,28 +36,7 @@ export class Matcher {
       const test = this.#testOf(term, nowMs);
       return term.isNegated ? (candidate) => !test(candidate) : test;
     });
-    const [literal] = terms.flatMap(requiredTexts).sort((left, right) => right.length - left.length);
-    if (!literal) return;
-    const wanted = literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
-    this.prefilter = (records) => {
-      if (records.length > PREFILTERED_SIZE_BYTES_MAX) return () => true;
-      const text = records.toString('latin1');
-      const find = (from: number): number => {
-        wanted.lastIndex = from;
-        return wanted.exec(text)?.index ?? text.length;
-      };
-      const hasSchemaHeaders = hasSchemas && text.includes('_schema_id');
-      let hit = find(0);
-      if (hit === text.length && !hasSchemas) return null;
-      return (start, end, { keyAt, keyLength, valueAt, valueLength }) => {
-        if (hit < start) hit = find(start);
-        if (hit < end || hasSchemaHeaders) return true;
-        return (
-          hasSchemas &&
-          ((valueLength > 4 && records[valueAt] === 0) || (keyLength > 4 && records[keyAt] === 0))
-        );
-      };
-    };
+    this.prefilter = prefilterOf(terms, hasSchemas);
   }
 
   /** One record gets `MATCH_STEPS_MAX`. Each term has an equal share, plus what the earlier terms have left. */
@@ -130,7 +65,7 @@ export class Matcher {
   #testOf(term: Term, nowMs: number): (candidate: Candidate) => boolean {
     const { field, operator, path, text } = term;
     if (field === 'offset' || field === 'partition' || field === 'time') {
-      const point = pointOf(field === 'time' ? `@${text.replace(/^@/, '')}` : text, nowMs);
+      const point = strictPointOf(field === 'time' ? `@${text.replace(/^@/, '')}` : text, nowMs);
       const bound =
         point?.kind === 'time' && field === 'time'
           ? point.timestampMs
@@ -154,18 +89,22 @@ export class Matcher {
         test(value);
     if (path.length === 0) return (candidate) => test(candidate[field]);
     const isEquality = operator === ':' && term.pattern === null;
-    const isNumeric = operator !== '~' && term.pattern === null && !term.isQuoted && NUMBER.test(text);
-    const number = Number(text);
-    return ({ [field]: bytes }) => {
-      const json = this.#allowsWhole(bytes) ? jsonAt(bytes, path) : null;
-      if (json === null) return false;
-      // Most comparisons are of short numbers, which need no further checks.
-      if (isNumeric && json.length <= 15 && json.charCodeAt(0) > 0x2c && json.charCodeAt(0) <= 0x39)
-        return holds(operator, Number(json) - number);
+    const isNumeric = comparesNumbers(term);
+    const testJson = (json: string): boolean => {
       const content = contentOf(json);
       if (operator === '~' || term.pattern !== null) return test(Buffer.from(content));
-      if (isEquality && (term.isQuoted || json.startsWith('"'))) return content === text;
+      // Avro's decimals are decoded as strings, with the zeros of their scale.
+      const isDecimal = isNumeric && DECIMAL.test(content);
+      if (isEquality && !isDecimal && (term.isQuoted || json.startsWith('"'))) return content === text;
       return holds(operator, compare(content, text));
+    };
+    return ({ [field]: bytes }) => {
+      if (!this.#allowsWhole(bytes)) return false;
+      for (const json of jsonAt(bytes, path)) {
+        if (json !== '' && testJson(json)) return true;
+        if (json === '' && this.#allowedLength(NO_BYTES, 1) < 0) break;
+      }
+      return false;
     };
   }
 
@@ -190,18 +129,7 @@ export class Matcher {
       return (bytes) =>
         this.#allowsWhole(bytes) && holds(operator, compare(contentOf(bytes.toString()), text));
     if (text === 'null' && !isQuoted) return (bytes) => bytes === null;
-    const forms = [Buffer.from(text), Buffer.from(JSON.stringify(text))];
+    const forms = formsOf(text, isQuoted);
     return (bytes) => bytes !== null && forms.some((form) => form.equals(bytes));
   }
-}
-
-/** Texts that a record must contain to match the term. */
-function requiredTexts({ field, isNegated, isQuoted, operator, path, pattern, text }: Term): string[] {
-  if (isNegated || field === 'offset' || field === 'partition' || field === 'time') return [];
-  // A number has several spellings in JSON, and an index or null has no text.
-  const isLiteral =
-    isQuoted || (text !== 'null' && !(path.length > 0 && field !== 'header' && NUMBER.test(text)));
-  const own = pattern === null && (operator === '~' || (operator === ':' && isLiteral)) ? [text] : [];
-  const texts = own.length > 0 ? own : path.filter((segment) => !/^\d+$/.test(segment));
-  return texts.filter((one) => !/[\\"\ufffd]/.test(one));
 }

@@ -1,20 +1,18 @@
 /** The cluster as a whole: its brokers, its clients, and what is wrong now. */
 
-import { addressText } from '../../protocol';
 import { gatherEvents, gatherReports, joined } from '../client/reports';
-import { describeTransaction, listTransactions } from '../client/transactions';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { mergeClients } from '../telemetry/merge-clients';
 import type { GroupReport } from '../telemetry/reports';
 import { counted } from '../text/counted';
 import type { BrokerSummary, Calls, Overview, Problem } from './api';
-import { type Context, seesCluster, seesTopic } from './context';
-import { ConsoleError, codeOf } from './errors';
+import { advertisedAddress, type Context, clientListenerOf, seesCluster, seesTopic } from './context';
+import { ConsoleError } from './errors';
 import type { Input } from './input';
+import { openTransactions } from './transactions';
 
 const RECENT_MS = 5 * 60_000;
 const REBALANCES_MIN = 5;
-const LONG_TRANSACTION_MS = 60_000;
 const FREE_SHARE_MIN = 0.05;
 /** For each list. */
 const LISTED_MAX = 50;
@@ -30,22 +28,13 @@ export async function listClients(_input: Input, context: Context): Promise<Call
 }
 
 export async function overview(_input: Input, context: Context): Promise<Overview> {
-  const { broker, cluster, hostName, nowMs, samples } = context;
-  const { advertisedEndpoint, config, host, metadata } = broker.services;
+  const { broker, cluster, nowMs, samples } = context;
+  const { config, host, metadata } = broker.services;
   const [statuses, groupReports] = await Promise.all([
     gatherReports(cluster, 'status', {}),
     gatherReports(cluster, 'groups', {}),
   ]);
-  const addressOf = (nodeId: number, { name, port }: { name: string; port: number }): string => {
-    const endpoint = advertisedEndpoint(nodeId, {
-      listenerName: name,
-      localAddress: hostName,
-      localPort: port,
-    });
-    return endpoint === null ? '' : addressText(endpoint);
-  };
-  const listener =
-    broker.listeners.find(({ name }) => name !== config.interBrokerListenerName) ?? broker.listeners[0]!;
+  const listener = clientListenerOf(context);
   const brokers = new Map<number, BrokerSummary>();
   for (const { id: nodeId, isFenced, rack } of [...metadata.image.brokers.values()].sort(
     (left, right) => left.id - right.id,
@@ -54,7 +43,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     const status = statuses.reports.get(nodeId) ?? null;
     brokers.set(nodeId, {
       nodeId,
-      address: addressOf(nodeId, listener),
+      address: advertisedAddress(context, nodeId, listener),
       rack,
       isUp,
       isController: nodeId === metadata.controllerId,
@@ -80,17 +69,17 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   }
   const own = topics.filter(({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME);
   const groups = joined(groupReports);
-  const transactions =
-    statuses.missingBrokers.length > 0 && [...brokers.values()].some(({ isUp }) => !isUp)
-      ? []
-      : await openTransactions(context);
+  const { problems: transactionProblems, transactions } = await openTransactions(
+    [...statuses.reports.keys()],
+    context,
+  );
   const { apis } = broker as {
     readonly apis?: Partial<Record<'registry' | 'rest', { readonly port: number }>>;
   };
   const problems = [
     ...brokerProblems([...brokers.values()]),
     ...(seesCluster(context) ? await partitionProblems(context) : []),
-    ...transactionProblems(transactions, nowMs),
+    ...transactionProblems,
     ...(await recentProblems(groups, context)),
   ];
   return {
@@ -98,7 +87,7 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
     connect: {
       listeners: (seesCluster(context) ? broker.listeners : [listener]).map((one) => ({
         name: one.name,
-        address: addressOf(broker.nodeId, one),
+        address: advertisedAddress(context, broker.nodeId, one),
         protocol: config.listeners.find(({ name }) => name === one.name)?.securityProtocol ?? '',
       })),
       registry: apis?.registry?.port ?? null,
@@ -118,33 +107,6 @@ export async function overview(_input: Input, context: Context): Promise<Overvie
   };
 }
 
-async function openTransactions({ cluster }: Context): Promise<Overview['transactions']> {
-  const open: Overview['transactions'] = [];
-  try {
-    const listed = await listTransactions(cluster, {
-      stateFilters: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
-    });
-    for (const { transactionalId: transaction } of listed.slice(0, LISTED_MAX)) {
-      const { partitions, producerId, startTimeMs, state, timeoutMs } = await describeTransaction(
-        cluster,
-        transaction,
-      );
-      open.push({
-        transaction,
-        state,
-        producerId,
-        startedAtMs: startTimeMs,
-        timeoutMs,
-        partitions: [...partitions],
-      });
-    }
-  } catch (error) {
-    // The rest of the overview is most useful when a coordinator is unavailable.
-    if (codeOf(error) === null) throw error;
-  }
-  return open;
-}
-
 const brokerProblems = (brokers: readonly BrokerSummary[]): Problem[] =>
   brokers.flatMap(({ isUp, nodeId, status }): Problem[] => {
     if (!isUp) return [{ level: 'error', message: `Broker ${nodeId} is down.` }];
@@ -160,13 +122,6 @@ const brokerProblems = (brokers: readonly BrokerSummary[]): Problem[] =>
         message: `The disk of broker ${nodeId} has only ${Math.round(status.diskFreeBytes / 1e6)} MB free.`,
       },
     ];
-  });
-
-const transactionProblems = (transactions: Overview['transactions'], nowMs: number): Problem[] =>
-  transactions.flatMap(({ partitions: [first], startedAtMs, transaction }): Problem[] => {
-    if (first === undefined || startedAtMs === null || nowMs - startedAtMs < LONG_TRANSACTION_MS) return [];
-    const message = `Transaction ${transaction} has been open for ${Math.round((nowMs - startedAtMs) / 1000)} s, and blocks read_committed consumers of ${first.topic}.`;
-    return [{ level: 'warn', message, topic: first.topic }];
   });
 
 async function partitionProblems(context: Context): Promise<Problem[]> {
@@ -197,7 +152,12 @@ async function recentProblems(
   });
   const problems = new Map<string, Problem>();
   const rebalances = new Map<string, number>();
-  const active = new Set(groups.filter(({ members }) => members > 0).map(({ group }) => group));
+  // Outside the classic protocol, every member that joins raises the epoch, which is no problem.
+  const limits = new Map(
+    groups
+      .filter(({ members }) => members > 0)
+      .map(({ group, members, type }) => [group, REBALANCES_MIN + (type === 'classic' ? 0 : members)]),
+  );
   for (const { atMs, clientId, group = '', kind, message, topic } of events) {
     // Clients recover from these errors by themselves.
     if (nowMs - atMs > RECENT_MS || /: (?:NOT_LEADER_OR_FOLLOWER|LEADER_NOT_AVAILABLE)/.test(message))
@@ -211,7 +171,9 @@ async function recentProblems(
         ...(clientId ? { clientId } : {}),
       });
   }
-  const unstable = [...rebalances].filter(([group, count]) => count >= REBALANCES_MIN && active.has(group));
+  const unstable = [...rebalances].filter(
+    ([group, count]) => count >= (limits.get(group) ?? Number.POSITIVE_INFINITY),
+  );
   return [
     ...problems.values(),
     ...unstable.map(

@@ -2,20 +2,24 @@
 import { CompressionCode } from '../../protocol/batch';
 import { type ProducedRecord, Producer } from '../client/producer';
 import { fieldsOf, recordOf } from '../client/record-json';
+import { bytesJson } from '../client/record-lines';
 import { Budget } from '../schema/budget';
-import { FIRST_MESSAGE, frame } from '../schema/framing';
+import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../schema/framing';
+import { findMessage, messagesOf } from '../schema/message-names';
+import { Operation, Resource } from '../security/authorizer/actions';
 import { counted } from '../text/counted';
 import { InputError } from '../text/encoding';
 import { JsonStream } from '../text/json-stream';
 import type { Calls } from './api';
-import { type Context, commandOf } from './context';
+import { type Context, commandOf, shellWords, withConnection } from './context';
 import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
-import { ConsoleError, invalid } from './errors';
+import { ConsoleError, codeOf, invalid } from './errors';
 import { Input } from './input';
 import { HEADERS_MAX } from './stored-record';
 
 const LINES_SIZE_BYTES_MAX = 8 * 1024 * 1024;
 const CHUNK_SIZE_BYTES = 64 * 1024;
+const COMMAND_LENGTH_MAX = 10_000;
 const LISTED_MAX = 1_000;
 
 async function bytesOf(
@@ -43,13 +47,29 @@ async function bytesOf(
   const budget = new Budget(PAYLOAD_STEPS, `encoding the ${what}`);
   // The codecs recognize the values of their own bundle's parser only.
   const json = (await context.loadApis()).parseJson(input.text('text'), budget);
-  const payload = codecOf(schema, FIRST_MESSAGE).encode(json, 'readable', budget);
-  return frame(schema.id, schema.parsed.type === 'PROTOBUF' ? FIRST_MESSAGE : null, payload);
+  const isProtobuf = schema.parsed.type === 'PROTOBUF';
+  const indexes =
+    isProtobuf && named.has('message')
+      ? findMessage(
+          messagesOf((at) => codecOf(schema, at)),
+          named.name('message'),
+        )
+      : FIRST_MESSAGE;
+  if (typeof indexes === 'string') throw invalid(`The message of the ${what}: expected one of ${indexes}`);
+  return frame(
+    schema.id,
+    isProtobuf ? indexes : null,
+    codecOf(schema, indexes).encode(json, 'readable', budget),
+  );
 }
 
 async function typedRecord(input: Input, topic: string, context: Context): Promise<ProducedRecord> {
   const listed = input.list('headers', (value) => typeof value === 'object');
   if (listed.length > HEADERS_MAX) throw invalid(`headers: there are more than ${HEADERS_MAX}`);
+  const isEncoded = (side: string): boolean =>
+    input.has(side) && new Input(input.fields[side], side).has('schema');
+  // Consumers prefer a header to the id in front, so one that was copied with the record must go.
+  const stale = [isEncoded('key') && KEY_SCHEMA_HEADER, isEncoded('value') && VALUE_SCHEMA_HEADER];
   const headers = [];
   for (const header of listed.map((value) => new Input(value, 'A header')))
     headers.push({
@@ -61,7 +81,7 @@ async function typedRecord(input: Input, topic: string, context: Context): Promi
     partition: input.has('partition') ? input.integer('partition') : null,
     key: await bytesOf(input.fields.key, 'key', topic, context),
     value: await bytesOf(input.fields.value, 'value', topic, context),
-    headers,
+    headers: headers.filter(({ key }) => !stale.includes(key)),
   };
 }
 
@@ -92,8 +112,27 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
   return records;
 }
 
+/** A record that is too long for a command line is taken from a file, as an upload is. */
+function produceCommand(topic: string, typed: ProducedRecord | null, context: Context): string {
+  const command = withConnection(commandOf('produce', topic, '--json'), context);
+  if (typed === null) return `${command} < FILE`;
+  const line = JSON.stringify({
+    partition: typed.partition ?? undefined,
+    ...bytesJson('key', typed.key ?? null),
+    ...bytesJson('value', typed.value ?? null),
+    headers: typed.headers?.length
+      ? typed.headers.map(({ key, value }) => ({ name: key, ...bytesJson('value', value) }))
+      : undefined,
+  });
+  return line.length > COMMAND_LENGTH_MAX
+    ? `${command} < FILE`
+    : `${shellWords('printf', '%s', line)} | ${command}`;
+}
+
 export async function produce(input: Input, context: Context): Promise<Calls['produce']['response']> {
   const topic = input.name('topic');
+  if (!context.permissions.may(Operation.write, Resource.topic, topic))
+    throw new ConsoleError('forbidden', `${context.principal} has no Write permission on topic ${topic}`);
   const records = input.has('lines')
     ? await uploadedRecords(Buffer.from(input.text('lines')), context)
     : [await typedRecord(input, topic, context)];
@@ -105,25 +144,34 @@ export async function produce(input: Input, context: Context): Promise<Calls['pr
     allowAutoTopicCreation: false,
   });
   await producer.start();
-  const misplaced = records.find(({ partition }) => (partition ?? 0) >= producer.partitionCount);
-  if (misplaced !== undefined) throw invalid(`Topic ${topic} has no partition ${misplaced.partition}`);
+  const isMisplaced = ({ partition }: ProducedRecord): boolean => (partition ?? 0) >= producer.partitionCount;
+  if (!input.has('lines') && isMisplaced(records[0]!))
+    throw invalid(`Topic ${topic} has no partition ${records[0]!.partition}`);
+  // As in `pyralog produce`: a copy of a topic may have fewer partitions, and their records are partitioned by key.
+  const placed = records.map((record) => (isMisplaced(record) ? { ...record, partition: null } : record));
   const addresses: Calls['produce']['response']['records'] = [];
   let sent = 0;
   try {
     for (; sent < records.length; sent += LISTED_MAX) {
       for (const { baseOffset, count, partition } of await producer.write(
-        records.slice(sent, sent + LISTED_MAX),
+        placed.slice(sent, sent + LISTED_MAX),
       ))
         for (let at = 0; at < count && addresses.length < LISTED_MAX; at++)
           addresses.push({ topic, partition, offset: baseOffset + at });
     }
   } catch (error) {
-    if (records.length > 1)
-      context.changed(`write an upload to topic ${topic}, which failed after ${sent} or more records`, {
-        topic,
-      });
-    throw error;
+    const code = codeOf(error);
+    if (records.length === 1) throw error;
+    const progress = `${sent} or more of ${records.length} records`;
+    context.changed(`write an upload to topic ${topic}, which failed after ${progress}`, { topic });
+    throw code === null
+      ? error
+      : new ConsoleError(code, `${(error as Error).message} (after ${progress} were written)`);
   }
   context.changed(`write ${counted(records.length, 'record')} to topic ${topic}`, { topic });
-  return { command: `${commandOf('produce', topic, '--json')} < records.jsonl`, records: addresses };
+  return {
+    command: produceCommand(topic, input.has('lines') ? null : records[0]!, context),
+    count: records.length,
+    records: addresses,
+  };
 }

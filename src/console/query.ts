@@ -22,11 +22,18 @@ const TERMS_MAX = 16;
 const CONTAINED_LENGTH_MAX = 256;
 
 const STRING = String.raw`"(?:[^"\\]|\\.)*"`;
-const SEGMENT = String.raw`\.(?:${STRING}|[^\s".:~<>]+)`;
-const FIELD = new RegExp(`^(key|value|header|offset|partition|time)((?:${SEGMENT})*)(:|~|[<>]=?)`, 's');
-const OPERAND = new RegExp(String.raw`^(?:(${STRING})|/((?:[^/\\]|\\.)+)/(i?)(?=\s|$)|(\S*))`, 's');
+const SEGMENT = String.raw`\.(?:${STRING}|[^\s".:~<>=![]+)|\[(?:\d+|\*)\]`;
+const FIELD = new RegExp(
+  `^(key|value|headers?|offset|partition|time)((?:${SEGMENT})*)(:|~|[<>!=]=|[<>=])`,
+  'is',
+);
+const OPERAND = new RegExp(
+  String.raw`^(?:(${STRING}|'[^']*'(?=\s|$))|/((?:[^/\\]|\\.)+)/(i?)(?=\s|$)|(\S*))`,
+  's',
+);
 
 function unquoted(text: string): string {
+  if (/^'.*'$/s.test(text)) return text.slice(1, -1);
   try {
     return text.startsWith('"') ? JSON.parse(text) : text;
   } catch {
@@ -48,15 +55,23 @@ export function parseQuery(query: string): Term[] {
     throw invalid(`query: it is longer than ${QUERY_LENGTH_MAX} characters`);
   const terms: Term[] = [];
   for (let rest = query.trim(); rest !== ''; rest = rest.trimStart()) {
+    const [conjunction, name] = /^(AND|&&|OR|\|\||NOT)\s+(?=\S)/.exec(rest) ?? [];
+    if (name === 'OR' || name === '||')
+      throw invalid('query: there is no OR; use a regular expression, as in key:/^(7|8)$/');
+    if (name === 'NOT') throw invalid('query: to negate a term, write - before it, as in -key:7');
+    rest = rest.slice(conjunction?.length ?? 0);
     if (terms.length === TERMS_MAX) throw invalid(`query: it has more than ${TERMS_MAX} terms`);
-    const isNegated = /^-[^\s\d]/.test(rest);
-    if (isNegated) rest = rest.slice(1);
-    const [prefix = '', field = 'any', segments = '', operator = '~'] = FIELD.exec(rest) ?? [];
+    const hasMinus = /^-[^\s\d]/.test(rest);
+    if (hasMinus) rest = rest.slice(1);
+    const [prefix = '', written = 'any', segments = '', sign = '~'] = FIELD.exec(rest) ?? [];
+    const field = written.toLowerCase().replace(/s$/, '');
+    const operator = ['=', '==', '!='].includes(sign) ? ':' : sign;
+    const isNegated = hasMinus !== (sign === '!=');
     const [operand, quoted, expression, flags, word] = OPERAND.exec(rest.slice(prefix.length))!;
     rest = rest.slice(prefix.length + operand.length);
     if (operand === '') throw invalid(`query: a value is missing after ${prefix}`);
     const path = [...segments.matchAll(new RegExp(SEGMENT, 'gs'))].map(([segment]) =>
-      unquoted(segment.slice(1)),
+      unquoted(segment.startsWith('[') ? segment.slice(1, -1) : segment.slice(1)),
     );
     const isPosition = ['offset', 'partition', 'time'].includes(field);
     if (field === 'header' && path.length === 0)
@@ -80,4 +95,22 @@ export function parseQuery(query: string): Term[] {
     });
   }
   return terms;
+}
+
+const VERBS = { ':': 'is', '~': 'contains', '>': '>', '>=': '≥', '<': '<', '<=': '≤' } as const;
+
+/** For a search without matches, whose user may have meant something else. */
+export function meaningOf({ field, isNegated, isQuoted, operator, path, pattern, text }: Term): string {
+  const subject = field === 'any' ? 'the key, the value or a header' : [field, ...path].join('.');
+  const test = pattern === null ? `${VERBS[operator]} ${JSON.stringify(text)}` : `matches /${text}/`;
+  const isBare = pattern === null && !isQuoted;
+  const hint =
+    isBare && field === 'any' && /^[a-z_][\w.]*(?:[:=<>]|!=)/i.test(text)
+      ? `; for a field, write value.${text}${/[:=<>]$/.test(text) ? '… without a space' : ''}`
+      : isBare && text.includes('*')
+        ? '; * is no wildcard, but ~ means "contains"'
+        : pattern === null && operator === ':' && /[a-z]/i.test(text) && field !== 'time'
+          ? ', in this case; ~ ignores case'
+          : '';
+  return `${isNegated ? 'not: ' : ''}${subject} ${test}${hint}`;
 }

@@ -20,6 +20,9 @@ export interface Range extends TopicPartition {
   endOffset: number;
 }
 
+/** As Unix seconds, this is in 2001. */
+const TIME_LIKE_OFFSET_MIN = 1e9;
+
 const exchange = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 
 export const spanOf = (ranges: readonly Range[]): number =>
@@ -106,6 +109,12 @@ export async function logRanges(
 
 /** The offset of a position in each log, kept within the log. */
 export async function offsetsOf(context: Context, logs: readonly Range[], point: Point): Promise<number[]> {
+  if (
+    point.kind === 'offset' &&
+    point.offset >= TIME_LIKE_OFFSET_MIN &&
+    logs.every((log) => point.offset > log.endOffset)
+  )
+    throw invalid(`There is no offset ${point.offset}; for a time, write @${point.offset}`);
   const times = point.kind === 'time' ? await offsetsAt(context, logs, point.timestampMs) : null;
   return logs.map((log) => {
     const { endOffset, startOffset } = log;
@@ -121,25 +130,38 @@ export async function offsetsOf(context: Context, logs: readonly Range[], point:
 }
 
 /** A cursor is not signed: it holds only positions, and reading them is authorized again. */
-export const cursorOf = (ranges: readonly Range[], totalSpan = 0): string =>
+export const cursorOf = (ranges: readonly Range[], totalSpan = 0, topicId = ''): string =>
   JSON.stringify([
     totalSpan,
     ranges.map(({ endOffset, partition, startOffset, topic }) => [topic, partition, startOffset, endOffset]),
+    topicId,
   ]);
 
-export function parseCursor(input: Input, context: Context): { ranges: Range[]; totalSpan: number } {
+/** Tells a topic from an earlier one of the same name. Empty if there is none. */
+export const topicIdOf = ({ broker }: Context, topic: string): string =>
+  broker.services.metadata.image.topicsByName.get(topic)?.id ?? '';
+
+interface Cursor {
+  readonly ranges: Range[];
+  readonly totalSpan: number;
+  /** Only for `tail`. */
+  readonly topicId: string;
+}
+
+export function parseCursor(input: Input, context: Context): Cursor {
   const cursor = cursorIn(input);
   // Otherwise the errors of a scan would tell whether a hidden topic or partition exists.
   for (const topic of new Set(cursor.ranges.map((range) => range.topic))) demandRead(context, topic);
   return cursor;
 }
 
-function cursorIn(input: Input): { ranges: Range[]; totalSpan: number } {
+function cursorIn(input: Input): Cursor {
   const isOffset = (value: unknown): boolean => isIndex(value, Number.MAX_SAFE_INTEGER);
   try {
-    const [totalSpan, rows] = JSON.parse(input.text('cursor')) as [
+    const [totalSpan, rows, topicId = ''] = JSON.parse(input.text('cursor')) as [
       number,
       [string, number, number, number][],
+      unknown,
     ];
     const ranges = rows.map(([topic, partition, startOffset, endOffset]) => ({
       topic,
@@ -151,7 +173,7 @@ function cursorIn(input: Input): { ranges: Range[]; totalSpan: number } {
       (one) =>
         isName(one.topic) && isIndex(one.partition) && isOffset(one.startOffset) && isOffset(one.endOffset),
     );
-    if (isValid && isOffset(totalSpan)) return { ranges, totalSpan };
+    if (isValid && isOffset(totalSpan)) return { ranges, totalSpan, topicId: String(topicId) };
   } catch {
     // Reported below.
   }

@@ -5,8 +5,10 @@ import type { Calls, EventKind, Streams } from './api';
 import { download, readRecord, readRecords, tail } from './browse';
 import type { Context } from './context';
 import { invalid } from './errors';
-import { describeGroup, listGroups, removeGroup, resetOffsets } from './groups';
+import { listGroups } from './group-list';
+import { describeGroup, removeGroup, resetOffsets } from './groups';
 import { type Input, isName } from './input';
+import { readOutcomes } from './outcomes';
 import { listClients, overview } from './overview';
 import { produce } from './produce';
 import { history, search } from './search';
@@ -47,6 +49,7 @@ export const calls: {
   'topic/delete': removeTopic,
   records: readRecords,
   record: readRecord,
+  outcomes: readOutcomes,
   produce,
   groups: listGroups,
   group: describeGroup,

@@ -10,7 +10,35 @@ const INTERVAL_MS_MAX = 300_000;
 
 type Totals = StatusReport['totals'];
 
+/** Compaction may remove a record, so its timestamp is read again after this time. */
+const TIMESTAMP_LIFETIME_MS = 300_000;
+const TIMESTAMPS_MAX = 50_000;
+
+/** The timestamps of the records at which groups stand, for lists that one request cannot complete. */
+class Timestamps {
+  /** Oldest first. */
+  readonly #entries = new Map<string, { readonly timestampMs: number; readonly readAtMs: number }>();
+  #realMs = 0;
+
+  expire(realMs: number): void {
+    this.#realMs = realMs;
+    for (const [key, { readAtMs }] of this.#entries) {
+      if (realMs - readAtMs < TIMESTAMP_LIFETIME_MS && this.#entries.size <= TIMESTAMPS_MAX) return;
+      this.#entries.delete(key);
+    }
+  }
+
+  get(key: string): number | undefined {
+    return this.#entries.get(key)?.timestampMs;
+  }
+
+  set(key: string, timestampMs: number): void {
+    this.#entries.set(key, { timestampMs, readAtMs: this.#realMs });
+  }
+}
+
 export class Samples {
+  readonly timestamps = new Timestamps();
   /** Least recently used first. */
   readonly #lags = new Map<string, GroupDetail['trend']>();
   #throughput: NonNullable<Overview['throughput']> = [];

@@ -23,6 +23,7 @@ import type { RecordRow } from './api';
 import type { Context } from './context';
 import { ConsoleError } from './errors';
 import { LARGE_BATCH_SIZE_BYTES } from './large-batches';
+import { outcomesIn } from './outcomes';
 import { leaderOf, type Range } from './ranges';
 import { StoredRecord } from './stored-record';
 
@@ -32,7 +33,7 @@ const FETCH_SIZE_BYTES = 512 * 1024;
 const DECOMPRESSED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 /** Of one batch at a time; a batch with more is walked again for the rest. */
 const HELD_RECORDS_MAX = 20_000;
-const RECORDS_PER_CLOCK_CHECK = 512;
+const WALKED_BYTES_PER_CLOCK_CHECK = 32 * 1024;
 const TESTED_BYTES_PER_CLOCK_CHECK = 2048;
 
 export interface ScanOptions {
@@ -125,8 +126,11 @@ async function* scanBatch(
     let testedBytes = 0;
     const cursor = new RecordCursor();
     cursor.openPlain(bytes, 0, plain, Number.POSITIVE_INFINITY);
-    for (let walked = 1; cursor.next() && cursor.offset < range.endOffset; walked++) {
-      if (walked % RECORDS_PER_CLOCK_CHECK === 0 && context.isSliceOver()) await context.pause();
+    for (let checkedAt = 0; cursor.next() && cursor.offset < range.endOffset; ) {
+      if (cursor.startAt - checkedAt >= WALKED_BYTES_PER_CLOCK_CHECK) {
+        checkedAt = cursor.startAt;
+        if (context.isSliceOver()) await context.pause();
+      }
       if (cursor.offset < range.startOffset || !isCandidate(cursor.startAt, cursor.endAt, cursor)) continue;
       const record = new StoredRecord(range, kind, bytes, cursor);
       const isHeld = mayMatch?.(record) ?? true;
@@ -223,7 +227,15 @@ async function fetchBatches(
     records === null
       ? []
       : [...batchPositions(records)].map((at) => records.subarray(at, at + sizeBytesOf(records, at)));
-  return { batches: classify(all, abortedTransactions ?? [], isStable), logStartOffset };
+  const batches = classify(all, abortedTransactions ?? [], isStable);
+  if (!batches.some(({ kind }) => kind === 'open')) return { batches, logStartOffset };
+  // A transaction that has ended behind an open one may have its marker beyond this response.
+  const outcomeOf = await outcomesIn(context, range, baseOffsetOf(all[0]!, 0), nextOffsetOf(all.at(-1)!, 0));
+  const resolved = batches.map(({ bytes, kind }) => ({
+    bytes,
+    kind: kind === 'open' ? outcomeOf(producerIdOf(bytes, 0), baseOffsetOf(bytes, 0)) : kind,
+  }));
+  return { batches: resolved, logStartOffset };
 }
 
 /** The outcome of a transactional batch is in the next marker of its producer, or else in the list of aborted transactions. */

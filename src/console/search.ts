@@ -3,6 +3,7 @@
 import { partitionOf } from '../client/partitioner';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
+import { counted } from '../text/counted';
 import { MATCH_STEPS_MAX } from '../text/regex/re2';
 import type { RecordAddress, RecordRow, SearchLine } from './api';
 import { type Context, seesTopic } from './context';
@@ -10,8 +11,17 @@ import { Decoder, frameOf, HISTORY, hasSchemas } from './decoder';
 import { ConsoleError, codeOf } from './errors';
 import { type Input, isName } from './input';
 import { Matcher } from './matcher';
-import { parseQuery, type Term } from './query';
-import { cursorOf, demandRead, logRanges, parseCursor, partitionsOf, type Range, spanOf } from './ranges';
+import { meaningOf, parseQuery, type Term } from './query';
+import {
+  cursorOf,
+  demandRead,
+  logRanges,
+  parseCursor,
+  partitionsOf,
+  type Range,
+  spanOf,
+  topicIdOf,
+} from './ranges';
 import { Meter, type ScanOptions, scan } from './scan';
 import type { StoredRecord } from './stored-record';
 
@@ -121,6 +131,19 @@ interface Search {
   /** These partitions are searched first, and to their end. */
   isPreferred(range: Range): boolean;
   row(record: StoredRecord): Promise<RecordRow>;
+  readonly firstLine?: Pick<SearchLine, 'meanings' | 'tailCursor'>;
+}
+
+function readableTopics(context: Context, problems: string[]) {
+  const visible = [...context.broker.services.metadata.image.topicsByName.values()].filter(
+    ({ isInternal, name }) => !isInternal && name !== SCHEMAS_TOPIC_NAME && seesTopic(context, name),
+  );
+  const readable = visible.filter(({ name }) => seesTopic(context, name, Operation.read));
+  if (readable.length < visible.length)
+    problems.push(
+      `Not searched: ${counted(visible.length - readable.length, 'topic')} that ${context.principal} may not read.`,
+    );
+  return readable;
 }
 
 export async function* search(input: Input, context: Context): AsyncGenerator<SearchLine> {
@@ -132,20 +155,15 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
   for (const topic of named) demandRead(context, topic);
   const missing = named.find((topic) => !topicsByName.has(topic));
   if (missing !== undefined) throw new ConsoleError('not-found', `There is no topic ${missing}`);
+  const problems: string[] = [];
   const topics =
-    named.length > 0
-      ? named.map((topic) => topicsByName.get(topic)!)
-      : [...topicsByName.values()].filter(
-          ({ isInternal, name }) =>
-            !isInternal && name !== SCHEMAS_TOPIC_NAME && seesTopic(context, name, Operation.read),
-        );
+    named.length > 0 ? named.map((topic) => topicsByName.get(topic)!) : readableTopics(context, problems);
   const indexes = input.partitions();
   const partitions = topics.flatMap(({ name, partitions: all }) =>
     all
       .filter(({ index }) => indexes?.includes(index) ?? true)
       .map(({ index }) => ({ topic: name, partition: index })),
   );
-  const problems: string[] = [];
   const key = terms.find(
     (one) =>
       one.field === 'key' &&
@@ -154,14 +172,20 @@ export async function* search(input: Input, context: Context): AsyncGenerator<Se
       !one.isNegated &&
       one.pattern === null,
   );
+  const start = await rangesOf(input, context, () => logRanges(context, partitions, problems));
+  const hasTail = named.length === 1 && !input.has('cursor');
   yield* run(input, context, {
-    ...(await rangesOf(input, context, () => logRanges(context, partitions, problems))),
+    ...start,
     filter,
     problems,
     isPreferred: ({ partition, topic }) =>
       key !== undefined &&
       partition === partitionOf(Buffer.from(key.text), topicsByName.get(topic)?.partitions.length ?? 1),
     row: (record) => decoder.row(record),
+    firstLine: {
+      meanings: terms.map(meaningOf),
+      ...(hasTail ? { tailCursor: cursorOf(start.ranges, 0, topicIdOf(context, named[0]!)) } : {}),
+    },
   });
 }
 
@@ -200,6 +224,9 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
   const queue = [...ranges.filter(isPreferred), ...ranges.filter((range) => !isPreferred(range))].filter(
     isOpen,
   );
+  // One partition must not fill the results while another has newer matches.
+  const turnMatches = Math.ceil(left / queue.length);
+  const waiting = new Set(input.has('cursor') ? [] : queue);
   const meter = new Meter();
   const rows: RecordRow[] = [];
   const line = (): SearchLine => ({
@@ -210,13 +237,15 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
       fraction: Math.max(0, 1 - spanOf(queue) / Math.max(1, totalSpan)),
     },
   });
-  yield line();
+  yield { ...line(), ...search.firstLine };
   let turnStart = 0;
   let progressMs = monotonic.nowMs() + PROGRESS_INTERVAL_MS;
   const isExhausted = (): boolean =>
     meter.bytes >= turnStart + TURN_BYTES || (meter.bytes > turnStart && monotonic.nowMs() >= progressMs);
   while (queue.length > 0 && left > 0 && meter.bytes < BUDGET_BYTES) {
     const range = queue[0]!;
+    const leftAfterTurn = isPreferred(range) ? 0 : Math.max(0, left - turnMatches);
+    waiting.delete(range);
     turnStart = meter.bytes;
     try {
       const options = {
@@ -231,7 +260,7 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
         const match = filter.matches(record);
         if (match === true || (match !== false && (await match))) {
           rows.push(await search.row(record));
-          if (--left === 0) break;
+          if (--left === leftAfterTurn) break;
         }
       }
     } catch (error) {
@@ -241,10 +270,19 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
       await context.pause();
     }
     if (!isOpen(range)) queue.shift();
-    else if (left > 0 && !isPreferred(range)) queue.push(queue.shift()!);
-    if (monotonic.nowMs() < progressMs && rows.length === 0) continue;
-    yield line();
-    progressMs = monotonic.nowMs() + PROGRESS_INTERVAL_MS;
+    else if (!isPreferred(range)) queue.push(queue.shift()!);
+    if (monotonic.nowMs() >= progressMs && queue.length > 0) {
+      const { progress, records } = line();
+      yield {
+        records,
+        progress: {
+          ...progress,
+          next: cursorOf(queue, totalSpan),
+          problems: problems.slice(0, PROBLEMS_MAX),
+        },
+      };
+      progressMs = monotonic.nowMs() + PROGRESS_INTERVAL_MS;
+    } else if (rows.length > 0) yield line();
   }
   const { progress, records } = line();
   const end = queue.length === 0 ? 'done' : left === 0 ? 'limit' : 'budget';
@@ -253,6 +291,12 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
   const next = end === 'done' ? {} : { next: cursorOf(queue, totalSpan) };
   yield {
     records,
-    progress: { ...progress, end, ...next, problems: [...all.slice(0, PROBLEMS_MAX), ...more] },
+    progress: {
+      ...progress,
+      end,
+      ...next,
+      waitingPartitions: waiting.size,
+      problems: [...all.slice(0, PROBLEMS_MAX), ...more],
+    },
   };
 }

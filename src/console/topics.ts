@@ -8,9 +8,9 @@ import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
 import { mergeClients } from '../telemetry/merge-clients';
 import type { Calls, Change, TopicClient, TopicDetail, TopicSummary } from './api';
-import { type Context, commandOf, seesCluster, seesTopic } from './context';
+import { type Context, commandOf, seesCluster, seesTopic, withConnection } from './context';
 import { invalid } from './errors';
-import { groupSummaries } from './groups';
+import { groupSummaries } from './group-list';
 import { Input, isName } from './input';
 
 const DYNAMIC_TOPIC_CONFIG = 1;
@@ -93,9 +93,7 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
     configs: seesTopic(context, topic, Operation.describeConfigs) ? await configsOf(topic, context) : null,
     writers: clientsThat('writes'),
     readers: clientsThat('reads'),
-    groups: groups
-      .filter(({ topics }) => topics.includes(topic))
-      .map(({ group, lag }) => ({ group, lag: lag ?? 0 })),
+    groups: groups.filter(({ topics }) => topics.includes(topic)).map(({ group, lag }) => ({ group, lag })),
     missingBrokers: gathered.missingBrokers,
   };
 }
@@ -131,7 +129,7 @@ function configsIn(input: Input): [key: string, value: string | null][] {
 function changed(context: Context, topic: string, verb: string, ...options: (string | number)[]): Change {
   const command = commandOf('topic', verb, topic, ...options);
   context.changed(`run ${command}`, { topic });
-  return { command };
+  return { command: withConnection(command, context) };
 }
 
 export async function addTopic(input: Input, context: Context): Promise<Change> {

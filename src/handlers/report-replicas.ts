@@ -7,6 +7,7 @@ import { counted } from '../text/counted';
 import type { RequestContext } from './handler';
 
 const TOPICS_SHOWN = 10;
+const ABORTED_MAX = 20_000;
 
 const timeText = (ms: number): string => new Date(Math.min(ms, 8.64e15)).toISOString();
 
@@ -25,6 +26,23 @@ function visibleReplicas(
 
 export const ledReplicas = (topic: string | undefined, context: RequestContext): PartitionReplica[] =>
   visibleReplicas(topic, context).filter(({ isLeader, isReady }) => isLeader && isReady);
+
+export function reportTransactions(
+  { endOffset = 0, partition, startOffset = 0, topic = '' }: Reports['transactions']['query'],
+  context: RequestContext,
+): Reports['transactions']['report'] {
+  if (!context.permissions.sees(Operation.read, Resource.topic, topic)) return null;
+  const leader = ledReplicas(topic, context).find(({ index }) => index === partition);
+  const aborted = leader?.producers.abortedBetween(startOffset, endOffset) ?? [];
+  if (leader === undefined || aborted.length > ABORTED_MAX) return null;
+  return {
+    highWatermark: leader.highWatermark,
+    open: [...leader.describeProducers()]
+      .filter(({ transactionStartOffset }) => transactionStartOffset >= 0)
+      .map(({ producerId, transactionStartOffset }) => [producerId, transactionStartOffset]),
+    aborted: aborted.map(({ firstOffset, lastOffset, producerId }) => [producerId, firstOffset, lastOffset]),
+  };
+}
 
 export function explainTopic(topic: string, context: RequestContext): Reports['explain-topic']['report'] {
   const nowMs = context.broker.host.brokerTime.nowMs();

@@ -9,14 +9,14 @@ import { version } from '../version';
 import { delayed } from './delayed';
 import type { RequestContext } from './handler';
 import { reportClients } from './report-clients';
-import { explainDisk, explainShares, explainTopic, ledReplicas } from './report-replicas';
+import { explainDisk, explainShares, explainTopic, ledReplicas, reportTransactions } from './report-replicas';
 
 /** Any client may send a query, and it is parsed on the event loop. The longest group id has half this size. */
 const QUERY_SIZE_BYTES_MAX = 65_536;
 const EVENTS_DEFAULT = 200;
 const EVENTS_MAX = 1_000;
-/** A commit marker follows each transaction, and a few producers may end theirs together. */
-const NEAR_END_OFFSETS_MAX = 5;
+/** Shared equally by the groups of one report; each has at least one. */
+const UNREAD_PARTITIONS_MAX = 20_000;
 
 type Reporters = {
   readonly [Name in keyof Reports]: (
@@ -41,6 +41,7 @@ const reporters: Reporters = {
   status: (_query, context) => (seesCluster(context) ? reportStatus(context) : null),
   partitions: reportPartitions,
   groups: reportGroups,
+  transactions: reportTransactions,
   'explain-topic': ({ topic }, context) => explainTopic(topic ?? '', context),
   'explain-shares': ({ group }, context) => explainShares(group ?? '', context),
   'explain-disk': async (_query, context) =>
@@ -59,14 +60,17 @@ export async function report(text: Buffer, context: RequestContext): Promise<Buf
 function queryOf(text: Buffer): { readonly name: keyof Reports } | null {
   if (text.length > QUERY_SIZE_BYTES_MAX || text.toString('latin1', 0, 1) !== '{') return null;
   try {
-    const { name, kinds, limit, ...names } = JSON.parse(text.toString());
+    const { name, kinds, limit, partition, startOffset, endOffset, ...names } = JSON.parse(text.toString());
+    const numbers = { limit, partition, startOffset, endOffset };
     const isValid =
       typeof name === 'string' &&
       Object.hasOwn(reporters, name) &&
       (kinds === undefined || (Array.isArray(kinds) && kinds.length <= 100)) &&
-      (limit === undefined || (Number.isInteger(limit) && limit >= 0)) &&
+      Object.values(numbers).every(
+        (value) => value === undefined || (Number.isInteger(value) && value >= 0),
+      ) &&
       Object.values(names).every((value) => typeof value === 'string');
-    return isValid ? { name, kinds, limit, ...names } : null;
+    return isValid ? { name, kinds, ...numbers, ...names } : null;
   } catch {
     return null;
   }
@@ -176,7 +180,16 @@ function reportGroups(
     );
     // The offsets of a share group are elsewhere.
     if (query.topic !== undefined && topics.length === 0 && type !== 'share') continue;
-    const report: GroupReport = { group, type, state, members, topics, lag: null, nearEnd: [] };
+    const report: GroupReport = {
+      group,
+      type,
+      state,
+      members,
+      topics,
+      lag: null,
+      unread: [],
+      hasMoreUnread: false,
+    };
     reports.push(report);
     for (const topic of topics) {
       const id = topicsByName.get(topic)?.id;
@@ -191,10 +204,15 @@ function reportGroups(
   const withLags = (ends: readonly number[]): GroupReport[] => {
     for (const { at, offset, partition, report, topic } of positions) {
       const end = ends[at]!;
+      report.hasMoreUnread ||= end < 0;
       if (end < 0) continue;
       report.lag = (report.lag ?? 0) + Math.max(0, end - offset);
-      if (end > offset && end - offset <= NEAR_END_OFFSETS_MAX)
-        report.nearEnd.push([topic, partition, offset, end]);
+      if (end > offset) report.unread.push([topic, partition, offset, end]);
+    }
+    const unreadMax = Math.ceil(UNREAD_PARTITIONS_MAX / reports.length);
+    for (const report of reports) {
+      report.unread.sort((left, right) => right[3] - right[2] - (left[3] - left[2]));
+      if (report.unread.splice(unreadMax).length > 0) report.hasMoreUnread = true;
     }
     return reports;
   };

@@ -16,6 +16,11 @@ export interface Reports {
   partitions: { query: { topic?: string }; report: PartitionReport[] };
   /** The groups that the broker coordinates; with `topic`, only their lag in that topic. */
   groups: { query: { topic?: string }; report: GroupReport[] };
+  /** null unless the broker leads the partition and the client may read it, or if too many were aborted. */
+  transactions: {
+    query: { topic: string; partition: number; startOffset: number; endOffset: number };
+    report: TransactionsReport | null;
+  };
   'explain-topic': { query: { topic: string }; report: [partition: number, lines: string[]][] };
   'explain-shares': {
     query: { group: string };
@@ -78,6 +83,13 @@ export type PartitionReport = [
   lastWriteMs: number,
 ];
 
+/** The transactions of a range of one partition that are not committed. */
+export interface TransactionsReport {
+  highWatermark: number;
+  open: [producerId: number, firstOffset: number][];
+  aborted: [producerId: number, firstOffset: number, lastOffset: number][];
+}
+
 export interface GroupReport {
   group: string;
   type: 'classic' | 'consumer' | 'share' | 'streams';
@@ -86,6 +98,8 @@ export interface GroupReport {
   topics: string[];
   /** null: the group has no offsets, or the ends of its partitions are unknown. */
   lag: number | null;
-  /** The partitions in which so little is left that it may be only transaction markers. */
-  nearEnd: [topic: string, partition: number, offset: number, endOffset: number][];
+  /** The partitions with lag, largest first. */
+  unread: [topic: string, partition: number, offset: number, endOffset: number][];
+  /** The end of a partition is unknown, or `unread` was cut to bound the size of the report. */
+  hasMoreUnread: boolean;
 }

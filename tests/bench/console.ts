@@ -1,27 +1,42 @@
-/** `npm run bench -- console`: the first page of a large topic, search and its effect on producers, and the cost at rest. */
+/**
+ * `npm run bench -- console`: the console's cost while no page is open, the first records of a large topic in Chromium,
+ * search and its effect on producers, and long lists. `--only` takes some of `rest`, `records` and `lists`.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { launchBrowser, Tab } from '../../compat-tests/console/browser';
 import { ProduceRequest, ProduceResponse } from '../../protocol';
 import { buildBatch } from '../../protocol/batch';
 import { Cluster, parseBootstrap, pause } from '../../src/client/cluster';
 import { check } from '../../src/client/errors';
-import { createTopic } from '../../src/client/topics';
+import { commitOffsets } from '../../src/client/groups';
+import { createTopic, createTopics } from '../../src/client/topics';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { ConsoleClient } from '../support/console-client';
 import { median } from '../support/statistics';
 
-const { values } = parseArgs({ options: { records: { type: 'string' }, rounds: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    records: { type: 'string' },
+    rounds: { type: 'string' },
+    only: { type: 'string' },
+    items: { type: 'string' },
+  },
+});
 const RECORDS = Number(values.records ?? 10_000_000);
-const ROUNDS = Number(values.rounds ?? 3);
+const ROUNDS = Number(values.rounds ?? 9);
+const ITEMS = Number(values.items ?? 10_000);
 const PARTITIONS = 4;
 const BATCH_RECORDS = 500;
 
 const directory = mkdtempSync(join(tmpdir(), 'pyralog-console-'));
-const show = (name: string, value: number, unit: string): void =>
-  console.log(`${name.padEnd(56)}${value.toFixed(1).padStart(9)} ${unit}`);
+const show = (name: string, value: number, unit: string, target = ''): void =>
+  console.log(
+    `${name.padEnd(56)}${value.toFixed(unit === '×' ? 2 : 1).padStart(9)} ${unit.padEnd(5)}${target && `target ${target}`}`,
+  );
 
 const start = (name: string, ...more: string[]): Promise<BrokerProcess> =>
   startBrokerProcess({
@@ -37,19 +52,48 @@ async function timed(run: () => Promise<unknown>): Promise<number> {
   return performance.now() - startedMs;
 }
 
+const connect = ({ address }: BrokerProcess): Cluster =>
+  new Cluster({ bootstrap: parseBootstrap(address)!, clientId: 'bench', timeoutMs: 120_000 });
+
+const MODES = ['off', 'auto'] as const;
+
+/** The two modes take turns, so that a change in the machine's speed affects both. */
 async function atRest(): Promise<void> {
-  for (const mode of ['off', 'auto']) {
-    const [times, sizes] = [[], []] as [number[], number[]];
-    for (let round = 0; round < ROUNDS; round++) {
-      const broker = await start(`${mode}-${round}`, '--override', `console.mode=${mode}`);
+  const samples = MODES.map(() => ({ times: [] as number[], sizes: [] as number[], rates: [] as number[] }));
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const at of round % 2 === 0 ? [0, 1] : [1, 0]) {
+      const { rates, sizes, times } = samples[at]!;
+      const broker = await start(`${at}-${round}`, '--override', `console.mode=${MODES[at]}`);
       await broker.adminPort();
       times.push(Number((await broker.waitForLog(/"startMs":(\d+)/))[1]));
       sizes.push(residentMb(broker));
+      const cluster = connect(broker);
+      await createTopic(cluster, { name: 'probe', partitions: 1, replicationFactor: 1, configs: [] }, false);
+      await produceRate(cluster, 700);
+      rates.push(await produceRate(cluster, 1_000));
+      cluster.destroy();
       await broker.stop();
+      rmSync(join(directory, `${at}-${round}`), { recursive: true });
     }
-    show(`start, console.mode=${mode}`, median(times), 'ms');
-    show(`memory, console.mode=${mode}`, median(sizes), 'MB');
   }
+  for (const [at, { rates, sizes, times }] of samples.entries()) {
+    show(`start, console.mode=${MODES[at]}`, median(times), 'ms');
+    show(`memory, console.mode=${MODES[at]}`, median(sizes), 'MB');
+    show(`produce requests, console.mode=${MODES[at]}`, median(rates), '/s');
+  }
+  show('produce, auto against off', median(samples[1]!.rates) / median(samples[0]!.rates), '×', '≥ 0.98');
+}
+
+/** Of small requests, in which a cost per request shows most. */
+async function produceRate(cluster: Cluster, durationMs: number): Promise<number> {
+  const batch = batchOf(10);
+  const endMs = performance.now() + durationMs;
+  let count = 0;
+  const loop = async (): Promise<void> => {
+    for (; performance.now() < endMs; count++) await send(cluster, 'probe', 0, batch);
+  };
+  await Promise.all(Array.from({ length: 64 }, loop));
+  return (1000 * count) / durationMs;
 }
 
 const batchOf = (count: number): Buffer =>
@@ -98,41 +142,122 @@ async function producerP99(cluster: Cluster, work: Promise<unknown>): Promise<nu
   return times.sort((left, right) => left - right)[Math.floor(0.99 * times.length)]!;
 }
 
-async function underLoad(broker: BrokerProcess, cluster: Cluster): Promise<void> {
+async function withTab(broker: BrokerProcess, use: (tab: Tab) => Promise<void>): Promise<void> {
+  const browser = await launchBrowser();
+  try {
+    await use(await Tab.open(browser, `http://localhost:${await broker.adminPort()}/`));
+  } finally {
+    await browser.close();
+  }
+}
+
+/** In the page: the time from `action` to the frame after `condition` has become true. */
+const untilShown = (tab: Tab, action: string, condition: string): Promise<number> =>
+  tab.page.evaluate(`new Promise((resolve) => {
+    const startMs = performance.now();
+    ${action};
+    const check = () => requestAnimationFrame(${condition} ? () => resolve(performance.now() - startMs) : check);
+    check();
+  })`);
+
+const untilRows = (tab: Tab, path: string, table: string): Promise<number> =>
+  untilShown(
+    tab,
+    `location.hash = '#/${path}'`,
+    `document.querySelector('.table[aria-label=${table}] tbody tr')`,
+  );
+
+async function largeTopic(broker: BrokerProcess, cluster: Cluster): Promise<void> {
   for (const name of ['orders', 'probe'])
     await createTopic(cluster, { name, partitions: PARTITIONS, replicationFactor: 1, configs: [] }, false);
-  const batch = batchOf(BATCH_RECORDS);
-  for (let sent = 0; sent < RECORDS; sent += 40 * BATCH_RECORDS)
+  for (let sent = 0; sent < RECORDS; sent += 40 * BATCH_RECORDS) {
+    const batch = batchOf(BATCH_RECORDS);
     await Promise.all(Array.from({ length: 40 }, (_, at) => send(cluster, 'orders', at % PARTITIONS, batch)));
+  }
+  await withTab(broker, async (tab) => {
+    await tab.visit('topics');
+    const times: number[] = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      await untilRows(tab, 'topics', 'Topics');
+      times.push(await untilRows(tab, 'topics/orders', 'Records'));
+    }
+    show(`records visible in a topic of ${RECORDS}, first time`, times[0]!, 'ms', '≤ 300');
+    show('  median', median(times), 'ms');
+  });
   const api = new ConsoleClient(await broker.adminPort());
-  const page = () => api.call('records', { topic: 'orders' });
-  show(`first page of ${RECORDS} records, loading the console`, await timed(page), 'ms');
-  show('the same again', await timed(page), 'ms');
-  show("producer's p99 without a search", await producerP99(cluster, pause(3_000)), 'ms');
-  for (const query of ['refunded', 'key:order-none', 'value.total>1000']) {
+  const idleMs = await producerP99(cluster, pause(3_000));
+  show("producer's p99 without a search", idleMs, 'ms');
+  for (const query of ['refunded', 'key:1000', 'value.total>1000', 'value.city:Porto']) {
     let bytes = 0;
     const searching = timed(async () => {
       bytes = (await api.stream('search', { query, topics: ['orders'] })).at(-1)!.progress.scannedBytes;
     });
     const p99 = await producerP99(cluster, searching);
-    show(`search for ${query}`, bytes / 1000 / (await searching), 'MB/s');
-    show("  producer's p99 meanwhile", p99, 'ms');
+    show(`search for ${query}`, bytes / 1000 / (await searching), 'MB/s', '≥ 200');
+    show("  added to the producer's p99", p99 - idleMs, 'ms', '≤ 5');
   }
 }
 
-async function main(): Promise<void> {
-  await atRest();
-  const broker = await start('large');
-  const cluster = new Cluster({
-    bootstrap: parseBootstrap(broker.address)!,
-    clientId: 'bench',
-    timeoutMs: 30_000,
+/** Scrolls by three rows in each frame, for long enough that the list is refreshed meanwhile. */
+const FRAME_TIMES = `new Promise((resolve) => {
+  const times = [];
+  let lastMs = performance.now();
+  const step = () => {
+    times.push(performance.now() - lastMs);
+    lastMs = performance.now();
+    document.querySelector('.table.main').scrollTop += 84;
+    if (times.length < 300) requestAnimationFrame(step);
+    else resolve(times.sort((left, right) => left - right));
+  };
+  requestAnimationFrame(step);
+})`;
+
+async function longLists(broker: BrokerProcess, cluster: Cluster): Promise<void> {
+  const batch = batchOf(BATCH_RECORDS);
+  for (let first = 0; first < ITEMS; first += 500) {
+    const numbers = Array.from({ length: 500 }, (_, at) => first + at);
+    await createTopics(
+      cluster,
+      numbers.map((at) => ({ name: `topic-${at}`, partitions: 1, replicationFactor: 1, configs: [] })),
+    );
+    await send(cluster, `topic-${first}`, 0, batch);
+    // Each group stands at a record of its own.
+    await Promise.all(
+      numbers.map((at) =>
+        commitOffsets(cluster, `group-${at}`, [
+          { topic: `topic-${first}`, partition: 0, offset: at - first },
+        ]),
+      ),
+    );
+  }
+  await withTab(broker, async (tab) => {
+    await tab.visit('search');
+    await tab.sees('h1', 'Search');
+    for (const table of ['Topics', 'Groups']) {
+      show(`${ITEMS} ${table.toLowerCase()} visible`, await untilRows(tab, table.toLowerCase(), table), 'ms');
+      const frames = await tab.page.evaluate<number[]>(FRAME_TIMES);
+      show('  frame while scrolling, median', median(frames), 'ms');
+      show('  frame while scrolling, p99', frames[Math.floor(0.99 * frames.length)]!, 'ms');
+      const type = `const box = document.querySelector('[type=search]'); box.value = '-4'; box.dispatchEvent(new Event('input'))`;
+      const isFiltered = `!document.querySelector('.status').textContent.replace(',', '').startsWith('${ITEMS} ')`;
+      show('  filter', await untilShown(tab, type, isFiltered), 'ms');
+    }
   });
-  try {
-    await underLoad(broker, cluster);
-  } finally {
-    cluster.destroy();
-    await broker.stop();
+}
+
+async function main(): Promise<void> {
+  const isChosen = (name: string): boolean => values.only?.split(',').includes(name) ?? true;
+  if (isChosen('rest')) await atRest();
+  for (const [name, run] of Object.entries({ records: largeTopic, lists: longLists })) {
+    if (!isChosen(name)) continue;
+    const broker = await start(name);
+    const cluster = connect(broker);
+    try {
+      await run(broker, cluster);
+    } finally {
+      cluster.destroy();
+      await broker.kill();
+    }
   }
 }
 

@@ -27,6 +27,8 @@ const words = [
   '😀',
   '7',
   '7.0',
+  '0.5',
+  'a=',
   '-1',
   'null',
   'a b',
@@ -54,6 +56,9 @@ const syntax = [
   '-',
   ' ',
   '(',
+  '!=',
+  "'",
+  '0x37',
   '*',
   '{9}',
   '[',
@@ -72,15 +77,15 @@ function jsonOf(value: unknown): Buffer {
   const text = JSON.stringify(value, null, below(2));
   const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return Buffer.from(
-    below(2) === 0 ? text : text.replace(/[\u0080-\uffff]/g, escaped).replaceAll('/', '\\/'),
+    below(2) === 0 ? text : text.replace(/[=\u0080-\uffff]/g, escaped).replaceAll('/', '\\/'),
   );
 }
 
 function randomQuery(): string {
   if (below(3) === 0) return several(10, () => pick(pick([words, syntax]))).join('');
   const operand = (): string => (below(2) === 0 ? pick(words) : JSON.stringify(pick(words)));
-  const field = pick(['key', 'value', `value.${operand()}`, 'value.0', `header.${operand()}`]);
-  return below(4) === 0 ? operand() : `${field}${pick([':', ':', '~', '>'])}${operand()}`;
+  const field = pick(['key', 'value', `value.${operand()}`, 'value.0', 'value.*', `header.${operand()}`]);
+  return below(4) === 0 ? operand() : `${field}${pick([':', ':', '~', '>', '<='])}${operand()}`;
 }
 
 /** Returns whether the query is valid and matches. */
@@ -88,11 +93,12 @@ function check(query: string, value: unknown, bytes: Buffer): boolean {
   const name = pick(words);
   const expected =
     value !== null && typeof value === 'object' ? (value as Record<string, unknown>)[name] : undefined;
-  const found = jsonAt(bytes, [name]);
-  assert.deepEqual(found === null ? undefined : JSON.parse(found), expected, `the value at ${name}`);
+  const [found] = [...jsonAt(bytes, [name])].filter(Boolean);
+  if (!Array.isArray(value) || /^\d+$/.test(name))
+    assert.deepEqual(found === undefined ? undefined : JSON.parse(found), expected, `the value at ${name}`);
   const damaged = bytes.subarray(0, below(bytes.length));
-  jsonAt(damaged, [name, '0']);
-  changeOf(damaged, bytes, damaged, 8);
+  Array.from(jsonAt(damaged, [name, '0']));
+  changeOf({ bytes: damaged }, { bytes }, { bytes: damaged }, 8);
 
   let matcher: Matcher;
   try {

@@ -3,11 +3,11 @@
 import type { Argv } from 'yargs';
 import { RegistryError } from '../../client/registry-client';
 import type { RegistrySchemas } from '../../client/registry-schemas';
-import { DEPTH_MAX } from '../../schema/budget';
 import { LimitError, PayloadError } from '../../schema/errors';
 import type { ParsedSchema } from '../../schema/format';
 import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../../schema/framing';
 import { JsonSyntaxError, type JsonValue, parseJson } from '../../schema/json';
+import { findMessage, messagesOf } from '../../schema/message-names';
 import type { InputRecord } from './input-records';
 import { ArgumentError, tell } from './output';
 import { commandBudget, parseVersion } from './registry-options';
@@ -96,29 +96,14 @@ function parseInput(json: Buffer, side: Side): JsonValue {
   }
 }
 
-/** Finds a message by its full name, or by the end of that. */
 function messageIndexes(schema: ParsedSchema, option: string, wanted: string): readonly number[] {
-  const messages = new Map<string, readonly number[]>();
   const budget = commandBudget('listing the messages');
-  const visit = (parent: readonly number[]): void => {
-    for (let index = 0; parent.length < DEPTH_MAX; index++) {
-      const indexes = [...parent, index];
-      try {
-        messages.set(schema.codec(indexes, budget).recordName!, indexes);
-      } catch (error) {
-        if (error instanceof PayloadError) return;
-        throw error;
-      }
-      visit(indexes);
-    }
-  };
-  visit([]);
-  const names = [...messages.keys()];
-  const matches = messages.has(wanted) ? [wanted] : names.filter((name) => name.endsWith(`.${wanted}`));
-  if (matches.length === 1) return messages.get(matches[0]!)!;
-  throw new ArgumentError(
-    `${option} ${wanted}: expected one of ${(matches.length > 0 ? matches : names).join(', ')}`,
+  const found = findMessage(
+    messagesOf((indexes) => schema.codec(indexes, budget)),
+    wanted,
   );
+  if (typeof found === 'string') throw new ArgumentError(`${option} ${wanted}: expected one of ${found}`);
+  return found;
 }
 
 /** @throws ArgumentError  with the number of the line, after the records before it. */

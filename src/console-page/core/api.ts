@@ -1,6 +1,8 @@
 /** Requests to the broker. URLs are relative, so that a proxy may add a prefix. */
 import { signal } from '@preact/signals';
 import type { Calls, Failure, Streams } from '../../console/api';
+import { dateTime } from './format';
+import { withUtcTimes } from './local-time';
 
 const TOKEN_KEY = 'pyralog.token';
 
@@ -28,12 +30,12 @@ export function setToken(value: string | null): void {
 export const asApiError = (error: unknown): ApiError =>
   error instanceof ApiError ? error : new ApiError('offline', 'The broker does not respond.');
 
-async function post(name: string, request: unknown, abort: AbortSignal | null): Promise<Response> {
+async function post(name: string, request: object, abort: AbortSignal | null): Promise<Response> {
   const sentToken = token.peek();
   const response = await fetch(`console/api/${name}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'x-pyralog-console': sentToken ?? 'anonymous' },
-    body: JSON.stringify(request),
+    body: JSON.stringify(withUtcTimes(request, dateTime(Date.now()).slice(0, 10))),
     signal: abort,
   });
   if (response.ok) return response;

@@ -10,6 +10,7 @@ export const sessionError = signal<ApiError | null>(null);
 /** The broker's clock, which tests can move. */
 export const nowMs = computed(() => session.value?.nowMs ?? Date.now());
 export const isReadOnly = computed(() => session.value?.isReadOnly ?? true);
+export const isRestricted = computed(() => session.value?.isRestricted ?? false);
 export const hasSchemas = computed(() => session.value?.hasSchemas ?? false);
 export const startedAtMs = computed(() => session.value?.startedAtMs);
 

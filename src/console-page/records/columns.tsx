@@ -151,7 +151,11 @@ export function recordColumns(
   if (view === 'changes') return [...position, ...changeColumns(sample)];
   const key: Column<RecordRow> = {
     title: 'Key',
-    width: width((row) => row.key?.text ?? '', 72, 192),
+    width: width(
+      (row) => (row.key?.format === 'binary' ? `${row.key.text}0x 1234567` : (row.key?.text ?? '')),
+      72,
+      288,
+    ),
     cell: (row) => !isMarker(row) && <InlinePayload payload={row.key} />,
   };
   if (view === 'fields') {

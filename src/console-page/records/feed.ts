@@ -1,6 +1,6 @@
 /** The rows of a list of records: pages or search results, and live records in front of them. */
 import { signal } from '@preact/signals';
-import { useEffect, useMemo } from 'preact/hooks';
+import { useEffect, useMemo, useState } from 'preact/hooks';
 import type {
   RecordAddress,
   RecordRow,
@@ -15,6 +15,8 @@ import { sessionError, startedAtMs } from '../core/session';
 
 /** Live records push the oldest rows out beyond this. */
 const LIVE_ROWS_MAX = 2000;
+/** As many as the broker takes in one request. */
+const OPEN_ROWS_MAX = 5000;
 
 export type Source =
   | { readonly kind: 'records'; readonly request: RecordsRequest }
@@ -34,12 +36,14 @@ export interface FeedState {
   readonly liveError: ApiError | null;
   readonly problems: readonly string[];
   readonly hiddenCount: number;
-  /** Live records that were never shown. */
+  /** Offsets that the live view passed over. */
   readonly skipped: number;
   /** Of all requests of a search together. */
   readonly progress: SearchProgress | null;
   /** Live records can follow the rows. */
   readonly canFollow: boolean;
+  /** How the terms of a search were read. */
+  readonly meanings: readonly string[];
 }
 
 export const addressOf = ({ topic, partition, offset }: RecordAddress): string =>
@@ -57,6 +61,14 @@ const distinct = (rows: readonly RecordRow[]): RecordRow[] => [
 const newestFirst = (a: RecordRow, b: RecordRow): number =>
   b.timestampMs - a.timestampMs || b.offset - a.offset;
 
+/** In the order of the log, whatever the timestamps say. The partition that had the key last comes first. */
+function inLogOrder(rows: RecordRow[]): RecordRow[] {
+  return [...Map.groupBy(rows, ({ partition }) => partition).values()]
+    .map((own) => own.sort((a, b) => b.offset - a.offset))
+    .sort((a, b) => newestFirst(a[0]!, b[0]!))
+    .flat();
+}
+
 export class Feed {
   readonly state = signal<FeedState>({
     rows: [],
@@ -71,6 +83,7 @@ export class Feed {
     skipped: 0,
     progress: null,
     canFollow: false,
+    meanings: [],
   });
   #request = new AbortController();
   #next: string | undefined;
@@ -133,17 +146,50 @@ export class Feed {
     });
   }
 
+  /** Updates the rows of open transactions as those end, until the result is called. */
+  watchTransactions(): () => void {
+    const showsAborted = 'showHidden' in this.source.request && this.source.request.showHidden;
+    return poll(1000, async (abort) => {
+      const before = this.state.peek();
+      const records = [...before.waiting, ...before.rows]
+        .filter(({ kind }) => kind === 'open')
+        .slice(0, OPEN_ROWS_MAX)
+        .map(({ topic, partition, offset, producerId }) => ({
+          topic,
+          partition,
+          offset,
+          producerId: producerId!,
+        }));
+      if (records.length === 0) return true;
+      // After a failure the rows stay open, and the next round asks again.
+      const { outcomes } = await call('outcomes', { records }, abort).catch(() => ({ outcomes: [] }));
+      const ended = new Map(
+        outcomes.flatMap((kind, at) => (kind === 'open' ? [] : [[addressOf(records[at]!), kind]])),
+      );
+      if (ended.size === 0) return true;
+      const updated = (rows: readonly RecordRow[]): RecordRow[] =>
+        rows
+          .map((row) => (row.kind === 'open' ? { ...row, kind: ended.get(addressOf(row)) ?? row.kind } : row))
+          .filter(({ kind }) => showsAborted || kind !== 'aborted');
+      const state = this.state.peek();
+      const [rows, waiting] = [updated(state.rows), updated(state.waiting)];
+      const removed = state.rows.length + state.waiting.length - rows.length - waiting.length;
+      this.#update({ rows, waiting, hiddenCount: state.hiddenCount + removed });
+      return true;
+    });
+  }
+
   async #readPage(request: RecordsRequest, abort: AbortSignal): Promise<void> {
     for (let isEmpty = true; isEmpty; ) {
       const page = await call('records', { ...request, ...this.#cursor() }, abort);
-      const { rows, hiddenCount } = this.state.peek();
+      const { rows, hiddenCount, problems } = this.state.peek();
       this.#next = page.next ?? undefined;
       this.#tailCursor ??= page.tailCursor;
       this.#update({
         rows: distinct([...rows, ...page.records]),
         hasMore: page.next !== null,
         hiddenCount: hiddenCount + page.hiddenCount,
-        problems: page.problems,
+        problems: [...new Set([...problems, ...page.problems])],
         canFollow: true,
       });
       isEmpty = page.records.length === 0 && page.next !== null;
@@ -152,12 +198,19 @@ export class Feed {
 
   async #search(abort: AbortSignal): Promise<void> {
     const { kind, request } = this.source as Exclude<Source, { kind: 'records' }>;
+    const sorted = kind === 'history' ? inLogOrder : (rows: RecordRow[]) => rows.sort(newestFirst);
     const before = this.#next === undefined ? null : this.state.peek().progress;
-    for await (const { records, progress } of lines(kind, { ...request, ...this.#cursor() }, abort)) {
+    for await (const { records, progress, tailCursor, meanings } of lines(
+      kind,
+      { ...request, ...this.#cursor() },
+      abort,
+    )) {
       const { rows, problems } = this.state.peek();
       this.#next = progress.next ?? this.#next;
+      this.#tailCursor ??= tailCursor;
       this.#update({
-        rows: records.length === 0 ? rows : distinct([...rows, ...records]).sort(newestFirst),
+        rows: records.length === 0 ? rows : sorted(distinct([...rows, ...records])),
+        ...(meanings && { meanings }),
         hasMore: progress.end !== 'done',
         problems: [...new Set([...problems, ...(progress.problems ?? [])])],
         canFollow: true,
@@ -182,11 +235,17 @@ export class Feed {
 }
 
 /**
- * A feed that starts over when the source or `run` changes, or the broker restarts. A hidden tab closes its stream,
- * because a browser opens only six connections to the broker for all tabs.
+ * A feed that starts over when the source or `run` changes, the topic is replaced, or the broker restarts. A hidden
+ * tab closes its stream, because a browser opens only six connections to the broker for all tabs.
  */
 export function useFeed(source: Source, live: TailRequest | null, run: number): Feed {
-  const feed = useMemo(() => new Feed(source), [JSON.stringify(source), startedAtMs.value, run]);
+  const [replacements, setReplacements] = useState(0);
+  const feed = useMemo(
+    () => new Feed(source),
+    [JSON.stringify(source), startedAtMs.value, run, replacements],
+  );
+  const isReplaced = feed.state.value.liveError?.code === 'conflict';
+  useEffect(() => setReplacements((count) => count + Number(isReplaced)), [feed, isReplaced]);
   const isOnline = sessionError.value === null;
   useEffect(() => () => feed.stop(), [feed]);
   useEffect(() => {
@@ -195,5 +254,6 @@ export function useFeed(source: Source, live: TailRequest | null, run: number): 
   }, [feed, isOnline]);
   const follows = live !== null && isVisible.value && feed.state.value.canFollow;
   useEffect(() => (follows ? feed.follow(live) : undefined), [feed, follows]);
+  useEffect(() => (isVisible.value ? feed.watchTransactions() : undefined), [feed, isVisible.value]);
   return feed;
 }

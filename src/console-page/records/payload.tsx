@@ -1,11 +1,11 @@
 /** Keys, values and Debezium changes, in a cell and in full. */
 import { useState } from 'preact/hooks';
 import type { DataChange, Payload } from '../../console/api';
-import { bytes, hexDump, oneLine } from '../core/format';
+import { bytes, hexDump, integer, oneLine } from '../core/format';
 import { searchTerm } from '../core/json';
 import { saveFile } from '../core/save';
 import { InlineJson, JsonView, LongText } from '../ui/code';
-import { Badge, Button, CopyButton, IconButton, Segments, type Tone } from '../ui/controls';
+import { Badge, Button, Command, CopyButton, IconButton, Segments, type Tone } from '../ui/controls';
 import { Notice } from '../ui/states';
 
 const FORMAT_NAMES = {
@@ -19,19 +19,46 @@ const FORMAT_NAMES = {
 
 export const isJson = ({ format }: Payload): boolean => format !== 'text' && format !== 'binary';
 
+const integerOf = (hex: string): string | null =>
+  hex.length === 8 || hex.length === 16 ? `${BigInt.asIntN(4 * hex.length, BigInt(`0x${hex}`))}` : null;
+
 export function InlinePayload({ payload }: { payload: Payload | null }) {
   if (payload === null) return <span class="absent">null</span>;
   if (payload.sizeBytes === 0) return <span class="absent blank">empty</span>;
   if (isJson(payload)) return <InlineJson text={payload.text} />;
   const text = payload.text.slice(0, 320);
-  if (payload.format === 'binary') return <code class="muted">0x{text}</code>;
+  if (payload.format === 'binary')
+    return (
+      <code>
+        {integerOf(text)} <span class="muted">0x{text}</span>
+      </code>
+    );
   return <code>{oneLine(text)}</code>;
 }
 
-function HexView({ payload: { base64, format, text } }: { payload: Payload }) {
+/** One character for each byte. */
+const binaryOf = ({ base64, format, text }: Payload): string =>
+  base64 !== undefined
+    ? atob(base64)
+    : format === 'binary'
+      ? text.replace(/../g, (digits) => String.fromCharCode(Number.parseInt(digits, 16)))
+      : '';
+
+const bytesOf = (payload: Payload) => Uint8Array.from(binaryOf(payload), (byte) => byte.charCodeAt(0));
+
+/** Four or eight bytes, as Kafka's serializers for numbers write them. */
+function numbersOf(payload: Payload): string | null {
+  const whole = payload.format === 'binary' ? integerOf(payload.text) : null;
+  if (whole === null) return null;
+  const view = new DataView(bytesOf(payload).buffer);
+  return payload.sizeBytes === 4
+    ? `As an int: ${whole}. As a float: ${Number(view.getFloat32(0).toPrecision(7))}.`
+    : `As a long: ${whole}. As a double: ${view.getFloat64(0)}.`;
+}
+
+function HexView({ payload }: { payload: Payload }) {
   const [count, setCount] = useState(2048);
-  const fromHex = () => text.replace(/../g, (digits) => String.fromCharCode(Number.parseInt(digits, 16)));
-  const binary = base64 !== undefined ? atob(base64) : format === 'binary' ? fromHex() : '';
+  const binary = binaryOf(payload);
   return (
     <div class="code hex">
       {hexDump(binary.slice(0, count))}
@@ -45,10 +72,12 @@ interface PayloadViewProps {
   payload: Payload | null;
   /** The name of the file that it is saved as. */
   file: string;
+  /** Prints the whole record. */
+  command: string;
   onSearch: (term: string) => void;
 }
 
-export function PayloadView({ name, payload, file, onSearch }: PayloadViewProps) {
+export function PayloadView({ name, payload, file, command, onSearch }: PayloadViewProps) {
   const [chosen, setChosen] = useState('');
   if (payload === null || payload.sizeBytes === 0) {
     return (
@@ -66,16 +95,18 @@ export function PayloadView({ name, payload, file, onSearch }: PayloadViewProps)
     isJson(payload) && 'JSON',
     format !== 'binary' && 'Text',
     (base64 !== undefined || format === 'binary') && 'Hex',
+    format === 'binary' && 'Text',
   ].filter((view) => view !== false);
   const view = views.includes(chosen) ? chosen : views[0]!;
   const root = name.toLowerCase();
-  const save = () => saveFile(file, [Uint8Array.from(atob(base64!), (byte) => byte.charCodeAt(0))]);
+  const save = () => saveFile(file, [bytesOf(payload)]);
   return (
     <section aria-label={name}>
       <header>
         <h3>{name}</h3>
         <span class="muted">
           {FORMAT_NAMES[format]}
+          {payload.message !== undefined && ` ${payload.message}`}
           {schemaId !== undefined && ` · schema ${schemaId}`} · {bytes(sizeBytes)}
         </span>
         <div class="actions">
@@ -85,18 +116,26 @@ export function PayloadView({ name, payload, file, onSearch }: PayloadViewProps)
             options={views.map((each) => [each, each])}
             onChange={setChosen}
           />
-          <CopyButton text={text} label={`Copy the ${root}`} />
+          {!isTruncated && <CopyButton text={text} label={`Copy the ${root}`} />}
           {base64 !== undefined && <IconButton icon="download" label={`Save the ${root}`} onClick={save} />}
         </div>
       </header>
       {problem !== undefined && <Notice>{problem}</Notice>}
+      {isTruncated && (
+        <>
+          <Notice>
+            Only the first {integer(text.length)} characters are shown. This command prints the whole record:
+          </Notice>
+          <Command text={command} />
+        </>
+      )}
       {view === 'JSON' && (
         <JsonView text={text} onPick={(path, value) => onSearch(searchTerm(root, path, value))} />
       )}
       {view === 'Text' && (
         <div class="code">
-          {text.length > 200 ? (
-            <LongText text={text} />
+          {text.length > 200 || format === 'binary' ? (
+            <LongText text={format === 'binary' ? new TextDecoder().decode(bytesOf(payload)) : text} />
           ) : (
             <button
               type="button"
@@ -110,7 +149,7 @@ export function PayloadView({ name, payload, file, onSearch }: PayloadViewProps)
         </div>
       )}
       {view === 'Hex' && <HexView payload={payload} />}
-      {isTruncated && <Notice>Only the beginning is shown. pyralog consume prints all of it.</Notice>}
+      {view === 'Hex' && numbersOf(payload) !== null && <p class="muted">{numbersOf(payload)}</p>}
     </section>
   );
 }
@@ -128,11 +167,15 @@ export const Operation = ({ change: { operation } }: { change: DataChange }) => 
   <Badge tone={OPERATION_TONES[operation]}>{operation}</Badge>
 );
 
-export function InlineChange({ change: { fields, operation } }: { change: DataChange }) {
+const COMPARED_WITH_PREVIOUS =
+  'The event has no earlier state, so it is compared with the previous record of its key.';
+
+export function InlineChange({ change: { fields, operation, comparedWith } }: { change: DataChange }) {
   const changed = fields.filter(({ isChanged }) => isChanged);
   const shown = operation === 'update' && changed.length > 0 ? changed : fields;
   return (
-    <code class="json change">
+    <code class="json change" title={comparedWith === 'previous-record' ? COMPARED_WITH_PREVIOUS : undefined}>
+      {comparedWith === 'nothing' && operation === 'update' && <span class="absent">no earlier state</span>}
       {shown.slice(0, 8).map(({ name, before, after, isChanged }) => (
         <span key={name}>
           {name}:{' '}
@@ -191,12 +234,8 @@ export function ChangeView({ change }: { change: DataChange }) {
           </tbody>
         </table>
       )}
-      {comparedWith === 'previous-record' && (
-        <p class="muted">
-          The event has no earlier state, so it is compared with the previous record of its key.
-        </p>
-      )}
-      {comparedWith === 'nothing' && operation === 'update' && (
+      {comparedWith === 'previous-record' && <p class="muted">{COMPARED_WITH_PREVIOUS}</p>}
+      {comparedWith === 'nothing' && (operation === 'update' || operation === 'delete') && (
         <p class="muted">The event has no earlier state, and no previous record of its key was found.</p>
       )}
     </section>

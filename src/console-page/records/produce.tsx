@@ -1,5 +1,6 @@
 /** Dialogs that move records into and out of a topic. */
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { signal } from '@preact/signals';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { DownloadRequest, Payload, PayloadInput, RecordDetail } from '../../console/api';
 import { ApiError, call, rawLines } from '../core/api';
 import { bytes, counted } from '../core/format';
@@ -36,12 +37,16 @@ function draftOf(payload: Payload | null): Draft {
   return { encoding: 'text', text, base64 };
 }
 
-function inputOf({ encoding, text, base64 }: Draft): PayloadInput {
+/** @param message  The name of a Protobuf message, or empty. */
+function inputOf({ encoding, text, base64 }: Draft, message = ''): PayloadInput {
   if (base64 !== undefined) return { base64 };
   if (encoding === 'null') return null;
   if (encoding === 'base64') return { base64: text.replace(/\s/g, '') };
-  if (encoding.startsWith('id:')) return { text, schema: { id: Number(encoding.slice(3)) } };
-  return encoding === 'text' ? { text } : { text, schema: { subject: encoding.slice('subject:'.length) } };
+  if (encoding === 'text') return { text };
+  const schema = encoding.startsWith('id:')
+    ? { id: Number(encoding.slice(3)) }
+    : { subject: encoding.slice('subject:'.length) };
+  return { text, schema: { ...schema, ...(message === '' ? {} : { message }) } };
 }
 
 interface DraftFieldProps {
@@ -142,17 +147,38 @@ async function importFile(topic: string, file: File | undefined): Promise<void> 
     .then((content) => new TextDecoder('utf-8', { fatal: true }).decode(content))
     .catch(() => Promise.reject(new ApiError('invalid', 'The file cannot be read as UTF-8.')));
   const result = await call('produce', { topic, lines });
-  reportChange(`Wrote ${counted(result.records.length, 'record')} to ${topic}`, result);
+  reportChange(`Wrote ${counted(result.count, 'record')} to ${topic}`, result);
+}
+
+/** The last new record, so that closing the dialog loses nothing. */
+const lastDraft = signal<{
+  topic: string;
+  edits: { key?: Draft; value?: Draft };
+  headers: HeaderDraft[];
+} | null>(null);
+
+function looksLikeBrokenJson({ encoding, text }: Draft): boolean {
+  try {
+    // Only as a check: the text is sent as it is.
+    if (encoding === 'text' && /^\s*[{[]/.test(text)) JSON.parse(text);
+    return false;
+  } catch {
+    return true;
+  }
 }
 
 export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDetail }) {
   const subjects = useCall('subjects', hasSchemas.value ? {} : null).data?.subjects ?? [];
   const [source, setSource] = useState<'form' | 'file'>('form');
   const [file, setFile] = useState<File>();
-  const [edits, setEdits] = useState<{ key?: Draft; value?: Draft }>({});
+  const kept = from === undefined && lastDraft.peek()?.topic === topic ? lastDraft.peek() : null;
+  const [edits, setEdits] = useState(kept?.edits ?? {});
   const [headers, setHeaders] = useState(
-    from?.headers.map(({ name, value }) => ({ name, value: draftOf(value) })) ?? [],
+    kept?.headers ?? from?.headers.map(({ name, value }) => ({ name, value: draftOf(value) })) ?? [],
   );
+  useLayoutEffect(() => {
+    if (from === undefined) lastDraft.value = { topic, edits, headers };
+  }, [edits, headers]);
   const original = useMemo(() => from && { key: draftOf(from.key), value: draftOf(from.value) }, [from]);
 
   const schemasOf = (part: 'key' | 'value'): string[] => [
@@ -163,6 +189,9 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
   ];
   const key = edits.key ?? original?.key ?? { encoding: 'null', text: '' };
   const value = edits.value ?? original?.value ?? { encoding: schemasOf('value')[0] ?? 'text', text: '' };
+  const isProtobuf = value.encoding.startsWith('id:')
+    ? from?.value?.format === 'protobuf'
+    : subjects.some(({ subject, type }) => value.encoding === `subject:${subject}` && type === 'PROTOBUF');
   // Clients partition differently, so a record with its original key returns to its original partition.
   const samePartition = edits.key === undefined ? from?.partition : undefined;
   const isIncomplete =
@@ -183,11 +212,15 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
           ? samePartition
           : undefined
         : Number(field('partition'));
+    const message = isProtobuf ? field('message').trim() : '';
     const result = await call('produce', {
       topic: field('topic'),
       ...(partition === undefined ? {} : { partition }),
-      key: inputOf(key),
-      value: inputOf(value),
+      key: inputOf(key, from?.key?.message),
+      value: inputOf(
+        message === (from?.value?.message ?? '') || !isProtobuf ? value : { ...value, base64: undefined },
+        message,
+      ),
       headers: headers.map((header) => ({ name: header.name, value: inputOf(header.value) })),
     });
     const [written] = result.records;
@@ -216,7 +249,9 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
         />
       )}
       {isIncomplete && (
-        <Notice>This record is too large to edit here. Download it, and use pyralog produce --json.</Notice>
+        <Notice>
+          This record is too large to edit here. Use pyralog consume --json and pyralog produce --json.
+        </Notice>
       )}
       <div class="columns">
         <Field isRequired label="Topic" name="topic" initial={topic} />
@@ -257,7 +292,18 @@ export function ProduceDialog({ topic, from }: { topic: string; from?: RecordDet
               schemas={schemasOf('value')}
               onChange={(draft) => setEdits({ ...edits, value: draft })}
             />
+            {looksLikeBrokenJson(value) && (
+              <small class="caution">This is not valid JSON. It is sent as it is.</small>
+            )}
           </div>
+          {isProtobuf && (
+            <Field
+              label="Message"
+              name="message"
+              initial={from?.value?.message ?? ''}
+              placeholder="the first of the schema"
+            />
+          )}
           <HeaderFields headers={headers} onChange={setHeaders} />
         </>
       )}

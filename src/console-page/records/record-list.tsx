@@ -2,8 +2,8 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { bytes, counted, dateTime, integer } from '../core/format';
-import { go, link, linkHere, parameter, replace } from '../core/router';
-import { nowMs } from '../core/session';
+import { go, linkHere, parameter, replace } from '../core/router';
+import { nowMs, sessionError } from '../core/session';
 import { Bar } from '../ui/chart';
 import { Button, Segments } from '../ui/controls';
 import { Empty, Failed, Loading, Notice } from '../ui/states';
@@ -13,7 +13,8 @@ import { addressOf, type Feed, parseAddress } from './feed';
 import { RecordPanel } from './record-panel';
 
 function SearchStatus({ feed }: { feed: Feed }) {
-  const { rows, progress, isLoading, hasMore } = feed.state.value;
+  const { rows, progress, isLoading, hasMore, error } = feed.state.value;
+  if (error !== null && progress === null) return null;
   const fraction = hasMore ? (progress?.fraction ?? 0) : 1;
   return (
     <>
@@ -25,6 +26,9 @@ function SearchStatus({ feed }: { feed: Feed }) {
           : 'Searched everything'}
         {progress && `: ${counted(progress.scannedRecords, 'record')}, ${bytes(progress.scannedBytes)}`}
       </span>
+      {!!progress?.waitingPartitions && (
+        <span class="caution">{counted(progress.waitingPartitions, 'partition')} not searched yet</span>
+      )}
       {isLoading && <Button onClick={() => feed.stop()}>Stop</Button>}
       {!isLoading && hasMore && !feed.state.value.isCut && (
         <Button onClick={() => void feed.more()}>Continue search</Button>
@@ -54,7 +58,7 @@ function Footer({ feed, view }: { feed: Feed; view: View }) {
         <a href={linkHere({ hidden: 1 })}>{integer(hiddenCount)} aborted or markers not shown</a>
       )}
       {skipped > 0 && (
-        <span class="caution">{integer(skipped)} live records skipped: they arrive too fast</span>
+        <span class="caution">{counted(skipped, 'offset')} skipped: records arrive too fast</span>
       )}
       <div class="actions">
         <Segments
@@ -83,14 +87,14 @@ function End({ feed, empty }: { feed: Feed; empty: ComponentChildren }) {
     );
   }
   if (!isCut) return null;
+  // Backwards, a time is exclusive, and other records may share its millisecond.
+  const query = parameter('q');
+  const older =
+    query === '' ? { at: `@${last.timestampMs + 1}` } : { q: `${query} time<=${last.timestampMs}` };
   return (
     <p class="none">
       Live records have replaced the older rows.{' '}
-      <a
-        href={link(['topics', last.topic], { partition: parameter('partition'), at: `@${last.timestampMs}` })}
-      >
-        Browse from {dateTime(last.timestampMs)}
-      </a>
+      <a href={linkHere(older)}>Browse from {dateTime(last.timestampMs)}</a>
     </p>
   );
 }
@@ -133,9 +137,9 @@ export function RecordList({ feed, empty, showsTopic = false, searchLink = withT
           {problems.length > 5 && ` And ${problems.length - 5} more.`}
         </Notice>
       )}
-      {liveError !== null && liveError.code !== 'offline' && (
-        <Notice>No live records: {liveError.message}</Notice>
-      )}
+      {liveError !== null &&
+        !['offline', 'conflict'].includes(liveError.code) &&
+        sessionError.value === null && <Notice>No live records: {liveError.message}</Notice>}
       <div class="split">
         <div class="list">
           {waiting.length > 0 && (

@@ -1,5 +1,5 @@
 import type { RecordAddress, RecordDetail } from '../../console/api';
-import { bytes, counted, isoTime } from '../core/format';
+import { bytes, counted, dateTime, isoTime } from '../core/format';
 import { searchTerm } from '../core/json';
 import { link } from '../core/router';
 import { useCall } from '../core/use-call';
@@ -66,6 +66,7 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
   const { topic, partition, offset, timestampMs, key, value, change, batch } = record;
   const { producer } = batch;
   const file = `${topic}-${partition}-${offset}`;
+  const command = `pyralog consume ${topic} -p ${partition} -o ${offset} -n 1 --json`;
   return (
     <>
       <div class="row">
@@ -84,12 +85,18 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
           class="button"
           href={link(['topics', topic], { partition, at: offset, record: addressOf(record) })}
         >
-          Show in log
+          Show its neighbours
         </a>
       </div>
       {change && <ChangeView change={change} />}
-      <PayloadView name="Key" payload={key} file={`${file}.key`} onSearch={onSearch} />
-      <PayloadView name="Value" payload={value} file={`${file}.value`} onSearch={onSearch} />
+      <PayloadView name="Key" payload={key} file={`${file}.key`} command={command} onSearch={onSearch} />
+      <PayloadView
+        name="Value"
+        payload={value}
+        file={`${file}.value`}
+        command={command}
+        onSearch={onSearch}
+      />
       <Headers record={record} onSearch={onSearch} />
       <section aria-label="Storage">
         <header>
@@ -98,14 +105,19 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
         <Facts
           of={{
             Topic: <TopicLink topic={topic} />,
-            [batch.timestampType]: (
-              <>
-                {isoTime(timestampMs)}{' '}
-                <span class="muted">
-                  <Ago atMs={timestampMs} />
-                </span>
-              </>
-            ),
+            [batch.timestampType]:
+              timestampMs < 0 ? (
+                'none'
+              ) : (
+                <>
+                  <time title={isoTime(timestampMs)}>
+                    {dateTime(timestampMs)}.{`${timestampMs % 1000}`.padStart(3, '0')}
+                  </time>{' '}
+                  <span class="muted">
+                    <Ago atMs={timestampMs} />
+                  </span>
+                </>
+              ),
             Batch: `offsets ${batch.baseOffset}–${batch.lastOffset}, ${counted(batch.recordCount, 'record')}, ${bytes(batch.sizeBytes)}`,
             Compression: batch.compression,
             'Leader epoch': batch.leaderEpoch,

@@ -19,12 +19,21 @@ interface ChartProps {
   /** Oldest first. */
   points: readonly Point[];
   format: (value: number) => string;
+  /** Shown until there are two points. */
+  placeholder?: string | undefined;
   base?: 1000 | 1024;
   tone?: 'accent' | 'info';
 }
 
 /** A line over time, with the latest value, or the one under the pointer. */
-export function Chart({ title, points, format, base = 1000, tone = 'accent' }: ChartProps) {
+export function Chart({
+  title,
+  points,
+  format,
+  placeholder = 'Collecting samples…',
+  base = 1000,
+  tone = 'accent',
+}: ChartProps) {
   const [pointer, setPointer] = useState<number | null>(null);
   const [first, last] = [points[0], points.at(-1)];
   const top = ceiling(Math.max(0, ...points.map(({ value }) => value)), base);
@@ -48,7 +57,7 @@ export function Chart({ title, points, format, base = 1000, tone = 'accent' }: C
         <strong>{shown ? format(shown.value) : NONE}</strong>
       </figcaption>
       {points.length < 2 ? (
-        <p class="plot">Collecting samples…</p>
+        <p class="plot">{placeholder}</p>
       ) : (
         <>
           <div class="plot" onPointerMove={follow} onPointerLeave={() => setPointer(null)}>

@@ -11,16 +11,22 @@ const CHARACTERS_AT_FIRST = 8000;
 /** Longer values cannot be clicked to search for them. */
 const TERM_LENGTH_MAX = 200;
 
+/** Python and others write all letters beyond ASCII as escapes. */
+const unescaped = (token: string): string =>
+  token.replace(/\\(?:u(?!00[0-7])([\da-f]{4})|.)/gi, (all, code) =>
+    code ? String.fromCharCode(Number.parseInt(code, 16)) : all,
+  );
+
 /** JSON on one line, as far as a table's cell can show it. */
 export function InlineJson({ text }: { text: string }) {
   const parts = useMemo(() => {
     const all: ComponentChildren[] = [];
     let plain = '';
     for (const { kind, text: token } of tokensOf(text.slice(0, 320))) {
-      if (kind === 'name') plain += token.slice(1, -1);
+      if (kind === 'name') plain += unescaped(token.slice(1, -1));
       else if (kind === 'punctuation') plain += token === ',' || token === ':' ? `${token} ` : token;
       else {
-        all.push(plain, <span class={kind}>{token}</span>);
+        all.push(plain, <span class={kind}>{unescaped(token)}</span>);
         plain = '';
       }
     }

@@ -1,6 +1,7 @@
 /** A table with rows of one height, of which only the visible ones are rendered. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { integer } from '../core/format';
 import { useKeys } from '../core/keys';
 import { go, linkHere, parameter, replace } from '../core/router';
 
@@ -22,6 +23,21 @@ export interface Column<Row> {
   /** Left out where the table is too narrow for all columns; the last such column first. */
   readonly isOptional?: boolean;
 }
+
+/** A sortable column of numbers. */
+export const numberColumn = <Row,>(
+  title: string,
+  width: number,
+  numberOf: (row: Row) => number | null,
+  more: Partial<Column<Row>> = {},
+): Column<Row> => ({
+  title,
+  width,
+  isNumber: true,
+  sortBy: (row) => numberOf(row) ?? -1,
+  cell: (row) => integer(numberOf(row)),
+  ...more,
+});
 
 interface TableProps<Row> {
   label: string;

@@ -1,7 +1,7 @@
 /** Causes: the broker's events, and its explanation of a state. */
 import type { BrokerEvent, Calls, EventFilter, EventKind } from '../../console/api';
 import { dateTime, integer, timestamp } from '../core/format';
-import { nowMs } from '../core/session';
+import { isRestricted, nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Badge } from './controls';
 import { ClientLink, GroupLink, TopicLink } from './layout';
@@ -26,7 +26,23 @@ export const EVENT_NAMES: Readonly<Record<EventKind, string>> = {
 /** Member ids end in a UUID, whose first part tells them apart. */
 const UUID_TAIL = /(-[\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
-function toneOf({ level, kind }: BrokerEvent): string {
+export const shortIds = (text: string): string => text.replace(UUID_TAIL, '$1…');
+
+const isEmptied = ({ kind, message }: BrokerEvent): boolean =>
+  kind === 'group-stable' && / is empty as of generation \d+\.$/.test(message);
+
+/** Leaves out what the line above it says: the group and the epoch. */
+function textOf({ group, message }: BrokerEvent): string {
+  const prefix = `Group ${group}`;
+  if (!message.startsWith(prefix)) return shortIds(message);
+  const rest = message.slice(prefix.length);
+  const heading = /^ rebalances after \w+ \d+: |^ has generation \d+ with |^: epoch \d+, |^: /.exec(rest);
+  return shortIds(heading === null ? message : rest.slice(heading[0].length).replace(/\.$/, ''));
+}
+
+function toneOf(event: BrokerEvent): string {
+  const { level, kind } = event;
+  if (isEmptied(event)) return 'plain';
   if (level !== 'info') return level === 'warn' ? 'warning' : 'bad';
   return kind === 'group-stable' ? 'good' : kind === 'rebalance' ? 'info' : 'plain';
 }
@@ -39,14 +55,23 @@ interface TimelineProps {
 }
 
 export function Timeline({ events, about, empty }: TimelineProps) {
-  if (events.length === 0) return <p class="none">{empty}</p>;
+  if (events.length === 0)
+    return (
+      <p class="none">
+        {empty} {isRestricted.value && 'ACLs may hide some from you.'}
+      </p>
+    );
   return (
     <ol class="timeline">
       {events.map((event, at) => (
         <li key={at} class={toneOf(event)}>
           <div>
-            <strong>{EVENT_NAMES[event.kind] ?? event.kind}</strong>
-            {event.epoch !== undefined && <Badge>epoch {event.epoch}</Badge>}
+            <strong>{isEmptied(event) ? 'Empty' : (EVENT_NAMES[event.kind] ?? event.kind)}</strong>
+            {event.epoch !== undefined && event.kind !== 'rebalance' && (
+              <Badge>
+                {/ generation \d/.test(event.message) ? 'generation' : 'epoch'} {event.epoch}
+              </Badge>
+            )}
             {event.count > 1 && <Badge>{integer(event.count)} times</Badge>}
             {event.group !== undefined && about.group === undefined && <GroupLink group={event.group} />}
             {event.topic !== undefined && about.topic === undefined && <TopicLink topic={event.topic} />}
@@ -57,7 +82,7 @@ export function Timeline({ events, about, empty }: TimelineProps) {
               {timestamp(event.atMs, nowMs.value)}
             </time>
           </div>
-          <p title={event.message}>{event.message.replace(UUID_TAIL, '$1…')}</p>
+          <p title={event.message}>{textOf(event)}</p>
         </li>
       ))}
     </ol>
@@ -71,7 +96,15 @@ export function Events({ filter, empty }: { filter: EventFilter; empty: string }
   );
 }
 
-export function Explanation({ of }: { of: Calls['explain']['request'] }) {
+const ISO_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+const EVENT_LINE = /^\d{4}-\S+Z |^the log of the broker/;
+
+export function Explanation({ of, hidesEvents }: { of: Calls['explain']['request']; hidesEvents?: boolean }) {
   const loaded = useCall('explain', of, 5000);
-  return <Await of={loaded}>{({ lines }) => <p class="explanation">{lines.join('\n')}</p>}</Await>;
+  const textOf = (lines: readonly string[]): string =>
+    lines
+      .filter((line) => !hidesEvents || !EVENT_LINE.test(line))
+      .join('\n')
+      .replace(ISO_TIME, (time) => dateTime(Date.parse(time)));
+  return <Await of={loaded}>{({ lines }) => <p class="explanation">{textOf(lines)}</p>}</Await>;
 }

@@ -1,12 +1,12 @@
-import { useMemo } from 'preact/hooks';
 import type { Client } from '../../console/api';
 import { bytes, counted, integer, NONE, sum } from '../core/format';
 import { linkHere, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
-import { Badge, FilterBox, filtered } from '../ui/controls';
+import { Badge, FilterBox } from '../ui/controls';
 import { Ago, Facts, Header, Panel, TopicLink } from '../ui/layout';
+import { List } from '../ui/list';
 import { Await, Empty } from '../ui/states';
-import { type Column, Table } from '../ui/table';
+import { type Column, numberColumn, Table } from '../ui/table';
 import { Events } from '../ui/timeline';
 
 const keyOf = ({ clientId, principal, address }: Client): string => `${clientId},${principal},${address}`;
@@ -42,28 +42,14 @@ const COLUMNS: readonly Column<Client>[] = [
   },
   { title: 'Writes', width: 160, isOptional: true, cell: (row) => topicsOf(row.writes) },
   { title: 'Reads', width: 160, isOptional: true, cell: (row) => topicsOf(row.reads) },
-  {
-    title: 'Requests',
-    width: 92,
-    isNumber: true,
-    sortBy: requestsOf,
-    cell: (row) => integer(requestsOf(row)),
-  },
-  {
-    title: 'Errors',
-    width: 76,
-    isNumber: true,
-    sortBy: errorsOf,
+  numberColumn('Requests', 92, requestsOf),
+  numberColumn('Errors', 76, errorsOf, {
     cell: (row) => (errorsOf(row) === 0 ? 0 : <Badge tone="warning">{integer(errorsOf(row))}</Badge>),
-  },
-  {
-    title: 'Last seen',
-    width: 104,
-    isNumber: true,
+  }),
+  numberColumn('Last seen', 104, (row) => row.lastSeenMs, {
     isOptional: true,
-    sortBy: (row) => row.lastSeenMs,
     cell: (row) => <Ago atMs={row.lastSeenMs} />,
-  },
+  }),
 ];
 
 const REQUEST_COLUMNS: readonly Column<Client['requests'][number]>[] = [
@@ -122,41 +108,31 @@ function ClientPanel({ client }: { client: Client }) {
   );
 }
 
-function List({ clients }: { clients: readonly Client[] }) {
-  const query = parameter('q');
-  const textOf = (row: Client) =>
-    `${keyOf(row)} ${row.software ?? ''} ${topicsOf(row.writes)} ${topicsOf(row.reads)}`;
-  const rows = useMemo(() => filtered(clients, query, textOf), [clients, query]);
+function ClientList({ clients }: { clients: readonly Client[] }) {
   const selected = clients.find((row) => keyOf(row) === parameter('client'));
   return (
-    <>
-      <div class="split">
-        <Table
-          label="Clients"
-          rows={rows}
-          columns={COLUMNS}
-          sort="Client"
-          keyOf={keyOf}
-          hrefOf={(row) => linkHere({ client: keyOf(row) })}
-          selected={selected ? keyOf(selected) : ''}
-        >
-          {clients.length > 0 && rows.length === 0 && <Empty icon="search" title="No client matches" />}
-          {clients.length === 0 && (
-            <Empty icon="clients" title="No client has connected">
-              <p>Each producer and consumer appears here with its library, its requests and its errors.</p>
-            </Empty>
-          )}
-        </Table>
-        {selected && <ClientPanel client={selected} />}
-      </div>
-      <footer class="status">
-        {counted(rows.length, 'client')} ·{' '}
-        {counted(
+    <List
+      noun="Client"
+      all={clients}
+      columns={COLUMNS}
+      textOf={(row) => `${keyOf(row)} ${row.software ?? ''} ${topicsOf(row.writes)} ${topicsOf(row.reads)}`}
+      keyOf={keyOf}
+      hrefOf={(row) => linkHere({ client: keyOf(row) })}
+      selected={selected ? keyOf(selected) : ''}
+      empty={
+        <Empty icon="clients" title="No client has connected">
+          <p>Each producer and consumer appears here with its library, its requests and its errors.</p>
+        </Empty>
+      }
+      totals={(rows) => [
+        counted(
           sum(rows, (row) => row.connections),
           'connection',
-        )}
-      </footer>
-    </>
+        ),
+      ]}
+    >
+      {selected && <ClientPanel client={selected} />}
+    </List>
   );
 }
 
@@ -168,7 +144,7 @@ export function Clients() {
       <div class="toolbar">
         <FilterBox label="Filter by client id, library, principal, address or topic" />
       </div>
-      <Await of={loaded}>{({ clients }) => <List clients={clients} />}</Await>
+      <Await of={loaded}>{({ clients }) => <ClientList clients={clients} />}</Await>
     </>
   );
 }

@@ -1,12 +1,14 @@
 import { useState } from 'preact/hooks';
 import type { GroupDetail, ResetResult } from '../../console/api';
 import { call } from '../core/api';
-import { integer, NONE } from '../core/format';
+import { dateTime, integer, NONE } from '../core/format';
 import { useCall } from '../core/use-call';
 import { Command, Segments, Select } from '../ui/controls';
 import { FormDialog, reportChange } from '../ui/dialog';
 import { Loading, Notice } from '../ui/states';
 import { type Column, Table } from '../ui/table';
+
+const OTHER_TOPICS_MAX = 1000;
 
 const POSITIONS = [
   ['start', 'Start'],
@@ -46,10 +48,14 @@ export function ResetDialog({ detail: { group, partitions } }: { detail: GroupDe
     request.to === '' ? null : { ...request, execute: false },
     2000,
   );
+  const others = useCall('topics', {}).data?.topics ?? [];
   const scopes = [...Map.groupBy(partitions, (row) => row.topic)].flatMap(([name, rows]) => [
     [name, name] as const,
     ...rows.map((row) => [`${name}:${row.partition}`, `${name}, partition ${row.partition}`] as const),
   ]);
+  const own = new Set(partitions.map((row) => row.topic));
+  for (const { topic: name, isInternal } of others.slice(0, OTHER_TOPICS_MAX))
+    if (!isInternal && !own.has(name)) scopes.push([name, `${name} (not read yet)`]);
   const submit = async () =>
     reportChange(`Reset the offsets of ${group}`, await call('group/reset', { ...request, execute: true }));
   return (
@@ -71,13 +77,16 @@ export function ResetDialog({ detail: { group, partitions } }: { detail: GroupDe
         <Select
           label="Partitions"
           value={scope}
-          options={[['', 'All topics'], ...scopes]}
+          options={[['', "The group's topics"], ...scopes]}
           onChange={setScope}
         />
       </div>
       <small>
-        An offset (42), a distance from the start or the end (+10, -10), or a time (@-15m,
-        @2026-05-01T12:00Z).
+        An offset (42), a distance from the start or the end (+10, -10), or a time (@-15m, @12:00, @2026-05-01
+        12:00).
+        {typeof data?.timestampMs === 'number' && (
+          <b> Moves to the first record from {dateTime(data.timestampMs)}.</b>
+        )}
       </small>
       <div class="preview">
         {error !== null && <Notice tone="bad">{error.message}</Notice>}

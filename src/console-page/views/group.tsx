@@ -10,7 +10,7 @@ import { Confirm, openDialog, reportChange } from '../ui/dialog';
 import { Card, ClientLink, Facts, Header, Scroller, TopicLink } from '../ui/layout';
 import { Await } from '../ui/states';
 import { type Column, Table } from '../ui/table';
-import { Timeline } from '../ui/timeline';
+import { shortIds, Timeline } from '../ui/timeline';
 import { ResetDialog } from './group-reset';
 import { GroupState } from './groups';
 
@@ -19,20 +19,18 @@ type Member = GroupDetail['members'][number];
 const assignment = (topics: Member['assigned']): string =>
   topics.map(({ topic, partitions }) => `${topic} ${ranges(partitions)}`).join('; ') || 'nothing';
 
+const nameOf = ({ instanceId, memberId }: Member): string =>
+  instanceId === null ? shortIds(memberId) : `${instanceId} (static)`;
+
 const MEMBER_COLUMNS: readonly Column<Member>[] = [
-  { title: 'Client', width: 180, cell: (row) => <ClientLink clientId={row.clientId} /> },
+  { title: 'Member', width: 190, cell: (row) => <span title={row.memberId}>{nameOf(row)}</span> },
+  { title: 'Client', width: 140, cell: (row) => <ClientLink clientId={row.clientId} /> },
   {
     title: 'Assigned',
     cell: ({ assigned, target }) =>
       `${assignment(assigned)}${target === null ? '' : ` → ${assignment(target)}`}`,
   },
   { title: 'Host', width: 120, cell: (row) => row.host },
-  {
-    title: 'Member',
-    width: 240,
-    isOptional: true,
-    cell: (row) => (row.instanceId === null ? row.memberId : `${row.instanceId} (static)`),
-  },
 ];
 
 /** The committed offset, as a link to the first unread record. */
@@ -51,14 +49,26 @@ function Position({ row: { topic, partition, offset, nextOffset } }: { row: Grou
 
 function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }) {
   const largest = partitions.reduce((max, { lag }) => Math.max(max, lag ?? 0), 1);
-  const clients = new Map(members.map(({ memberId, clientId }) => [memberId, clientId]));
+  const areDistinct = new Set(members.map(({ clientId }) => clientId)).size === members.length;
+  const clients = new Map(
+    members.map((member) => [member.memberId, areDistinct ? member.clientId : nameOf(member)]),
+  );
+  const offsetWidth =
+    24 + 8 * partitions.reduce((max, { endOffset }) => Math.max(max, `${endOffset}`.length), 5);
   const columns: Column<GroupPartition>[] = [
     { title: 'Topic', cell: (row) => <TopicLink topic={row.topic} /> },
     { title: 'Partition', width: 76, isNumber: true, cell: (row) => row.partition },
-    { title: 'Committed', width: 100, isNumber: true, cell: (row) => <Position row={row} /> },
+    {
+      title: 'Committed',
+      hint: 'Links to the first unread record',
+      width: Math.max(88, offsetWidth),
+      isNumber: true,
+      cell: (row) => <Position row={row} />,
+    },
+    { title: 'End', width: offsetWidth, isNumber: true, cell: (row) => row.endOffset ?? NONE },
     {
       title: 'Lag',
-      width: 150,
+      width: 136,
       isNumber: true,
       cell: ({ lag }) => (
         <>
@@ -69,16 +79,15 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     {
       title: 'Behind',
       hint: 'The age of the first unread record',
-      width: 104,
+      width: 96,
       isNumber: true,
       cell: (row) => duration(row.lagMs),
     },
     {
       title: 'Read by',
-      width: 130,
+      width: areDistinct ? 116 : 156,
       cell: (row) => row.memberIds.map((id) => clients.get(id) ?? id).join(', ') || NONE,
     },
-    { title: 'End', width: 100, isNumber: true, isOptional: true, cell: (row) => row.endOffset ?? NONE },
   ];
   const notes = partitions.filter(({ note }) => note !== null);
   if (partitions.length === 0) return <p class="none">The group has no offsets and no assignment.</p>;
@@ -109,23 +118,25 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
 }
 
 function Details({ detail }: { detail: GroupDetail }) {
-  const { group, members, lag, lagMs, trend, timeline, assignor, epoch, coordinator, type } = detail;
+  const { group, members, lag, lagMs, isLagPartial, trend, timeline, assignor, epoch, coordinator, type } =
+    detail;
+  const atLeast = isLagPartial ? '≥ ' : '';
+  const single = lag === null ? [] : [{ atMs: 0, value: lag }];
   return (
     <Scroller label="Group" kind="page two">
       <div class="stack">
         <div class="card summary">
           <Chart
             title="Lag"
-            points={
-              trend.length < 2
-                ? [{ atMs: 0, value: lag }]
-                : trend.map(({ atMs, lag: value }) => ({ atMs, value }))
+            points={trend.length < 2 ? single : trend.map(({ atMs, lag: value }) => ({ atMs, value }))}
+            format={(value) => `${atLeast}${integer(value)}`}
+            placeholder={
+              lag === null ? 'Unknown: nothing is committed, or a partition has no leader.' : undefined
             }
-            format={integer}
           />
           <Facts
             of={{
-              Behind: lag === 0 ? 'up to date' : duration(lagMs),
+              Behind: lag === 0 ? 'up to date' : lagMs === null ? 'unknown' : `${atLeast}${duration(lagMs)}`,
               Members: integer(members.length),
               [type === 'classic' ? 'Generation' : 'Epoch']: epoch,
               Assignor: assignor || NONE,

@@ -1,7 +1,7 @@
 import type { BrokerSummary, Overview as Data, Problem } from '../../console/api';
 import { bytes, compact, duration, integer, NONE, sum } from '../core/format';
 import { link } from '../core/router';
-import { nowMs } from '../core/session';
+import { isRestricted, nowMs } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Bar, Chart } from '../ui/chart';
 import { Badge, Button } from '../ui/controls';
@@ -36,8 +36,20 @@ const BROKER_COLUMNS: readonly Column<BrokerSummary>[] = [
     ),
   },
   { title: 'Address', cell: ({ address, rack }) => (rack === null ? address : `${address} (${rack})`) },
-  { title: 'Leaders', width: 76, isNumber: true, cell: (row) => integer(row.leaders) },
-  { title: 'Replicas', width: 80, isNumber: true, cell: (row) => integer(row.replicas) },
+  {
+    title: 'Leaders',
+    hint: 'Including those of internal topics',
+    width: 76,
+    isNumber: true,
+    cell: (row) => integer(row.leaders),
+  },
+  {
+    title: 'Replicas',
+    hint: 'Including those of internal topics',
+    width: 80,
+    isNumber: true,
+    cell: (row) => integer(row.replicas),
+  },
   { title: 'Data', width: 92, isNumber: true, cell: ({ status }) => bytes(status?.logBytes ?? null) },
   {
     title: 'Disk',
@@ -138,7 +150,7 @@ function Details({ data }: { data: Data }) {
   return (
     <Scroller label="Overview">
       <Problems problems={problems} />
-      {data.topics === 0 && (
+      {data.topics === 0 && !isRestricted.value && (
         <Card title="This broker is ready for its first record">
           <Connect connect={connect} />
         </Card>

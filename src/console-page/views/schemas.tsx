@@ -1,14 +1,13 @@
-import { useMemo } from 'preact/hooks';
 import type { SubjectDetail, SubjectSummary } from '../../console/api';
-import { counted } from '../core/format';
 import { link, linkHere, parameter, replace } from '../core/router';
 import { hasSchemas } from '../core/session';
 import { useCall } from '../core/use-call';
 import { Diff } from '../ui/code';
-import { Badge, Command, CopyButton, FilterBox, filtered, Select } from '../ui/controls';
+import { Badge, Command, CopyButton, FilterBox, Select } from '../ui/controls';
 import { Card, Header, Scroller } from '../ui/layout';
+import { List } from '../ui/list';
 import { Await, Empty } from '../ui/states';
-import { type Column, Table } from '../ui/table';
+import { type Column, numberColumn } from '../ui/table';
 
 const TYPE_NAMES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' } as const;
 
@@ -21,42 +20,26 @@ const COLUMNS: readonly Column<SubjectSummary>[] = [
     sortBy: (row) => row.compatibility,
     cell: (row) => <Badge>{row.compatibility}</Badge>,
   },
-  {
-    title: 'Versions',
-    width: 96,
-    isNumber: true,
-    sortBy: (row) => row.versions,
-    cell: (row) => row.versions,
-  },
-  { title: 'Latest', width: 88, isNumber: true, cell: (row) => row.latestVersion },
+  numberColumn('Versions', 96, (row) => row.versions),
+  numberColumn('Latest', 88, (row) => row.latestVersion),
 ];
 
-function List({ subjects }: { subjects: readonly SubjectSummary[] }) {
-  const query = parameter('q');
-  const rows = useMemo(
-    () => filtered(subjects, query, (row) => `${row.subject} ${row.type}`),
-    [subjects, query],
-  );
+function SubjectList({ subjects }: { subjects: readonly SubjectSummary[] }) {
   return (
-    <>
-      <Table
-        label="Subjects"
-        rows={rows}
-        columns={COLUMNS}
-        sort="Subject"
-        keyOf={(row) => row.subject}
-        hrefOf={(row) => link(['schemas', row.subject])}
-      >
-        {subjects.length > 0 && rows.length === 0 && <Empty icon="search" title="No subject matches" />}
-        {subjects.length === 0 && (
-          <Empty icon="schemas" title="No schemas yet">
-            <p>Serializers register theirs with the first record. You can also add one:</p>
-            <Command text="pyralog schema add orders-value order.avsc" />
-          </Empty>
-        )}
-      </Table>
-      <footer class="status">{counted(rows.length, 'subject')}</footer>
-    </>
+    <List
+      noun="Subject"
+      all={subjects}
+      columns={COLUMNS}
+      textOf={(row) => `${row.subject} ${row.type}`}
+      keyOf={(row) => row.subject}
+      hrefOf={(row) => link(['schemas', row.subject])}
+      empty={
+        <Empty icon="schemas" title="No schemas yet">
+          <p>Serializers register theirs with the first record. You can also add one:</p>
+          <Command text="pyralog schema add orders-value order.avsc" />
+        </Empty>
+      }
+    />
   );
 }
 
@@ -70,7 +53,7 @@ export function Schemas() {
           <div class="toolbar">
             <FilterBox label="Filter subjects" />
           </div>
-          <Await of={loaded}>{({ subjects }) => <List subjects={subjects} />}</Await>
+          <Await of={loaded}>{({ subjects }) => <SubjectList subjects={subjects} />}</Await>
         </>
       ) : (
         <Empty icon="schemas" title="The schema registry is off">

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { SearchRequest } from '../../console/api';
 import { go, linkHere, parameter } from '../core/router';
-import { useFeed } from '../records/feed';
+import { type Feed, useFeed } from '../records/feed';
 import { RecordList } from '../records/record-list';
 import { Box, Toggle } from '../ui/controls';
 import { Header, Scroller } from '../ui/layout';
@@ -13,14 +13,16 @@ const TERMS = [
   ['timeout "two words"', 'anywhere in the key, the value or a header'],
   ['key:7   key~7', 'the key is 7; the key contains 7'],
   ['value.customer.country:DE', 'a field of JSON, Avro or Protobuf'],
-  ['value.total>10', 'also >=, < and <=, and for offset and partition'],
+  ['value.items.sku:A7', 'in any element of an array; items[0] is the first'],
+  ['value.total>10', 'also >=, <, <= and !=, and for offset and partition'],
+  ['time>-15m   time<12:00', 'by timestamp'],
   ['header.trace:abc', 'a header'],
   ['value:/err(or)?/', 'a regular expression'],
   ['value:null', 'tombstones'],
   ['-key:7', 'records that do not match'],
 ] as const;
 
-export function QueryHelp() {
+function QueryHelp() {
   return (
     <dl class="facts help">
       {TERMS.map(([term, meaning]) => (
@@ -35,14 +37,24 @@ export function QueryHelp() {
   );
 }
 
-function Results({ request, run }: { request: SearchRequest; run: number }) {
-  const feed = useFeed({ kind: 'search', request }, null, run);
-  const empty = (
+export function NoMatch({ feed }: { feed: Feed }) {
+  return (
     <Empty icon="search" title="No record matches">
+      <ul aria-label="How the search was read">
+        {feed.state.value.meanings.map((meaning, at) => (
+          <li key={at}>
+            {at === 0 ? 'Searched for records in which' : 'and'} <b>{meaning}</b>
+          </li>
+        ))}
+      </ul>
       <QueryHelp />
     </Empty>
   );
-  return <RecordList showsTopic feed={feed} empty={empty} />;
+}
+
+function Results({ request, run }: { request: SearchRequest; run: number }) {
+  const feed = useFeed({ kind: 'search', request }, null, run);
+  return <RecordList showsTopic feed={feed} empty={<NoMatch feed={feed} />} />;
 }
 
 export function Search() {

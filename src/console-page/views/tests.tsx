@@ -36,9 +36,9 @@ const onClick =
 
 /** Shown on every screen while the broker does not behave normally. */
 export function TestBanner() {
-  const tests = session.value?.tests;
+  const tests = session.value?.testEffects;
   if (!tests) return null;
-  const faults = tests.faults.filter(({ isOver }) => !isOver).length;
+  const faults = tests.activeFaults;
   const parts = [
     tests.isFrozen && 'the clock is frozen',
     Math.abs(tests.movedMs) >= 1000 &&
@@ -48,7 +48,7 @@ export function TestBanner() {
   if (parts.length === 0) return null;
   return (
     <Notice>
-      Test controls: {parts.join(', ')}. <a href={link(['tests'])}>Manage</a>
+      Test controls: {parts.join(', ')}. {session.value?.tests && <a href={link(['tests'])}>Manage</a>}
     </Notice>
   );
 }
@@ -249,6 +249,20 @@ export function Tests() {
       time.
     </Confirm>
   );
+  if (!tests && session.value?.testEffects) {
+    return (
+      <>
+        <Header title="Tests" />
+        <Empty icon="lock" title="You may not use the test controls">
+          <p>
+            They need Alter on the cluster and a broker without admin.token. Other machines, and a container's
+            published port, also need this flag:
+          </p>
+          <Command text="pyralog start --test-controls all" />
+        </Empty>
+      </>
+    );
+  }
   if (!tests) {
     return (
       <>

@@ -1,21 +1,16 @@
 import { useState } from 'preact/hooks';
 import { go, link, linkHere, parameter, replace } from '../core/router';
-import { parseAddress, type Source, useFeed } from '../records/feed';
+import { type Feed, parseAddress, type Source, useFeed } from '../records/feed';
 import { DownloadDialog } from '../records/produce';
 import { RecordList } from '../records/record-list';
 import { Box, Command, IconButton, Select, Toggle } from '../ui/controls';
 import { openDialog } from '../ui/dialog';
 import { Empty } from '../ui/states';
-import { QUERY_EXAMPLE, QueryHelp } from './search';
+import { NoMatch, QUERY_EXAMPLE } from './search';
 
-function NoRecords({ topic, hiddenCount }: { topic: string; hiddenCount: number }) {
-  if (parameter('q') !== '') {
-    return (
-      <Empty icon="search" title="No record matches">
-        <QueryHelp />
-      </Empty>
-    );
-  }
+function NoRecords({ topic, feed }: { topic: string; feed: Feed }) {
+  const { hiddenCount } = feed.state.value;
+  if (parameter('q') !== '') return <NoMatch feed={feed} />;
   if (hiddenCount > 0) {
     return (
       <Empty icon="topics" title="Only aborted records and markers">
@@ -84,10 +79,10 @@ export function TopicRecords({ topic, partitionCount }: { topic: string; partiti
               onChange={(chosen) => go(linkHere({ order: chosen === 'newest' ? null : chosen }))}
             />
             <Box
-              label="Position: an offset such as 42 or -10, or a time such as @-15m or @2026-05-01T12:00Z"
+              label="Position: an offset such as 42 or -10, or a time such as @-15m or @2026-05-01 12:00"
               placeholder="From 42, @-15m"
               value={position}
-              onCommit={(at) => go(linkHere({ at }))}
+              onCommit={(at) => go(linkHere({ at, order: at === '' || at === 'end' ? null : 'oldest' }))}
             />
           </>
         )}
@@ -107,10 +102,7 @@ export function TopicRecords({ topic, partitionCount }: { topic: string; partiti
           onClick={() => openDialog(<DownloadDialog request={{ topic, ...partitions, ...search }} />)}
         />
       </div>
-      <RecordList
-        feed={feed}
-        empty={<NoRecords topic={topic} hiddenCount={feed.state.value.hiddenCount} />}
-      />
+      <RecordList feed={feed} empty={<NoRecords topic={topic} feed={feed} />} />
     </>
   );
 }

@@ -1,4 +1,5 @@
 import type { TopicDetail } from '../../console/api';
+import { durationMs } from '../../text/duration';
 import { call } from '../core/api';
 import { bytes, duration, NONE } from '../core/format';
 import { go, link, parameter } from '../core/router';
@@ -26,6 +27,10 @@ function readable({ name, value }: Setting): string {
   return name.endsWith('.ms') ? duration(number) : bytes(number);
 }
 
+/** A duration such as `7d` in milliseconds; other values stay as they are. */
+const plain = (name: string, text: string): string =>
+  name.endsWith('.ms') && /[a-z]/i.test(text) ? `${durationMs(text) ?? text}` : text;
+
 function EditDialog({
   topic,
   setting: { name, value, isDefault, documentation },
@@ -39,9 +44,14 @@ function EditDialog({
       await call('topic/alter', { topic, configs: { [name]: to } }),
     );
   return (
-    <FormDialog title={name} action="Save" submit={(field) => set(field('value'))}>
+    <FormDialog title={name} action="Save" submit={(field) => set(plain(name, field('value')))}>
       {documentation && <p class="muted">{documentation}</p>}
-      <Field label="Value" name="value" initial={value ?? ''} />
+      <Field
+        label="Value"
+        name="value"
+        initial={value ?? ''}
+        hint={name.endsWith('.ms') ? 'Milliseconds, or a duration such as 7d' : ''}
+      />
       {!isDefault && (
         <div>
           <Button onClick={() => void set(null).catch(reportFailure).then(closeDialog)}>

@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import type { TopicClient, TopicDetail } from '../../console/api';
 import { call } from '../core/api';
 import { bytes, integer, NONE, sum } from '../core/format';
@@ -137,7 +138,7 @@ function Clients({ detail: { writers, readers, groups } }: { detail: TopicDetail
       <ClientCard title="Readers" clients={readers} />
       <Card title="Groups">
         {groups.length === 0 ? (
-          <p class="none">No group reads this topic.</p>
+          <p class="none">No group has committed offsets for this topic.</p>
         ) : (
           <Table label="Groups" rows={groups} columns={columns} keyOf={(row) => row.group} />
         )}
@@ -150,7 +151,7 @@ function Causes({ topic }: { topic: string }) {
   return (
     <Scroller label="Events of the topic">
       <Card title="Current state">
-        <Explanation of={{ topic }} />
+        <Explanation of={{ topic }} hidesEvents />
       </Card>
       <Card title="Events">
         <Events filter={{ topic }} empty="No rejected records, leader changes or other events." />
@@ -161,7 +162,10 @@ function Causes({ topic }: { topic: string }) {
 
 export function Topic({ topic, tab }: { topic: string; tab: string }) {
   const shown = TABS.find((each) => each.toLowerCase() === tab) ?? 'Records';
-  const loaded = useCall('topic', { topic }, shown === 'Records' ? 0 : 3000);
+  // A topic that does not exist yet appears when its first record is written.
+  const [isMissing, setMissing] = useState(false);
+  const loaded = useCall('topic', { topic }, shown === 'Records' && !isMissing ? 0 : 2000);
+  useEffect(() => setMissing(loaded.error?.code === 'not-found'), [loaded.error]);
   const produce = loaded.data?.isInternal === false && (
     <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
       Produce
@@ -189,7 +193,7 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
         (tab === 'history' ? (
           <KeyHistory topic={topic} />
         ) : (
-          <TopicRecords topic={topic} partitionCount={loaded.data?.partitions.length ?? 0} />
+          <TopicRecords key={isMissing} topic={topic} partitionCount={loaded.data?.partitions.length ?? 0} />
         ))}
     </>
   );

@@ -4,11 +4,12 @@ import { ApiError, call } from '../core/api';
 import { bytes, counted, integer, sum } from '../core/format';
 import { go, link, parameter } from '../core/router';
 import { useCall } from '../core/use-call';
-import { Badge, ChangeButton, FilterBox, filtered, Toggle } from '../ui/controls';
+import { Badge, ChangeButton, FilterBox, Toggle } from '../ui/controls';
 import { Field, type Fields, FormDialog, openDialog, reportChange } from '../ui/dialog';
 import { Ago, Header } from '../ui/layout';
+import { List } from '../ui/list';
 import { Await, Empty } from '../ui/states';
-import { type Column, Table } from '../ui/table';
+import { type Column, numberColumn } from '../ui/table';
 import { Connect } from './connect';
 
 const COLUMNS: readonly Column<TopicSummary>[] = [
@@ -25,43 +26,16 @@ const COLUMNS: readonly Column<TopicSummary>[] = [
       </>
     ),
   },
-  {
-    title: 'Partitions',
-    width: 100,
-    isNumber: true,
-    sortBy: (row) => row.partitions,
-    cell: (row) => integer(row.partitions),
-  },
-  {
-    title: 'Replicas',
-    width: 96,
-    isNumber: true,
-    isOptional: true,
-    sortBy: (row) => row.replicationFactor,
-    cell: (row) => row.replicationFactor,
-  },
-  {
-    title: 'Offset span',
+  numberColumn('Partitions', 100, (row) => row.partitions),
+  numberColumn('Replicas', 96, (row) => row.replicationFactor, { isOptional: true }),
+  numberColumn('Offset span', 130, (row) => row.offsetSpan, {
     hint: 'End minus start offsets. Compaction and transaction markers leave fewer records than that.',
-    width: 130,
-    isNumber: true,
-    sortBy: (row) => row.offsetSpan,
-    cell: (row) => integer(row.offsetSpan),
-  },
-  {
-    title: 'Size',
-    width: 110,
-    isNumber: true,
-    sortBy: (row) => row.sizeBytes,
-    cell: (row) => bytes(row.sizeBytes),
-  },
-  {
-    title: 'Last write',
-    width: 130,
-    isNumber: true,
-    sortBy: (row) => row.lastWriteMs ?? 0,
+  }),
+  numberColumn('Size', 110, (row) => row.sizeBytes, { cell: (row) => bytes(row.sizeBytes) }),
+  numberColumn('Newest record', 140, (row) => row.lastWriteMs, {
+    hint: 'By the timestamps of the records',
     cell: (row) => <Ago atMs={row.lastWriteMs} />,
-  },
+  }),
 ];
 
 function parseSettings(text: string): Record<string, string> {
@@ -114,41 +88,35 @@ function NoTopics() {
   const { data } = useCall('overview', {});
   return (
     <Empty icon="topics" title="No topics yet">
-      <p>The broker is ready. Topics that you may see appear here.</p>
+      <p>The broker is ready.</p>
       {data && <Connect connect={data.connect} />}
     </Empty>
   );
 }
 
-function List({ topics }: { topics: readonly TopicSummary[] }) {
-  const [query, showsInternal] = [parameter('q'), parameter('internal') !== ''];
+function TopicList({ topics }: { topics: readonly TopicSummary[] }) {
+  const showsInternal = parameter('internal') !== '';
   const all = useMemo(
     () => topics.filter(({ isInternal }) => showsInternal || !isInternal),
     [topics, showsInternal],
   );
-  const rows = useMemo(() => filtered(all, query, (row) => row.topic), [all, query]);
   return (
-    <>
-      <Table
-        label="Topics"
-        rows={rows}
-        columns={COLUMNS}
-        sort="Topic"
-        keyOf={(row) => row.topic}
-        hrefOf={(row) => link(['topics', row.topic])}
-      >
-        {rows.length === 0 &&
-          (all.length === 0 ? <NoTopics /> : <Empty icon="search" title="No topic matches" />)}
-      </Table>
-      <footer class="status">
-        {counted(rows.length, 'topic')} ·{' '}
-        {counted(
+    <List
+      noun="Topic"
+      all={all}
+      columns={COLUMNS}
+      textOf={(row) => row.topic}
+      keyOf={(row) => row.topic}
+      hrefOf={(row) => link(['topics', row.topic])}
+      empty={<NoTopics />}
+      totals={(rows) => [
+        counted(
           sum(rows, (row) => row.partitions),
           'partition',
-        )}{' '}
-        · {bytes(sum(rows, (row) => row.sizeBytes))}
-      </footer>
-    </>
+        ),
+        bytes(sum(rows, (row) => row.sizeBytes)),
+      ]}
+    />
   );
 }
 
@@ -166,7 +134,7 @@ export function Topics() {
         <FilterBox label="Filter topics" />
         <Toggle name="internal" label="Internal topics" />
       </div>
-      <Await of={loaded}>{({ topics }) => <List topics={topics} />}</Await>
+      <Await of={loaded}>{({ topics }) => <TopicList topics={topics} />}</Await>
     </>
   );
 }

@@ -65,6 +65,15 @@ describe('a broker without security', () => {
     return next === undefined ? keys : [...keys, ...(await found({ ...request, cursor: next }))];
   }
 
+  async function register(subject: string, schema: object): Promise<void> {
+    const response = await fetch(`${broker.registryUrl}/subjects/${subject}/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(schema),
+    });
+    expect(await response.json()).toEqual(expect.objectContaining({ id: expect.any(Number) }));
+  }
+
   test('serves the page to browsers under a strict policy, and the list of paths to others', async () => {
     const page = await api.send('/', undefined, { accept: 'text/html' });
     expect(page.text).toContain('<html');
@@ -91,6 +100,8 @@ describe('a broker without security', () => {
     expect(await allKeys({ topic: 'numbers', limit: 170 })).toEqual(numbers.toReversed());
     expect(await allKeys({ topic: 'numbers', limit: 170, order: 'oldest' })).toEqual(numbers);
     expect(await allKeys({ topic: 'numbers', partitions: [1], position: '1' })).toEqual([4, 1]);
+    for (const position of ['@Dec 26', '@2026-02-30', '1800000000000'])
+      await expect(api.call('records', { topic: 'numbers', position })).rejects.toThrow('invalid');
     const [{ value } = {}] = (await api.call('records', { topic: 'numbers', limit: 1 })).records;
     expect([value!.format, value!.text.length, value!.isTruncated]).toEqual(['json', 1_000, true]);
   });
@@ -99,6 +110,9 @@ describe('a broker without security', () => {
     const keys = await found({ query: 'value.n>=880', topics: [], limit: 6 });
     expect(keys.map(Number).sort()).toEqual(numbers.slice(880));
     expect(await found({ query: 'key:7', topics: ['numbers'] })).toEqual(['7']);
+    const lines = await api.stream('search', { query: 'pad', topics: ['numbers'], limit: 6 });
+    const first = lines.flatMap(({ records }) => records.map(({ key }) => Number(key!.text)));
+    expect(first.sort()).toEqual(numbers.slice(-6));
   });
 
   test('the live view sends what follows its cursor, and a download can be uploaded again', async () => {
@@ -177,7 +191,7 @@ describe('a broker without security', () => {
     await commitOffsets(cluster, 'billing', [{ topic: 'paid', partition: 0, offset: 1 }]).finally(() =>
       cluster.close(),
     );
-    expect((await api.call('groups', {})).groups).toMatchObject([{ group: 'billing', lag: 0 }]);
+    expect((await api.call('groups', {})).groups).toMatchObject([{ group: 'billing', lag: 0, lagMs: 0 }]);
     const reset = { group: 'billing', to: 'start' };
     expect((await api.call('group/reset', { ...reset, execute: false })).partitions).toMatchObject([
       { from: 1, to: 0 },
@@ -194,6 +208,90 @@ describe('a broker without security', () => {
     expect((await api.call('topic', { topic: 'paid' })).writers).toMatchObject([{ clientId: 'shop' }]);
   });
 
+  test('behind an open transaction, finished ones have their outcome, and open ones get theirs later', async () => {
+    await api.call('topic/create', { topic: 'mixed' });
+    const begin = async (transactionalId: string, sizeBytes: number) => {
+      const retry = { initialRetryTime: 10, retries: 20 };
+      const producer = kafkaOf(broker).producer({ transactionalId, idempotent: true, retry });
+      await producer.connect();
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'mixed', messages: [{ value: 'x'.repeat(sizeBytes) }] });
+      return (end: 'commit' | 'abort') => transaction[end]().then(() => producer.disconnect());
+    };
+    // The markers are too far from the records to be in the same response.
+    const [hanging, committed, aborted] = [
+      await begin('a', 1),
+      await begin('b', 600_000),
+      await begin('c', 600_000),
+    ];
+    await committed('commit');
+    await aborted('abort');
+    const address = (offset: number) => ({ topic: 'mixed', partition: 0, offset });
+    await waitUntil('both markers', () => api.call('record', address(4)).catch(() => null));
+    const records = await Promise.all([0, 1, 2].map((offset) => api.call('record', address(offset))));
+    expect(records.map(({ kind }) => kind)).toEqual(['open', 'record', 'aborted']);
+    expect(await api.stream('download', { topic: 'mixed' })).toMatchObject([{ offset: 1 }]);
+    const outcome = async () =>
+      (await api.call('outcomes', { records: [{ ...address(0), producerId: records[0]!.producerId! }] }))
+        .outcomes[0];
+    expect(await outcome()).toBe('open');
+    await hanging('abort');
+    await waitUntil('the abort', async () => (await outcome()) === 'aborted');
+  });
+
+  test('a compacted topic is paged and searched across the holes in and between its batches', async () => {
+    const keyed = (from: number, to: number, step: number) =>
+      numbers.slice(from, to).flatMap((n) => (n % step === 0 ? { key: `${n}`, value: `v${step}` } : []));
+    const configs = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0', 'segment.ms': '1000' };
+    await write(api, 'table', keyed(0, 300, 1), { configs });
+    await api.call('produce', {
+      topic: 'table',
+      lines: keyed(0, 300, 2)
+        .map((one) => JSON.stringify(one))
+        .join('\n'),
+    });
+    await api.call('test', { command: 'compact', args: { topic: 'table' } });
+    const kept = [1, 0].flatMap((rest) => numbers.slice(0, 300).filter((n) => n % 2 === rest));
+    expect(await allKeys({ topic: 'table', limit: 70, order: 'oldest' })).toEqual(kept);
+    expect(await allKeys({ topic: 'table', limit: 70 })).toEqual(kept.toReversed());
+    expect(await found({ query: 'key:8', topics: ['table'] })).toEqual(['8']);
+    expect((await api.call('records', { topic: 'table', position: '8', limit: 1 })).records).toMatchObject([
+      { offset: 7 },
+    ]);
+    await expect(api.call('record', { topic: 'table', partition: 0, offset: 8 })).rejects.toThrow(
+      'not-found',
+    );
+    expect((await api.call('topics', {})).topics).toContainEqual(
+      expect.objectContaining({ topic: 'table', isCompacted: true, offsetSpan: 450 }),
+    );
+  });
+
+  test('pages lose no record if timestamps are out of order, and an upload fits a topic with fewer partitions', async () => {
+    const timestamp = Date.now() - 60_000;
+    const records = numbers
+      .slice(0, 60)
+      .map((n) => ({ partition: n % 3, key: `${n}`, timestamp: timestamp + ((n * 37) % 60) }));
+    await write(api, 'shuffled', records, { partitions: 3 });
+    await write(api, 'narrow', records, { partitions: 1 });
+    for (const topic of ['shuffled', 'narrow'])
+      expect((await allKeys({ topic, limit: 7 })).sort((left, right) => left - right)).toEqual(
+        numbers.slice(0, 60),
+      );
+    expect(await allKeys({ topic: 'narrow', order: 'oldest', position: '-2' })).toEqual([58, 59]);
+    const lines = '{"value":"x"}\n'.repeat(1_001);
+    expect((await api.call('produce', { topic: 'narrow', lines })).count).toBe(1_001);
+  });
+
+  test('a live view continues where a search began, and counts the offsets that it skips', async () => {
+    await write(api, 'busy', [{ value: 'old' }]);
+    const [{ tailCursor } = {}] = await api.stream('search', { query: 'new', topics: ['busy'] });
+    await api.call('produce', { topic: 'busy', lines: '{"value":"new"}\n'.repeat(230) });
+    const [line] = await api.stream('tail', { topic: 'busy', query: 'new', cursor: tailCursor! }, (text) =>
+      text.endsWith('}\n'),
+    );
+    expect([line!.records.length, line!.skipped]).toEqual([200, 30]);
+  });
+
   test("the history of a key compares a change without `before` with the key's previous record", async () => {
     const change = (op: string, id: number, state: string) => ({
       key: { id },
@@ -208,15 +306,14 @@ describe('a broker without security', () => {
       },
       { offset: 0, change: { operation: 'create' } },
     ]);
+    expect((await api.call('records', { topic: 'changes', limit: 1 })).records).toMatchObject([
+      { change: { comparedWith: 'previous-record', fields: [{ before: '"new"', after: '"paid"' }] } },
+    ]);
   });
 
   test('records with a schema are encoded, decoded and searched with exact numbers', async () => {
     const schema = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }] });
-    await fetch(`${broker.registryUrl}/subjects/avro-value/versions`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ schema }),
-    });
+    await register('avro-value', { schema });
     await api.call('topic/create', { topic: 'avro' });
     const text = '{"id":9007199254740993}';
     await api.call('produce', {
@@ -236,6 +333,65 @@ describe('a broker without security', () => {
     expect((await api.call('subject', { subject: 'avro-value' })).versions[0]!.schema).toBe(
       JSON.stringify(JSON.parse(schema), null, 2),
     );
+  });
+
+  test('an edited Protobuf record keeps its message, and loses a header with a schema id', async () => {
+    const schema =
+      'syntax = "proto3"; package shop; message Item { int32 id = 1; } message Order { int32 id = 1; }';
+    await register('proto-value', { schemaType: 'PROTOBUF', schema });
+    await api.call('topic/create', { topic: 'proto' });
+    const send = (message: string) =>
+      api.call('produce', {
+        topic: 'proto',
+        key: null,
+        value: { text: '{"id":7}', schema: { subject: 'proto-value', message } },
+        headers: [{ name: '__value_schema_id', value: { base64: 'AAAAAAE=' } }],
+      });
+    await send('Order');
+    expect(await api.call('record', { topic: 'proto', partition: 0, offset: 0 })).toMatchObject({
+      value: { message: 'shop.Order', text: '{"id":7}' },
+      headers: [],
+    });
+    await expect(send('Bill')).rejects.toThrow('expected one of shop.Item, shop.Order');
+  });
+
+  test('a change event in Avro shows dates and decimals by their Connect names', async () => {
+    const record = (name: string, fields: Record<string, unknown>, more = {}) => ({
+      type: 'record',
+      name,
+      fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
+      ...more,
+    });
+    const decimal = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 };
+    const row = record('Value', {
+      day: ['null', { type: 'int', 'connect.name': 'io.debezium.time.Date' }],
+      price: { ...decimal, 'connect.name': 'org.apache.kafka.connect.data.Decimal' },
+      rate: record(
+        'Scaled',
+        { scale: 'int', value: 'bytes' },
+        { 'connect.name': 'io.debezium.data.VariableScaleDecimal' },
+      ),
+    });
+    const source = record('Source', { table: 'string' });
+    const envelope = record('Envelope', {
+      before: ['null', row],
+      after: ['null', 'Value'],
+      source,
+      op: 'string',
+    });
+    await register('cdc-value', { schema: JSON.stringify(envelope) });
+    await api.call('topic/create', { topic: 'cdc' });
+    const after = { day: 1, price: '12.50', rate: { scale: 3, value: '\u0004\u00d2' } };
+    const text = JSON.stringify({ before: null, after, source: { table: 'orders' }, op: 'c' });
+    await api.call('produce', {
+      topic: 'cdc',
+      key: { text: 'k' },
+      value: { text, schema: { subject: 'cdc-value' } },
+      headers: [],
+    });
+    const { change } = await api.call('record', { topic: 'cdc', partition: 0, offset: 0 });
+    expect(change!.fields.map((field) => field.after)).toEqual(['"1970-01-02"', '"12.50"', '1.234']);
+    expect(await found({ query: 'value.after.price:12.5', topics: ['cdc'] })).toEqual(['k']);
   });
 
   test('rejected records appear with their limit, and a fault does not hit the console', async () => {
@@ -261,6 +417,7 @@ describe('a broker without security', () => {
 
 test('a user has the permissions of a Kafka client, and admin.token has none', async () => {
   const [broker, visitor] = await start({
+    testControls: true,
     config: {
       ...authorizerSettings,
       listeners: 'SASL_PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0',
@@ -289,6 +446,15 @@ test('a user has the permissions of a Kafka client, and admin.token has none', a
   await admin.connect();
   await admin.createAcls({ acl: [describe] }).finally(() => admin.disconnect());
 
+  expect(await user.call('session', {})).toMatchObject({ tests: null, testEffects: { activeFaults: 0 } });
+  await expect(user.call('produce', { topic: 'described', lines: '{}' })).rejects.toThrow(
+    'no Write permission',
+  );
+  expect((await user.stream('search', { query: 'x', topics: [] })).at(-1)!.progress.problems).toEqual([
+    'Not searched: 1 topic that User:alice may not read.',
+  ]);
+  const open = [{ topic: 'described', partition: 0, offset: 0, producerId: 0 }];
+  await expect(user.call('outcomes', { records: open })).rejects.toThrow('forbidden');
   const cursor = JSON.stringify([1, [['described', 0, 0, 1]]]);
   const request = { topic: 'described', topics: ['described'], partition: 0, offset: 0, query: '' };
   for (const name of [
@@ -358,8 +524,17 @@ test('one broker of three shows the records and events of all, and names one tha
   expect(await api.call('topics', {})).toMatchObject({ topics: [{ offsetSpan: 3 }], missingBrokers: [] });
   const { events } = await api.call('events', { topic: 'orders', kinds: ['leader-changed'] });
   expect(new Set(events.map(({ nodeId }) => nodeId)).size).toBeGreaterThan(1);
+  const producer = kafkaOf(broker).producer({
+    transactionalId: 'open',
+    idempotent: true,
+    retry: { initialRetryTime: 10, retries: 20 },
+  });
+  await producer.connect();
+  await (await producer.transaction()).send({ topic: 'orders', messages: [{ value: 'x' }] });
+  await producer.disconnect();
   await broker.nodes[2]!.stop();
-  await waitUntil('a problem', async () =>
-    (await api.call('overview', {})).problems.some(({ message }) => message === 'Broker 2 is down.'),
-  );
+  await waitUntil('a problem beside the open transaction', async () => {
+    const { problems, transactions } = await api.call('overview', {});
+    return transactions.length === 1 && problems.some(({ message }) => message === 'Broker 2 is down.');
+  });
 });

@@ -1,3 +1,4 @@
+import { buildBatch, RecordCursor } from '../../../protocol/batch';
 import { changeOf } from '../../../src/console/changes';
 import { Matcher } from '../../../src/console/matcher';
 import { parseQuery } from '../../../src/console/query';
@@ -8,7 +9,7 @@ const record = {
   timestamp: 1_000_000,
   key: Buffer.from('7'),
   value: Buffer.from(
-    '{"id": 9007199254740993, "name":"Jos\\u00e9 X", "a b":[1,{"c":"}"}], "total":10.50, "gone":null}',
+    '{"id": 9007199254740993, "name":"Jos\\u00e9 X", "a b":[1,{"c":"}"}], "total":10.50, "gone":null, "gson":"YQ\\u003d", "debt":-0.25}',
   ),
   headers: [{ key: 'trace.id', value: Buffer.from('abc') }],
 };
@@ -27,9 +28,26 @@ test.each([
   ['value.name>5', false],
   ['/"TOTAL":1\\d/i trace', true],
   ['key:/^8$/', false],
+  ['value.gson:"YQ="', true],
+  ['YQ=', true],
+  ['value.debt<-0.2 value.debt:-0.250', true],
+  ['value.debt>-0.25', false],
+  ["Key='7' AND headers.trace.id==abc && value.total!=3", true],
+  ['value.total!=10.5', false],
+  ['value."a b"[1].c:"}" value."a b".c:"}" value."a b"[*]:1', true],
+  ['value."a b".*>1', false],
+  ['key:0x37', true],
   ['offset>=40 partition:2 time>-1m', true],
 ])('the query %s matches: %s', (query, isMatch) => {
-  expect(new Matcher(parseQuery(query), 1_000_000, false).matches(record)).toBe(isMatch);
+  const matcher = new Matcher(parseQuery(query), 1_000_000, false);
+  const batch = buildBatch({ records: [record] });
+  const cursor = new RecordCursor();
+  cursor.open(batch, 0, Number.POSITIVE_INFINITY);
+  cursor.next();
+  const isKept =
+    matcher.prefilter === undefined ||
+    matcher.prefilter(batch)?.(cursor.startAt, cursor.endAt, cursor) === true;
+  expect([matcher.matches(record), isKept && isMatch]).toEqual([isMatch, isMatch]);
 });
 
 test.each([
@@ -37,21 +55,36 @@ test.each([
   ['header:x', 'name the header'],
   ['"open', 'not a complete JSON string'],
   ['/(/', 'is not valid'],
+  ['key:7 OR key:8', 'there is no OR'],
+  ['time>"Dec 26"', 'needs a time'],
+  ['time>2026-02-30', 'needs a time'],
   ['offset>x', 'needs a whole number'],
   ['a '.repeat(17), 'more than 16 terms'],
 ])('the query %s is rejected', (query, message) => {
   expect(() => new Matcher(parseQuery(query), 0, false)).toThrow(message);
 });
 
+test('a number also finds the bytes of an int or a long, unless it is quoted', () => {
+  const matches = (query: string, hex: string): boolean =>
+    new Matcher(parseQuery(query), 0, false).matches({ ...record, key: Buffer.from(hex, 'hex') });
+  expect([matches('key:42', '0000002a'), matches('key:-1', 'ff'.repeat(8))]).toEqual([true, true]);
+  expect([matches('key:"42"', '0000002a'), matches('key:4294967295', 'ffffffff')]).toEqual([false, false]);
+});
+
 test.each([
+  ['value.*.x:1', { value: Buffer.from(`[${'1,'.repeat(300_000)}1]`) }],
   ['/needle/', { headers: Array(40).fill({ key: 'h', value: Buffer.alloc(10_000, 'x') }) }],
   ['n'.repeat(256), { value: Buffer.alloc(3_000_000, 'x') }],
 ])('the texts of one record share a limit of steps (%#)', (query, large) => {
   const matcher = new Matcher(parseQuery(query), 0, false);
   expect(matcher.matches({ ...record, ...large })).toBe(false);
   expect(matcher.shortenedTexts).toBeGreaterThan(0);
-  expect(matcher.matches({ ...record, value: Buffer.from(query) })).toBe(true);
+  expect(
+    matcher.matches({ ...record, value: Buffer.from(query.startsWith('value') ? '[{"x":1}]' : query) }),
+  ).toBe(true);
 });
+
+const part = (json: string) => ({ bytes: Buffer.from(json) });
 
 test('a change event shows decimals, dates and large numbers by its schema', () => {
   const fields = [
@@ -63,9 +96,7 @@ test('a change event shows decimals, dates and large numbers by its schema', () 
   const row = (price: string): string => `{"id":9007199254740993,"price":"${price}","day":1,"at":1000001}`;
   const payload = `{"op":"u","source":{"schema":"public","table":"orders"},"before":${row('+w==')},"after":${row('BNI=')}}`;
   const same = (name: string, text: string) => ({ name, before: text, after: text, isChanged: false });
-  expect(
-    changeOf(Buffer.from('{"id":7}'), Buffer.from(`{"schema":${schema},"payload":${payload}}`), null, 8),
-  ).toEqual({
+  expect(changeOf(part('{"id":7}'), part(`{"schema":${schema},"payload":${payload}}`), null, 8)).toEqual({
     operation: 'update',
     table: 'public.orders',
     key: 'id=7',
@@ -77,5 +108,21 @@ test('a change event shows decimals, dates and large numbers by its schema', () 
       same('at', '"1970-01-01T00:00:01.000001"'),
     ],
   });
-  expect(changeOf(null, Buffer.from('{"op":"u","source":"shop"}'), null, 8)).toBeNull();
+  expect(changeOf(null, part('{"op":"u","source":"shop"}'), null, 8)).toBeNull();
 });
+
+test.each([
+  ['d', { id: 1, name: '', total: null }, null, 'previous-record', ['1', '"Ada"', '5']],
+  ['u', { id: 1 }, { id: 1, name: 'Ada', total: 6 }, 'previous-record', ['1', '"Ada"', '5']],
+  ['u', { id: 1, name: '', total: 0 }, { id: 1, name: '', total: 6 }, 'before', ['1', '""', '0']],
+  ['d', { id: 1, name: 'Eve', total: 0 }, null, 'before', ['1', '"Eve"', '0']],
+])(
+  "PostgreSQL's event %s with `before` %j and `after` %j is compared with %s",
+  (op, before, after, comparedWith, old) => {
+    const event = (fields: object) =>
+      part(JSON.stringify({ source: { connector: 'postgresql' }, ...fields }));
+    const previous = event({ op: 'c', after: { id: 1, name: 'Ada', total: 5 } });
+    const change = changeOf(part('{"id":1}'), event({ op, before, after }), previous, 8)!;
+    expect([change.comparedWith, change.fields.map((field) => field.before)]).toEqual([comparedWith, old]);
+  },
+);

@@ -1,0 +1,76 @@
+/** How the text of a search term is compared with the bytes of a record. */
+import type { Operator, Term } from './query';
+
+const HEX = /^0x(?:[\da-f]{2})+$/i;
+export const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
+const INTEGER = /^-?\d{1,40}$/;
+
+/** Finds a text in bytes that are read as Latin-1: in either case, and also as JSON would escape it. */
+export function literalPattern(text: string): RegExp {
+  const escaped = (form: string): string => Buffer.from(form).toString('hex').replace(/../g, '\\x$&');
+  const parts = [...text].map((character) => {
+    const cases = new Set([character, character.toLowerCase(), character.toUpperCase()]);
+    if (/^[\w .:,@-]$/.test(character)) return `[${[...cases].map(escaped).join('')}]`;
+    const unicode = (form: string): string =>
+      form
+        .split('')
+        .map(
+          (unit) =>
+            `\\\\u${unit
+              .charCodeAt(0)
+              .toString(16)
+              .padStart(4, '0')
+              .replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`)}`,
+        )
+        .join('');
+    // Alternatives that begin alike would make the search backtrack exponentially.
+    if (character === '\\') return '\\\\';
+    const short = character === '/' ? '\\/' : JSON.stringify(character).slice(1, -1);
+    const forms = [...cases]
+      .filter((form) => [...form].length === 1)
+      .flatMap((form) => [escaped(form), unicode(form)]);
+    return `(?:${[...new Set([...forms, ...(short.length === 2 ? [escaped(short)] : [])])].join('|')})`;
+  });
+  return new RegExp(parts.join(''), 'g');
+}
+
+/** Negative if `left` is less. Whole numbers are compared exactly. NaN if only one of them is a number. */
+export function compare(left: string, right: string): number {
+  if (!NUMBER.test(right)) return left < right ? -1 : left > right ? 1 : 0;
+  if (!NUMBER.test(left)) return Number.NaN;
+  const isLong = left.length > 15 && INTEGER.test(left) && INTEGER.test(right);
+  return isLong ? Number(BigInt(left) - BigInt(right)) : Number(left) - Number(right);
+}
+
+export const holds = (operator: Operator, order: number): boolean =>
+  order === 0
+    ? operator === ':' || operator.endsWith('=')
+    : order < 0
+      ? operator[0] === '<'
+      : order > 0 && operator[0] === '>';
+
+export const comparesNumbers = ({ isQuoted, operator, pattern, text }: Term): boolean =>
+  operator !== '~' && pattern === null && !isQuoted && NUMBER.test(text);
+
+/** What Kafka's integer and long serializers write for the text, and the bytes that the page shows as `0x…`. */
+export function binaryFormsOf(text: string): Buffer[] {
+  if (HEX.test(text)) return [Buffer.from(text.slice(2), 'hex')];
+  if (!INTEGER.test(text)) return [];
+  return [32, 64]
+    .filter((bits) => BigInt.asIntN(bits, BigInt(text)) === BigInt(text))
+    .map((bits) =>
+      Buffer.from(
+        BigInt.asUintN(bits, BigInt(text))
+          .toString(16)
+          .padStart(bits / 4, '0'),
+        'hex',
+      ),
+    );
+}
+
+/** The keys, values and headers that are equal to a text. */
+export const formsOf = (text: string, isQuoted: boolean): Buffer[] => [
+  Buffer.from(text),
+  Buffer.from(JSON.stringify(text)),
+  ...(isQuoted ? [] : binaryFormsOf(text)),
+];

@@ -1,0 +1,43 @@
+/** The part of a Kafka Connect schema that tells the logical types of a change event's columns. */
+
+export interface ConnectSchema {
+  readonly field?: string;
+  readonly name?: string | undefined;
+  readonly parameters?: { readonly scale?: string };
+  readonly fields?: readonly ConnectSchema[];
+  /** Decoded Avro has bytes as Latin-1 text; Connect's JSON has them in base64. */
+  readonly hasLatin1Bytes?: boolean;
+}
+
+interface AvroNode {
+  readonly name?: string;
+  readonly logicalType?: string;
+  readonly 'connect.name'?: string;
+  readonly fields?: readonly { readonly name: string; readonly type: unknown }[];
+}
+
+/** Connect's Avro converter keeps logical types in `connect.name`. undefined for a schema that has none. */
+export function connectSchemaOf(avro: string): ConnectSchema | undefined {
+  if (!avro.includes('"connect.name"')) return undefined;
+  const named = new Map<string, ConnectSchema>();
+  const shortName = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
+  const convert = (type: unknown): ConnectSchema => {
+    if (Array.isArray(type)) return convert(type.find((branch) => branch !== 'null'));
+    if (typeof type === 'string') return named.get(shortName(type)) ?? {};
+    const node = (type ?? {}) as AvroNode;
+    const schema = {
+      // The Avro decoder has already turned Avro's own logical types into text.
+      name: node.logicalType === undefined ? node['connect.name'] : undefined,
+      fields: node.fields?.map((field) => ({ ...convert(field.type), field: field.name })) ?? [],
+      hasLatin1Bytes: true,
+    };
+    if (node.name !== undefined) named.set(shortName(node.name), schema);
+    return schema;
+  };
+  try {
+    return convert(JSON.parse(avro));
+  } catch {
+    // The registry accepts comments in a schema. Its columns then stay as Avro has them.
+    return undefined;
+  }
+}
