@@ -267,6 +267,8 @@ export interface GrownTopic {
   readonly count: number;
   /** Replicas of the new partitions only; null: the controller places them. */
   readonly assignments: readonly (readonly number[])[] | null;
+  /** The request is a mirror's, not a client's. */
+  readonly isOfMirror?: boolean;
 }
 
 export type FeatureUpgradeType = 'upgrade' | 'safe-downgrade' | 'unsafe-downgrade';

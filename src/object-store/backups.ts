@@ -54,7 +54,9 @@ async function readIndex(bucket: Bucket, id: string): Promise<Index> {
   } catch {
     // Reported below.
   }
-  throw new RescueError(`The index of backup ${id} is damaged, or of a newer release`);
+  throw new RescueError(
+    `The index of backup ${id} is damaged, or of a newer release. To give that backup up, delete backups/${id}.json`,
+  );
 }
 
 export interface UploadOptions {
@@ -89,6 +91,11 @@ export async function uploadBackup(
       );
     const stored = await bucket.list('chunks/');
     const { uploadedSizeBytes, ...contents } = await uploadFiles(copy, bucket, stored);
+    const present = await bucket.list('chunks/');
+    if (!contents.files.every(({ chunks }) => chunks.every((hash) => present.has(hash))))
+      throw new RescueError(
+        'Chunks of this backup were deleted meanwhile, probably by another backup with --keep: run one at a time',
+      );
     const index: Index = { version: 1, owner, ...contents };
     await bucket.put(`backups/${id}.json`, Buffer.from(JSON.stringify(index)));
     const deletedCount = keptCount === null ? 0 : await prune(bucket, [...earlier, id], keptCount, stored);

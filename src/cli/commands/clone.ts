@@ -70,7 +70,7 @@ async function clone(
   ];
   const { saveClone } = await import('../../mirror/clone/save');
   const counts = await saveClone(cluster, argv.to, {
-    topics: argv.topic,
+    topics: argv.topic.flatMap(patternsOf),
     groups: patternsOf(argv.groups),
     rangeOf: async ({ name }) =>
       (argv.from ?? argv.until) === undefined
@@ -85,6 +85,7 @@ async function clone(
     registry,
     warn: (message) => tell(`pyralog: warning: ${printable(message)}\n`),
   });
+  if (counts.records === 0) tell('pyralog: warning: the clone has no records\n');
   await show(counts, async () => {
     const parts = Object.entries(counts).map(
       ([name, count]) => `${count} ${count === 1 ? name.slice(0, -1) : name}`,

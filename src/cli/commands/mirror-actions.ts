@@ -16,11 +16,11 @@ import { type Verification, verifyPartition } from '../../mirror/admin/verify';
 import { CopyError } from '../../mirror/common/errors';
 import { readGroups, type SourceGroup } from '../../mirror/common/groups';
 import { PartitionReader } from '../../mirror/common/partition-reader';
-import { matcherOf } from '../../mirror/common/patterns';
 import { describeSettings, isCompacted } from '../../mirror/common/settings';
+import { counted } from '../../text/counted';
 import { printable } from '../../text/printable';
 import { patternsOf } from './clone';
-import { connectToSource, type SourceArguments, sourceSettings } from './mirror-source';
+import { connectToSource, type SourceArguments, sourceProblem, sourceSettings } from './mirror-source';
 import { ArgumentError, tell } from './output';
 import type { Session } from './session';
 
@@ -82,30 +82,35 @@ export async function start(session: Session, argv: StartArguments): Promise<voi
         () => false,
       ));
     throw new CopyError(
-      `${isRemoved ? `Mirror ${name} was not started` : `Mirror ${name} keeps trying`}: ${sync.error}`,
+      `${isRemoved ? `Mirror ${name} was not started` : `Mirror ${name} keeps trying`}: ${sourceProblem(sync.error, argv)}`,
     );
   }
   await session.show(mirror, async () => {
     await session.line(
-      `Mirror ${name} copies ${partitions.length} partitions. See: pyralog mirror status ${name}`,
+      `Mirror ${name} is started${sync?.problems.length ? ' with problems' : ''}, and copies ${counted(partitions.length, 'partition')}. See: pyralog mirror status ${name}`,
     );
     for (const note of notesOf(mirror)) await session.line(note);
   });
   if (sync?.problems.length) process.exitCode = 1;
 }
 
-function notesOf({ state, sync }: MirrorDescription): readonly string[] {
+const NO_GROUPS =
+  'No group of the source has offsets for these topics, or the source does not allow describing its groups';
+
+function notesOf({ settings, state, sync }: MirrorDescription): readonly string[] {
   if (state !== 'mirroring') return [];
   if (sync === null || (sync.ageMs < 0 && sync.error === null))
     return ['The topics and groups have not been read yet'];
   const lists = [
+    ['Patterns that match no topic (only * is special)', sync.unmatched],
     ['Settings that are not copied', sync.skippedKeys],
-    ['Groups whose offsets are beyond the copy', sync.groupsBehind],
+    ['Groups whose offsets wait for records that are not copied yet', sync.groupsBehind],
     ['Groups whose offsets are higher here than in the source', sync.groupsAhead],
     ['Groups with members in the source', sync.groupsInSource],
   ] as const;
   return [
     ...[sync.error ?? [], sync.problems].flat().map((problem) => `Problem: ${problem}`),
+    ...(settings.groups && sync.ageMs >= 0 && sync.groupCount === 0 ? [NO_GROUPS] : []),
     ...lists.filter(([, names]) => names.length > 0).map(([title, names]) => `${title}: ${names.join(', ')}`),
   ];
 }
@@ -121,7 +126,7 @@ export async function status(
     if (mirrors.length === 0) await line('There are no mirrors');
     for (const mirror of mirrors) {
       const { partitions, settings, state, sync } = mirror;
-      const groups = sync === null || state !== 'mirroring' ? '' : `, ${sync.groupCount} groups`;
+      const groups = sync === null || state !== 'mirroring' ? '' : `, ${counted(sync.groupCount, 'group')}`;
       await line(`${mirror.name}: ${state}, source ${settings['bootstrap.servers']}${groups}`);
       const rows = partitions.map(({ sealedOffset, status: one, ...at }) => {
         if (sealedOffset !== null) return [partitionName(at), 'promoted', sealedOffset, null, null];
@@ -172,6 +177,7 @@ export async function promote(
     throw new CopyError(
       `Mirror ${name} is not promoted after ${waitMs} ms: ${obstacle}. It goes on copying; --force does not wait`,
     );
+  for (const note of notesOf(before)) tell(`${printable(note)}\n`);
   await beginPromotion(cluster, name);
   const after = await watch(
     cluster,
@@ -186,11 +192,17 @@ export async function promote(
     );
   }
   await show(after, async () => {
-    await line(`Mirror ${name} is promoted: clients can write to its ${after.partitions.length} partitions`);
+    await line(
+      `Mirror ${name} is promoted: clients can write to its ${counted(after.partitions.length, 'partition')}`,
+    );
     if (force)
       await line('Open transactions were aborted, and one that spans partitions may be here in part');
-    for (const note of notesOf(before)) await line(note);
   });
+}
+
+export async function remove({ cluster, line, show }: Session, name: string): Promise<void> {
+  await removeMirror(cluster, name);
+  await show({ name }, () => line(`Mirror ${name} is removed`));
 }
 
 export async function verify(session: Session, argv: Named & SourceArguments): Promise<void> {
@@ -198,14 +210,14 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
   const mirror = await describeMirror(cluster, argv.name);
   const source = await connectToSource(argv, mirror.settings['bootstrap.servers'] ?? null, cluster.timeoutMs);
   try {
+    await source.describe([]).catch((error: Error) => {
+      throw new CopyError(`The source: ${sourceProblem(error.message, argv)}`);
+    });
     const topics = [...new Set(mirror.partitions.map(({ topic }) => topic))];
     const settings = await describeSettings(cluster, topics);
     const patterns = patternsOf(mirror.settings.groups ?? '');
     // Before the records, so that the copy has had time to reach these offsets.
-    const groups =
-      patterns.length === 0
-        ? []
-        : await readGroups(source, matcherOf(patterns), (name) => topics.includes(name));
+    const { groups, problems } = await readGroups(source, patterns, (name) => topics.includes(name));
     let waitedMs = 0;
     const wait = async (): Promise<boolean> => {
       waitedMs += POLL_MS;
@@ -226,7 +238,8 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       partitions.push({ ...at, ...(await verifyPartition(sides)) });
     }
     const differences = [
-      ...(mirror.sync?.problems ?? []),
+      ...(partitions.length === 0 ? ['The mirror has no topics'] : []),
+      ...new Set([...(mirror.sync?.problems ?? []), ...problems]),
       ...partitions.flatMap((one) =>
         one.difference === null ? [] : [`${partitionName(one)}: ${one.difference}`],
       ),
@@ -246,8 +259,11 @@ export async function verify(session: Session, argv: Named & SourceArguments): P
       ]);
       await session.table(['PARTITION', 'START', 'END', 'EQUAL-BATCHES', 'COMPACTED-BATCHES'], rows);
       for (const difference of differences) await session.line(difference);
-      if (differences.length === 0)
-        await session.line(`No difference in ${partitions.length} partitions and ${groups.length} groups`);
+      if (patterns.length > 0 && groups.length === 0) await session.line(NO_GROUPS);
+      const found = differences.length === 0 ? 'No difference' : counted(differences.length, 'difference');
+      await session.line(
+        `${found} in ${counted(partitions.length, 'partition')} and ${counted(groups.length, 'group')}`,
+      );
     });
     if (differences.length > 0) process.exitCode = 1;
   } finally {

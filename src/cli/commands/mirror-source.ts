@@ -96,6 +96,20 @@ async function passwordOf(user: string, file: string | undefined): Promise<strin
   );
 }
 
+/** Rewrites the client's advice, which names the options of `-b`, for those of the source. */
+export function sourceProblem(message: string, { sourceSasl, sourceSaslMechanism }: SourceArguments): string {
+  const text = message.replace(/--(?=(?:sasl|tls|ca)\b)/g, '--source-');
+  if (message.includes('closed the connection'))
+    return `${text}. It may require --source-tls, --source-cert or --source-sasl USER`;
+  if (
+    message.includes('Authentication failed') &&
+    sourceSasl !== undefined &&
+    sourceSaslMechanism === undefined
+  )
+    return `${text}. --source-sasl uses SCRAM-SHA-512; the user may need --source-sasl-mechanism PLAIN`;
+  return text;
+}
+
 /** A client of this command's own. The caller closes it. */
 export async function connectToSource(
   argv: SourceArguments,

@@ -72,5 +72,11 @@ export function mirrorCommand(command: Argv): Argv {
           .option('wait-ms', { type: 'number', default: 60_000, describe: 'Give up after this time' }),
       (argv) => inSession(argv, async (session) => (await actions()).promote(session, argv)),
     )
+    .command(
+      'remove <name>',
+      'Forget a mirror that is promoted or has no topics. To give one up, first run promote --force',
+      named,
+      (argv) => inSession(argv, async (session) => (await actions()).remove(session, argv.name)),
+    )
     .demandCommand(1, 'Missing subcommand, for example: pyralog mirror status') as Argv;
 }

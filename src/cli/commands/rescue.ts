@@ -85,6 +85,8 @@ export const runBackup = (argv: BackupArguments): Promise<void> =>
   telling(async () => {
     const { dir, keep, staging, to } = argv;
     if (!to.startsWith('s3:')) {
+      if (/^[a-z][\w+.-]+:\/\//i.test(to))
+        throw new ArgumentError('Expected a directory, or an address that begins with s3://');
       if ((argv.endpoint ?? argv.region ?? keep ?? staging) !== undefined)
         throw new ArgumentError('--endpoint, --region, --keep and --staging need an s3:// address');
       return write(`${contentsOf((await backUp(dir, to)).logs)} are copied and verified\n`);

@@ -20,7 +20,7 @@ import {
 } from '../features';
 import { configsOf } from '../image';
 import type { MetadataRecord } from '../records';
-import type { AlteredResource, BrokerImage, MetadataImage } from '../types';
+import type { AlteredResource, BrokerImage, GrownTopic, MetadataImage, TopicImage } from '../types';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -78,8 +78,10 @@ function planDefinition(image: MetadataImage, { changes, name }: AlteredResource
     return invalid(
       `Mirrors need ${MIRROR_VERSION} ${MIRROR_VERSION_LEVEL}, which older releases cannot read. When all brokers run this one: pyralog cluster upgrade`,
     );
+  if (state === 'promoted')
+    return invalid(`Mirror ${name} is promoted: choose another name, or remove it first.`);
   const before = configsOf(image, MIRROR_RESOURCE_TYPE, name);
-  const after = new Map(state === 'mirroring' ? before : []);
+  const after = new Map(before);
   const keys = [...mirrorSourceKeys, ...mirrorScopeKeys];
   for (const key of keys) after.delete(key);
   for (const { name: key, operation, value } of changes) {
@@ -135,6 +137,19 @@ export function checkMirroredTopic(
   const copied = mirror === undefined ? undefined : changed.find((key) => !isLocalTopicKey(key));
   if (copied === undefined) return null;
   return invalid(`Mirror ${mirror} copies ${copied} of ${name} from its source: change it there.`);
+}
+
+/** A partition that the source lacks could never be copied, and would change the partitions of keys. */
+export function checkMirroredPartitions(
+  { configs, name }: TopicImage,
+  { isOfMirror }: GrownTopic,
+): ApiError | null {
+  const mirror = configs.get(MIRROR_NAME);
+  if (mirror === undefined || isOfMirror === true) return null;
+  return refused(
+    ErrorCode.POLICY_VIOLATION,
+    `Mirror ${mirror} copies the partitions of ${name} from its source: add them there.`,
+  );
 }
 
 /** For mirrors that were defined before they had a feature level: all brokers with `share.version` 2 could read them. */

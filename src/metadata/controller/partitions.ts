@@ -7,6 +7,7 @@ import { checkSchemasPartitions } from '../schemas-topic';
 import { targetOf } from '../transitions';
 import type { GrownTopic, Result, TopicImage } from '../types';
 import { checkReplicas } from './assignments';
+import { checkMirroredPartitions } from './mirrors';
 import { charged } from './mutations';
 import { placeable, placeReplicas, replicasMax, tooFewBrokers } from './placement';
 import type { ControllerContext, ControllerOutcome, ControllerState } from './state';
@@ -48,6 +49,7 @@ export function createPartitions(
     if (topic === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null };
     const wrong =
       checkCount(topic, grown) ??
+      checkMirroredPartitions(topic, grown) ??
       checkSchemasPartitions(topic.name, grown.count, state.image) ??
       (isTooMuch ? tooMuch : null);
     if (wrong !== null) return wrong;

@@ -1,9 +1,9 @@
 /** Defines, describes and promotes mirrors, as a client of the cluster that runs them. */
 
-import { DescribeConfigsRequest, DescribeConfigsResponse } from '../../../protocol';
+import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../../protocol';
 import { type Cluster, uuidText } from '../../client/cluster';
 import { alterConfigs, describeConfigs, type Resource } from '../../client/configs';
-import { BrokerConnectionError, check } from '../../client/errors';
+import { BrokerConnectionError, check, ResponseError } from '../../client/errors';
 import { comparePartitions, type TopicPartition } from '../../client/offsets';
 import { MIRROR_RESOURCE_TYPE, MIRROR_STATE, type MirrorState } from '../../config/mirror-config';
 import { CopyError } from '../common/errors';
@@ -34,8 +34,16 @@ export interface MirrorDescription {
 
 const resourceOf = (name: string): Resource => ({ type: MIRROR_RESOURCE_TYPE, name });
 
+/** Kafka and older releases do not know the resource type. */
+function explained(error: unknown): never {
+  if (!(error instanceof ResponseError) || error.errorCode !== ErrorCode.INVALID_REQUEST) throw error;
+  throw new CopyError(
+    `${error.message}. This cluster does not support mirrors: -b names the Pyralog cluster that copies, and --source the other one`,
+  );
+}
+
 export async function listMirrors(cluster: Cluster): Promise<readonly string[]> {
-  const [configs] = await describeConfigs(cluster, [resourceOf('')]);
+  const [configs] = await describeConfigs(cluster, [resourceOf('')]).catch(explained);
   return configs!.map(({ name }) => name).sort();
 }
 
@@ -48,7 +56,7 @@ export const defineMirror = (
     cluster,
     resourceOf(name),
     Array.from(settings, ([key, value]) => ({ operation: 'set', key, value })),
-  );
+  ).catch(explained);
 
 /** Only a mirror without topics can be removed. */
 export const removeMirror = (cluster: Cluster, name: string): Promise<void> =>
@@ -80,7 +88,7 @@ export async function describeMirror(cluster: Cluster, name: string): Promise<Mi
   const failure = failures.find(
     (error) => !(error instanceof BrokerConnectionError) || failures.length === reports.length,
   );
-  if (failure !== undefined) throw failure;
+  if (failure !== undefined) explained(failure);
   const entries = reports.flatMap((report) => (report.status === 'fulfilled' ? report.value : []));
   const values = new Map(entries.map((entry) => [entry.name, entry.value]));
   // The earliest state that any broker still has.

@@ -7,6 +7,7 @@ export function obstacleOf({ partitions, sync }: MirrorDescription): string | nu
   if (sync === null || (sync.error === null && sync.ageMs < 0))
     return 'the topics and groups have not been read yet';
   if (sync.error !== null || sync.problems.length > 0) return sync.error ?? sync.problems[0]!;
+  if (sync.partitionCount === 0) return 'it selects no topic of the source';
   for (const partition of partitions) {
     const [name, { status }] = [partitionName(partition), partition];
     if (status === null) return `${name} has no leader here`;
@@ -16,6 +17,9 @@ export function obstacleOf({ partitions, sync }: MirrorDescription): string | nu
       return `${name} is at offset ${status.endOffset}, and its source at ${status.sourceEndOffset}`;
     if (status.hasOpenTransaction) return `${name} has an open transaction`;
   }
+  // It may commit at longer intervals than the quiet time.
+  if (sync.groupsInSource.length > 0)
+    return `group ${sync.groupsInSource[0]} has members in the source: stop them, or leave it out of --groups`;
   return partitions.length < sync.partitionCount
     ? 'some partitions of the source do not exist here yet'
     : null;

@@ -46,8 +46,7 @@ export async function verifyPartition({
   let difference =
     copied > sourceEnd ? `the source ends at offset ${sourceEnd}, before the copy (${copied})` : null;
   while (sealedOffset === null && copied < sourceEnd && (await wait())) copied = await endHere();
-  if (copied < sourceEnd)
-    difference = `the source has offsets ${copied} to ${sourceEnd - 1}, which are not here`;
+  if (copied < sourceEnd) difference = `the source ends at offset ${sourceEnd}, after the copy (${copied})`;
   const endOffset = Math.min(copied, sourceEnd);
   const starts = [await source.offsetAt(earliestTimestamp), await here.offsetAt(earliestTimestamp)];
   const startOffset = Math.min(Math.max(...starts), endOffset);

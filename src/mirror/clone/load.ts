@@ -37,6 +37,7 @@ const ATTEMPTS = 5;
 export async function loadClone(cluster: Cluster, folder: string, hasClients: boolean, warn: Warn) {
   const { groups, topics } = readManifest(folder);
   const created: string[] = [];
+  const loaded = new Set<string>();
   let records = 0;
   try {
     for (const topic of topics) {
@@ -49,14 +50,18 @@ export async function loadClone(cluster: Cluster, folder: string, hasClients: bo
       for (const [partition, cloned] of topic.partitions.entries()) {
         const at = { topic: topic.name, partition };
         const path = join(folder, partitionName(at));
-        records += await concerning(path, () => new PartitionLoad(cluster, at, cloned, path, warn).run());
+        const { isLoaded, recordCount } = await concerning(path, () =>
+          new PartitionLoad(cluster, at, cloned, path, warn).run(),
+        );
+        if (isLoaded) loaded.add(partitionKey(at));
+        records += recordCount;
       }
     }
   } catch (error) {
     if (!hasClients && created.length > 0) await deleteTopics(cluster, created);
     throw error;
   }
-  return { topics: created.length, records, offsets: await commitMissing(cluster, groups) };
+  return { topics: created.length, records, offsets: await commitMissing(cluster, groups, loaded) };
 }
 
 async function createIfMissing(
@@ -74,11 +79,16 @@ async function createIfMissing(
   return error === null;
 }
 
-async function commitMissing(cluster: Cluster, groups: Manifest['groups']): Promise<number> {
+/** @param loaded  The offsets mean nothing in a partition with other records. */
+async function commitMissing(
+  cluster: Cluster,
+  groups: Manifest['groups'],
+  loaded: ReadonlySet<string>,
+): Promise<number> {
   let count = 0;
   for (const { group, offsets } of groups) {
     const known = new Set((await committedOffsets(cluster, group)).map(partitionKey));
-    const missing = offsets.filter((one) => !known.has(partitionKey(one)));
+    const missing = offsets.filter((one) => loaded.has(partitionKey(one)) && !known.has(partitionKey(one)));
     if (missing.length > 0) await commitOffsets(cluster, group, missing);
     count += missing.length;
   }
@@ -99,16 +109,16 @@ class PartitionLoad {
     this.#reader = new PartitionReader(cluster, at);
   }
 
-  /** Returns the number of records written. */
-  async run(): Promise<number> {
+  /** Returns whether the partition is known to hold the clone, and the number of records written. */
+  async run(): Promise<{ readonly isLoaded: boolean; readonly recordCount: number }> {
     const segments = await listSegments(this.path);
     const sizeBytes = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0);
     if (sizeBytes !== this.cloned.sizeBytes)
       throw new CopyError(`its files have ${sizeBytes} bytes, but ${this.cloned.sizeBytes} were cloned`);
     for (let attempt = 1; ; attempt++) {
       try {
-        await this.#continueAt(await this.#reader.offsetAt(latestTimestamp), segments);
-        return this.#recordCount;
+        const isLoaded = await this.#continueAt(await this.#reader.offsetAt(latestTimestamp), segments);
+        return { isLoaded, recordCount: this.#recordCount };
       } catch (error) {
         // The log has moved: a response was lost, or another broker loads the same clone.
         const hasMoved = error instanceof ResponseError && error.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -117,12 +127,13 @@ class PartitionLoad {
     }
   }
 
-  async #continueAt(resumeOffset: number, segments: readonly SegmentFile[]): Promise<void> {
+  async #continueAt(resumeOffset: number, segments: readonly SegmentFile[]): Promise<boolean> {
     const { cloned } = this;
-    if (resumeOffset > cloned.endOffset || cloned.endOffset === 0) return;
+    if (resumeOffset > cloned.endOffset) return false;
+    if (cloned.endOffset === 0) return true;
     /** null once the log is known to hold a first part of this clone. */
     let lastHere = resumeOffset === 0 ? null : await this.#batchBefore(resumeOffset);
-    if (lastHere === undefined) return;
+    if (lastHere === undefined) return resumeOffset === cloned.endOffset;
     let next = new Continuation(0);
     let endOffset = resumeOffset;
     const flush = async (isLast: boolean): Promise<boolean> => {
@@ -153,14 +164,16 @@ class PartitionLoad {
         `its batches end at offset ${next.endOffset}, after the end of the clone, ${cloned.endOffset}`,
       );
     if (isOurs) next.skipTo(cloned.endOffset);
-    if (!isOurs || !(await flush(true)))
-      this.warn(`${this.path} is not loaded: ${partitionName(this.at)} has other records, which are kept`);
+    if (isOurs && (await flush(true))) return true;
+    this.warn(`${this.path} is not loaded: ${partitionName(this.at)} has other records, which are kept`);
+    return false;
   }
 
   /** undefined if the records have been deleted. */
   async #batchBefore(offset: number): Promise<Buffer | undefined> {
     if ((await this.#reader.offsetAt(earliestTimestamp)) >= offset) return undefined;
-    for await (const { batches } of this.#reader.read(offset - 1, offset, 1)) return batches[0];
+    for await (const { batches } of this.#reader.read(offset - 1, offset, { sizeBytes: 1 }))
+      return batches[0];
     return undefined;
   }
 

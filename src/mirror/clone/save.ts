@@ -21,7 +21,7 @@ import { isInternalTopicName } from '../../metadata/topic-names';
 import { Continuation, type TransactionOwner } from '../common/batches';
 import { CopyError } from '../common/errors';
 import { readGroups } from '../common/groups';
-import { PartitionReader } from '../common/partition-reader';
+import { type FetchedBatches, PartitionReader } from '../common/partition-reader';
 import { matcherOf } from '../common/patterns';
 import { describeSettings, isCompacted } from '../common/settings';
 import {
@@ -80,6 +80,8 @@ export async function saveClone(
 }
 
 async function selectedTopics(source: Cluster, patterns: readonly string[]): Promise<readonly Topic[]> {
+  const internal = patterns.find(isInternalTopicName);
+  if (internal !== undefined) throw new CopyError(`${internal} is an internal topic, which cannot be cloned`);
   const all = (await source.describe(null)).topics.filter(
     ({ isInternal, name }) => !isInternal && !isInternalTopicName(name),
   );
@@ -106,10 +108,10 @@ class CloneWriter {
     const { folder, options, source } = this;
     const names = selected.map(({ name }) => name);
     // Before the records, so that no offset is beyond them.
-    const found =
-      options.groups.length === 0
-        ? []
-        : await readGroups(source, matcherOf(options.groups), (name) => names.includes(name));
+    const { groups: found, problems } = await readGroups(source, options.groups, (name) =>
+      names.includes(name),
+    );
+    for (const problem of problems) options.warn(problem);
     const described = await describeSettings(source, names);
     const topics = new Map<string, ClonedTopic>();
     for (const topic of selected) {
@@ -118,6 +120,11 @@ class CloneWriter {
       if (settings.skipped.length > 0)
         options.warn(`${topic.name}: these settings are not copied: ${settings.skipped.join(', ')}`);
       topics.set(topic.name, await this.#writeTopic(topic, settings.copied));
+      const { id } = await source.topic(topic.name);
+      if (id !== topic.id)
+        throw new CopyError(
+          `${topic.name} was created again while it was cloned: its id is ${id}, not ${topic.id}`,
+        );
     }
     const groups = found.map(({ group, offsets }) => ({
       group,
@@ -160,8 +167,9 @@ class CloneWriter {
       const startOffset = within(range?.from.get(index) ?? first, first);
       const endOffset = within(range?.until.get(index) ?? stable, startOffset);
       const writer = new SegmentWriter(join(this.folder, `${name}-${index}`), startOffset);
+      const batches = reader.read(startOffset, endOffset, { isComplete: !isCompacted(settings) });
       partitions.push(
-        await this.#writePartition(name, reader, writer, startOffset, endOffset).finally(() =>
+        await this.#writePartition(name, batches, writer, startOffset, endOffset).finally(() =>
           writer.close(),
         ),
       );
@@ -171,7 +179,7 @@ class CloneWriter {
 
   async #writePartition(
     topic: string,
-    reader: PartitionReader,
+    responses: AsyncIterable<FetchedBatches>,
     writer: SegmentWriter,
     startOffset: number,
     wantedEndOffset: number,
@@ -186,7 +194,7 @@ class CloneWriter {
       sizeBytes += bytes.length;
       return writer.add(bytes);
     };
-    for await (const { aborted, batches: fetched } of reader.read(startOffset, wantedEndOffset)) {
+    for await (const { aborted, batches: fetched } of responses) {
       const batches = fetched.filter((batch) => baseOffsetOf(batch, 0) < wantedEndOffset);
       const pending = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset);
       const aborting = new Set<number>();

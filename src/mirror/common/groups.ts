@@ -1,6 +1,9 @@
 /** Reads the committed offsets of a source's groups. */
+import { ErrorCode } from '../../../protocol';
 import type { Cluster } from '../../client/cluster';
+import { ResponseError } from '../../client/errors';
 import { type CommittedOffset, committedOffsets, listGroups } from '../../client/groups';
+import { matcherOf } from './patterns';
 
 export interface SourceGroup {
   readonly group: string;
@@ -13,15 +16,38 @@ const GROUPS_AT_ONCE = 16;
 /** Groups of Connect workers and of registries have no offsets, and the state of share groups cannot be read. */
 const PROTOCOLS: readonly string[] = ['', 'consumer', 'streams'];
 
-/** The selected groups that have offsets for the selected topics. */
+export interface SourceGroups {
+  /** The selected groups that have offsets for the selected topics. */
+  readonly groups: readonly SourceGroup[];
+  /** Selected groups that cannot be read. */
+  readonly problems: readonly string[];
+}
+
 export async function readGroups(
   source: Cluster,
-  selectsGroup: (name: string) => boolean,
+  patterns: readonly string[],
   selectsTopic: (name: string) => boolean,
-): Promise<readonly SourceGroup[]> {
-  const listed = (await source.retrying(() => listGroups(source))).filter(
+): Promise<SourceGroups> {
+  if (patterns.length === 0) return { groups: [], problems: [] };
+  const all = await source.retrying(() => listGroups(source));
+  // A broker leaves out the groups that the user may not describe, without an error.
+  const problems = patterns
+    .filter((pattern) => !pattern.includes('*') && !all.some(({ group }) => group === pattern))
+    .map((name) => `Group ${name}: the source has no such group, or does not allow describing it`);
+  const selectsGroup = matcherOf(patterns);
+  const listed = all.filter(
     ({ group, protocol, type }) => type !== 'share' && PROTOCOLS.includes(protocol) && selectsGroup(group),
   );
+  // With Describe on the cluster, it lists all of them.
+  const offsetsOf = (group: string) =>
+    committedOffsets(source, group).catch((error: unknown) => {
+      if (!(error instanceof ResponseError) || error.errorCode !== ErrorCode.GROUP_AUTHORIZATION_FAILED)
+        throw error;
+      problems.push(
+        `Group ${group}: the source does not allow describing it. Allow that, or leave it out of --groups`,
+      );
+      return [];
+    });
   // Two brokers list a group while its coordinator changes.
   const states = [...new Map(listed.map(({ group, state }) => [group, state]))];
   const groups: SourceGroup[] = [];
@@ -29,11 +55,11 @@ export async function readGroups(
     const reads = states.slice(from, from + GROUPS_AT_ONCE).map(async ([group, state]) => ({
       group,
       hasMembers: !['', 'Empty', 'Dead'].includes(state),
-      offsets: (await committedOffsets(source, group))
+      offsets: (await offsetsOf(group))
         .filter(({ topic }) => selectsTopic(topic))
         .map(({ metadata, offset, partition, topic }) => ({ topic, partition, offset, metadata })),
     }));
     groups.push(...(await Promise.all(reads)).filter(({ offsets }) => offsets.length > 0));
   }
-  return groups;
+  return { groups, problems: problems.sort() };
 }

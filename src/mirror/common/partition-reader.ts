@@ -1,11 +1,18 @@
 /** Reads the batches of one partition as they are stored, as a consumer without a group. */
-import { FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse } from '../../../protocol';
-import { nextOffsetOf } from '../../../protocol/batch';
+import {
+  ErrorCode,
+  FetchRequest,
+  FetchResponse,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../protocol';
+import { baseOffsetOf, nextOffsetOf } from '../../../protocol/batch';
 import type { Cluster } from '../../client/cluster';
 import type { ClientConnection } from '../../client/connection';
 import { check } from '../../client/errors';
 import { partitionName, type TopicPartition } from '../../client/offsets';
 import { checkedBatches } from './batches';
+import { compareBatches } from './compare';
 import { CopyError } from './errors';
 
 // From version 13 on topics are named by id.
@@ -23,6 +30,10 @@ export interface FetchedBatches {
 }
 
 export class PartitionReader {
+  #connection: ClientConnection | null = null;
+  /** Counts retries and new connections. */
+  #interruptions = 0;
+
   constructor(
     private readonly cluster: Cluster,
     private readonly at: TopicPartition,
@@ -51,23 +62,32 @@ export class PartitionReader {
   /**
    * The first batch may begin before `fromOffset`, and the last ones may lie after `endOffset`.
    *
+   * @param isComplete  The topic is not compacted, so it must have records up to `endOffset`.
    * @throws CopyError, ResponseError, BrokerConnectionError
    */
   async *read(
     fromOffset: number,
     endOffset: number,
-    sizeBytes = FETCH_SIZE_BYTES,
+    { isComplete = false, sizeBytes = FETCH_SIZE_BYTES } = {},
   ): AsyncGenerator<FetchedBatches> {
+    let lastBatch: Buffer | undefined;
     for (let offset = fromOffset, emptyCount = 0; offset < endOffset; ) {
+      const interruptions = this.#interruptions;
       const { abortedTransactions, highWatermark, lastStableOffset, records, throttleTimeMs } =
         await this.#fetch(offset, sizeBytes);
+      if (lastBatch !== undefined && this.#interruptions > interruptions) await this.#confirm(lastBatch);
       const batches = this.#checked(records).filter((batch) => nextOffsetOf(batch, 0) > offset);
       if (batches.length > 0) {
-        offset = nextOffsetOf(batches.at(-1)!, 0);
+        lastBatch = batches.at(-1)!;
+        offset = nextOffsetOf(lastBatch, 0);
         emptyCount = 0;
         yield { batches, aborted: abortedTransactions ?? [] };
       } else if (throttleTimeMs === 0 && ++emptyCount === EMPTY_FETCHES_MAX) {
         const readableEnd = this.isCommittedOnly ? lastStableOffset : highWatermark;
+        if (readableEnd >= endOffset && isComplete)
+          throw new CopyError(
+            `${partitionName(this.at)} ends at offset ${readableEnd}, but the broker returns nothing at ${offset}`,
+          );
         // Compaction has removed the last records.
         if (readableEnd >= endOffset) return;
         throw new CopyError(
@@ -75,6 +95,21 @@ export class PartitionReader {
         );
       }
     }
+  }
+
+  /** After an interruption the partition may have another log, which must not be joined to the first. */
+  async #confirm(lastBatch: Buffer): Promise<void> {
+    const endOffset = nextOffsetOf(lastBatch, 0);
+    const [theirs] = this.#checked((await this.#fetch(endOffset - 1, 1)).records);
+    if (
+      theirs === undefined ||
+      baseOffsetOf(theirs, 0) >= endOffset ||
+      compareBatches(lastBatch, theirs) !== 'different'
+    )
+      return;
+    throw new CopyError(
+      `${partitionName(this.at)} was truncated and written again before offset ${endOffset} while it was read`,
+    );
   }
 
   #checked(records: Buffer | null): readonly Buffer[] {
@@ -102,6 +137,10 @@ export class PartitionReader {
       check(errorCode, about);
       // A throttled response has no partitions.
       const data = responses[0]?.partitions[0];
+      if (data?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
+        throw new CopyError(
+          `${about}: the partition was truncated, or its records were deleted, while it was read`,
+        );
       check(data?.errorCode ?? 0, about);
       const {
         abortedTransactions = null,
@@ -119,10 +158,14 @@ export class PartitionReader {
     return cluster.retrying(
       async () => {
         const view = await (isRetry ? cluster.describe([at.topic]) : cluster.describeOnce([at.topic]));
+        if (isRetry) this.#interruptions++;
         isRetry = true;
         const topic = view.topics.find(({ name }) => name === at.topic)!;
         check(topic.errorCode, `Topic ${at.topic}`);
-        return send(await cluster.broker(topic.partitions[at.partition]?.leaderId ?? -1));
+        const connection = await cluster.broker(topic.partitions[at.partition]?.leaderId ?? -1);
+        if (connection !== this.#connection) this.#interruptions++;
+        this.#connection = connection;
+        return send(connection);
       },
       () => true,
     );

@@ -32,6 +32,8 @@ export interface SyncStatus {
   readonly problems: readonly string[];
   /** Settings of the source's topics that are not copied. */
   readonly skippedKeys: readonly string[];
+  /** Patterns of topics that match none in the source. */
+  readonly unmatched: readonly string[];
   /** Of the selected topics of the source. */
   readonly partitionCount: number;
   readonly groupCount: number;

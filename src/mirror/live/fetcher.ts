@@ -21,6 +21,7 @@ const WAIT_MS = 500;
 const SHORT_WAIT_MS = 20;
 const SIZE_BYTES_MAX = 16 << 20;
 const PARTITION_SIZE_BYTES_MAX = 4 << 20;
+const SHARED_PART_MIN = 16;
 /** Later versions name topics by id. */
 const NAMES_VERSION_MAX = 12;
 const NO_RECORDS = Buffer.alloc(0);
@@ -35,8 +36,25 @@ interface Item {
 /** False if the partition was given up or assigned again while its request was in flight. */
 const isAwaited = ({ copy, position }: Item): boolean => copy.isCurrent && copy.leader === position.leader;
 
+/** The log keeps records until all replicas have them. A small part must not retain a large response meanwhile. */
+const detached = (records: Buffer): Buffer =>
+  records.length * SHARED_PART_MIN < records.buffer.byteLength ? Buffer.from(records) : records;
+
+/**
+ * Only the first partition with records is sure to get a batch, so each must become the first in turn. A request has a
+ * topic at the place of its first partition, so the first topic that got records moves back as a whole.
+ */
+export function rotate<T>(order: Set<T>, served: readonly T[], topicOf: (partition: T) => string): void {
+  if (served.length === 0) return;
+  const moveBack = (partitions: readonly T[]): void => {
+    for (const partition of partitions) if (order.delete(partition)) order.add(partition);
+  };
+  moveBack(served);
+  moveBack([...order].filter((partition) => topicOf(partition) === topicOf(served[0]!)));
+}
+
 export class Fetcher {
-  /** The first partition with records always gets a batch, so those that were served move to the end. */
+  /** In the order of the next request. */
   readonly #copies = new Set<PartitionCopy>();
   #connection: ClientConnection | null = null;
   #isRunning = false;
@@ -129,6 +147,7 @@ export class Fetcher {
     const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]));
     const byKey = new Map(items.map((item) => [partitionKey(item), item]));
     const outOfRange: Item[] = [];
+    const served: PartitionCopy[] = [];
     let isConclusive = response.throttleTimeMs === 0;
     for (const { partitions, topic, topicId } of response.responses) {
       for (const {
@@ -148,13 +167,18 @@ export class Fetcher {
         else if (preferredReadReplica >= 0)
           item.copy.retry(`the source redirects to its replica ${preferredReadReplica}`);
         else {
-          const fetched = { records: records ?? NO_RECORDS, logStartOffset, highWatermark, isConclusive };
-          if (item.copy.take(item.position, fetched) && this.#copies.delete(item.copy))
-            this.#copies.add(item.copy);
+          const fetched = {
+            records: detached(records ?? NO_RECORDS),
+            logStartOffset,
+            highWatermark,
+            isConclusive,
+          };
+          if (item.copy.take(item.position, fetched)) served.push(item.copy);
           isConclusive &&= fetched.records.length === 0;
         }
       }
     }
+    rotate(this.#copies, served, ({ replica }) => replica.topicName);
     if (outOfRange.length > 0) await this.#findBounds(connection, outOfRange);
     if (response.throttleTimeMs > 0) await this.timers.pause(Math.min(response.throttleTimeMs, TIMEOUT_MS));
   }

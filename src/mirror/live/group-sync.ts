@@ -40,13 +40,18 @@ const GROUPS_AT_ONCE = 16;
 
 type Outcome = 'equal' | 'behind' | 'ahead' | { readonly problem: string };
 
-export class GroupSync {
-  /** By group and partition. */
-  #lastSource = new Map<string, ReadonlyMap<string, number>>();
+/** What was last read from the source. It outlives a change of the mirror's settings or state. */
+export interface LastSeen {
+  groups: readonly SourceGroup[];
+  /** The offsets that were copied, by group and partition. */
+  copied: Map<string, ReadonlyMap<string, number>>;
+}
 
+export class GroupSync {
   constructor(
     private readonly services: MirrorContext['services'],
     private readonly here: Cluster,
+    private readonly lastSeen: LastSeen,
   ) {}
 
   async sync(groups: readonly SourceGroup[]): Promise<GroupReport> {
@@ -58,7 +63,9 @@ export class GroupSync {
           groups.slice(from, from + GROUPS_AT_ONCE).map((group) => this.#syncOne(group, ends)),
         )),
       );
-    this.#lastSource = new Map(groups.map(({ group }) => [group, this.#lastSource.get(group) ?? new Map()]));
+    this.lastSeen.copied = new Map(
+      groups.map(({ group }) => [group, this.lastSeen.copied.get(group) ?? new Map()]),
+    );
     const namesOf = (outcome: Outcome): string[] =>
       groups.filter((_, at) => outcomes[at] === outcome).map(({ group }) => group);
     const offsets = Buffer.from(JSON.stringify(groups.map((group) => [group.group, group.offsets])));
@@ -93,7 +100,7 @@ export class GroupSync {
       const known = new Map(
         (await committedOffsets(this.here, group)).map((one) => [partitionKey(one), one]),
       );
-      const last = this.#lastSource.get(group);
+      const last = this.lastSeen.copied.get(group);
       const commits: SourceGroup['offsets'][number][] = [];
       let outcome: Outcome = 'equal';
       for (const one of offsets) {
@@ -118,7 +125,7 @@ export class GroupSync {
       const leaderless = offsets.find((one) => !ends.has(partitionKey(one)));
       if (leaderless !== undefined)
         return { problem: `Group ${group}: ${partitionName(leaderless)} has no leader here` };
-      this.#lastSource.set(group, new Map(offsets.map((one) => [partitionKey(one), one.offset])));
+      this.lastSeen.copied.set(group, new Map(offsets.map((one) => [partitionKey(one), one.offset])));
       return outcome;
     } catch (error) {
       // The coordinator protects a group that has members here.

@@ -101,7 +101,8 @@ export class LedPartitions {
     const changes: Change[] = [];
     const claims = new Map<Led, Led['claim']>();
     for (const [key, led] of this.#led) {
-      const { followedMs, replica } = led.copy;
+      const { replica } = led.copy;
+      const followedMs = led.copy.followed.ms;
       const [stopped, sealed] = (['stopped', 'sealed'] as const).map((kind) =>
         mirrorPartitionKey(kind, replica.topicId, replica.index),
       ) as [string, string];

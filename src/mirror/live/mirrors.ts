@@ -2,11 +2,11 @@
 import type { Cluster } from '../../client/cluster';
 import { MIRROR_GENERATION, MIRROR_RESOURCE_TYPE, MIRROR_STATE } from '../../config/mirror-config';
 import { CopyError } from '../common/errors';
-import type { SourceGroup } from '../common/groups';
 import { PARTITION_STATUS, SYNC_STATUS, TOPIC_STATUS } from '../common/status';
 import { sourceClient } from './clients';
 import type { MirrorContext } from './context';
 import { Definition } from './definition';
+import type { LastSeen } from './group-sync';
 import { LedPartitions } from './led-partitions';
 import { problemOf } from './problems';
 import { Supervisor } from './supervisor';
@@ -27,7 +27,7 @@ class RunningMirror {
   constructor(
     context: MirrorContext,
     name: string,
-    readonly lastSeen: { groups: readonly SourceGroup[] },
+    readonly lastSeen: LastSeen,
   ) {
     this.definition = new Definition(name, context.services.metadata);
     this.version = versionOf(this.definition.settings);
@@ -80,7 +80,11 @@ export class Mirrors {
         continue;
       this.#running.set(
         name,
-        new RunningMirror(this.context, name, before.get(name)?.lastSeen ?? { groups: [] }),
+        new RunningMirror(
+          this.context,
+          name,
+          before.get(name)?.lastSeen ?? { groups: [], copied: new Map() },
+        ),
       );
     }
   }

@@ -11,6 +11,7 @@ import type { Logger } from '../../telemetry/logger';
 import { Continuation, checkedBatches } from '../common/batches';
 import { compareBatches } from '../common/compare';
 import type { PartitionStatus } from '../common/status';
+import { FollowedTime } from './followed-time';
 import { problemOf } from './problems';
 
 /** The leader in the source. Each assignment is a new object, so that late responses can be recognized. */
@@ -46,7 +47,7 @@ const WRITES_MAX = 2;
 /** Kafka also returns nothing for a moment after an election. */
 const EMPTY_FETCHES_MAX = 3;
 /** The recorded time of the last fetch is up to ten seconds old. */
-const PAUSE_MS_MIN = 30_000;
+const BEHIND_MS_MIN = 30_000;
 
 export class PartitionCopy {
   readonly leaderEpoch: number;
@@ -55,8 +56,7 @@ export class PartitionCopy {
   retryAtMs = 0;
   /** Why the copy can never continue. */
   stopReason: string | null = null;
-  /** Wall clock time up to which no tombstone can have been missed. */
-  followedMs: number;
+  readonly followed: FollowedTime;
   /** Settles when the last write has. */
   written: Promise<void> = Promise.resolve();
   #writeCount = 0;
@@ -77,7 +77,7 @@ export class PartitionCopy {
     followedMs: number | null,
   ) {
     this.leaderEpoch = replica.leaderEpoch;
-    this.followedMs = followedMs ?? host.brokerTime.nowMs();
+    this.followed = new FollowedTime(followedMs ?? host.brokerTime.nowMs());
   }
 
   /** This broker still leads the partition in the same term, and the topic is still mirrored. */
@@ -237,14 +237,14 @@ export class PartitionCopy {
     for (const batch of batches) next.add(batch);
     next.skipTo(emptyEndOffset);
     if (hasOlderRecords && sourceStartOffset < baseOffset && !this.#keepsTombstones(next)) return;
-    if (!hasOlderRecords || next.endOffset >= this.#sourceEndOffset)
-      this.followedMs = this.host.brokerTime.nowMs();
-    const full = batches
-      .map((batch) => producerIdOf(batch, 0))
+    const full = [...new Set(batches.map((batch) => producerIdOf(batch, 0)))]
       .filter((id) => id >= 0)
       .map((id) => replica.admitProducer(id))
       .find(Boolean);
     if (full) return this.retry(full);
+    const nowMs = this.host.brokerTime.nowMs();
+    if (!hasOlderRecords) this.followed.restart(nowMs);
+    this.followed.note(nowMs, next.endOffset, this.#sourceEndOffset);
     if (isSkipping && hasOlderRecords)
       this.logger.warn(
         `${replica.name}: the source deleted offsets ${baseOffset} to ${sourceStartOffset - 1} before they were copied`,
@@ -263,22 +263,18 @@ export class PartitionCopy {
   }
 
   /**
-   * The source removes a tombstone `delete.retention.ms` after the records that it deletes. After a longer pause, a
-   * hole may have been the tombstone of a record here.
+   * The source removes a tombstone `delete.retention.ms` after the records that it deletes. If the copy is further
+   * behind than that, a hole may have been the tombstone of a record here.
    */
   #keepsTombstones({ hasHoles }: Continuation): boolean {
     const { cleanupPolicies, deleteRetentionMs } = this.replica.config;
-    const nowMs = this.host.brokerTime.nowMs();
-    const pauseMs = nowMs - this.followedMs;
-    if (!cleanupPolicies.compact || pauseMs <= Math.max(deleteRetentionMs, PAUSE_MS_MIN))
-      this.followedMs = nowMs;
-    else if (hasHoles) {
-      this.#stop(
-        `the mirror paused for ${pauseMs} ms, longer than delete.retention.ms (${deleteRetentionMs}), and the source has compacted records after offset ${this.replica.endOffset}: deletions may be missing`,
-      );
-      return false;
-    }
-    return true;
+    const behindMs = this.host.brokerTime.nowMs() - this.followed.ms;
+    if (!hasHoles || !cleanupPolicies.compact || behindMs <= Math.max(deleteRetentionMs, BEHIND_MS_MIN))
+      return true;
+    this.#stop(
+      `the mirror was ${behindMs} ms behind, more than delete.retention.ms (${deleteRetentionMs}), and the source has compacted records after offset ${this.replica.endOffset}: deletions may be missing`,
+    );
+    return false;
   }
 
   /** Aborts the open transactions and expires all producers. Returns the end of the copy; null: try again. */

@@ -13,19 +13,20 @@ import {
   mirrorPartitionKey,
   mirrorSecretKeys,
 } from '../../config/mirror-config';
-import { readGroups, type SourceGroup } from '../common/groups';
-import { matcherOf } from '../common/patterns';
+import { readGroups } from '../common/groups';
 import type { SyncStatus } from '../common/status';
 import { ownClient } from './clients';
 import type { MirrorContext } from './context';
 import { alteration, CHANGES_PER_REQUEST, type Change, type Definition } from './definition';
-import { GroupSync } from './group-sync';
+import { GroupSync, type LastSeen } from './group-sync';
 import { problemOf } from './problems';
 import type { Timers } from './timers';
 import { syncTopics } from './topic-sync';
 
 const ROUND_PAUSE_MS = 1_000;
 const PROMOTION_PAUSE_MS = 100;
+/** A group that cannot be written must not prevent a promotion for ever. */
+const FINAL_SYNCS_MAX = 5;
 /** A setting's value has at most 32,767 bytes. */
 const LISTED_MAX = 10;
 const LISTED_LENGTH_MAX = 200;
@@ -35,6 +36,7 @@ type Report = Omit<SyncStatus, 'ageMs' | 'error' | 'generation'>;
 const NO_REPORT: Report = {
   problems: [],
   skippedKeys: [],
+  unmatched: [],
   partitionCount: 0,
   groupCount: 0,
   offsetsChecksum: 0,
@@ -54,18 +56,18 @@ export class Supervisor {
   readonly #generation: number;
   #report = NO_REPORT;
   #reportedAtMs = -1;
+  #finalSyncCount = 0;
   #error: string | null = null;
 
-  /** @param lastSeen  Outlives a change of the mirror's settings or state. */
   constructor(
     private readonly context: MirrorContext,
     private readonly definition: Definition,
     private readonly source: Cluster | Error,
     private readonly timers: Timers,
-    private readonly lastSeen: { groups: readonly SourceGroup[] },
+    private readonly lastSeen: LastSeen,
   ) {
     this.#here = ownClient(context, timers);
-    this.#groupSync = new GroupSync(context.services, this.#here);
+    this.#groupSync = new GroupSync(context.services, this.#here, lastSeen);
     this.#generation = Number(definition.settings.get(MIRROR_GENERATION));
     void this.#run();
   }
@@ -81,6 +83,7 @@ export class Supervisor {
       error: this.#error,
       problems: clipped(report.problems),
       skippedKeys: clipped(report.skippedKeys),
+      unmatched: clipped(report.unmatched),
       groupsBehind: clipped(report.groupsBehind),
       groupsAhead: clipped(report.groupsAhead),
       groupsInSource: clipped(report.groupsInSource),
@@ -124,17 +127,16 @@ export class Supervisor {
     if (source instanceof Error) throw source;
     const { metadata } = context.services;
     const { followed, ...topics } = await syncTopics(source, metadata, definition);
-    const patterns = definition.list('groups');
-    const groups =
-      patterns.length === 0
-        ? []
-        : await readGroups(source, matcherOf(patterns), (name) => followed.has(name));
+    const { groups, problems: unread } = await readGroups(source, definition.list('groups'), (name) =>
+      followed.has(name),
+    );
     if (this.timers.isClosed) return;
     this.lastSeen.groups = groups;
     const offsets = await this.#groupSync.sync(groups);
     await definition.record(this.#keysWhere((_kind, topicId) => !metadata.image.topicsById.has(topicId)));
-    const problems = [...topics.problems, ...offsets.problems];
-    for (const problem of clipped(topics.problems.filter((one) => !this.#report.problems.includes(one))))
+    const lasting = [...topics.problems, ...unread];
+    const problems = [...lasting, ...offsets.problems];
+    for (const problem of clipped(lasting.filter((one) => !this.#report.problems.includes(one))))
       context.logger.warn(`Mirror ${definition.name}: ${problem}`);
     this.#report = { ...topics, ...offsets, problems };
     this.#reportedAtMs = startedMs;
@@ -159,7 +161,12 @@ export class Supervisor {
     );
     if (!isSealed) return;
     // Offsets that were clamped can move up to the final end of the copy.
-    await this.#groupSync.sync(this.lastSeen.groups);
+    const { problems } = await this.#groupSync.sync(this.lastSeen.groups);
+    if (problems.length > 0 && ++this.#finalSyncCount < FINAL_SYNCS_MAX) return;
+    for (const problem of clipped(problems))
+      context.logger.warn(
+        `Mirror ${definition.name} is promoted without the last offsets of a group. ${problem}`,
+      );
     this.lastSeen.groups = [];
     const release: readonly Change[] = [
       [MIRROR_NAME, null],

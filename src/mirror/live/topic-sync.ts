@@ -2,7 +2,13 @@
 import { ErrorCode, errorName, zeroUuid } from '../../../protocol';
 import { type Cluster, type Topic, uuidText } from '../../client/cluster';
 import { ResourceType } from '../../config/config-entry';
-import { isLocalTopicKey, MIRROR_NAME, MIRROR_SOURCE_TOPIC_ID } from '../../config/mirror-config';
+import {
+  isLocalTopicKey,
+  MIRROR_NAME,
+  MIRROR_RESOURCE_TYPE,
+  MIRROR_SOURCE_TOPIC_ID,
+  mirrorPartitionKey,
+} from '../../config/mirror-config';
 import { SCHEMAS_TOPIC_CONFIGS, SCHEMAS_TOPIC_NAME } from '../../metadata/schemas-topic';
 import { isInternalTopicName } from '../../metadata/topic-names';
 import type {
@@ -10,6 +16,7 @@ import type {
   CreatableTopic,
   GrownTopic,
   Metadata,
+  MetadataImage,
   Result,
   TopicImage,
 } from '../../metadata/types';
@@ -21,6 +28,7 @@ import { alteration, type Change, type Definition } from './definition';
 export interface TopicReport {
   readonly problems: readonly string[];
   readonly skippedKeys: readonly string[];
+  readonly unmatched: readonly string[];
   readonly partitionCount: number;
   /** The topics here whose source is still the one that was copied. */
   readonly followed: ReadonlySet<string>;
@@ -41,7 +49,11 @@ export async function syncTopics(
   const topics = all.filter(
     ({ isInternal, name }) =>
       mirrored.has(name) ||
-      (!isInternal && !isInternalTopicName(name) && isIncluded(name) && !isExcluded(name)),
+      (!isInternal &&
+        !isInternalTopicName(name) &&
+        isIncluded(name) &&
+        !isExcluded(name) &&
+        !isOfOtherStage(metadata.image, definition, name)),
   );
   const problems = patterns
     .filter((pattern) => !pattern.includes('*') && !all.some(({ name }) => name === pattern))
@@ -59,7 +71,9 @@ export async function syncTopics(
     if (settings instanceof Error) problems.push(settings.message);
     else if (partitions.length === 0) problems.push(`${name}: ${errorName(topic.errorCode)} in the source`);
     else if (here !== undefined && here.configs.get(MIRROR_NAME) !== definition.name)
-      problems.push(`${name} exists here and is not a topic of this mirror: delete or exclude it`);
+      problems.push(
+        `${name} already exists here: leave it out with --exclude, or delete it here if its records are not needed`,
+      );
     // The leaders of its partitions report a topic that was created again.
     else if ((here?.configs.get(MIRROR_SOURCE_TOPIC_ID) ?? id) === id) {
       for (const key of settings.skipped) skippedKeys.add(key);
@@ -69,7 +83,25 @@ export async function syncTopics(
   }
   problems.push(...(await apply(plan, metadata, definition)));
   const partitionCount = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
-  return { problems, skippedKeys: [...skippedKeys].sort(), partitionCount, followed };
+  const names = all.map(({ name }) => name);
+  const unmatched = patterns.filter((pattern) => pattern.includes('*') && !names.some(matcherOf([pattern])));
+  return { problems, skippedKeys: [...skippedKeys].sort(), unmatched, partitionCount, followed };
+}
+
+/** Whether another mirror of the same source copies the topic, or has promoted it. */
+function isOfOtherStage(
+  { resources, topicsByName }: MetadataImage,
+  { settings }: Definition,
+  topicName: string,
+): boolean {
+  const here = topicsByName.get(topicName);
+  if (here === undefined) return false;
+  return [...resources.values()].some(
+    ({ configs, name, type }) =>
+      type === MIRROR_RESOURCE_TYPE &&
+      configs.get('bootstrap.servers') === settings.get('bootstrap.servers') &&
+      (here.configs.get(MIRROR_NAME) === name || configs.has(mirrorPartitionKey('sealed', here.id, 0))),
+  );
 }
 
 interface Plan {
@@ -101,7 +133,7 @@ function planTopic(
     return;
   }
   if (partitions.length > here.partitions.length)
-    plan.grown.push({ name, count: partitions.length, assignments: null });
+    plan.grown.push({ name, count: partitions.length, assignments: null, isOfMirror: true });
   const changes: Change[] = [...wanted].filter(([key, value]) => here.configs.get(key) !== value);
   for (const key of here.configs.keys())
     if (!wanted.has(key) && !isLocalTopicKey(key)) changes.push([key, null]);

@@ -261,8 +261,8 @@ class Run {
   }
 
   async #compareGroups(): Promise<boolean> {
-    const all = (): boolean => true;
-    for (const { group, offsets } of await readGroups(this.source.client, all, all)) {
+    const { groups } = await readGroups(this.source.client, ['*'], () => true);
+    for (const { group, offsets } of groups) {
       const here = await committedOffsets(this.target.client, group);
       for (const [index, one] of offsets.entries()) {
         const expected = Math.min(

@@ -54,8 +54,8 @@ export class Sites {
   }
 }
 
-/** Writes `key=value` records to partition 0 in one batch, as a new idempotent producer. */
-export async function write({ client }: Site, topic: string, ...records: readonly string[]): Promise<void> {
+/** A new idempotent producer for partition 0. */
+export async function producerOf({ client }: Site, topic: string): Promise<Producer> {
   const producer = new Producer(client, {
     topic,
     acks: -1,
@@ -64,7 +64,12 @@ export async function write({ client }: Site, topic: string, ...records: readonl
     allowAutoTopicCreation: false,
   });
   await producer.start();
-  await producer.write(
+  return producer;
+}
+
+/** Writes `key=value` records in one batch, as a new producer. */
+export async function write(site: Site, topic: string, ...records: readonly string[]): Promise<void> {
+  await (await producerOf(site, topic)).write(
     records.map((record) => {
       const [key, value] = record.split('=');
       return {

@@ -15,11 +15,13 @@ import {
   describeTopicConfig,
 } from '../../../src/client/topics';
 import { TransactionSession } from '../../../src/client/transaction-session';
+import { saveClone } from '../../../src/mirror/clone/save';
+import { PartitionReader } from '../../../src/mirror/common/partition-reader';
 import { openTransaction } from '../../support/admin-broker';
 import { certificatePath } from '../../support/certificates';
 import { securedListener } from '../../support/secured-listener';
 import { waitUntil } from '../../support/wait';
-import { read, type Site, Sites, write } from './clusters';
+import { producerOf, read, type Site, Sites, write } from './clusters';
 
 const sites = new Sites();
 let directory: string;
@@ -79,12 +81,17 @@ describe('mirror', () => {
     expect(await here.run(`mirror start old ${options}`)).toMatch(
       /Mirror old was not started: .*Authentication failed.*\nexit 1/,
     );
+    const anonymous = options.split(' --source-sasl ')[0];
+    expect(await here.run(`mirror start old ${anonymous}`)).toContain('or --source-sasl USER');
     expect(await here.run('mirror status')).toBe('There are no mirrors\n');
     writeFileSync(`${directory}/password`, 'secret');
-    expect(await here.run(`mirror start old ${options}`)).toContain('Mirror old copies 2 partitions');
-    expect(await here.run(`mirror verify old ${options}`)).toContain(
-      'No difference in 2 partitions and 1 groups',
+    expect(await here.run(`mirror start old ${options}`)).toContain(
+      'Mirror old is started, and copies 2 partitions',
     );
+    expect(await here.run(`mirror verify old ${options}`)).toContain(
+      'No difference in 2 partitions and 1 group',
+    );
+    expect(await here.run(`mirror verify old ${anonymous}`)).toContain('SASL_SSL (--source-sasl USER)');
     expect(await read(here, 'orders')).toBe('1..5 1:b=2 2:c=3');
     expect(await read(here, 'orders', 'read_uncommitted')).toBe('1..6 1:b=2 2:c=3 3:=v 5:=v');
     expect(await read(here, 'users')).toBe('0..4 1:y=1 3:x=3');
@@ -102,6 +109,7 @@ describe('mirror', () => {
     await expect(
       alterTopic(here.client, 'orders', [{ operation: 'delete', key: 'mirror.name', value: null }]),
     ).rejects.toThrow('Only pyralog mirror');
+    await expect(createPartitions(here.client, 'orders', 5)).rejects.toThrow('add them there');
     expect((await create(here, 'stolen', { 'mirror.name': 'old' }))[0]!.error?.message).toContain(
       'Only pyralog mirror',
     );
@@ -126,7 +134,7 @@ describe('mirror', () => {
     expect(await read(here, 'orders')).toBe('1..10 1:b=2 2:c=3 5:=v 7:d=4 8:e=5 9:f=6');
     await write(source, 'users', 'z=1');
     expect(await here.run(`mirror verify old ${options}`)).toMatch(
-      /users-0: the source has offsets 4 to 4, which are not here\nexit 1/,
+      /users-0: the source ends at offset 5, after the copy \(4\)\n1 difference in 3 partitions.*\nexit 1/,
     );
   });
 
@@ -264,9 +272,88 @@ describe('mirror', () => {
     await shows('deletions may be missing');
     expect(await read(here, 'users')).toBe('0..1 0:x=1');
   });
+
+  test('names groups that the source hides, and copies the others', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await fill(source);
+    await commitOffsets(source.client, 'foreign', [{ topic: 'orders', partition: 0, offset: 1 }]);
+    source.broker.test.fault({ api: 'OffsetFetch', group: 'foreign', error: 'GROUP_AUTHORIZATION_FAILED' });
+    const start = `mirror start old --source ${source.broker.bootstrapServers} --groups`;
+    expect(await here.run(`${start} none-*`)).toContain('No group of the source has offsets');
+    expect(await here.run(`${start} *,typo`)).toMatch(
+      /Group foreign: the source does not allow.*Group typo: the source has no such group.*exit 1/s,
+    );
+    await eventually('the offsets', async () =>
+      expect(await committedOffsets(here.client, 'shop')).toEqual(SHOP),
+    );
+    expect(await here.run('mirror promote old --wait-ms 0')).toContain(
+      'not promoted after 0 ms: Group foreign',
+    );
+  });
+
+  test('moves in stages, does not promote a pattern without a match, and can be removed', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    for (const topic of ['first', 'second']) await create(source, topic);
+    const start = (name: string, topics: string) =>
+      here.run(`mirror start ${name} --source ${source.broker.bootstrapServers} --topics ${topics}`);
+    expect(await start('one', 'fir.*')).toContain('Patterns that match no topic (only * is special): fir.*');
+    expect(await here.run('mirror promote one --wait-ms 0')).toContain('it selects no topic');
+    expect(await here.run('mirror verify one')).toMatch(/has no topics.*exit 1/s);
+    await start('one', 'first');
+    expect(await here.run('mirror remove one')).toContain('promote it first');
+    await here.run('mirror promote one --force');
+    expect(await start('one', '*')).toContain('Mirror one is promoted: choose another name');
+    expect(await start('rest', '*')).toContain('is started, and copies 1 partition.');
+    expect(await here.run('mirror remove one')).toBe('Mirror one is removed\n');
+    expect(await start('rest', '*')).toMatch(/started with problems.*first already exists here.*exit 1/s);
+  });
+
+  test('counts a producer once against max.producer.memory.bytes, however many batches it has', async () => {
+    const [source, here] = [
+      await sites.start(),
+      await sites.start({ config: { 'max.producer.memory.bytes': 10_000 } }),
+    ];
+    await create(source, 'orders');
+    const producer = await producerOf(source, 'orders');
+    for (let count = 0; count < 20; count++)
+      await producer.write([{ timestamp: Date.now(), key: null, value: null }]);
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    await eventually('the copy', async () => expect(await read(here, 'orders')).toMatch(/^0\.\.20 /));
+  });
 });
 
 describe('clone', () => {
+  test('fails if its source is truncated, written again or created again meanwhile', async () => {
+    const source = await sites.start();
+    await create(source, 'orders');
+    await source.broker.test.snapshot('empty');
+    const rewrite = async (...records: string[]): Promise<void> => {
+      await source.broker.test.restore('empty');
+      for (const record of records) await write(source, 'orders', record);
+    };
+    const readAcross = async (...records: string[]) => {
+      await rewrite('a=1', 'b=1');
+      const responses = new PartitionReader(source.client, { topic: 'orders', partition: 0 }).read(0, 2, {
+        sizeBytes: 1,
+      });
+      await responses.next();
+      await rewrite(...records);
+      return responses.next();
+    };
+    await expect(readAcross()).rejects.toThrow('orders-0, offset 1: the partition was truncated');
+    await expect(readAcross('a=2', 'b=2')).rejects.toThrow('orders-0 was truncated and written again');
+    const rangeOf = async (): Promise<null> => {
+      await deleteTopics(source.client, ['orders']);
+      await create(source, 'orders');
+      return null;
+    };
+    const options = { topics: ['orders'], groups: [], rangeOf, registry: null, warn() {} };
+    await expect(saveClone(source.client, join(directory, 'clone'), options)).rejects.toThrow(
+      'orders was created again',
+    );
+    expect(readdirSync(directory)).toEqual([]);
+  });
+
   test('loads with its offsets, settings and groups, also into a cluster, and leaves the source as it was', async () => {
     const source = await sites.start();
     await fill(source);
@@ -332,7 +419,11 @@ describe('clone', () => {
     await fill(source);
     const seed = join(directory, 'clone');
     expect(await source.run(`clone nothing --to ${seed}`)).toContain('The source has no topic nothing');
+    expect(await source.run(`clone users,__consumer_offsets --to ${seed}`)).toContain(
+      ': __consumer_offsets is an internal topic',
+    );
     expect(readdirSync(directory)).toEqual([]);
+    await commitOffsets(source.client, 'cache', [{ topic: 'users', partition: 0, offset: 3 }]);
     await source.run(`clone users --to ${seed}`);
     expect(await source.run(`clone users --to ${seed}`)).toContain('already exists');
     const storage = { directory: join(directory, 'data') };
@@ -343,6 +434,7 @@ describe('clone', () => {
       '0..1 0:own=1',
       expect.stringContaining('users-0 has other records'),
     ]);
+    expect(await committedOffsets(here.client, 'cache')).toEqual([]);
     await expect(sites.start({ seed: directory })).rejects.toThrow('has no clone.json');
     truncateSync(join(seed, 'users-0', '00000000000000000000.log'), 70);
     await expect(sites.start({ seed })).rejects.toThrow(

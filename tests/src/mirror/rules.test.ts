@@ -1,4 +1,5 @@
 import { baseOffsetOf, buildBatch, nextOffsetOf, stampCrc } from '../../../protocol/batch';
+import { byTopic } from '../../../src/client/offsets';
 import type { MirrorDescription } from '../../../src/mirror/admin/control';
 import { Standstill } from '../../../src/mirror/admin/standstill';
 import { Continuation, checkedBatches } from '../../../src/mirror/common/batches';
@@ -6,6 +7,8 @@ import { compareBatches } from '../../../src/mirror/common/compare';
 import { CopyError } from '../../../src/mirror/common/errors';
 import { matcherOf } from '../../../src/mirror/common/patterns';
 import { sourceSettingsOf } from '../../../src/mirror/common/settings';
+import { rotate } from '../../../src/mirror/live/fetcher';
+import { FollowedTime } from '../../../src/mirror/live/followed-time';
 import { offsetToCommit } from '../../../src/mirror/live/group-sync';
 import { SeededRandom } from '../../sim/random';
 
@@ -120,10 +123,66 @@ test.each([
   expect(offsetToCommit({ ...view, endOffset: 100 })).toBe(expected);
 });
 
+test.each([
+  [
+    'stays at the start of a long first copy',
+    [
+      [10, 1, 100],
+      [20, 2, 100],
+      [30, 99, 100],
+    ],
+    0,
+  ],
+  [
+    'is the present once the copy has caught up',
+    [
+      [10, 1, 100],
+      [20, 100, 100],
+    ],
+    20,
+  ],
+  [
+    'follows a copy that is always a little behind',
+    [
+      [10, 1, 2],
+      [20, 2, 3],
+      [30, 3, 4],
+    ],
+    20,
+  ],
+] as const)('the time up to which no tombstone is missed %s', (_title, responses, expected) => {
+  const followed = new FollowedTime(0);
+  for (const [nowMs, endOffset, sourceEndOffset] of responses)
+    followed.note(nowMs, endOffset, sourceEndOffset);
+  expect(followed.ms).toBe(expected);
+});
+
+test('a partition whose batch fits only at the start of a fetch gets there, also behind a busy topic', () => {
+  const order = new Set(['a-idle', 'a-1', 'a-2', 'b-idle', 'b-1', 'b-large']);
+  const topicOf = (partition: string): string => partition[0]!;
+  const firsts = new Set<string>();
+  for (let round = 0; round < 6; round++) {
+    const requested = [
+      ...byTopic([...order].map((name) => ({ topic: topicOf(name), partition: 0, name }))).values(),
+    ].flat();
+    const [first, ...others] = requested.map(({ name }) => name).filter((name) => !name.endsWith('idle'));
+    firsts.add(first!);
+    rotate(order, [first!, ...others.filter((name) => name !== 'b-large')], topicOf);
+  }
+  expect(firsts).toContain('b-large');
+});
+
 test('a standstill counts only reports that were made after the quiet time', () => {
   const mirrorAt = (endOffset: number, ageMs: number) =>
     ({
-      sync: { ageMs: 0, error: null, problems: [], partitionCount: 1, offsetsChecksum: 1 },
+      sync: {
+        ageMs: 0,
+        error: null,
+        problems: [],
+        groupsInSource: [],
+        partitionCount: 1,
+        offsetsChecksum: 1,
+      },
       partitions: [
         { topic: 't', partition: 0, status: { reason: null, endOffset, sourceEndOffset: endOffset, ageMs } },
       ],
@@ -139,4 +198,7 @@ test('a standstill counts only reports that were made after the quiet time', () 
     ([nowMs, end, ageMs]) => standstill.observe(mirrorAt(end, ageMs), nowMs, nowMs) === null,
   );
   expect(results).toEqual([false, false, false, true]);
+  const quiet = mirrorAt(6, 0);
+  const consumed = { ...quiet, sync: { ...quiet.sync!, groupsInSource: ['shop'] } };
+  expect(standstill.observe(consumed, 9_000, 9_000)).toContain('group shop has members in the source');
 });
