@@ -24,6 +24,8 @@ import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
   errorName,
+  IncrementalAlterConfigsRequest,
+  IncrementalAlterConfigsResponse,
   ListGroupsRequest,
   ListGroupsResponse,
   ListOffsetsRequest,
@@ -32,6 +34,8 @@ import {
   ListTransactionsResponse,
   MetadataRequest,
   MetadataResponse,
+  ProduceRequest,
+  ProduceResponse,
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
   SaslHandshakeRequest,
@@ -59,7 +63,9 @@ import { FIRST_RELEASE_LEVEL } from '../../../src/metadata/features';
 import { MemoryDisk } from '../../../storage';
 import { createWorld, SimulatedMachine } from '../../sim/host';
 import { Lifetime } from '../../sim/scheduler';
+import { textBatch } from '../../support/fixtures';
 import { committedOffsets } from '../../support/groups';
+import { elapseUntil } from '../../support/memory-client';
 import { earlierReleases } from '../../support/releases';
 import { type SimulatedBroker, startOn } from '../../support/simulated-broker';
 import { fetchFrom } from '../../support/topics';
@@ -67,6 +73,7 @@ import { fetchFrom } from '../../support/topics';
 const TOPIC = 2;
 const BROKER = 4;
 const GROUP = 32;
+const MIRROR = 109;
 const EARLIEST = -2;
 /** Settings with these sources were changed: of a topic, of one broker, of all brokers, of a group. */
 const CHANGED = [1, 2, 3, 8];
@@ -254,6 +261,60 @@ function expectAsRecorded(path: string, text: string): void {
   if (process.env.UPDATE === '1') writeFileSync(`${path}.txt`, text);
   expect(text).toBe(readFileSync(`${path}.txt`, 'utf8'));
 }
+
+/** The stored settings of mirrors, and the feature levels on both sides of ApiVersions. */
+async function describeMirrors(broker: SimulatedBroker): Promise<string> {
+  const software = { clientSoftwareName: 'test', clientSoftwareVersion: '1' };
+  const { finalizedFeatures, supportedFeatures } = await broker.request(
+    ApiVersionsRequest,
+    ApiVersionsResponse,
+    4,
+    software,
+  );
+  const lines = [
+    '',
+    `supported ${supportedFeatures.map(({ name }) => name).filter((name) => name.startsWith('pyralog'))}`,
+    `finalized ${finalizedFeatures.map(({ name, maxVersionLevel }) => `${name}=${maxVersionLevel}`)}`,
+  ];
+  for (const name of ['live', 'moved']) {
+    // A leader renews its claims when it starts.
+    const stored = (await configLines(broker, MIRROR, name)).filter(
+      (line) => !/^ {2}(?:status|claim)\./.test(line),
+    );
+    lines.push('', `mirror ${name}`, ...stored.sort());
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+describe.each(['mirrors', 'mirrors-693d88d3'])('%s', (folder) => {
+  test.each(['closed', 'crashed'])(
+    'a %s directory is served completely, and its mirror can be promoted',
+    async (name) => {
+      const path = join(__dirname, 'testdata', folder, name);
+      const broker = await startFrom(path);
+      expectAsRecorded(path, (await describeContents(broker)) + (await describeMirrors(broker)));
+      const write = async (topic: string): Promise<string> => {
+        const topicData = [{ name: topic, partitionData: [{ index: 0, records: textBatch('new') }] }];
+        const request = { transactionalId: null, acks: -1, timeoutMs: 5_000, topicData };
+        const { responses } = await broker.request(ProduceRequest, ProduceResponse, 9, request);
+        return errorName(responses[0]!.partitionResponses[0]!.errorCode);
+      };
+      expect([await write('plain'), await write('transactions')]).toEqual(['POLICY_VIOLATION', 'NONE']);
+      const configs = [{ name: 'state', value: 'promoting', configOperation: 0 }];
+      await broker.request(IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, 1, {
+        resources: [{ resourceType: MIRROR, resourceName: 'live', configs }],
+        validateOnly: false,
+      });
+      const { metadata } = broker.broker.services;
+      await elapseUntil(
+        broker.world,
+        () => !metadata.image.topicsByName.get('plain')!.configs.has('mirror.name'),
+        5_000,
+      );
+      expect(await write('plain')).toBe('NONE');
+    },
+  );
+});
 
 describe.each(earlierReleases())('commit $commit', ({ goldenDirectory, metadataLevel }) => {
   test.each(['closed', 'crashed'])('a %s directory is served completely', async (name) => {

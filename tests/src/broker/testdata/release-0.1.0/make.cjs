@@ -175,5 +175,5 @@ async function makeDirectories(folder, config = {}, fillMore = async () => {}) {
   process.exit(0);
 }
 
-module.exports = { checkout, makeDirectories, PORT };
+module.exports = { checkout, makeDirectories, pack, PORT, startBroker };
 if (require.main === module) void makeDirectories(__dirname);
