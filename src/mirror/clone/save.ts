@@ -168,10 +168,14 @@ class CloneWriter {
       const endOffset = within(range?.until.get(index) ?? stable, startOffset);
       const writer = new SegmentWriter(join(this.folder, `${name}-${index}`), startOffset);
       const batches = reader.read(startOffset, endOffset, { isComplete: !isCompacted(settings) });
+      const written = this.#writePartition(name, batches, writer, startOffset, endOffset).finally(() =>
+        writer.close(),
+      );
       partitions.push(
-        await this.#writePartition(name, batches, writer, startOffset, endOffset).finally(() =>
-          writer.close(),
-        ),
+        await written.catch((error: NodeJS.ErrnoException) => {
+          // The errors of the source name the partition already.
+          throw error.syscall === undefined ? error : new CopyError(`${name}-${index}: ${error.message}`);
+        }),
       );
     }
     return { name, configs: Object.fromEntries(settings), partitions };

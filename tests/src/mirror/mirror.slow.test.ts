@@ -1,5 +1,5 @@
 import { pbkdf2Sync } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeFeatures } from '../../../src/client/features';
@@ -308,6 +308,23 @@ describe('mirror', () => {
     expect(await start('rest', '*')).toMatch(/started with problems.*first already exists here.*exit 1/s);
   });
 
+  test('waits while the disk is full, is not promoted meanwhile, and continues', async () => {
+    const [source, here] = [await sites.start(), await sites.start()];
+    await create(source, 'orders');
+    await write(source, 'orders', 'a=1');
+    await here.run(`mirror start old --source ${source.broker.bootstrapServers}`);
+    await eventually('the copy', async () => expect(await read(here, 'orders')).toBe('0..1 0:a=1'));
+    here.broker.test.fault({ disk: 'full' });
+    await write(source, 'orders', 'b=2');
+    await eventually('the problem', async () =>
+      expect(await here.run('mirror promote old --wait-ms 0')).toMatch(
+        /orders-0: cannot write here: .*(?:full|space)/,
+      ),
+    );
+    here.broker.test.removeFault();
+    await eventually('the rest', async () => expect(await read(here, 'orders')).toBe('0..2 0:a=1 1:b=2'));
+  });
+
   test('counts a producer once against max.producer.memory.bytes, however many batches it has', async () => {
     const [source, here] = [
       await sites.start(),
@@ -386,6 +403,19 @@ describe('clone', () => {
     }
   });
 
+  test('of a time range has the records of that time at their offsets', async () => {
+    const source = await sites.start();
+    await create(source, 'orders');
+    const producer = await producerOf(source, 'orders');
+    for (const hours of [5, 3, 1])
+      await producer.write([
+        { timestamp: Date.now() - hours * 3_600_000, key: null, value: Buffer.from(`${hours}h`) },
+      ]);
+    const seed = join(directory, 'range');
+    await source.run(`clone orders --from @-4h --until @-2h --to ${seed}`);
+    expect(await read(await sites.start({ seed }), 'orders')).toBe('1..2 1:=3h');
+  });
+
   test('of a range ends its transactions as the source did, and has the schemas that its records name', async () => {
     const schemas = [7, 8].map((id) => ({ subject: `s${id}`, id, schema: id === 7 ? '"string"' : '"long"' }));
     const framed = { topic: 'typed', offset: 2 ** 30, value: Buffer.from([0, 0, 0, 0, 7, 0]) };
@@ -436,7 +466,16 @@ describe('clone', () => {
     ]);
     expect(await committedOffsets(here.client, 'cache')).toEqual([]);
     await expect(sites.start({ seed: directory })).rejects.toThrow('has no clone.json');
-    truncateSync(join(seed, 'users-0', '00000000000000000000.log'), 70);
+    const segment = join(seed, 'users-0', '00000000000000000000.log');
+    const intact = readFileSync(segment);
+    for (const [position, value, cause] of [
+      [intact.length - 2, 0x7f, /users-0.*checksum/],
+      [16, 3, /users-0.*(?:format|version) 3/],
+    ] as const) {
+      writeFileSync(segment, Buffer.from(intact).fill(value, position, position + 1));
+      await expect(sites.start({ seed })).rejects.toThrow(cause);
+    }
+    truncateSync(segment, 70);
     await expect(sites.start({ seed })).rejects.toThrow(
       /users-0: its files have 70 bytes, but \d+ were cloned/,
     );
