@@ -72,7 +72,10 @@ export interface JournalConfig {
   readonly fileSizeBytes: number;
   /** With at least this many bytes for one journal write, a partition writes them straight to its segment. */
   readonly bypassSizeBytesMin: number;
-  /** Limit for bytes that are in the journal and not yet in their segments: the next write waits. */
+  /**
+   * Limit for bytes that are in the journal and not yet in their segments: the next write waits. With few logs a lower
+   * one applies: see `LazyMemory`.
+   */
   readonly lazySizeBytesMax: number;
   /**
    * Bytes of large batches kept in memory for readers, because they are not in the page cache. Freed after

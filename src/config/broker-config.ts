@@ -311,6 +311,9 @@ function buildConfig(
   const errors = checkBrokerTogether(value);
   const integer = (key: IntegerKey): number => integerValue(value(key)!);
   const boolean = (key: BooleanKey): boolean => booleanValue(value(key)!);
+  const lazySizeBytes = integer('journal.lazy.bytes');
+  // Unwritten batches should fit in half of the disk reserve, which has the size of a journal file.
+  const safeLazySizeBytes = Math.max(integer('journal.file.bytes') / 2, lazySizeBytes / 2);
 
   const directories = listElements(set.get('log.dirs') ?? value('log.dir') ?? '');
   if (directories.length !== 1) {
@@ -353,7 +356,9 @@ function buildConfig(
     journal: {
       fileSizeBytes: integer('journal.file.bytes'),
       bypassSizeBytesMin: integer('journal.bypass.bytes'),
-      lazySizeBytesMax: integer('journal.lazy.bytes'),
+      lazySizeBytesMax: set.has('journal.lazy.bytes')
+        ? lazySizeBytes
+        : Math.min(lazySizeBytes, safeLazySizeBytes),
       recentSizeBytesMax: integer('journal.recent.bytes'),
       recycledSizeBytesMax: integer('journal.spare.bytes'),
       unsentSizeBytesMax: integer('fetch.unsent.bytes'),

@@ -27,6 +27,8 @@ export class LazyMemory {
   #durableSequence: number;
   #sizeBytes = 0;
   #logCount = 0;
+  /** Since little memory was last in use. A limit that fell with each written log would keep the memory full. */
+  #peakLogCount = 0;
   /** After a start it is above `sizeBytesMax` until the replayed entries are written. */
   #sizeBytesCap = 0;
 
@@ -57,7 +59,8 @@ export class LazyMemory {
   }
 
   get #limitBytes(): number {
-    return Math.min(this.#sizeBytesMax, Math.max(FEW_LOGS_SIZE_BYTES, this.#logCount * SIZE_BYTES_PER_LOG));
+    const wantedBytes = this.#peakLogCount * SIZE_BYTES_PER_LOG;
+    return Math.min(this.#sizeBytesMax, Math.max(FEW_LOGS_SIZE_BYTES, wantedBytes));
   }
 
   /** If true, entries are written to their segments even in small pieces. */
@@ -78,7 +81,7 @@ export class LazyMemory {
     if (entry.slab === null) return;
     const sizeBytes = recordSizeBytes(ROW_SIZE_BYTES + entry.length);
     this.#sizeBytes += sizeBytes;
-    if (log.files.lazySizeBytes === 0) this.#logCount++;
+    if (log.files.lazySizeBytes === 0) this.#peakLogCount = Math.max(this.#peakLogCount, ++this.#logCount);
     log.files.lazySizeBytes += sizeBytes;
   }
 
@@ -89,6 +92,7 @@ export class LazyMemory {
     this.#sizeBytes -= sizeBytes;
     log.files.lazySizeBytes -= sizeBytes;
     if (log.files.lazySizeBytes === 0) this.#logCount--;
+    if (this.#sizeBytes < FEW_LOGS_SIZE_BYTES / 2) this.#peakLogCount = this.#logCount;
     this.#lowerCap();
     this.#arena.release(entry.slab);
   }

@@ -158,3 +158,12 @@ testOracle('the table has every broker key of Kafka with its type and default', 
     info.map((fact) => [fact.name, fact.type, fact.default, fact.validValues ?? '', fact.updateMode]),
   );
 });
+
+test.each([
+  [{}, 32],
+  [{ 'journal.file.bytes': String(48 << 20) }, 24],
+  [{ 'journal.file.bytes': String(1 << 20) }, 16],
+  [{ 'journal.file.bytes': String(1 << 20), 'journal.lazy.bytes': String(64 << 20) }, 64],
+])('with %j, unwritten batches may take %d MiB', (settings, mib) => {
+  expect(defaultBrokerConfig(settings).journal.lazySizeBytesMax).toBe(mib << 20);
+});
