@@ -83,8 +83,10 @@ async function describeNewer(connection: ClientConnection, group: string): Promi
   if (connection.versionOf(newer) === null) return null;
   const response = await connection.send(newer, { groupIds: [group], includeAuthorizedOperations: false });
   const found = response.groups[0]!;
-  if (found.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return null;
-  check(found.errorCode, `Group ${group}`, found.errorMessage);
+  const { errorCode } = found;
+  // Kafka responds with UNSUPPORTED_VERSION while group.version is 0.
+  if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND || errorCode === ErrorCode.UNSUPPORTED_VERSION) return null;
+  check(errorCode, `Group ${group}`, found.errorMessage);
   const assignment = ({ topicPartitions }: (typeof found.members)[number]['assignment']): Assignment =>
     topicPartitions.map(({ partitions, topicName }) => ({ topic: topicName, partitions }));
   return {

@@ -163,6 +163,16 @@ describe('describeGroupLag', () => {
     ]);
   });
 
+  test('describes a classic group on a broker whose consumer protocol is not enabled', async () => {
+    const group = { errorCode: 0, groupId: 'g', groupState: 'Empty', protocolType: '', protocolData: '' };
+    const cluster = await clusterWith({
+      9: fetched([[0, 9]]),
+      15: () => ({ groups: [{ ...group, members: [] }] }),
+      69: described(ErrorCode.UNSUPPORTED_VERSION, []),
+    });
+    expect(await describeGroupLag(cluster, 'g')).toMatchObject({ state: 'Empty', totalLag: 1 });
+  });
+
   test('takes the state from ListGroups if the group cannot be described', async () => {
     const groups = [{ groupId: 'g', protocolType: 'x', groupState: 'Empty', groupType: 'future' }];
     const cluster = await clusterWith({
