@@ -45,11 +45,12 @@ export class CompactOutput {
     const rows = Buffer.allocUnsafe(slots * ROW_SIZE_BYTES);
     const { generation } = segment;
     const position = segment.sizeBytes;
-    const fields = { index, kind, term, generation, baseOffset, nextOffset, maxTimestamp, position };
-    writeRow(rows, 0, { ...fields, length: bytes.length }, isBatch ? maxTimestamp : crc32c(bytes));
+    const { length } = bytes;
+    const fields = { index, kind, term, generation, baseOffset, nextOffset, maxTimestamp, position, length };
+    writeRow(rows, 0, fields, isBatch ? maxTimestamp : crc32c(bytes));
     if (!isBatch) writeOverflow(rows, ROW_SIZE_BYTES, index, generation, bytes);
     segment.addPoint(rows, 0, segment.slots, maxTimestamp);
-    segment.append({ index, kind, length: bytes.length, baseOffset, nextOffset, maxTimestamp });
+    segment.append(fields);
     this.#rows.push(rows);
     this.#slots += slots;
     if (!isBatch) return;
