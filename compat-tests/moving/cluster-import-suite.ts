@@ -97,9 +97,8 @@ export const clusterImportSuite = (
       });
       if (!layout.hasDedicatedController) return;
       await check('Kafka serves an export of the cluster', async () => {
-        const exported = join(folder, 'exported');
-        await pyralog('export', ...cluster.nodes.map((node) => node.directories[0]!), '--to', exported);
-        const kafka = await RealKafka.create(layout, folder, exported);
+        const own = cluster.nodes.map((node) => node.directories[0]!);
+        const kafka = await RealKafka.onExport(layout, folder, own);
         const printed = await kafka.whileRunning(() => runSteps(kafka.bootstrap, ...print, 'continue'));
         assert.equal(printed, `${expected}continued at 8\n`);
       });

@@ -26,7 +26,7 @@ export const importSuite = (name: string, release: KafkaRelease): Suite => ({
   },
   async run({ report }) {
     const folder = mkdtempSync(join(tmpdir(), 'compat-moving-'));
-    const [directory, exported] = [join(folder, 'data'), join(folder, 'exported')];
+    const directory = join(folder, 'data');
     const print = release.usesZooKeeper ? ['print'] : ['print', 'settings'];
     const check = (title: string, body: () => Promise<void>) => report.case(title, body, CASE_WITHIN_MS);
     try {
@@ -60,12 +60,12 @@ export const importSuite = (name: string, release: KafkaRelease): Suite => ({
         },
       );
       await check('Kafka serves an export, and accepts transactions', async () => {
-        await runOk(process.execPath, ['dist/pyralog.js', 'export', directory, '--to', exported]);
-        const other = await RealKafka.create({ jars: release.jars }, join(folder, 'other'), exported);
-        assert.equal(
-          await other.whileRunning(() => runSteps(other.bootstrap, ...print, 'continue')),
-          continued,
-        );
+        const other = await RealKafka.onExport(release, folder, [directory]);
+        await other.whileRunning(async () => {
+          assert.equal(await runSteps(other.bootstrap, ...print, 'continue'), continued);
+          const describe = ['dist/pyralog.js', 'group', 'describe', 'readers', '-b', other.bootstrap];
+          assert.match(await runOk(process.execPath, describe), /trimmed +0 +20 /);
+        });
       });
       await check('Kafka still starts on the imported directory', async () => {
         assert.equal(await kafka.whileRunning(() => runSteps(kafka.bootstrap, ...print)), expected);

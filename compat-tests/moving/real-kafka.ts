@@ -116,6 +116,21 @@ export class RealKafka {
     return new RealKafka(release, node, zooKeeper);
   }
 
+  /** Exports Pyralog's directories, and configures Kafka with the settings that the command prints. */
+  static async onExport(
+    release: KafkaRelease,
+    folder: string,
+    directories: readonly string[],
+  ): Promise<RealKafka> {
+    const [port, other] = (await freePorts(2)) as [number, number];
+    const command = ['dist/pyralog.js', 'export', ...directories, '--to', join(folder, 'exported')];
+    const printed = (await runOk(process.execPath, command))
+      .replaceAll('localhost:9092', `127.0.0.1:${port}`)
+      .replaceAll('localhost:9093', `127.0.0.1:${other}`);
+    const settings = [...printed.match(/(?<=^ {2})\S+=.*/gm)!, ...AUTHORIZER];
+    return new RealKafka(release, kafkaServer(release, join(folder, 'on-export'), port, settings), null);
+  }
+
   get port(): number {
     return this.#node.port;
   }

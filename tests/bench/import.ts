@@ -1,6 +1,7 @@
 /**
  * Compares `pyralog import` with `cp` and `sync` of the same Kafka directory, and checks its peak memory. Before that
- * it kills an import halfway, and checks that the next one begins again. `--mb` is the size of the directory; the
+ * it lets one import run out of space and kills another, and checks that the next one begins again.
+ * `--mb` is the size of the directory; the
  * default batch of 16 KB is what a busy producer with default settings sends.
  */
 import assert from 'node:assert/strict';
@@ -56,6 +57,16 @@ async function generate(
   }
 }
 
+/** A limit on the size of files stands in for a volume that fills up after the check of its space. */
+function fillHalfway(directory: string): void {
+  const script = 'ulimit -f 10000 && "$0" dist/pyralog.js import "$1"';
+  const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, directory], {
+    encoding: 'utf8',
+  });
+  assert.match(stderr, /\/t\d-0: .*ENOSPC.*The volume is full/);
+  assert.deepEqual([status, existsSync(join(directory, IMPORT_FOLDER))], [1, false]);
+}
+
 async function killHalfway(directory: string): Promise<void> {
   const child = spawn(process.execPath, ['dist/pyralog.js', 'import', directory], { stdio: 'ignore' });
   const exited = once(child, 'exit');
@@ -98,6 +109,7 @@ async function main(): Promise<void> {
   const [directory, copy] = [join(folder, 'kafka'), join(folder, 'copy')];
   try {
     await generate(directory, { sizeMb: KILLED_MB, partitionCount: 8, recordsPerBatch: 16 });
+    fillHalfway(directory);
     await killHalfway(directory);
     remove(directory);
     await generate(directory, shape);

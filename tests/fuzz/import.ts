@@ -8,14 +8,24 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { batchPositions, stampCrc } from '../../protocol/batch';
+import { batchPositions, recordsOf, stampCrc } from '../../protocol/batch';
 import { withDirectory } from '../../src/data-dir/directory';
 import { IMPORT_FOLDER } from '../../src/data-dir/location';
 import { verifyReport } from '../../src/data-dir/verify';
 import { Broker } from '../../src/embedded';
 import { importKafka } from '../../src/kafka-dir/bundle/kafka-dir';
-import { type Files, sampleBroker, writeFiles } from '../src/kafka-dir/support/kafka-files';
+import { segmentName } from '../../src/kafka-dir/segments';
+import {
+  checkpoint,
+  type Files,
+  recordBatch,
+  sampleBroker,
+  snapshot,
+  votersBatch,
+  writeFiles,
+} from '../src/kafka-dir/support/kafka-files';
 
+const METADATA_SEGMENT = `__cluster_metadata-0/${segmentName(0)}`;
 const EDGE_BYTES: readonly number[] = [0, 1, 2, 0x7f, 0x80, 0xff];
 
 function randomOf(seed: number): (bound: number) => number {
@@ -27,11 +37,23 @@ function randomOf(seed: number): (bound: number) => number {
   };
 }
 
+/** Moves the metadata into a snapshot with a dynamic quorum, and leaves its last record in the log. */
+function withSnapshot({ [METADATA_SEGMENT]: log, ...files }: Files): Files {
+  const records = [...recordsOf(log as Buffer)].map(({ value }) => Buffer.from(value!));
+  return {
+    ...files,
+    ...snapshot(100, 1, records.slice(0, -1), [votersBatch(1, 1)]),
+    [`__cluster_metadata-0/${segmentName(100)}`]: recordBatch(100, records.slice(-1)),
+    'plain-0/leader-epoch-checkpoint': checkpoint('0 6', '5 12'),
+    'replication-offset-checkpoint': checkpoint('plain 0 13'),
+  };
+}
+
 function damaged(seed: number): { readonly files: Files; readonly path: string } {
   const below = randomOf(seed);
-  const files = sampleBroker();
+  const files = seed % 2 === 0 ? sampleBroker() : withSnapshot(sampleBroker());
   const paths = Object.keys(files).filter((path) => files[path]!.length > 0);
-  const segments = paths.filter((path) => path.endsWith('.log'));
+  const segments = paths.filter((path) => /\.(?:log|checkpoint)$/.test(path));
   const candidates = below(5) === 0 ? paths : segments;
   const path = candidates[below(candidates.length)]!;
   const bytes = Buffer.from(files[path]!);

@@ -68,7 +68,7 @@ export const runExport = (argv: Arguments & { readonly to: string }): Promise<vo
     const { directory, nodeId, summary } = await exportKafka(options, reporter);
     return [
       summary,
-      'Start Kafka on it without formatting, with these settings:',
+      'Start Kafka on it without formatting, with these settings (controller.quorum.bootstrap.servers cannot replace the voters):',
       '  process.roles=broker,controller',
       `  node.id=${nodeId}`,
       `  controller.quorum.voters=${nodeId}@localhost:9093`,

@@ -26,11 +26,14 @@ import { ExpiringTopics } from '../expiry';
 import { checkSpace, inParallel, sizeText, syncDirectory, writeDurably } from '../files';
 import { type GroupOffset, replayGroups } from '../groups';
 import { META_PROPERTIES, PARTITION_METADATA, partitionName, START_OFFSETS } from '../log-directory';
+import { checkSource, checkTarget, isWithin } from '../paths';
 import { batchesOf } from '../record-batches';
 import type { Reporter } from '../reporter';
 import { SegmentWriter } from '../segment-writer';
+import { securityCounts } from '../summary';
 import { TransactionOutcomes } from '../transactions';
-import { kraftRecords } from './kraft-records';
+import { withoutRecordsBelow } from './deleted-records';
+import { kraftRecords, securityRecords } from './kraft-records';
 import { StoredCluster, type StoredReplica } from './stored-cluster';
 
 export interface ExportOptions {
@@ -65,8 +68,17 @@ const OFFSET_VERSION = 3;
 const GROUP_VERSION = 3;
 
 /** @throws KafkaDirectoryError, and the errors of `withDirectory` and of the file system */
-export function exportKafka(options: ExportOptions, reporter: Reporter): Promise<Exported> {
+export async function exportKafka(options: ExportOptions, reporter: Reporter): Promise<Exported> {
   const paths = [...new Set(options.directories.map((path) => resolve(path)))];
+  for (const path of paths) {
+    await checkSource('export', path);
+    if (isWithin(options.to, path)) {
+      throw new KafkaDirectoryError(
+        `${path} has Pyralog's data, so the export cannot go there. Choose a directory outside of it, and exchange them afterwards`,
+      );
+    }
+  }
+  await checkTarget(options.to);
   const openFrom = (opened: readonly OpenedDirectory[]): Promise<Exported> =>
     opened.length < paths.length
       ? withDirectory(paths[opened.length]!, (next) => openFrom([...opened, next]))
@@ -88,7 +100,7 @@ async function exportOpened(
   const directory = resolve(options.to);
   const copy = new ExportCopy(directory, tasks, kafkaConfig(image), reporter);
   // The copy has credentials, so it is no more accessible than the original.
-  const mode = ((await stat(opened[0]!.directory)).mode & 0o777) | 0o700;
+  const mode = ((await stat(options.directories[0]!)).mode & 0o777) | 0o700;
   await inNewDirectory(directory, mode, async () => {
     await checkSpace(directory, copy.totalSizeBytes);
     await copy.run();
@@ -117,7 +129,12 @@ async function exportOpened(
   });
   const ofUsers = tasks.filter(({ topic }) => !topic.isInternal);
   const topicCount = new Set(ofUsers.map(({ topic }) => topic)).size;
-  const summary = `Exported ${counted(topicCount, 'topic')} with ${counted(ofUsers.length, 'partition')} (${sizeText(copy.totalSizeBytes)}), ${counted(copy.groupCount, 'group')}.`;
+  const parts = [
+    `${counted(topicCount, 'topic')} with ${counted(ofUsers.length, 'partition')} (${sizeText(copy.totalSizeBytes)})`,
+    counted(copy.groupCount, 'group'),
+    ...securityCounts([...securityRecords(image)]),
+  ];
+  const summary = `Exported ${parts.join(', ')}.`;
   return { directory, nodeId, summary };
 }
 
@@ -287,7 +304,7 @@ class ExportCopy {
           producers.append(++count, info);
           producers.applyTo(count);
         }
-        await writer.add(batches, startsSegment);
+        await writer.add(withoutRecordsBelow(startOffset, batches), startsSegment);
         this.#doneSizeBytes += batches.length;
         this.#reporter.progress(this.#doneSizeBytes, this.totalSizeBytes);
       }

@@ -1,7 +1,7 @@
 /** The metadata log of an exported broker, in records that Kafka 3.9 and later read. */
 import { encodeMetadataRecord as encodeKafkaRecord } from '../../../protocol';
 import { ResourceType } from '../../config/config-entry';
-import { mirrorTopicKeys } from '../../config/mirror-config';
+import { MIRROR_RESOURCE_TYPE, mirrorTopicKeys } from '../../config/mirror-config';
 import { ownKeys } from '../../config/own-keys';
 import { schemaValidationKeys } from '../../config/schema-validation';
 import { ownTopicKeys } from '../../config/topic-keys';
@@ -45,6 +45,10 @@ export function kraftRecords(
   if (nextProducerId > 0)
     general.push({ kind: 'producer-ids', brokerId: nodeId, brokerEpoch: -1, nextProducerId });
   for (const { configs, name: resourceName, type: resourceType } of image.resources.values()) {
+    if (resourceType === MIRROR_RESOURCE_TYPE) {
+      if (configs.size > 0) warn(`Skipping the mirror ${resourceName}. Its topics become ordinary ones`);
+      continue;
+    }
     const isOfAllBrokers = resourceType === ResourceType.broker && resourceName === '';
     for (const [name, value] of configs) {
       if (isOfAllBrokers && !isOwnKey(name))
@@ -52,7 +56,9 @@ export function kraftRecords(
       else skipped.add(name);
     }
   }
-  general.push(...securityRecords(image, warn));
+  for (const record of securityRecords(image)) general.push(record);
+  if ([...image.acls.values()].some(({ host }) => host.includes('/')))
+    warn('Some ACLs name address ranges, which match nothing before Kafka 4.4');
   const ofTopics = topics.map(({ leaderEpochs, topic: { configs, id: topicId, name: topicName } }) => {
     const records: MetadataRecord[] = [{ kind: 'topic', name: topicName, topicId }];
     for (const [name, value] of configs) {
@@ -80,14 +86,12 @@ export function kraftRecords(
   return [...general.map((record) => [encodeMetadataRecord(record)]), ...ofTopics];
 }
 
-function* securityRecords(image: ClusterImage, warn: (message: string) => void): Generator<MetadataRecord> {
+export function* securityRecords(image: ClusterImage): Generator<MetadataRecord> {
   for (const { credentials, name: user } of image.users.values()) {
     for (const [mechanism, { decoyKey: _decoyKey, ...credential }] of credentials)
       yield { kind: 'scram-credential', user, mechanism, credential };
   }
   for (const acl of image.acls.values()) yield { kind: 'acl', acl };
-  if ([...image.acls.values()].some(({ host }) => host.includes('/')))
-    warn('Some ACLs name address ranges, which match nothing before Kafka 4.4');
   for (const token of image.tokens.values()) yield { kind: 'token', token };
   for (const { entity, values } of image.quotas.values()) {
     for (const [name, value] of values) yield { kind: 'quota', entity, name, value };

@@ -14,11 +14,14 @@ import { isInternalTopicName } from '../../metadata/topic-names';
 import { concerning, counted, KafkaDirectoryError } from '../errors';
 import { checkSpace, sizeText, syncDirectory, writeDurably } from '../files';
 import { readLogDirectory } from '../log-directory';
+import { checkSource, checkTarget } from '../paths';
 import type { Reporter } from '../reporter';
+import { securityCounts } from '../summary';
 import { ImportCopy } from './copy';
+import { EarlySync } from './early-sync';
 import { type ImportPlan, planImport } from './plan';
 import { liveSegments } from './source-log';
-import { maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
+import { checkNotImported, maybeResumeCommit, type Staging, stageBeside, stageIn } from './staging';
 
 export interface ImportOptions {
   readonly directories: readonly string[];
@@ -43,8 +46,11 @@ export const randomAt = (directory: string): Random => nodeHost(nodeDisk(directo
 /** @throws KafkaDirectoryError, DirectoryLockedError, and errors of the file system */
 export async function importKafka(options: ImportOptions, reporter: Reporter): Promise<Imported> {
   const { dataDirectory, directories, nodeId = null } = options;
+  for (const directory of directories) await checkSource('import', directory);
+  if (dataDirectory !== undefined) await checkTarget(dataDirectory);
   if (dataDirectory === undefined && (await maybeResumeCommit(directories)))
     return { nodes: [], summary: 'Completed an interrupted import.' };
+  for (const directory of directories) checkNotImported(resolve(directory));
   const config = defaultBrokerConfig();
   const merged = dataDirectory === undefined ? null : { nodeId };
   const random = randomAt(directories[0]!);
@@ -108,6 +114,13 @@ export async function carryOut(
     for (const staging of stagings) await staging.prepare(importId);
     for (const staging of stagings) await staging.commit();
     return summaryOf(plan, groupCount, totalSizeBytes);
+  } catch (error) {
+    const { cause, code, message } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOSPC' && (cause as NodeJS.ErrnoException | undefined)?.code !== 'ENOSPC') throw error;
+    throw new KafkaDirectoryError(
+      `${message}. The volume is full: the copy needs the size of Kafka's segments, and 48 bytes for each batch`,
+      { cause: error },
+    );
   } finally {
     for (const staging of stagings) await staging.close();
   }
@@ -146,6 +159,7 @@ async function withStores<T>(
     .map(({ nodeId, incarnation }) => ({ nodeId, incarnation }));
   const clusterId = plan.clusterId ?? foundingOf(voters);
   const stores = new Map<number, LogStore>();
+  const earlySync = new EarlySync();
   let result: T;
   const openFrom = async (at: number): Promise<void> => {
     const node = nodes[at];
@@ -154,7 +168,8 @@ async function withStores<T>(
       return;
     }
     const { directory, incarnation, nodeId } = node;
-    const host = offlineHost(stagings[at]!.path);
+    const { disk, monotonic } = offlineHost(stagings[at]!.path);
+    const host = { disk: earlySync.wrap(disk), monotonic };
     const isAlone = nodes.length === 1;
     await withStore(host, { clusterId: isAlone ? clusterId : '', nodeId, incarnation }, (store) => {
       stores.set(nodeId, store);
@@ -181,17 +196,10 @@ async function checkUnchanged({ sources }: ImportPlan): Promise<void> {
 function summaryOf({ records, topics }: ImportPlan, groupCount: number, sizeBytes: number): string {
   const ofUsers = topics.filter(({ name }) => !isInternalTopicName(name));
   const partitionCount = ofUsers.reduce((sum, { partitions }) => sum + partitions.length, 0);
-  const countOf = (kind: string): number => records.filter((record) => record.kind === kind).length;
-  const more = [
-    [groupCount, 'group'],
-    [countOf('acl'), 'ACL'],
-    [countOf('scram-credential'), 'SCRAM credential'],
-    [countOf('quota'), 'quota'],
-    [countOf('token'), 'delegation token'],
-  ] as const;
   const parts = [
     `${counted(ofUsers.length, 'topic')} with ${counted(partitionCount, 'partition')} (${sizeText(sizeBytes)})`,
-    ...more.filter(([count]) => count > 0).map(([count, noun]) => counted(count, noun)),
+    ...(groupCount > 0 ? [counted(groupCount, 'group')] : []),
+    ...securityCounts(records),
   ];
   return `Imported ${parts.join(', ')}.`;
 }

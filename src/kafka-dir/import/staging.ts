@@ -4,13 +4,14 @@
  */
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isStoreName } from '../../../storage';
 import { IMPORT_FOLDER, IMPORT_STAGING, importedStore, ZOOKEEPER_IMPORT } from '../../data-dir/location';
 import { type DirectoryLock, lockDirectory } from '../../host/node/directory-lock';
 import { KafkaDirectoryError } from '../errors';
 import { syncDirectory } from '../files';
 import type { LogDirectory } from '../log-directory';
+import { isWithin } from '../paths';
 import { readReceipt, writeReceipt } from './receipt';
 
 export interface Staging {
@@ -31,6 +32,15 @@ async function commitBeside(directory: string): Promise<void> {
   await syncDirectory(join(directory, IMPORT_FOLDER));
 }
 
+/** Kafka's files are out of date once Pyralog has run beside them. @throws KafkaDirectoryError */
+export function checkNotImported(directory: string): void {
+  if (!existsSync(importedStore(directory))) return;
+  throw new KafkaDirectoryError(
+    `${directory} is already imported: start Pyralog on it. Its data is in ${importedStore(directory)}, which you can move elsewhere while it is stopped. ` +
+      `To import again and lose everything that Pyralog has received, delete ${join(directory, IMPORT_FOLDER)}`,
+  );
+}
+
 /** Stages inside Kafka's log directory. */
 export async function stageBeside(directory: string, sources: readonly LogDirectory[]): Promise<Staging> {
   const source = sources.find(({ path }) => path === directory)!;
@@ -42,10 +52,7 @@ export async function stageBeside(directory: string, sources: readonly LogDirect
   await releasingOnError(lock, async () => {
     if (existsSync(join(source.path, 'identity')))
       throw new KafkaDirectoryError(`${source.path} already has Pyralog's data. Import with --data-dir`);
-    if (existsSync(importedStore(source.path)))
-      throw new KafkaDirectoryError(
-        `${source.path} is already imported. To discard that copy, delete ${folder}`,
-      );
+    checkNotImported(source.path);
     await remove(path);
     await mkdir(path);
   });
@@ -84,7 +91,7 @@ export async function maybeResumeCommit(directories: readonly string[]): Promise
 
 /** Stages in a data directory of its own. It may be a mount point, so the files are moved into it one by one. */
 export async function stageIn(directory: string, sources: readonly LogDirectory[]): Promise<Staging> {
-  const around = sources.find(({ path }) => `${directory}${sep}`.startsWith(`${path}${sep}`));
+  const around = sources.find(({ path }) => isWithin(directory, path));
   if (around !== undefined) {
     throw new KafkaDirectoryError(
       `Kafka would not start with Pyralog's folders in ${around.path}. Choose a directory outside of it, or omit --data-dir`,

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { ProduceRequest, ProduceResponse } from '../../../protocol';
-import { buildBatch } from '../../../protocol/batch';
+import { buildBatch, recordsOf } from '../../../protocol/batch';
 import { describeAcls } from '../../../src/client/acls';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
 import { committedOffsets } from '../../../src/client/groups';
@@ -171,7 +171,11 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
 
   const after = { ...SAMPLE, txn: '0..13: 0 1 4 5 6 7 11 / 0 5 7 11' };
   expect(await onBroker(directory, stateOf)).toEqual(after);
-  await exportKafka({ directories: [directory], to: join(work, 'exported') }, reporter);
+  const exported = await exportKafka({ directories: [directory], to: join(work, 'exported') }, reporter);
+  expect(exported.summary).toContain('1 group, 1 ACL, 1 SCRAM credential, 1 quota');
+  // Record 9 was deleted, and must not return if Kafka loses its checkpoint.
+  const first = readFileSync(join(work, 'exported', 'plain-0', segmentName(9)));
+  expect([...recordsOf(first)].map(({ offset }) => offset)).toEqual([10, 11]);
   const again = await importKafka(
     { directories: [join(work, 'exported')], dataDirectory: join(work, 'again') },
     reporter,
@@ -181,7 +185,13 @@ test("the first start imports Kafka's data, later ones keep it, and an export ha
   await expect(
     exportKafka({ directories: [directory], to: join(work, 'exported') }, reporter),
   ).rejects.toThrow('is not empty');
-  await expect(importKafka({ directories: [directory] }, reporter)).rejects.toThrow('is already imported');
+  for (const dataDirectory of [undefined, join(work, 'outdated')]) {
+    await expect(importKafka({ directories: [directory], dataDirectory }, reporter)).rejects.toThrow(
+      'is already imported',
+    );
+  }
+  for (const to of [directory, join(directory, 'inside')])
+    await expect(exportKafka({ directories: [directory], to }, reporter)).rejects.toThrow('cannot go there');
 
   appendFileSync(join(directory, 'plain-0', segmentName(12)), batch([13]));
   await expect(onBroker(directory, stateOf)).rejects.toThrow(
@@ -206,6 +216,10 @@ test.each<[string, Files]>([
     { ...sampleBroker(), 'log-start-offset-checkpoint': '0\n2\nplain 0 10\n' },
   ],
   ['there is no complete copy of plain-0', without(sampleBroker(), 'plain-0')],
+  [
+    'belongs to a deleted topic of the same name',
+    { ...sampleBroker(), 'plain-0/partition.metadata': `version: 0\ntopic_id: ${CLUSTER_ID}` },
+  ],
   ['The in-sync replicas are on broker 2', sampleBroker(topicRecords('other', {}, [1, 2], [2]))],
   [
     'also has broker 2',
@@ -292,6 +306,18 @@ test('the nodes of a cluster get equal replicas, also after a kill between their
     const { logs } = await withDirectory(directory, async ({ inspection }) => inspection);
     expect(logs.find(({ key }) => key.topicId === topicIdOf('orders'))?.endOffset).toBe(7);
   }
+});
+
+test.each<[RegExp, (path: string) => void]>([
+  [/plain-0: \d+\.log was truncated while it was read/, (path) => truncateSync(path, 10)],
+  [/has changed during the import/, (path) => appendFileSync(path, batch([13]))],
+])('an import fails and leaves nothing if a segment changes meanwhile: %s', async (reason, change) => {
+  const directory = writeFiles(mkdtempSync(join(work, 'changing-')), sampleBroker());
+  const progress = (doneSizeBytes: number): void => {
+    if (doneSizeBytes === 0) change(join(directory, 'plain-0', segmentName(12)));
+  };
+  await expect(importKafka({ directories: [directory] }, { ...reporter, progress })).rejects.toThrow(reason);
+  expect(existsSync(join(directory, IMPORT_FOLDER))).toBe(false);
 });
 
 test('an import that does not fit on the volume is refused, and leaves nothing', async () => {

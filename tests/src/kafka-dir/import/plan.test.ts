@@ -5,6 +5,7 @@ import { encodeMetadataRecord } from '../../../../protocol';
 import { defaultBrokerConfig } from '../../../../src/config/broker-config';
 import { kraftRecords } from '../../../../src/kafka-dir/export/kraft-records';
 import { type ImportPlan, planImport } from '../../../../src/kafka-dir/import/plan';
+import { checkSource } from '../../../../src/kafka-dir/paths';
 import { segmentName } from '../../../../src/kafka-dir/segments';
 import { emptyImage } from '../../../../src/metadata/image';
 import type { TopicImage } from '../../../../src/metadata/types';
@@ -19,6 +20,7 @@ import {
   snapshot,
   topicIdOf,
   topicRecords,
+  votersBatch,
   writeFiles,
   zooKeeperNode,
 } from '../support/kafka-files';
@@ -116,15 +118,10 @@ test.each<[string, readonly Files[], string]>([
 });
 
 test('the voters of a dynamic quorum are those of its last VotersRecord', async () => {
-  const voters = (offset: number, ...ids: number[]): Buffer => {
-    // Id, directory, no endpoints, and the versions of KRaft.
-    const voter = (id: number): number[] => [0, 0, 0, id, ...Buffer.alloc(16), 1, 0, 0, 0, 1, 0, 0];
-    return controlBatch(offset, 6, Buffer.from([0, 0, ids.length + 1, ...ids.flatMap(voter), 0]));
-  };
   const node = {
     ...identity(),
-    ...snapshot(10, 1, a, [voters(1, 7, 8, 9)]),
-    [`__cluster_metadata-0/${segmentName(10)}`]: voters(10, 9),
+    ...snapshot(10, 1, a, [votersBatch(1, 7, 8, 9)]),
+    [`__cluster_metadata-0/${segmentName(10)}`]: votersBatch(10, 9),
     ...folders('a'),
   };
   const voterIds = ({ nodes }: ImportPlan): number[] =>
@@ -251,4 +248,16 @@ test('a topic of a mirror loses that mark, in an export and in an import', async
   expect(kraftRecords(exported, () => {}).join()).toMatch(/^(?!.*mirror).*retention\.ms/s);
   const node = { ...kraftNode(topicRecords('t', configs)), ...folders('t') };
   expect(await planned([node], ({ topics }) => [...topics[0]!.configs])).toBe('plan: retention.ms,5.');
+});
+
+test.each<['import' | 'export', string, string]>([
+  ['import', 'a,b', 'a,b does not exist. Separate directories with spaces'],
+  ['import', 'k/1/meta.properties', 'k/1/meta.properties is a file; name a directory'],
+  ['import', 'k', 'Did you mean: pyralog import k/1 k/2/data'],
+  ['import', 'own', "It has Pyralog's data"],
+  ['export', 'k/1', "k/1 is not a data directory of Pyralog. It has Kafka's data"],
+])('%s explains the wrong path %s', async (command, path, expected) => {
+  const root = create({ 'k/1/meta.properties': '', 'k/2/data/meta.properties': '', 'own/identity': '' });
+  const error = await checkSource(command, join(root, path)).catch((caught) => caught);
+  expect(error.message.replaceAll(`${root}/`, '')).toContain(expected);
 });

@@ -106,6 +106,13 @@ export const zooKeeperNode = (nodeId: number): Files => ({
 export const controlBatch = (offset: number, type: number, value: Buffer): Buffer =>
   recordBatch(offset, [{ key: Buffer.from([0, 0, 0, type]), value }], { isControl: true });
 
+/** The voters of a dynamic quorum. */
+export function votersBatch(offset: number, ...ids: readonly number[]): Buffer {
+  // Id, directory, no endpoints, and the versions of KRaft.
+  const voter = (id: number): number[] => [0, 0, 0, id, ...Buffer.alloc(16), 1, 0, 0, 0, 1, 0, 0];
+  return controlBatch(offset, 6, Buffer.from([0, 0, ids.length + 1, ...ids.flatMap(voter), 0]));
+}
+
 /** A snapshot of the metadata log. @param controls  The batches after its header, from offset 1 on. */
 export function snapshot(
   endOffset: number,
