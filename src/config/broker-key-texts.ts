@@ -167,7 +167,7 @@ internal.metadata.max.batch.size.in.bytes Largest metadata batch in tests of Kaf
 java.security.auth.login.config JAAS file with the SASL users, like the Java system property of the same name.
 journal.bypass.bytes Pending bytes of one partition from which its batches skip the journal and go straight to their segment.
 journal.file.bytes Size of a journal file; at most 1/32 of the volume, but at least 1 MiB.
-journal.lazy.bytes Maximum bytes that are in the journal and not yet in their segments. More than 16 MiB are used only if more than 256 partitions have such bytes: 64 KiB for each. Unless it is set, a lower `journal.file.bytes` lowers it too, down to 16 MiB.
+journal.lazy.bytes Maximum bytes that are in the journal and not yet in their segments. More than 16 MiB are used only if more than 256 partitions have such bytes: 64 KiB for each. Unless it is set, a lower journal.file.bytes lowers it too, down to 16 MiB.
 journal.recent.bytes Maximum bytes of large batches that are kept in memory for fetches; -1: a sixteenth of the memory, at most 64 MiB.
 journal.spare.bytes Maximum size of deleted segment files that are kept for reuse; at most a quarter of the free space.
 kafka.metrics.polling.interval.secs Interval between polls of metric reporters.
