@@ -172,15 +172,8 @@ async function buildCode(outdir) {
   // A feature contains the devDependencies that it imports.
   const external = ['bundle:*', ...Object.keys(require('../package.json').dependencies)];
   const features = await buildFeatures({ ...options, external, plugins: [linkJose] });
-  const bundle = (entryPoints, link) =>
-    build({ ...options, entryPoints, plugins: [linkJose, link, linkBundles, inlinePino] });
-  const { start, index, ...others } = BUNDLES;
-  const bundled = await Promise.all([
-    bundle({ start }, await features.brokerPlugin(start)),
-    bundle({ index }, await features.brokerPlugin(index)),
-    bundle(others, features.plugin),
-  ]);
-  const results = [...bundled, ...features.results];
+  const plugins = [linkJose, features.plugin, linkBundles, inlinePino];
+  const results = [await build({ ...options, entryPoints: BUNDLES, plugins }), ...features.results];
   for (const { path, contents } of [...results, await bundleJose(outdir)].flatMap((one) => one.outputFiles)) {
     const toRoot = dirname(path) === outdir ? '.' : '..';
     const text = Buffer.from(contents).toString().replaceAll('require("bundle:', `require("${toRoot}/`);

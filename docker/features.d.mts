@@ -7,7 +7,5 @@ import type { BuildOptions, BuildResult, Plugin } from 'esbuild';
  */
 export function buildFeatures(options: BuildOptions): Promise<{
   readonly plugin: Plugin;
-  /** Replaces `plugin` in the build of a single bundle that runs a broker. */
-  brokerPlugin(entry: string): Promise<Plugin>;
   readonly results: readonly BuildResult<{ write: false; metafile: true }>[];
 }>;

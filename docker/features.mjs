@@ -1,7 +1,7 @@
 // Optional features are bundles that the others load with `import()`. A feature borrows the modules that its loader has,
 // so that their classes and state exist once, and contains all others. The loader gets it from `require('bundle:FILE')`,
 // which the package and the single executable each resolve in their own way.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { buildPage } from './page.mjs';
@@ -26,20 +26,6 @@ function sourceOf(root, { path, resolveDir }) {
   return [`${base}.ts`, `${base}/index.ts`].find((file) => existsSync(join(root, file))) ?? null;
 }
 
-/** An expression that loads a feature, and the imports that it needs. Their names start with `prefix`. */
-function loaderOf({ name, borrowed }, prefix) {
-  const files = [...borrowed];
-  const lent = files.map(([file, names], at) => {
-    const module = `${prefix}${at}`;
-    const members = names === null ? module : `{ ${[...names].map((one) => `${one}: ${module}.${one}`)} }`;
-    return `'${file}': ${members}`;
-  });
-  return {
-    imports: files.map(([file], at) => `import * as ${prefix}${at} from './${file}';`),
-    expression: `require('bundle:${name}.js')({ ${lent} })`,
-  };
-}
-
 /**
  * Replaces the import of a feature by a module that loads its bundle and lends it what it borrows.
  *
@@ -59,43 +45,15 @@ const linkFeatures = (root, features) => ({
       },
     );
     onLoad({ filter: /^/, namespace: 'feature' }, ({ path }) => {
-      const { imports, expression } = loaderOf(features.get(path), 'm');
-      return { contents: `${imports.join('\n')}\nmodule.exports = ${expression};`, resolveDir: root };
-    });
-  },
-});
-
-/**
- * For a bundle that runs a broker. esbuild wraps each module that an `import()` can reach in an initializer, whose
- * assignments keep V8 from treating the module's classes and tables as constants. So `import()` here only looks up a
- * loader, and the entry imports what the loaders need.
- *
- * @param targets  The source files that the bundle loads with `import()`.
- */
-const linkStatically = (root, features, entry, targets) => ({
-  name: 'link-statically',
-  setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^loaders:/ }, ({ path }) => ({ path, namespace: 'loaders' }));
-    onResolve({ filter: /^\./ }, (request) => {
-      const source = request.kind === 'dynamic-import' ? sourceOf(root, request) : null;
-      return source === null ? null : { path: source, namespace: 'loaders' };
-    });
-    onLoad({ filter: /\.ts$/, namespace: 'file' }, ({ path }) =>
-      path === join(root, entry)
-        ? { contents: `${readFileSync(path, 'utf8')}\nimport 'loaders:all';`, loader: 'ts' }
-        : null,
-    );
-    onLoad({ filter: /^/, namespace: 'loaders' }, ({ path }) => {
-      if (path === 'loaders:table') return { contents: 'export const loaders = {};' };
-      const table = "import { loaders } from 'loaders:table';";
-      if (path !== 'loaders:all') return { contents: `${table} module.exports = loaders['${path}']();` };
-      const lines = targets.flatMap((target, at) => {
-        const { imports, expression } = features.has(target)
-          ? loaderOf(features.get(target), `m${at}_`)
-          : { imports: [`import * as m${at} from './${target}';`], expression: `m${at}` };
-        return [...imports, `loaders['${target}'] = () => ${expression};`];
+      const { name, borrowed } = features.get(path);
+      const files = [...borrowed];
+      const lent = files.map(([file, names], at) => {
+        const members = names === null ? `m${at}` : `{ ${[...names].map((one) => `${one}: m${at}.${one}`)} }`;
+        return `'${file}': ${members}`;
       });
-      return { contents: [table, ...lines].join('\n'), resolveDir: root };
+      const imports = files.map(([file], at) => `import * as m${at} from './${file}';`);
+      const contents = `${imports.join('\n')}\nmodule.exports = require('bundle:${name}.js')({ ${lent} });`;
+      return { contents, resolveDir: root };
     });
   },
 });
@@ -144,15 +102,15 @@ async function buildFeature(name, entry, isBorrowed, options) {
   return { name, borrowed: borrowedBy(text), result };
 }
 
-/** The source files of a bundle with their imports, without those of features. */
-async function inputsOf(root, entryPoint) {
+/** The source files of the broker, without those of features. */
+async function modulesOfBroker(root) {
   const empty = [APIS, CONSOLE, STANDALONE, KAFKA_DIR, MIRROR, ...Object.values(FORMATS)].map((entry) => [
     entry,
     { name: '', borrowed: [] },
   ]);
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: [entryPoint],
+    entryPoints: [BROKER],
     bundle: true,
     platform: 'node',
     packages: 'external',
@@ -160,14 +118,7 @@ async function inputsOf(root, entryPoint) {
     metafile: true,
     plugins: [linkFeatures(root, new Map(empty))],
   });
-  return metafile.inputs;
-}
-
-/** The source files that these inputs load with `import()`. */
-function targetsOf(inputs) {
-  const imports = Object.values(inputs).flatMap(({ imports }) => imports);
-  const loaded = imports.filter(({ external, kind }) => kind === 'dynamic-import' && !external);
-  return [...new Set(loaded.map(({ path }) => path.replace(/^feature:/, '')))].sort();
+  return new Set(Object.keys(metafile.inputs));
 }
 
 /** See features.d.mts. */
@@ -180,8 +131,7 @@ export async function buildFeatures(shared) {
     const isBorrowed = (file) => !file.startsWith(`${dirname(entry)}/`);
     features.set(entry, await buildFeature(name, entry, isBorrowed, options));
   };
-  const [inputs] = await Promise.all([inputsOf(root, BROKER), ...Object.entries(FORMATS).map(buildFormat)]);
-  const ofBroker = new Set(Object.keys(inputs));
+  const [ofBroker] = await Promise.all([modulesOfBroker(root), ...Object.entries(FORMATS).map(buildFormat)]);
   features.set(APIS, await buildFeature('apis', APIS, (file) => ofBroker.has(file), options));
   features.set(
     STANDALONE,
@@ -201,7 +151,5 @@ export async function buildFeatures(shared) {
   );
   features.set(KAFKA_DIR, await buildFeature('kafka-dir', KAFKA_DIR, (file) => ofBroker.has(file), options));
   const results = [...features.values()].map(({ result }) => result);
-  const brokerPlugin = async (entry) =>
-    linkStatically(root, features, entry, targetsOf(entry === BROKER ? inputs : await inputsOf(root, entry)));
-  return { plugin, brokerPlugin, results: [...results, await buildPage(shared)] };
+  return { plugin, results: [...results, await buildPage(shared)] };
 }
