@@ -157,6 +157,7 @@ paths:
             type: string
             enum: [ binary, json, avro, jsonschema, protobuf, string ]
         - { name: count, in: query, schema: { type: integer } }
+        - { name: limit, in: query, description: The same as count, schema: { type: integer } }
         - { name: max_bytes, in: query, schema: { type: integer, format: int64 } }
         - name: timeout
           in: query
@@ -204,6 +205,7 @@ paths:
             type: string
             enum: [ binary, json, avro, jsonschema, protobuf, string ]
         - { name: count, in: query, schema: { type: integer } }
+        - { name: limit, in: query, description: The same as count, schema: { type: integer } }
         - { name: max_bytes, in: query, schema: { type: integer, format: int64 } }
         - name: timeout
           in: query
@@ -417,6 +419,8 @@ paths:
       tags: [ v2 ]
       parameters:
         - { name: timeout, in: query, schema: { type: integer } }
+        - { name: count, in: query, schema: { type: integer } }
+        - { name: limit, in: query, description: The same as count, schema: { type: integer } }
         - { name: max_bytes, in: query, schema: { type: integer, format: int64 } }
         - name: include
           in: query

@@ -225,6 +225,18 @@ paths:
       responses:
         '200': { description: OK, content: { application/json: { schema: { type: array, items: { type: integer } } } } }
         default: { $ref: '#/components/responses/Error' }
+  /subjects/{subject}/versions/{version}/referencedBy:
+    get:
+      summary: The same, as Redpanda also spells it
+      parameters:
+        - $ref: '#/components/parameters/subject'
+        - $ref: '#/components/parameters/version'
+        - $ref: '#/components/parameters/deleted'
+        - $ref: '#/components/parameters/offset'
+        - $ref: '#/components/parameters/limit'
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { type: array, items: { type: integer } } } } }
+        default: { $ref: '#/components/responses/Error' }
   /compatibility/subjects/{subject}/versions:
     post:
       summary: Test a schema as a registration would
@@ -370,11 +382,39 @@ paths:
       responses:
         '200': { description: OK, content: { application/json: { schema: { type: object, properties: { version: { type: string }, commitId: { type: string } } } } } }
         default: { $ref: '#/components/responses/Error' }
+  /v1/metadata/deployment:
+    get:
+      summary: Get the attributes of the deployment, which are always empty
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { type: object, properties: { attributes: { type: array, maxItems: 0, items: {} } } } } } }
+        default: { $ref: '#/components/responses/Error' }
+  /status/ready:
+    get:
+      summary: Succeeds when this broker has read all schemas, as in Redpanda
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { type: object } } } }
+        default: { $ref: '#/components/responses/Error' }
   /associations/resources/{namespace}/{name}:
     get:
       summary: List the associations of a topic, which is always empty
       parameters:
         - $ref: '#/components/parameters/namespace'
+        - $ref: '#/components/parameters/name'
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { type: array, maxItems: 0, items: {} } } } }
+        default: { $ref: '#/components/responses/Error' }
+  /associations/resources/{name}:
+    get:
+      summary: List the associations of a resource id, which is always empty
+      parameters:
+        - $ref: '#/components/parameters/name'
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { type: array, maxItems: 0, items: {} } } } }
+        default: { $ref: '#/components/responses/Error' }
+  /associations/subjects/{name}:
+    get:
+      summary: List the associations of a subject, which is always empty
+      parameters:
         - $ref: '#/components/parameters/name'
       responses:
         '200': { description: OK, content: { application/json: { schema: { type: array, maxItems: 0, items: {} } } } }
@@ -408,7 +448,7 @@ components:
     latestOnly: { name: latestOnly, in: query, schema: { type: boolean, default: false }, description: 'Only the latest version of each subject' }
     aliases: { name: aliases, in: query, schema: { type: boolean, default: false }, description: 'Also matches the prefix against aliases, and lists them' }
     ruleType: { name: ruleType, in: query, schema: { type: string }, description: 'Only schemas with a rule of this type' }
-    format: { name: format, in: query, schema: { type: string }, description: 'resolved inlines Avro references; serialized returns a base64 Protobuf descriptor' }
+    format: { name: format, in: query, schema: { type: string }, description: 'resolved inlines Avro references; serialized returns a base64 Protobuf descriptor; ignore_extensions omits Protobuf extensions and custom options' }
     referenceFormat: { name: referenceFormat, in: query, schema: { type: string }, description: 'qualified adds the context to referenced subjects' }
     findTags: { name: findTags, in: query, schema: { type: array, items: { type: string } }, description: 'Not supported; error 422' }
     fetchMaxId: { name: fetchMaxId, in: query, schema: { type: boolean, default: false }, description: 'Adds the highest id of the context' }

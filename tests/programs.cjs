@@ -49,7 +49,7 @@ const COMMANDS = {
     registry: {
       file: 'tests/bench/registry.ts',
       build: true,
-      options: '--rounds N',
+      options: '--rounds N --only PART,PART',
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
     console: {

@@ -19,7 +19,7 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
   return {
     handle(request, client) {
       const { headers, method, target } = request;
-      const access = subjectAccessOf(client.permissions);
+      const access = subjectAccessOf(client.permissions, client.caller.principal);
       const run = (body: Buffer) => handler({ method, target, headers, body, access });
       if (method === 'POST' || method === 'PUT') return request.body(BODY_SIZE_BYTES_MAX).then(run);
       // With an authorizer, each request must pass the ACLs.

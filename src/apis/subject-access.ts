@@ -3,6 +3,7 @@ import { FULL_ACCESS, type RegistryAccess, type RegistryAction } from '../regist
 import { splitSubject } from '../registry/state/names';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import { everyRight, type Permissions } from '../security/authorizer/permissions';
+import { type Principal, principalText } from '../security/principal';
 
 /** The operation on a subject's topic, and the one on the cluster for a context or the whole registry. */
 const operations: Readonly<Record<RegistryAction, readonly [onTopic: number, onCluster: number]>> = {
@@ -14,7 +15,7 @@ const operations: Readonly<Record<RegistryAction, readonly [onTopic: number, onC
   'alter-config': [Operation.alterConfigs, Operation.alterConfigs],
 };
 
-export function subjectAccessOf(permissions: Permissions): RegistryAccess {
+export function subjectAccessOf(permissions: Permissions, principal?: Principal): RegistryAccess {
   if (permissions === everyRight) return FULL_ACCESS;
   const decide = (check: 'may' | 'sees', action: RegistryAction, subject: string | null): boolean => {
     const [onTopic, onCluster] = operations[action];
@@ -26,6 +27,7 @@ export function subjectAccessOf(permissions: Permissions): RegistryAccess {
     return permissions[check](onTopic, Resource.topic, topic);
   };
   return {
+    principal: principal && principalText(principal),
     may: (action, subject) => decide('may', action, subject),
     sees: (action, subject) => decide('sees', action, subject),
   };

@@ -14,6 +14,8 @@ export type RegistryAction = 'describe' | 'read' | 'register' | 'delete' | 'desc
  * `splitSubject` separates the parts. null stands for a context or the whole registry.
  */
 export interface RegistryAccess {
+  /** For error messages, such as `User:alice`. */
+  readonly principal?: string | undefined;
   /** A denial becomes error 40301, and may be logged. */
   may(action: RegistryAction, subject: string | null): boolean;
   /** The same decision without logging, for filtering lists. */

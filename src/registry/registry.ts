@@ -1,6 +1,6 @@
 /** The registry's operations over a store. The routes add HTTP and permissions. */
 import { LimitError, SchemaError } from '../schema/errors';
-import type { PrintStyle, SchemaSource } from '../schema/format';
+import type { PrintStyle, SchemaSource, SchemaType } from '../schema/format';
 import { loadFormat } from '../schema/formats';
 import { LoadedSchema } from '../schema/loaded-schema';
 import { BoundedCache } from './cache';
@@ -46,6 +46,13 @@ const REGISTER_ATTEMPTS_MAX = 100;
 /** After this time a registration starts no further attempt, nor its first if it has waited for others so long. */
 const REGISTER_TIMEOUT_MS = 10_000;
 
+/** The values of the `format` parameter. */
+const FORMATS: ReadonlyMap<SchemaType, readonly PrintStyle[]> = new Map([
+  ['AVRO', ['resolved']],
+  ['PROTOBUF', ['serialized', 'ignore_extensions']],
+]);
+
+type Printed = { readonly style: PrintStyle; readonly text: string };
 type Success = Exclude<WriteResult, { kind: 'error' }>;
 
 export class Registry implements Schemas {
@@ -56,7 +63,7 @@ export class Registry implements Schemas {
   readonly nowMs: () => number;
   readonly #matcher = new Matcher();
   readonly #parsed = new BoundedCache<StoredSchema, LoadedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
-  readonly #printed = new BoundedCache<StoredSchema, string>(PRINTED_CACHE_LENGTH_MAX);
+  readonly #printed = new BoundedCache<StoredSchema, Printed>(PRINTED_CACHE_LENGTH_MAX);
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
 
@@ -226,14 +233,13 @@ export class Registry implements Schemas {
   /** The text for a `format` parameter. A format that the schema's type lacks gives the stored text. */
   async print(schema: StoredSchema, format: string): Promise<string> {
     const { schemaType: type, references } = schema;
-    const style: PrintStyle = type === 'PROTOBUF' ? 'serialized' : 'resolved';
-    if (format !== style || type === 'JSON' || (type === 'AVRO' && references.length === 0))
-      return schema.schema;
+    const style = FORMATS.get(type)?.find((one) => one === format);
+    if (style === undefined || (type === 'AVRO' && references.length === 0)) return schema.schema;
     const cached = this.#printed.get(schema);
-    if (cached !== undefined) return cached;
+    if (cached?.style === style) return cached.text;
     const job = { type, source: this.sourceOf(schema), isNew: false, styles: [style], check: null };
     const text = (await this.newWork().run(job)).printed[0]!;
-    this.#printed.set(schema, text, text.length + 200);
+    this.#printed.set(schema, { style, text }, text.length + 200);
     return text;
   }
 

@@ -5,6 +5,7 @@ import { ReadLimitError } from '../client/reader';
 import { RejectedRequestError } from '../http/api';
 import { LimitError, PayloadError, SchemaError } from '../schema/errors';
 import { JsonSyntaxError } from '../schema/json';
+import { type Caller, principalText } from '../security/principal';
 
 /** The HTTP status is the first three digits. */
 export const RestErrorCode = {
@@ -67,6 +68,13 @@ export function restErrorOf(error: unknown): RestError {
   const errorCode = errorCodeOf(error);
   if (errorCode === null) throw error;
   return new RestError(errorCode, (error as Error).message);
+}
+
+/** As `restErrorOf`, for a response: a missing permission names the principal that lacks it. */
+export function restErrorFor({ principal }: Caller, error: unknown): RestError {
+  const failure = restErrorOf(error);
+  if (failure.errorCode !== RestErrorCode.FORBIDDEN) return failure;
+  return new RestError(failure.errorCode, `${failure.message} (principal ${principalText(principal)})`);
 }
 
 function errorCodeOf(error: unknown): number | null {

@@ -1,5 +1,6 @@
 /** Reads the JSON of requests. As in REST Proxy, an unknown or missing field is 422, and a wrong type is 400. */
 import { isUtf8 } from 'node:buffer';
+import { wrongUnitOf } from '../client/record-json';
 import { Budget } from '../schema/budget';
 import {
   isJsonArray,
@@ -54,6 +55,10 @@ export function integerOf(text: string, what: string, min: number, max: number):
 export function timestampOf(text: string, what: string): number {
   const day = ISO_TIME.exec(text)?.[1];
   const timestamp = /^\d+$/.test(text) ? Number(text) : day === undefined ? Number.NaN : Date.parse(text);
+  // Seconds would mean January 1970, and retention would delete such a record at once.
+  const unit = day === undefined ? wrongUnitOf(timestamp) : null;
+  if (unit !== null)
+    throw badRequest(`${what} must be a time in milliseconds or in ISO 8601, but ${text} looks like ${unit}`);
   // Date.parse turns 30 February into a day of March.
   const isValid = !Number.isNaN(new Date(timestamp).getTime()) && timestamp >= 0;
   if (isValid && (day === undefined || new Date(day).toISOString().startsWith(day))) return timestamp;
@@ -184,6 +189,12 @@ export class Fields {
     const text = this.text(name);
     return text === null ? null : convert(text, this.pathOf(name));
   }
+}
+
+/** The most records that a read may return. */
+export function recordCountMaxOf(query: Fields): number {
+  const counts = ['count', 'limit'].map((name) => query.integer(name, 1) ?? Number.POSITIVE_INFINITY);
+  return Math.min(...counts);
 }
 
 /** The parameters of a query. Unknown ones are ignored. */

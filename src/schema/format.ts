@@ -19,8 +19,11 @@ export interface SchemaFormat {
   parse(source: SchemaSource, options: { readonly isNew: boolean; readonly budget: Budget }): ParsedSchema;
 }
 
-/** `resolved` inlines Avro references; `serialized` is a base64 descriptor. Other formats print `plain` for them. */
-export type PrintStyle = 'plain' | 'normalized' | 'resolved' | 'serialized';
+/**
+ * `resolved` inlines Avro references. For Protobuf, `serialized` is a base64 descriptor, and `ignore_extensions` omits
+ * extensions and custom options. The other formats print `plain` for these.
+ */
+export type PrintStyle = 'plain' | 'normalized' | 'resolved' | 'serialized' | 'ignore_extensions';
 
 export interface Incompatibility {
   /** For instance READER_FIELD_MISSING_DEFAULT_VALUE. */

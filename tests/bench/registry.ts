@@ -1,27 +1,31 @@
-/** `npm run bench -- registry`: what the schema registry costs and achieves. Memory and CPU time need Linux. */
+/**
+ * `npm run bench -- registry`: what the schema registry costs and achieves. Memory and CPU time need Linux.
+ * `--only` takes start, full (loading, look-ups and registrations with 10,000 schemas) and stalls.
+ */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CompressionCode } from '../../protocol/batch';
 import { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/producer';
-import type { Broker } from '../../src/embedded';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { costlySchema } from '../support/costly-schema';
+import { agent, bodyOf, STALL_CASES, type Stalls, stallsOf, statusOf } from './registry-stalls';
 
-const at = process.argv.indexOf('--rounds');
-const ROUNDS = at < 0 ? 11 : Number(process.argv[at + 1]);
+const option = (name: string): string | undefined => process.argv.find((_, at, all) => all[at - 1] === name);
+
+const ROUNDS = Number(option('--rounds') ?? 11);
+const STALL_ROUNDS = 3;
 const SCHEMAS = 10_000;
 const LOOK_UPS = 60_000;
 const CONNECTIONS = 32;
 const REGISTRATIONS = 300;
 const ON = ['--registry-port', '0'];
 
-const work = mkdtempSync(join(tmpdir(), 'pyralog-registry-bench-'));
-const agent = new Agent({ keepAlive: true });
+let work: string;
 const rows: (readonly [string, string, string])[] = [];
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
@@ -52,18 +56,6 @@ function procNumber({ child }: BrokerProcess, file: string, pattern: RegExp): nu
 const rssMbOf = (broker: BrokerProcess): number => procNumber(broker, 'status', /VmRSS:\s+(\d+)/) / 1024;
 /** Of the main thread. */
 const cpuMsOf = (broker: BrokerProcess): number => procNumber(broker, 'schedstat', /^(\d+)/) / 1e6;
-
-function statusOf(url: string, body?: Buffer, contentType = 'application/json'): Promise<number> {
-  const options = { agent, method: body ? 'POST' : 'GET', headers: { 'content-type': contentType } };
-  return new Promise((resolve, reject) => {
-    request(url, options, (response) => response.resume().on('end', () => resolve(response.statusCode!)))
-      .on('error', reject)
-      .end(body);
-  });
-}
-
-const bodyOf = (schema: string, schemaType = 'AVRO'): Buffer =>
-  Buffer.from(JSON.stringify({ schema, schemaType }));
 
 async function measureStarts(): Promise<void> {
   const variants = { off: [], on: ON, 'on, with the HTTP API': [...ON, '--rest-port', '0'] };
@@ -166,12 +158,15 @@ async function measureFull(): Promise<void> {
         lookUp(Number(new URL(url).port), Math.ceil(count / CONNECTIONS)),
       ),
     );
-  await lookUps(LOOK_UPS / 6)();
-  rows.push([
-    `look-ups by id, ${CONNECTIONS} connections`,
-    rate(LOOK_UPS, await timed(lookUps(LOOK_UPS))),
-    '15000 a second',
-  ]);
+  for (const [what, target] of [
+    ['the first', ''],
+    ['further', '15000 a second'],
+  ] as const)
+    rows.push([
+      `${what} ${LOOK_UPS} look-ups by id, ${CONNECTIONS} connections`,
+      rate(LOOK_UPS, await timed(lookUps(LOOK_UPS))),
+      target,
+    ]);
   const registrations = await timed(async () => {
     for (let index = 0; index < REGISTRATIONS; index++)
       assert.equal(
@@ -183,113 +178,29 @@ async function measureFull(): Promise<void> {
   await broker.stop();
 }
 
-/** Two versions of each format, of some hundred KB. */
-function* costlyBodies(): Generator<readonly [string, Buffer]> {
-  for (const count of [10_000, 10_001]) {
-    const numbers = Array.from({ length: count }, (_, index) => index + 1);
-    const properties = Object.fromEntries(
-      numbers.map((index) => [`p${index}`, { type: 'string', maxLength: index }]),
+/** Each case runs in a new process, whose code is not compiled yet. A figure is the median of the rounds. */
+function measureStalls(): void {
+  for (const name of Object.keys(STALL_CASES)) {
+    const rounds = Array.from({ length: Math.min(ROUNDS, STALL_ROUNDS) }, () => {
+      const output = execFileSync(process.execPath, ['--expose-gc', __filename, '--stalls', name]);
+      return JSON.parse(output.toString()) as Stalls;
+    });
+    const steps = Object.keys(rounds[0]!).map(
+      (step) => `${step} ${median(rounds.map((one) => one[step]!)).toFixed(0)}`,
     );
-    const message = `syntax = "proto3"; message M { ${numbers.map((index) => `string f${index} = ${index};`).join(' ')} }`;
-    yield ['AVRO', bodyOf(costlySchema('costly', count))];
-    yield [
-      'JSON',
-      bodyOf(JSON.stringify({ type: 'object', properties, additionalProperties: false }), 'JSON'),
-    ];
-    yield ['PROTOBUF', bodyOf(message, 'PROTOBUF')];
+    rows.push([`longest stall in ms, ${name}`, steps.join(', '), '20']);
   }
-}
-
-/** The longest time between two runs of a timer during `work`: on the clock, and in CPU time of this thread. */
-async function longestStall(work: () => Promise<unknown>): Promise<string> {
-  const now = (): number[] => [
-    performance.now(),
-    process.platform === 'linux'
-      ? Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1e6
-      : Number.NaN,
-  ];
-  let [last, longest] = [now(), [0, 0]];
-  const tick = (): void => {
-    const current = now();
-    longest = longest.map((most, at) => Math.max(most, current[at]! - last[at]!));
-    last = current;
-  };
-  const timer = setInterval(tick, 1);
-  await work().finally(() => clearInterval(timer));
-  tick();
-  return `${longest[0]!.toFixed(0)} ms (${longest[1]!.toFixed(0)} ms of CPU)`;
-}
-
-async function measureStalls(): Promise<void> {
-  const built = require(join(process.cwd(), 'dist/index.js')) as { readonly Broker: typeof Broker };
-  const broker = await built.Broker.start({ registry: true });
-  const stalls = new Map<string, string[]>();
-  for (const [type, body] of costlyBodies()) {
-    const url = `${broker.registryUrl}/subjects/${type}/versions`;
-    const stall = await longestStall(async () => assert.equal(await statusOf(url, body), 200));
-    stalls.set(type, [...(stalls.get(type) ?? []), stall]);
-  }
-  for (const [type, [first, second]] of stalls)
-    rows.push([
-      `longest stall, ${type} with 10,000 fields`,
-      `${second}; ${first} while its code loads`,
-      '20 ms',
-    ]);
-  await broker.stop();
-}
-
-/** What is sent, its format, and the body. */
-function* largeRequests(): Generator<readonly [string, string, object]> {
-  const times = <T>(length: number, make: (index: number) => T): T[] =>
-    Array.from({ length }, (_, index) => make(index));
-  const one = (value: unknown, schema?: string) => ({ value_schema: schema, records: [{ value }] });
-  yield [
-    '50,000 records',
-    'json',
-    { records: times(50_000, (id) => ({ key: id, value: { id, note: 'é'.repeat(40) } })) },
-  ];
-  yield ['8 records of 700 KB', 'binary', { records: times(8, () => ({ value: 'AAAA'.repeat(240_000) })) }];
-  const items = times(30_000, (id) => ({ id, sku: `s${id}` }));
-  yield ['a record of 90,000 values', 'json', one(items)];
-  const fields = [
-    { name: 'id', type: 'long' },
-    { name: 'sku', type: 'string' },
-  ];
-  yield [
-    'a record of 90,000 values',
-    'avro',
-    one(items, JSON.stringify({ type: 'array', items: { type: 'record', name: 'I', fields } })),
-  ];
-  const message =
-    'syntax = "proto3"; message M { repeated I items = 1; } message I { int64 id = 1; string sku = 2; }';
-  yield ['a record of 90,000 values', 'protobuf', one({ items }, message)];
-  const properties = Object.fromEntries(times(10_000, (index) => [`p${index}`, { type: 'string' }]));
-  yield ['a schema of 10,000 fields', 'jsonschema', one({ p1: 'a' }, JSON.stringify({ properties }))];
-}
-
-async function measureHttpStalls(): Promise<void> {
-  const built = require(join(process.cwd(), 'dist/index.js')) as { readonly Broker: typeof Broker };
-  const broker = await built.Broker.start({ registry: true, rest: true, config: { 'num.partitions': 8 } });
-  for (const [index, [what, format, json]] of [...largeRequests()].entries()) {
-    const body = Buffer.from(JSON.stringify(json));
-    const url = `${broker.restUrl}/topics/t${index}`;
-    const produce = async () =>
-      assert.equal(await statusOf(url, body, `application/vnd.kafka.${format}.v2+json`), 200);
-    const read = async () => assert.equal(await statusOf(`${url}/records?format=${format}`), 200);
-    // The first run loads and compiles the code.
-    await produce().then(read);
-    const stalls = `produce ${await longestStall(produce)}, read ${await longestStall(read)}`;
-    rows.push([`longest stall, HTTP API, ${format}, ${what}`, stalls, '20 ms']);
-  }
-  await broker.stop();
 }
 
 async function main(): Promise<void> {
+  work = mkdtempSync(join(tmpdir(), 'pyralog-registry-bench-'));
   try {
-    await measureStarts();
-    await measureFull();
-    await measureStalls();
-    await measureHttpStalls();
+    for (const [name, measure] of Object.entries({
+      start: measureStarts,
+      full: measureFull,
+      stalls: measureStalls,
+    }))
+      if (option('--only')?.split(',').includes(name) ?? true) await measure();
   } finally {
     agent.destroy();
     rmSync(work, { recursive: true, force: true });
@@ -299,4 +210,6 @@ async function main(): Promise<void> {
   }
 }
 
-void main();
+const stallCase = option('--stalls');
+if (stallCase === undefined) void main();
+else void stallsOf(stallCase).then((stalls) => console.log(JSON.stringify(stalls)));

@@ -36,7 +36,7 @@ export interface InputRecord extends ProducedRecord {
 
 type ToRecord = (bytes: Buffer, timestamp: number, line: number) => InputRecord;
 
-const CARRIAGE_RETURN = 13;
+const [TAB, CARRIAGE_RETURN, SPACE] = [9, 13, 32];
 /** Input is held until its format is known. Only comments, or one large value, can fill this. */
 const HELD_SIZE_BYTES_MAX = 128 * 1024 * 1024;
 const AS_TEXT = "To send every line as text, add -D '\\n'";
@@ -168,6 +168,8 @@ export class InputRecords {
   /** Unless `-D` sets the delimiter, a byte order mark and a carriage return before a line feed are not data. */
   *#textRecords(chunk: Buffer, isLast: boolean, nowMs: number): Generator<InputRecord> {
     const isRaw = this.#options.delimiter !== undefined;
+    // A blank line is not JSON, so it cannot be a value that is encoded.
+    const skipsBlanks = this.#options.encoded?.includes('value') === true && !this.#options.nullOnEmpty;
     const lines = this.#lines.add(isRaw ? chunk : this.#text.add(chunk, isLast));
     if (isLast) lines.push(...this.#lines.end());
     for (const bytes of lines) {
@@ -179,6 +181,7 @@ export class InputRecords {
           'sent as text, because --json reads records only if the input begins with one, and without -k, -K and -Z',
         );
       const own = !isRaw && bytes.at(-1) === CARRIAGE_RETURN ? bytes.subarray(0, -1) : bytes;
+      if (skipsBlanks && own.every((byte) => byte === SPACE || byte === TAB)) continue;
       yield this.#fromText(own, this.#options.timestamp ?? nowMs, line);
     }
   }

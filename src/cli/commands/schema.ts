@@ -21,6 +21,7 @@ import {
   withRegistryOptions,
 } from './registry-options';
 import { diffLines, layOut } from './schema-diff';
+import { readableMessages, readableRejection } from './schema-messages';
 import { commandConfigOption } from './security-options';
 import { checkTimeout, timeoutOption } from './session';
 
@@ -107,11 +108,17 @@ export function schemaCommand(command: Argv): Argv {
       'check <subject> <file>',
       'Check whether a schema is compatible; exit with 1 if it is not',
       (own) =>
-        withFile(own).option('against', {
-          type: 'string',
-          describe: 'A version, or latest',
-          defaultDescription: "the versions that the subject's compatibility level names",
-        }),
+        withFile(own)
+          .option('against', {
+            type: 'string',
+            describe: 'A version, or latest',
+            defaultDescription: "the versions that the subject's compatibility level names",
+          })
+          .option('require-subject', {
+            type: 'boolean',
+            default: false,
+            describe: 'Fail if the subject has no versions, instead of accepting the schema as its first',
+          }),
       run(check),
     )
     .command(
@@ -275,14 +282,22 @@ async function add(
 ): Promise<unknown> {
   const { normalize, subject } = argv;
   const content = await contentOf(client, argv.file, argv);
-  const registered = await client.register(subject, content, { normalize });
+  const registered = await client.register(subject, content, { normalize }).catch((error: unknown) => {
+    if (error instanceof RegistryError && error.status === 409)
+      error.message = readableRejection(error.message);
+    throw error;
+  });
   const { id, version = (await client.lookUp(subject, content, { normalize })).version } = registered;
   return show(argv, { subject, version, id }, [`${subject}: version ${version}, id ${id}`]);
 }
 
 async function check(
   { client }: RegistrySchemas,
-  argv: FileArguments & { readonly file: string; readonly against?: string },
+  argv: FileArguments & {
+    readonly file: string;
+    readonly against?: string;
+    readonly requireSubject: boolean;
+  },
 ): Promise<unknown> {
   const { normalize, subject } = argv;
   const against = argv.against === undefined ? null : parseVersion('--against', argv.against);
@@ -296,13 +311,14 @@ async function check(
   if (!isCompatible) process.exitCode = 1;
   // The first version of a subject passes, but so would a misspelled subject.
   const isNew = isCompatible && (await unless([40401], client.versions(subject))) === null;
-  if (isNew)
-    tell(`Subject ${subject} has no versions, so nothing was compared; --against 1 makes that an error`);
+  const missing = `Subject ${subject} has no versions, so nothing was compared`;
+  if (isNew && argv.requireSubject) throw new ArgumentError(missing);
+  if (isNew) tell(`${missing}; --require-subject makes that an error\n`);
   else if (content.references?.length === 0 && messages.some((one) => /\breference\b/.test(one)))
-    tell('References are not inherited from earlier versions: repeat each --reference');
+    tell('References are not inherited from earlier versions: repeat each --reference\n');
   const lines = [
-    `${subject}: ${isCompatible ? 'compatible' : 'not compatible'}`,
-    ...messages.map((one) => `  ${one}`),
+    `${subject}: ${isNew ? 'valid as a first version' : isCompatible ? 'compatible' : 'not compatible'}`,
+    ...readableMessages(messages).map((one) => `  ${one}`),
   ];
   return show(argv, { subject, isCompatible, messages }, lines);
 }

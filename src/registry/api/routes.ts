@@ -29,6 +29,8 @@ export const routes: readonly Route[] = [
   route(`DELETE ${VERSIONS}/:version?permanent`, 'current', subjects.deleteVersion),
   route(`GET ${VERSIONS}/:version/schema?deleted&format`, 'current-or-hit', subjects.getVersionText),
   route(`GET ${VERSIONS}/:version/referencedby?deleted&${PAGE}`, 'current', subjects.listReferrers),
+  // Redpanda also has this spelling.
+  route(`GET ${VERSIONS}/:version/referencedBy?deleted&${PAGE}`, 'current', subjects.listReferrers),
   route(`POST ${VERSIONS}/:version/tags`, 'none', subjects.editTags),
   route(`POST /compatibility${VERSIONS}?verbose&normalize`, 'current', subjects.testCompatibility),
   route(`POST /compatibility${VERSIONS}/:version?verbose&normalize`, 'current', subjects.testCompatibility),
@@ -53,6 +55,11 @@ export const routes: readonly Route[] = [
     },
   })),
   route('GET /v1/metadata/version', 'none', () => ({ version, commitId: 'pyralog' })),
+  route('GET /v1/metadata/deployment', 'none', () => ({ attributes: [] })),
+  // Redpanda's health check.
+  route('GET /status/ready', 'current', () => ({})),
   // Serializers ask for these first, and use the subject TOPIC-value if there are none.
   route('GET /associations/resources/:namespace/:name', 'none', () => []),
+  route('GET /associations/resources/:name', 'none', () => []),
+  route('GET /associations/subjects/:name', 'none', () => []),
 ];

@@ -1,10 +1,11 @@
 /** The routes below `/config`, `/mode` and `/contexts`. */
+import { nearest } from '../../text/suggest';
 import type { RegistryAction } from '../access';
 import { readBody } from '../routing/body';
 import type { Call } from '../routing/call';
 import { checkRuleSet, readConfig } from '../state/content';
 import { notPermitted, RegistryError, RegistryErrorCode, subjectNotFound } from '../state/errors';
-import { readString } from '../state/fields';
+import { type JsonFields, readString } from '../state/fields';
 import { checkSubject, contextOf, GLOBAL_CONTEXT, splitSubject } from '../state/names';
 import { configInScope, DEFAULT_MODE, modeInScope } from '../state/scopes';
 import { MODES, type Mode, type SubjectConfig } from '../state/types';
@@ -40,6 +41,22 @@ export function getConfig(call: Call): unknown {
   );
 }
 
+/** Bounds the comparisons that one request can cause. */
+const [SUSPECTS_MAX, SUSPECT_LENGTH_MAX] = [20, 40];
+
+/** Unknown fields are ignored as in Confluent, except one that misspells a known field, or a body of only those. */
+function checkFieldNames(fields: JsonFields, known: readonly string[]): void {
+  const names = Object.keys(fields);
+  const unknown = names.filter((name) => !known.includes(name));
+  for (const name of unknown.slice(0, SUSPECTS_MAX)) {
+    const meant = name.length > SUSPECT_LENGTH_MAX ? null : nearest(name, known);
+    if (fields[name] === null || (meant === null && unknown.length < names.length)) continue;
+    const hint = meant === null ? `the fields are ${known.join(', ')}` : `did you mean ${meant}?`;
+    const message = `Unknown config field ${JSON.stringify(name.slice(0, SUSPECT_LENGTH_MAX))}; ${hint}`;
+    throw new RegistryError(RegistryErrorCode.INVALID_REQUEST, message);
+  }
+}
+
 /** Merges; a field that is null or empty is removed. */
 export async function updateConfig(call: Call): Promise<unknown> {
   const subject = scopeOf(call, 'alter-config');
@@ -51,6 +68,7 @@ export async function updateConfig(call: Call): Promise<unknown> {
     !Object.hasOwn(sent, 'compatibility');
   const fields = hasOnlyLevel ? { ...sent, compatibility: sent.compatibilityLevel } : sent;
   const config = readConfig(fields, 'compatibility');
+  checkFieldNames(sent, ['compatibility', ...Object.keys(config)]);
   checkRuleSet(config.defaultRuleSet);
   checkRuleSet(config.overrideRuleSet);
   checkSubject(subject ?? '', 'setting');

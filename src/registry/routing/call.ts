@@ -128,7 +128,7 @@ export class Call {
 
   require(action: RegistryAction, subject: string | null): void {
     if (!this.access.may(action, subject))
-      throw forbidden(action, subject === null ? 'the registry' : `subject '${subject}'`);
+      throw forbidden(this.access, action, subject === null ? 'the registry' : `subject '${subject}'`);
   }
 }
 
@@ -141,8 +141,15 @@ const TOPIC_OPERATIONS: Readonly<Record<RegistryAction, string>> = {
   'alter-config': 'AlterConfigs',
 };
 
-export const forbidden = (action: RegistryAction, resource: string): RegistryError =>
-  new RegistryError(
-    RegistryErrorCode.FORBIDDEN,
-    `The caller lacks the permission '${action}' for ${resource}. ${resource === 'the registry' ? 'It follows the ACLs of the cluster' : `It needs ${TOPIC_OPERATIONS[action]} on the topic that has the subject's name, without -key or -value`}`,
-  );
+export function forbidden(
+  { principal = 'The caller' }: RegistryAccess,
+  action: RegistryAction,
+  resource: string,
+): RegistryError {
+  const rule =
+    resource === 'the registry'
+      ? 'It follows the ACLs of the cluster'
+      : `It needs ${TOPIC_OPERATIONS[action]} on the topic that has the subject's name, without -key or -value`;
+  const message = `${principal} lacks the permission '${action}' for ${resource}. ${rule}`;
+  return new RegistryError(RegistryErrorCode.FORBIDDEN, message);
+}

@@ -17,5 +17,5 @@ export function readableAmong(call: Call, holders: readonly SubjectVersion[], na
   if (found !== undefined) return found;
   // Logs the denial; the response names no subject.
   call.access.may('read', holders[0]!.subject);
-  throw forbidden('read', `any subject of schema ${name}`);
+  throw forbidden(call.access, 'read', `any subject of schema ${name}`);
 }

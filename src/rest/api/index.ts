@@ -7,7 +7,7 @@ import type { Caller } from '../../security/principal';
 import { ClientPool } from '../client-pool';
 import { Consumers } from '../consumer/consumers';
 import type { RestContext } from '../context';
-import { notFound, RestError, RestErrorCode, restErrorOf } from '../errors';
+import { notFound, RestError, RestErrorCode, restErrorFor } from '../errors';
 import { nameOf, queryFields } from '../fields';
 import { JSON_TYPE, V2_JSON } from '../formats';
 import { Turns } from '../pacer';
@@ -71,7 +71,9 @@ export function createRestApi(context: RestContext): RestApi {
   };
   return {
     handle: (request, client) =>
-      dispatch(table, services, request, client).catch((error) => errorResponse(restErrorOf(error), request)),
+      dispatch(table, services, request, client).catch((error) =>
+        errorResponse(restErrorFor(client.caller, error), request),
+      ),
     errorResponse: ({ message, status }) => errorResponse(new RestError(status, message), null),
     async close() {
       for (const reader of services.readers) reader.destroy();

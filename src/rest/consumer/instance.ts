@@ -8,7 +8,16 @@ import { compileJavaPattern, type Pattern } from '../../text/regex/re2';
 import { newClient } from '../client-pool';
 import type { RestContext, RestSettings } from '../context';
 import { badRequest, RestError, RestErrorCode } from '../errors';
-import { choiceOf, type Fields, INT32_MAX, nameOf, optionalBody, queryFields, requiredBody } from '../fields';
+import {
+  choiceOf,
+  type Fields,
+  INT32_MAX,
+  nameOf,
+  optionalBody,
+  queryFields,
+  recordCountMaxOf,
+  requiredBody,
+} from '../fields';
 import {
   FORMATS,
   type Format,
@@ -156,7 +165,7 @@ export class Instance {
       sizeBytesMax: positive(query, 'max_bytes') ?? readSizeBytesMax,
       lengthMax: input.isForwarded ? Math.min(readSizeBytesMax, FORWARDED_LENGTH_MAX) : readSizeBytesMax,
       recordLengthMax: input.isForwarded ? FORWARDED_RECORD_LENGTH_MAX : Number.POSITIVE_INFINITY,
-      countMax: Number.POSITIVE_INFINITY,
+      countMax: recordCountMaxOf(query),
     };
     let deadlineMs = requestedDeadlineMs;
     const lastDeadlineMs = deadlineMs + JOIN_WAIT_MS;

@@ -3,7 +3,7 @@
 import type { Acknowledgement } from '../../client/batching-producer';
 import type { ApiResponse } from '../../http/api';
 import type { RestSchema } from '../context';
-import { badRequest, RestError, RestErrorCode, restErrorOf } from '../errors';
+import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields } from '../fields';
 import {
   encode,
@@ -159,7 +159,7 @@ function responseFor(
 ): ApiResponse {
   // The records of a failed batch share one error.
   const errors = new Set(results.filter((result) => result instanceof Error));
-  const failures = new Map([...errors].map((error) => [error, restErrorOf(error)]));
+  const failures = new Map([...errors].map((error) => [error, restErrorFor(call.caller, error)]));
   const status =
     [...failures.values()].find((one) => one.status === 401 || one.status === 403)?.status ?? 200;
   const offsetJson = (result: Acknowledgement | Error): unknown => {

@@ -16,7 +16,7 @@ import {
   rotated,
 } from '../consumer/page';
 import { badRequest, RestError, RestErrorCode } from '../errors';
-import { integerOf } from '../fields';
+import { integerOf, recordCountMaxOf } from '../fields';
 import { FORMATS, JSON_TYPE, mediaTypeFor, RecordPrinter, V2_FORMATS, V2_JSON } from '../formats';
 import { type Call, type RestRoute, responseOf } from '../routing/route';
 import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
@@ -86,8 +86,6 @@ function pageOptionsOf({
   request,
 }: Call): () => Omit<PageOptions, 'deadlineMs'> {
   const { isolation, readSizeBytesMax } = context.settings;
-  if (query.value('limit') !== null)
-    throw badRequest('The parameter for the number of records is count, not limit');
   const ofAccept = V2_FORMATS.find((format) => mediaTypeFor(format) === accepted);
   const value = query.choice('format', FORMATS) ?? ofAccept ?? 'binary';
   const shape = {
@@ -103,7 +101,7 @@ function pageOptionsOf({
     sizeBytesMax: query.integer('max_bytes', 1, Number.MAX_SAFE_INTEGER) ?? readSizeBytesMax,
     lengthMax: readSizeBytesMax,
     recordLengthMax: Number.POSITIVE_INFINITY,
-    countMax: query.integer('count', 1) ?? Number.POSITIVE_INFINITY,
+    countMax: recordCountMaxOf(query),
     isCancelled: () => request.signal.aborted,
   };
   // For each read, so that a stream follows changes of the caller's permissions.

@@ -3,7 +3,7 @@
 import type { Acknowledgement } from '../../client/batching-producer';
 import type { ApiResponse } from '../../http/api';
 import type { RestSchemaVersion } from '../context';
-import { badRequest, RestError, RestErrorCode, restErrorOf } from '../errors';
+import { badRequest, RestError, RestErrorCode, restErrorFor, restErrorOf } from '../errors';
 import { Fields, INT32_MAX } from '../fields';
 import { encode, FORMATS, formatOf, headersOf, JSON_TYPE, type Side, schemaTypeOf } from '../formats';
 import { ObjectStream } from '../json-split';
@@ -72,7 +72,7 @@ class Window {
       .use(caller, ({ producer }) => writeAll(producer, params.topic_name!, writes, this.call.turns))
       .catch((error) => writes.map((write) => (write instanceof Error ? write : error)));
     return results.map((result, index) => {
-      if (result instanceof Error) return recordErrorOf(result);
+      if (result instanceof Error) return recordErrorOf(this.call, result);
       return {
         cluster_id: params.cluster_id,
         topic_name: params.topic_name,
@@ -132,8 +132,8 @@ class Window {
 }
 
 /** In a record's result, REST Proxy has 400 for a field that it does not know, and no finer code than 422. */
-function recordErrorOf(error: unknown): RestError {
-  const failure = restErrorOf(error);
+function recordErrorOf({ caller }: Call, error: unknown): RestError {
+  const failure = restErrorFor(caller, error);
   if (failure.status !== 422) return failure;
   return new RestError(failure.errorCode === 422 ? 400 : 422, failure.message);
 }
@@ -161,7 +161,7 @@ async function* resultLines(call: Call): AsyncGenerator<string> {
     }
     stream.end();
   } catch (error) {
-    yield (await flush()) + lineOf(recordErrorOf(error));
+    yield (await flush()) + lineOf(recordErrorOf(call, error));
   }
 }
 

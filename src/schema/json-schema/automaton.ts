@@ -1,26 +1,27 @@
 /** Matches a pattern without backtracking, so neither time nor stack grows faster than the text. */
 import type { CharSet, Range } from '../../text/regex/char-set';
-import type { Anchor, RegexNode } from '../../text/regex/java-parser';
+import type { RegexNode } from '../../text/regex/java-parser';
+import { lengthsOf } from '../../text/regex/to-javascript';
 import type { Budget } from '../budget';
 
 /** The charge for compiling the test of a Unicode property. */
 const PROPERTY_STEPS = 100;
-const SIMPLE_ANCHORS: readonly Anchor[] = ['start', 'end', 'finalTerminator'];
+
+type AnchorNode = Extract<RegexNode, { kind: 'anchor' }>;
 
 /** An upper bound on the states of the automaton; infinite if it cannot express the pattern. */
 export function countStates(node: RegexNode): number {
   switch (node.kind) {
     case 'set':
-      return 1;
     case 'anchor':
-      return SIMPLE_ANCHORS.includes(node.anchor) && !node.isUnix ? 1 : Number.POSITIVE_INFINITY;
+      return 1;
     case 'sequence':
     case 'alternatives':
       return node.items.reduce((sum, item) => sum + countStates(item), 1);
     case 'capture':
       return countStates(node.body);
     case 'look':
-      return node.operator.startsWith('<') ? Number.POSITIVE_INFINITY : countStates(node.body) + 2;
+      return countStates(node.body) + 2;
     case 'repeat':
       return (countStates(node.body) + 1) * Math.max(1, Number.isFinite(node.max) ? node.max : node.min + 1);
     default:
@@ -28,7 +29,7 @@ export function countStates(node: RegexNode): number {
   }
 }
 
-/** Whether an anchor or a lookahead holds at a position. */
+/** Whether an anchor or a lookaround holds at a position. */
 type Condition = (text: string, at: number, budget: Budget) => boolean;
 
 /** Consumes a character of `set`, tests a condition, or only branches. The final state has no successor. */
@@ -49,10 +50,17 @@ function build(node: RegexNode, next: State): State {
     case 'set':
       return new State([next], node.set);
     case 'anchor':
-      return new State([next], null, (text, at) => isAtAnchor(node.anchor, text, at));
+      return new State([next], null, (text, at, budget) => isAtAnchor(node, text, at, budget));
     case 'look': {
-      const [ahead, isPositive] = [new Automaton(node.body), node.operator === '='];
-      return new State([next], null, (text, at, budget) => ahead.test(text, budget, at) === isPositive);
+      const [body, isPositive] = [new Automaton(node.body), node.operator.endsWith('=')];
+      if (!node.operator.startsWith('<'))
+        return new State([next], null, (text, at, budget) => body.startsAt(text, at, budget) === isPositive);
+      const [, lengthMax] = lengthsOf(node.body);
+      return new State(
+        [next],
+        null,
+        (text, at, budget) => body.endsAt(text, at, lengthMax, budget) === isPositive,
+      );
     }
     case 'sequence':
       return node.items.reduceRight((rest, item) => build(item, rest), next);
@@ -85,13 +93,34 @@ function isInRanges(ranges: readonly Range[], character: number): boolean {
   return low < ranges.length && ranges[low]![0] <= character;
 }
 
-function isAtAnchor(anchor: Anchor, text: string, at: number): boolean {
+/** The start of the character that ends at `at`. */
+const previous = (text: string, at: number): number =>
+  (text.codePointAt(at - 2) ?? 0) > 0xffff ? at - 2 : at - 1;
+
+const characterAt = (text: string, at: number): string => String.fromCodePoint(text.codePointAt(at) ?? 0);
+
+/** In Java 17 these include the letters and digits of other scripts, and their accents. */
+function isWord(text: string, at: number, budget: Budget): boolean {
+  let base = at;
+  budget.spend(2);
+  for (; /\p{Mn}/u.test(characterAt(text, base)); base = previous(text, base)) budget.spend(2);
+  return text[at] === '_' || /[\p{L}\p{Nd}]/u.test(characterAt(text, base));
+}
+
+function isAtAnchor({ anchor, isUnix }: AnchorNode, text: string, at: number, budget: Budget): boolean {
   if (anchor === 'start') return at === 0;
-  if (at === text.length) return true;
-  if (anchor === 'end' || at < text.length - 2) return false;
+  if (anchor === 'boundary' || anchor === 'noBoundary')
+    return (
+      (isWord(text, previous(text, at), budget) !== isWord(text, at, budget)) === (anchor === 'boundary')
+    );
+  const left = text.length - at;
+  if (left === 0) return anchor !== 'lineStart';
+  if (anchor === 'end' || (!isUnix && text[at - 1] === '\r' && text[at] === '\n')) return false;
+  const terminators = isUnix ? '\n' : '\n\r\x85\u2028\u2029';
+  if (anchor === 'lineStart') return at === 0 || terminators.includes(text[at - 1]!);
   // Java's `$` also matches before a final line terminator.
-  const rest = text.slice(at);
-  return rest === '\n' ? text[at - 1] !== '\r' : /^(?:\r\n|[\r\x85\u2028\u2029])$/.test(rest);
+  const isLast = left === 1 || (left === 2 && text.endsWith('\r\n'));
+  return (anchor === 'lineEnd' || isLast) && terminators.includes(text[at]!);
 }
 
 /** Thompson's construction: each character visits each state at most once. */
@@ -107,12 +136,30 @@ export class Automaton {
     this.#start = build(root, this.#final);
   }
 
-  /** @param from  Where the match must begin; by default anywhere. @throws LimitError */
-  test(text: string, budget: Budget, from?: number): boolean {
+  /** Whether some part of the text matches. @throws LimitError */
+  test(text: string, budget: Budget): boolean {
+    return this.#run(text, 0, false, null, budget);
+  }
+
+  /** @throws LimitError */
+  startsAt(text: string, at: number, budget: Budget): boolean {
+    return this.#run(text, at, true, null, budget);
+  }
+
+  /** @param lengthMax  Of a match, in code points. @throws LimitError */
+  endsAt(text: string, at: number, lengthMax: number, budget: Budget): boolean {
+    let from = at;
+    for (let count = 0; count < lengthMax && from > 0; count++) from = previous(text, from);
+    budget.spend((at - from) >> 2);
+    return this.#run(text, from, false, at, budget);
+  }
+
+  /** A match begins at `from`, or later unless `isAnchored`. It ends at `end`, or anywhere if that is null. */
+  #run(text: string, from: number, isAnchored: boolean, end: number | null, budget: Budget): boolean {
     let pending: State[] = [];
     let following: State[] = [];
-    for (let at = from ?? 0; at <= text.length; ) {
-      const first = from === undefined || at === from ? this.#start : pending.pop();
+    for (let at = from; at <= (end ?? text.length); ) {
+      const first = !isAnchored || at === from ? this.#start : pending.pop();
       if (first === undefined) return false;
       const position = ++this.#position;
       const character = text.codePointAt(at) ?? -1;
@@ -121,7 +168,7 @@ export class Automaton {
         visitCount++;
         if (state.reachedAt === position) continue;
         state.reachedAt = position;
-        if (state === this.#final) {
+        if (state === this.#final && at === (end ?? at)) {
           budget.spend(visitCount);
           return true;
         }

@@ -2,7 +2,8 @@
 import type { Draft } from './node';
 
 const DATE = /^(\d{4})-(\d\d)-(\d\d)$/;
-const TIME = /^(?:[01]\d|2[0-3]):[0-5]\d:(?:[0-5]\d|60)(?:\.\d+)?(?:[zZ]|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;
+const TIME = /^([01]\d|2[0-3]):([0-5]\d):([0-5]\d|60)(?:\.\d+)?(?:[zZ]|([+-])([01]\d|2[0-3]):([0-5]\d))$/;
+const MINUTES_PER_DAY = 24 * 60;
 const LABEL = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/i;
 const OCTET = /^(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)$/;
 const ATOM = /^[\w!#$%&'*+/=?^`{|}~\u0080-\uffff-]+$/;
@@ -15,7 +16,13 @@ function isDate(text: string): boolean {
   return day >= 1 && day <= dayCount;
 }
 
-const isTime = (text: string): boolean => TIME.test(text);
+/** A leap second can only end a day in UTC. */
+function isTime(text: string): boolean {
+  const [, hour, minute, second, sign = '+', zoneHour = '0', zoneMinute = '0'] = TIME.exec(text) ?? [];
+  if (second !== '60') return second !== undefined;
+  const zoneMinutes = Number(`${sign}1`) * (60 * Number(zoneHour) + Number(zoneMinute));
+  return (60 * Number(hour) + Number(minute) - zoneMinutes + 1) % MINUTES_PER_DAY === 0;
+}
 
 const isDateTime = (text: string): boolean =>
   isDate(text.slice(0, 10)) && (text[10] === 'T' || text[10] === 't') && isTime(text.slice(11));

@@ -26,7 +26,7 @@ export class ProtobufSchema implements ParsedSchema {
 
   print(style: PrintStyle, budget: Budget): string {
     const { linked } = this;
-    if (style !== 'serialized') return printFile(linked, style === 'normalized', budget);
+    if (style !== 'serialized') return printFile(linked, style, budget);
     const encoded = encodeOptions(linked, budget);
     const descriptor = toDescriptor(linked.file, (options) => encoded.get(options), budget);
     return Buffer.from(toBinary(FileDescriptorProtoSchema, descriptor)).toString('base64');

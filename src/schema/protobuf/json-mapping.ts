@@ -12,7 +12,7 @@ import {
 import { type Budget, checkDepth, DEPTH_MAX } from '../budget';
 import { PayloadError } from '../errors';
 import type { JsonStyle } from '../format';
-import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json';
+import { isJsonArray, isJsonObject, JsonNumber, type JsonValue, withCommas } from '../json';
 import { shortestFloat } from './literals';
 
 const TYPE_URL_PREFIX = 'type.googleapis.com/';
@@ -202,5 +202,18 @@ export function printLibraryJson(
       scalar === FLOAT && typeof item === 'number' ? shortestFloat(Math.fround(item)) : item,
     decimal: style === 'readable' ? decimalToText : null,
   });
-  return JSON.stringify(converted);
+  return hasNegativeZero(converted) ? printWithSigns(converted) : JSON.stringify(converted);
+}
+
+const hasNegativeZero = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.values(value).some(hasNegativeZero)
+    : Object.is(value, -0);
+
+/** `JSON.stringify` prints -0 as 0. */
+function printWithSigns(value: unknown): string {
+  if (Array.isArray(value)) return `[${withCommas(value.map(printWithSigns))}]`;
+  if (!isMembers(value)) return Object.is(value, -0) ? '-0.0' : JSON.stringify(value);
+  const members = Object.entries(value).map(([key, one]) => `${JSON.stringify(key)}:${printWithSigns(one)}`);
+  return `{${withCommas(members)}}`;
 }

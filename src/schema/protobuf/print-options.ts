@@ -19,10 +19,15 @@ export const surround = (before: string, lines: Lines, after: string): Lines =>
 
 export const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
+/** Confluent's own options do not count. */
+const isCustom = ({ path: [first] }: Option): boolean =>
+  first!.isExtension && !first!.name.startsWith('confluent.');
+
 export class OptionPrinter {
   /** @param resolver  Null for the plain form, which neither resolves nor reorders anything. */
   constructor(
     private readonly resolver: Resolver | null,
+    private readonly omitsCustom: boolean,
     private readonly budget: Budget,
   ) {}
 
@@ -33,8 +38,9 @@ export class OptionPrinter {
 
   /** A declaration with its options in square brackets. */
   declaration(head: string, options: readonly Option[], scope: string, tail: string): Lines {
-    if (options.length === 0) return [head + tail];
-    return surround(`${head} `, this.#brackets(this.#assignments(options, scope)), tail);
+    const assignments = this.#assignments(options, scope);
+    if (assignments.length === 0) return [head + tail];
+    return surround(`${head} `, this.#brackets(assignments), tail);
   }
 
   #brackets(items: readonly Lines[]): Lines {
@@ -46,7 +52,9 @@ export class OptionPrinter {
     return [opening].concat(indent(lines, this.budget), closing);
   }
 
-  #assignments(options: readonly Option[], scope: string): Lines[] {
+  #assignments(all: readonly Option[], scope: string): Lines[] {
+    if (all.length === 0) return [];
+    const options = this.omitsCustom ? all.filter((option) => !isCustom(option)) : all;
     return (this.resolver === null ? options : this.#normalize(options, scope)).map(({ path, value }) => {
       const name = path.map((part) => (part.isExtension ? `(${part.name})` : part.name)).join('.');
       this.budget.spend(name.length >> 3);

@@ -1,6 +1,7 @@
 /** Prints a file byte for byte as Confluent does, because the GUID of a schema is a hash of this text. */
 import type { Budget } from '../budget';
 import { SchemaError } from '../errors';
+import type { PrintStyle } from '../format';
 import type { LinkedFile } from './linker';
 import { isIdentifier, quote, toByteString } from './literals';
 import {
@@ -32,15 +33,13 @@ const CHARACTERS_PER_STEP = 8;
 /** @throws SchemaError, LimitError */
 export function printFile(
   { file, definitions, resolver }: LinkedFile,
-  isNormalized: boolean,
+  style: PrintStyle,
   budget: Budget,
 ): string {
   budget.spend(STEPS_PER_DEFINITION * definitions.length);
-  const lines = new Printer(
-    isNormalized,
-    new OptionPrinter(isNormalized ? resolver : null, budget),
-    budget,
-  ).file(file);
+  const [isNormalized, omitsExtensions] = [style === 'normalized', style === 'ignore_extensions'];
+  const options = new OptionPrinter(isNormalized ? resolver : null, omitsExtensions, budget);
+  const lines = new Printer(isNormalized, omitsExtensions, options, budget).file(file);
   for (const line of lines) budget.spend(1 + Math.floor(line.length / CHARACTERS_PER_STEP));
   return lines.map((line) => `${line}\n`).join('');
 }
@@ -51,6 +50,7 @@ const firstNumber = (item: Range | string): number => (typeof item === 'string' 
 class Printer {
   constructor(
     private readonly isNormalized: boolean,
+    private readonly omitsExtensions: boolean,
     private readonly options: OptionPrinter,
     private readonly budget: Budget,
   ) {}
@@ -186,6 +186,7 @@ class Printer {
 
   /** The normalized form has one statement for each range, with the options repeated. */
   #extensionRanges({ extensionRanges, fullName }: Message): Lines {
+    if (this.omitsExtensions) return [];
     const statements = this.isNormalized
       ? extensionRanges
           .flatMap(({ ranges, options }) => ranges.map((range) => ({ ranges: [range], options })))
@@ -210,6 +211,7 @@ class Printer {
 
   /** The normalized form has one block for each extended message. */
   #extends(scope: Scope): Lines {
+    if (this.omitsExtensions) return [];
     const blocks = new Map<Extend | string, { name: string; fields: Field[] }>();
     for (const extend of scope.extends) {
       const name = this.#typeName(extend.type, extend.typeName);
@@ -235,10 +237,7 @@ class Printer {
     const side = ({ isStream, type, typeName }: MethodSide): string =>
       `(${isStream ? 'stream ' : ''}${this.#typeName(type, typeName)})`;
     const head = `rpc ${name} ${side(request)} returns ${side(response)}`;
-    return surround(
-      '',
-      options.length === 0 ? [head] : this.#block(head, [this.options.statements(options, scope)]),
-      ';',
-    );
+    const statements = this.options.statements(options, scope);
+    return surround('', statements.length === 0 ? [head] : this.#block(head, [statements]), ';');
   }
 }

@@ -146,7 +146,7 @@ function setText(set: CharSet): string {
 }
 
 /** The least and the greatest number of characters that a node matches. */
-function lengthsOf(node: RegexNode): readonly [number, number] {
+export function lengthsOf(node: RegexNode): readonly [number, number] {
   switch (node.kind) {
     case 'set':
       return [1, 1];

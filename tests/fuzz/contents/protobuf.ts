@@ -57,7 +57,7 @@ export function mutateBytes(random: SeededRandom, bytes: Buffer): Buffer {
 export function exerciseSchema(text: string): Outcome {
   const stored = attempt((budget) => parseProtobuf(text, false, budget), SchemaError);
   if (stored === null) return 'malformed';
-  for (const style of ['plain', 'normalized', 'serialized'] as const)
+  for (const style of ['plain', 'normalized', 'serialized', 'ignore_extensions'] as const)
     attempt((budget) => stored.print(style, budget), SchemaError);
   attempt(
     (budget) => stored.codec([0], budget).decode(Buffer.from('0a020801', 'hex'), 'readable', budget),

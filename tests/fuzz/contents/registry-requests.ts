@@ -27,7 +27,7 @@ const PARAMS: Readonly<Record<string, readonly string[]>> = {
   id: ['1', '2', '3', '-1'],
   group: ['default', 'g'],
   context: ['.c', 'c', '.', 'a:b'],
-  format: ['resolved', 'serialized'],
+  format: ['resolved', 'serialized', 'ignore_extensions'],
   references: ['DEREFERENCE'],
   ifExists: ['UPDATE', 'RETURN', 'CREATE_VERSION'],
   offset: ['0', '1', '-1'],

@@ -63,6 +63,9 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['GET /schemas?subjectPrefix=b', [has({ subject: 'b/c', id: 1 })]],
     ['GET /apis/ccompat/v7/subjects/a/versions', [1]],
     ['GET /associations/resources/-/a?resourceType=topic', []],
+    ['GET /associations/subjects/a', []],
+    ['GET /v1/metadata/deployment', { attributes: [] }],
+    ['GET /status/ready', {}],
   ],
   "errors have Confluent's codes": [
     ['POST /subjects/a/versions', INT, has({ id: 1 })],
@@ -127,6 +130,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/address/versions', ADDRESS, has({ id: 1 })],
     ['POST /subjects/person/versions', person(-1), has({ id: 2, references: [reference(1)] })],
     ['GET /subjects/address/versions/1/referencedby', [2]],
+    ['GET /subjects/address/versions/1/referencedBy', [2]],
     ['GET /schemas/ids/2?format=resolved', has({ schema: INLINED })],
     ['POST /subjects/person', { schema: INLINED }, has({ id: 2, ...STATUS })],
     ['DELETE /subjects/address', 'error 42206'],
@@ -151,6 +155,9 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['GET /config/a', 'error 40408'],
     ['DELETE /config/a', 'error 40401'],
     ['PUT /config', { compatibility: 'SIDEWAYS' }, 'error 42203'],
+    ['PUT /config', { level: 'NONE' }, 'error 422'],
+    ['PUT /config', { compatibility: 'NONE', normalise: true }, 'error 422'],
+    ['PUT /config/b', { normalize: true, subject: 'b', validateTags: null }, { normalize: true }],
     ['PUT /config/:.__GLOBAL:', { compatibility: 'FULL' }, { compatibility: 'FULL' }],
     ['GET /config/:.c:a?defaultToGlobal=true', { compatibilityLevel: 'FULL' }],
     ['PUT /config', { compatibility: 'FORWARD' }, { compatibility: 'FORWARD' }],
@@ -319,6 +326,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/a/versions', proto('int32 b = 2; int32 a = 1;'), has({ id: 1 })],
     ['POST /subjects/a', proto('int32 a = 1; int32 b = 2;'), has({ id: 1 })],
     ['GET /schemas/ids/1?format=serialized', has({ schema: expect.stringMatching(/^[\w+/]+=*$/) })],
+    ['GET /schemas/ids/1?format=ignore_extensions', has({ schema: expect.stringMatching(/^syntax/) })],
     ['POST /subjects/a/versions', proto('int32 a = 1; int32 b = 2;'), has({ id: 2 })],
     [
       'PUT /config/b',
@@ -328,6 +336,11 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/b/versions', proto('map<string, int32> x = 1;'), 'error 40901'],
     ['POST /subjects/b/versions', proto('oneof o { int32 x = 1; }'), 'error 40901'],
     ['POST /subjects/b/versions', proto('message Inner { int32 x = 1; }'), has({ version: 1 })],
+    [
+      'POST /subjects/c/versions?format=ignore_extensions',
+      proto('int32 a = 1 [(custom) = 1];'),
+      has({ schema: expect.stringContaining('int32 a = 1;') }),
+    ],
   ],
   'a compatibility test names the rule and the old version': [
     ['POST /compatibility/subjects/a/versions/latest', ADDRESS, { is_compatible: true }],
@@ -441,6 +454,7 @@ describe("Confluent's API", () => {
       ['GET /schemas/ids/2', 'error 50004'],
       ['GET /subjects/a/versions/latest', 'error 50004'],
       ['GET /subjects', 'error 50004'],
+      ['GET /status/ready', 'error 50004'],
       ['POST /subjects/a', LONG, 'error 50004'],
       ['POST /subjects/a/versions', LONG, 'error 50004'],
     ];
@@ -606,6 +620,6 @@ test('errors name the assumed schema type, the media types and the missing ACL',
     (await registry.send('POST /subjects/a/versions', { schema: 'x' }, headers)).text;
   expect(await send()).toContain('the type is AVRO');
   expect(await send({ 'content-type': 'text/plain' })).toContain('application/json');
-  registry.access = { may: () => false, sees: () => false };
-  expect(await send()).toContain('needs Write on the topic');
+  registry.access = { principal: 'User:bob', may: () => false, sees: () => false };
+  expect(await send()).toMatch(/User:bob lacks .* needs Write on the topic/);
 });

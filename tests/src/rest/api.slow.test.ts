@@ -134,7 +134,7 @@ describe('v2 metadata and produce', () => {
     ['GET /topics', undefined, { accept: 'text/html' }, '406 406'],
     ['GET /topics/missing', undefined, {}, '404 40403'],
     ['GET /topics/two/partitions/2', undefined, {}, '404 40402'],
-    ['GET /topics/two/records?limit=1', undefined, {}, '400 400'],
+    ['GET /topics/two/records?limit=0', undefined, {}, '422 422'],
     ['GET /topics/two/records?cursor=x', undefined, {}, '400 400'],
     ['GET /topics/two/records?offset=99', undefined, {}, '400 40002'],
     ['POST /topics/two', '{"records":[{}]}', { 'content-type': 'application/json' }, '415 415'],
@@ -284,6 +284,8 @@ describe('consumer instances', () => {
     });
     await call('POST /positions', { offsets: at({ offset: 2 }) });
     expect(await values()).toEqual([2]);
+    await call('POST /positions/beginning', { partitions });
+    expect(await values('limit=2')).toEqual([0, 1]);
     await call('POST /positions', { timestamps: at({ timestamp: '1970-01-01T00:00:02Z' }) });
     expect(await values()).toEqual([1, 2]);
     await call('POST /positions', { offsets: at({ offset: 99 }) });
@@ -396,7 +398,8 @@ describe('reading without a group', () => {
     for (let turn = 0; turn < 5; turn++) {
       const { cursor, records } = await page(`${query}&timeout=0`);
       values.push(...valuesOf(records));
-      query = `count=1&cursor=${cursor}`;
+      expect(records).toHaveLength(turn < 4 ? 1 : 0);
+      query = `limit=1&cursor=${cursor}`;
     }
     expect(values.sort()).toEqual([0, 1, 2, 3]);
   });
@@ -563,11 +566,13 @@ describe('v3', () => {
 
 test('a request has the permissions of its principal, who cannot reach the instances of others', async () => {
   const bob = { user: 'bob' };
+  const namesBob = expect.stringContaining('(principal User:bob)');
   await produce('guarded', { records: [{ value: 1 }], value_schema: '"int"' }, 'avro');
   const path = await createInstance('guarded', 'guarded');
   const attempt = () => produce('guarded', { records: [{ value: 2 }] }, 'json', 'bob');
   expect(await rest.call('GET /topics', '', bob)).toEqual([]);
-  expect((await attempt()).offsets).toMatchObject([{ error_code: 40301 }]);
+  expect((await attempt()).offsets).toMatchObject([{ error_code: 40301, error: namesBob }]);
+  expect((await rest.send('GET /topics/guarded', '', bob)).text).toEqual(namesBob);
   expect(await rest.call('GET /topics/guarded/records', '', bob)).toBe('403 40301');
   for (const server of [rest, other]) expect(await server.call(`DELETE ${path}`, '', bob)).toBe('404 40403');
   const acl = {
@@ -590,6 +595,7 @@ test('a request has the permissions of its principal, who cannot reach the insta
   const value = { type: 'AVRO', subject: 'secret', schema: '"int"', data: 1 };
   expect(await rest.call(`POST ${v3}/topics/guarded/records`, { value }, bob)).toMatchObject({
     error_code: 40301,
+    message: namesBob,
   });
   expect((await rest.call(`GET ${v3}/acls?principal=User:bob`)).data).toMatchObject([acl]);
   expect(await rest.call(`DELETE ${v3}/acls`)).toBe('400 400');

@@ -92,6 +92,8 @@ test('a timestamp is a number or ISO 8601 with a zone, and an integer is never r
   expect(['5', '1970-01-01T01:00:00.005+01:00'].map((text) => timestampOf(text, 'x'))).toEqual([5, 5]);
   for (const text of ['-1', '1.5', '2024-01-01T00:00:00', '2024-02-30T00:00:00Z', '9007199254740993'])
     expect(() => timestampOf(text, 'x')).toThrow('must be a time');
+  expect(() => timestampOf('1767225600', 'x')).toThrow('looks like seconds');
+  expect(timestampOf('1970-01-21T10:53:45.600Z', 'x')).toBe(1767225600);
   expect(() => integerOf('9007199254740993', 'x', 0, Number.MAX_SAFE_INTEGER)).toThrow('must be between');
 });
 

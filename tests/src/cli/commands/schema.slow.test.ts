@@ -73,9 +73,11 @@ test('a subject is added to, checked, compared, listed and deleted', async () =>
   expect(await run('schema add a/b @2.json')).toContain('Cannot tell the schema type of 2.json');
   expect(await run('schema add a/b @1.avsc')).toBe('a/b: version 1, id 1\n');
   expect(await run('schema check a/b @2.json')).toBe('a/b: compatible\n');
-  expect(await run('schema check a/b @bad.avsc')).toMatch(
-    /not compatible\n.*READER_FIELD_MISSING_DEFAULT_VALUE.*exit 1\n$/s,
-  );
+  const reasons =
+    '  READER_FIELD_MISSING_DEFAULT_VALUE: [^{}]* \\(at /fields/2; the new schema is the reader\\)\n' +
+    '(! )?  Compared with version 1\n(! )?  Compatibility level: BACKWARD\nexit 1\n$';
+  expect(await run('schema check a/b @bad.avsc')).toMatch(new RegExp(`^a/b: not compatible\n${reasons}`));
+  expect(await run('schema add a/b @bad.avsc')).toMatch(new RegExp(`error 40901\\)\n(! )?${reasons}`));
   expect(await run('schema add a/b @2.json --type avro')).toBe('a/b: version 2, id 2\n');
   const changes = (await run('schema diff a/b')).split('\n').filter((line) => /^[-+BF]/.test(line));
   expect(changes).toEqual([
@@ -161,11 +163,11 @@ test('Protobuf records use the message that is named', async () => {
   expect(await run('consume lines -r URL -e')).toMatch(/^{"id":"?9007199254740993"?}\n$/);
 });
 
-test('JSON Schema records are validated', async () => {
+test('JSON Schema records are validated, and blank lines are skipped', async () => {
   save('event.json', { $schema: 'http://json-schema.org/draft-07/schema#', required: ['id'] });
   await run('schema add events-value @event.json');
-  expect(await run('produce events -r URL', '{"id":1.50}\n{}\n')).toMatch(
-    /Line 2: cannot encode the value: .*id/,
+  expect(await run('produce events -r URL', '\n{"id":1.50}\r\n \r\n{}\n')).toMatch(
+    /Line 4: cannot encode the value: .*id/,
   );
   expect(await run('consume events -r URL -e --json')).toContain('"value":{"id":1.50},');
 });
@@ -216,6 +218,11 @@ test('a response of the registry is not taken for a schema, and a missing subjec
   save('response.json', { subject: 'a', version: 1, id: 1, schema: '{}' });
   expect(await run('schema add a @response.json --type JSON')).toContain('is a response of the registry');
   save('int.avsc', '"int"');
-  expect(await run('schema check misspelled @int.avsc')).toContain('Subject misspelled has no versions');
+  expect(await run('schema check misspelled @int.avsc')).toMatch(
+    /has no versions.*\nmisspelled: valid as a first version\n$/,
+  );
+  expect(await run('schema check misspelled @int.avsc --require-subject')).toMatch(
+    /has no versions.*\nexit 1\n$/,
+  );
   expect(await run('produce unframed -r URL', '1\n')).toContain('Subject unframed-value does not exist');
 });

@@ -169,6 +169,10 @@ describe('payloads', () => {
     [{ pattern: '^((?!ab).)*$' }, `"${'a'.repeat(2000)}"`, `"${'a'.repeat(2000)}b"`, 'must match'],
     [{ pattern: '^(?=.*\\d)(\\p{L}|[^\\P{N}])+$' }, `"${'é'.repeat(2000)}1"`, '"é"', 'must match'],
     [{ pattern: '^(.|\\n){1,1000}$' }, `"${'a'.repeat(1000)}"`, `"${'a'.repeat(1001)}"`, 'must match'],
+    [{ pattern: '^(\\b\\w+\\b ?)+$' }, `"${'ab '.repeat(2000)}"`, `"${'ab '.repeat(2000)}!"`, 'must match'],
+    [{ pattern: '^(.(?<!a😀))+$' }, `"${'😀b'.repeat(1000)}"`, `"${'😀a'.repeat(1000)}"`, 'must match'],
+    [{ format: 'time' }, '"15:59:60-08:00"', '"23:59:60+01:00"', 'time'],
+    [{ format: 'date-time' }, '"2016-12-31T23:59:60Z"', '"2016-12-31T23:58:60Z"', 'date-time'],
     [{ pattern: '(?<!a)(b)\\1' }, '"bb"', '"abb"', 'must match'],
     [
       { format: 'date-time' },
@@ -237,9 +241,9 @@ describe('payloads', () => {
   test.each([
     [doubling(STRING, (next) => ({ allOf: [next, next] })), '"a"', 'exceeds the limit of'],
     [{ $ref: '#' }, '1', 'nested deeper than the limit'],
-    [{ pattern: '^(?<!x)(a+)+$' }, `"${'a'.repeat(40)}!"`, 'exceeds the limit of'],
+    [{ pattern: '^(?>x?)(a+)+$' }, `"${'a'.repeat(40)}!"`, 'exceeds the limit of'],
     [{ pattern: '(?=.*(?=.*(?=.*!)))' }, `"${'a'.repeat(2000)}"`, 'exceeds the limit of'],
-    [{ pattern: '^(a\\b|a)+$' }, `"${'a'.repeat(2000)}"`, 'exceeds the limit on backtracking'],
+    [{ pattern: '^(?>x?)(ab|a)+$' }, `"${'a'.repeat(2000)}"`, 'exceeds the limit on backtracking'],
   ])('schema %# that would take for ever ends with the limit', (schema, payload, message) => {
     expect(() => problemOf(parse(schema), payload)).toThrow(message);
   });

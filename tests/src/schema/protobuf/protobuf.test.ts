@@ -118,6 +118,19 @@ service Orders {
     expect(print(print(text, 'serialized'), 'plain')).toBe(lines('8', '5 to 6'));
   });
 
+  test("ignore_extensions omits extensions and custom options, except Confluent's", () => {
+    const text = (custom: (part: string) => string) => `import "confluent/meta.proto";
+      ${custom('option (a) = 1; extend M { optional int32 e = 5; }')}
+      message M {
+        ${custom('extensions 5 to 6; option (b).c = 1; extend M { optional int32 f = 6; }')}
+        optional int32 x = 1 ${custom('[(d) = 1]')};
+        optional int32 y = 2 [${custom('(d) = 1,')} deprecated = true, (confluent.field_meta).doc = "y"];
+      }
+      service S { rpc Get(M) returns (M) { ${custom('option (e) = 1;')} } }`;
+    const [full, bare] = [text((part) => part), text(() => '')];
+    expect(print(full, 'ignore_extensions')).toBe(print(bare, 'plain'));
+  });
+
   test('a descriptor may have relative names and no field types', () => {
     // message A { optional B b = 1; } message B {}
     const descriptor = hex('220f 0a0141 120a 0a0162 1801 2001 320142  2203 0a0142').toString('base64');
@@ -305,6 +318,7 @@ describe('payloads', () => {
 
   test.each([
     ['{"f":0.1}', '{"f":0.1}'],
+    ['{"b":{"f":-0.0}}', '{"b":{"f":-0.0}}'],
     ['{"n":-9007199254740993}', '{"n":"-9007199254740993"}'],
     ['{"n":1.5e3}', '{"n":"1500"}'],
     ['{"n":"1.5e3"}', '{"n":"1500"}'],
@@ -367,6 +381,14 @@ describe('payloads', () => {
     const long = parse(proto3(`message M { ${body} }`)).codec([0], budget());
     expect(long.decode(hex(bytes), 'wire', budget()).length).toBeGreaterThan(10_000);
     expect(() => long.decode(hex(bytes), 'wire', new Budget(5_000))).toThrow(LimitError);
+  });
+
+  test('a negative zero keeps its sign, also in a field without presence', () => {
+    const zeros = parse(proto3('message M { double d = 1; repeated float f = 2; }')).codec([0], budget());
+    const json = '{"d":-0.0,"f":[0,-0.0]}';
+    const payload = zeros.encode(parseJson(json, budget()), 'wire', budget());
+    expect(payload).toEqual(hex('09 0000000000000080 1208 00000000 00000080'));
+    expect(zeros.decode(payload, 'wire', budget())).toBe(json);
   });
 
   test('a missing required field is named', () => {
