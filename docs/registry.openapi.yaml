@@ -51,6 +51,7 @@ paths:
         - $ref: '#/components/parameters/referenceFormat'
         - $ref: '#/components/parameters/findTags'
         - $ref: '#/components/parameters/fetchMaxId'
+        - $ref: '#/components/parameters/includeSubjects'
       responses:
         '200': { description: OK, content: { application/json: { schema: { $ref: '#/components/schemas/Schema' } } } }
         default: { $ref: '#/components/responses/Error' }
@@ -452,6 +453,7 @@ components:
     referenceFormat: { name: referenceFormat, in: query, schema: { type: string }, description: 'qualified adds the context to referenced subjects' }
     findTags: { name: findTags, in: query, schema: { type: array, items: { type: string } }, description: 'Not supported; error 422' }
     fetchMaxId: { name: fetchMaxId, in: query, schema: { type: boolean, default: false }, description: 'Adds the highest id of the context' }
+    includeSubjects: { name: includeSubjects, in: query, schema: { type: boolean, default: false }, description: 'Adds the subjects that have the id, as in Karapace' }
     normalize: { name: normalize, in: query, schema: { type: boolean, default: false }, description: 'Normalizes the schema first' }
     permanent: { name: permanent, in: query, schema: { type: boolean, default: false }, description: 'Erases what is already soft-deleted' }
     verbose: { name: verbose, in: query, schema: { type: boolean, default: false }, description: 'Adds the reasons' }

@@ -6,6 +6,7 @@ import { FULL_ACCESS } from '../registry/access';
 import { createApiHandler } from '../registry/api/handler';
 import { BODY_SIZE_BYTES_MAX, errorResponse } from '../registry/api/http';
 import type { Registry } from '../registry/registry';
+import { everyRight } from '../security/authorizer/permissions';
 import { LookUpCache } from './look-up-cache';
 import { registryOf } from './registry';
 import { subjectAccessOf } from './subject-access';
@@ -24,9 +25,11 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
       if (method === 'POST' || method === 'PUT') return request.body(BODY_SIZE_BYTES_MAX).then(run);
       // With an authorizer, each request must pass the ACLs.
       return method === 'GET' && access === FULL_ACCESS
-        ? lookUps.respond(target, headers.accept, () => run(NO_BODY))
+        ? lookUps.fill(target, headers.accept, () => run(NO_BODY))
         : run(NO_BODY);
     },
+    findCached: (target, accept, { permissions }) =>
+      permissions === everyRight ? lookUps.find(target, accept) : undefined,
     errorResponse: ({ status, message }) => errorResponse(status, message),
   };
 }

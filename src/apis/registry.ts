@@ -5,6 +5,7 @@ import type { StoreServices } from '../registry/replicated/log-client';
 import { ReplicatedStore } from '../registry/replicated/store';
 import type { RegistrySettings } from '../registry/settings';
 import type { CompatibilityLevel } from '../registry/state/types';
+import { SchemaLoader } from '../schema/formats/loader';
 import type { OpenRegistry, RegistryMetrics } from '../schema-log/schema-log';
 import { SchemaWorker } from './schema-worker';
 import { openTaskRunner } from './task-runner';
@@ -20,6 +21,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
       settings: settingsOf(services.config),
       runOnWorker: worker.run,
       runTask: tasks.run,
+      loader: new SchemaLoader(() => new Promise((resolve) => services.host.endOfTurn(resolve))),
       nowMs: () => services.host.monotonic.nowMs(),
     });
     this.#store = store;
@@ -41,6 +43,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
       settings: this.settings,
       runOnWorker: this.runOnWorker,
       runTask: this.runTask,
+      loader: this.loader,
       nowMs: this.nowMs,
     });
   }

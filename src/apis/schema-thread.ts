@@ -1,11 +1,11 @@
 /** The program of the threads that run costly schema jobs and record tasks, one at a time. */
 import { parentPort } from 'node:worker_threads';
-import { runJob, type SchemaJob } from '../registry/job';
+import { type Job, runJob } from '../registry/job';
 import { BACKGROUND_STEPS } from '../schema/budget';
 import { TaskHost, type TaskRequest } from './task-host';
 
 /** The thread responds to each with a `JobResult` or a `TaskResponse`. */
-export type ThreadRequest = SchemaJob | TaskRequest;
+export type ThreadRequest = Job | TaskRequest;
 
 function serve(tasks: TaskHost): void {
   // An exception ends the thread, which fails the job.

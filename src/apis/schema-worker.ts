@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { embeddedFile } from '../../protocol/batch';
-import type { JobResult, SchemaJob } from '../registry/job';
+import type { JobResult, Job as RegistryJob } from '../registry/job';
 import { RegistryError, RegistryErrorCode } from '../registry/state/errors';
 import type { ThreadRequest } from './schema-thread';
 
@@ -17,7 +17,7 @@ export interface WorkerLimits {
   readonly idleMs: number;
 }
 
-const DEFAULT_LIMITS: WorkerLimits = { jobsMax: 32, timeoutMs: 30_000, heapMbMax: 512, idleMs: 10_000 };
+const DEFAULT_LIMITS: WorkerLimits = { jobsMax: 256, timeoutMs: 30_000, heapMbMax: 512, idleMs: 10_000 };
 
 /** The result of a job that has used up the thread's time or memory. */
 export interface OverBudget {
@@ -33,7 +33,7 @@ interface Queued<Job, Result> {
 
 const failure = (message: string): RegistryError => new RegistryError(RegistryErrorCode.STORE_ERROR, message);
 
-export class SchemaWorker<Job extends ThreadRequest = SchemaJob, Result = JobResult> {
+export class SchemaWorker<Job extends ThreadRequest = RegistryJob, Result = JobResult> {
   readonly #file: string;
   readonly #limits: WorkerLimits;
   /** The first one is running. */

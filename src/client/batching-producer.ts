@@ -20,9 +20,9 @@ const idExchange = { request: InitProducerIdRequest, response: InitProducerIdRes
 /** Half of the default `max.message.bytes`. */
 const BATCH_SIZE_BYTES = 512 * 1024;
 /** Building a batch holds the event loop. */
-const BATCH_RECORDS_MAX = 4_096;
+const BATCH_RECORDS_MAX = 2_048;
 /** The batches of all partitions that are built in one turn of the event loop have about this many records. */
-const TURN_RECORDS_MAX = 2_048;
+const TURN_RECORDS_MAX = 1_024;
 const METADATA_AGE_MS_MAX = 5_000;
 /** Kafka reports a topic as unknown while it creates it. */
 const AUTO_CREATION_WAIT_MS = 2_000;

@@ -15,10 +15,13 @@ export interface ApiLimits {
 }
 
 /** Bodies up to this size need no share of `bufferedBytesMax`, so that large ones cannot starve them. */
-const SMALL_BODY_BYTES = 64 * 1024;
+export const SMALL_BODY_BYTES = 64 * 1024;
 /** Encoding this much as UTF-8 takes about a millisecond. */
 const PIECE_LENGTH_MAX = 256 * 1024;
 const EMPTY = Buffer.alloc(0);
+
+export const hasBody = (headers: IncomingHttpHeaders): boolean =>
+  headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 
 export class ApiMemory {
   requestCount = 0;
@@ -186,8 +189,7 @@ export class Exchange implements ApiRequest {
     const request = this.#request;
     const response = this.#response;
     request.resume();
-    const hasBody = 'transfer-encoding' in this.headers || Number(this.headers['content-length']) > 0;
-    if (request.complete || !hasBody) response.end(text);
+    if (request.complete || !hasBody(this.headers)) response.end(text);
     else {
       // Ending the response may close the connection, and a client that is still sending would see only a reset.
       response.write(text);

@@ -2,7 +2,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Logger } from '../telemetry/logger';
 import { type Api, RejectedRequestError } from './api';
-import { type ApiLimits, ApiMemory, Exchange } from './api-exchange';
+import { type ApiLimits, ApiMemory, Exchange, hasBody } from './api-exchange';
 import { listenAtAll, portOf } from './listen';
 
 export type ApiListener<Client> = (
@@ -48,7 +48,16 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
   const memory = new ApiMemory(limits);
   const waiting = new WeakMap<object, number>();
   const listener: ApiListener<Client> = (request, response, client) => {
-    const start = (): void => void serve(options, new Exchange(request, response, memory), response, client);
+    const start = (): void => {
+      const { headers, method, url } = request;
+      const cached =
+        method === 'GET' && !hasBody(headers)
+          ? options.api.findCached?.(url!, headers.accept, client)
+          : undefined;
+      if (cached === undefined)
+        void serve(options, new Exchange(request, response, memory), response, client);
+      else response.writeHead(200, cached.headers).end(cached.bytes, 'latin1');
+    };
     if (response.socket !== null) return start();
     // A pipelined request waits for the responses before it, so that a connection has one response in memory.
     const { socket } = request;

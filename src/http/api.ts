@@ -27,10 +27,20 @@ export interface ApiResponse {
   readonly body: Iterable<string> | AsyncIterable<string | Buffer>;
 }
 
+/** A response with status 200 that is ready to be sent many times. */
+export interface CachedResponse {
+  /** Names and values in turn, including `content-length`. */
+  readonly headers: string[];
+  /** At most `SMALL_BODY_BYTES`, one character for each: Node writes such a string together with the headers. */
+  readonly bytes: string;
+}
+
 /** `Client` is the result of authentication. */
 export interface Api<Client> {
   /** An exception other than RejectedRequestError is logged, and becomes status 500. */
   handle(request: ApiRequest, client: Client): ApiResponse | Promise<ApiResponse>;
+  /** Tried first for a GET request without a body. A hit needs no share of the port's limits, and costs half as much. */
+  findCached?(target: string, accept: string | undefined, client: Client): CachedResponse | undefined;
   /** Renders the server's own errors in the format of the API. */
   errorResponse(error: RequestError): ApiResponse;
 }

@@ -61,7 +61,14 @@ async function compare(
     isStrict: settings.isStrict,
     isLenient: config.compatibilityPolicy === 'LENIENT',
   };
-  const { conflict } = await work.run({ type, source: candidate.source, isNew: false, styles: [], check });
+  const { conflict } = await work.run({
+    type,
+    source: candidate.source,
+    isNew: false,
+    style: null,
+    digestStyles: [],
+    check,
+  });
   if (conflict === null) return [];
   return [
     ...conflict.forward.map((each) => describe(each, 'the old schema is the reader')),

@@ -4,17 +4,30 @@
  */
 import { Budget } from '../schema/budget';
 import { LimitError, SchemaError } from '../schema/errors';
-import type { Incompatibility, ParsedSchema, PrintStyle, SchemaSource, SchemaType } from '../schema/format';
+import type {
+  Incompatibility,
+  ParsedSchema,
+  PrintStyle,
+  SchemaFormat,
+  SchemaSource,
+  SchemaType,
+} from '../schema/format';
 import { loadFormat } from '../schema/formats';
 import type { LoadedSchema } from '../schema/loaded-schema';
 import type { RecordTask, TaskResults } from '../schema/record-tasks';
+import { type BodyJob, decodeBody } from './body-job';
+import { RegistryError } from './state/errors';
+import { digestOf } from './state/guid';
 
 /** Parses a schema, prints it, and compares it with other schemas of its type. */
 export interface SchemaJob {
   readonly type: SchemaType;
   readonly source: SchemaSource;
   readonly isNew: boolean;
-  readonly styles: readonly PrintStyle[];
+  /** The style of the text that is returned. */
+  readonly style: PrintStyle | null;
+  /** The styles of which only a digest is returned. */
+  readonly digestStyles: readonly PrintStyle[];
   readonly check: CompatibilityCheck | null;
 }
 
@@ -35,21 +48,28 @@ export interface Conflict {
   readonly forward: readonly Incompatibility[];
 }
 
-export type JobResult =
+export type SchemaResult =
   | {
       readonly kind: 'done';
-      readonly printed: readonly string[];
+      readonly printed: string | null;
+      readonly digests: readonly string[];
       readonly conflict: Conflict | null;
       readonly steps: number;
     }
   | { readonly kind: 'invalid' | 'over-budget'; readonly message: string };
+
+export type Job = SchemaJob | BodyJob;
+export type JobResult =
+  | SchemaResult
+  | { readonly kind: 'body'; readonly value: unknown }
+  | { readonly kind: 'invalid-body'; readonly errorCode: number; readonly message: string };
 
 /**
  * Runs a job on a worker thread.
  *
  * @throws RegistryError  The thread failed or its queue is full.
  */
-export type JobRunner = (job: SchemaJob) => Promise<JobResult>;
+export type JobRunner = (job: Job) => Promise<JobResult>;
 
 /**
  * Runs a record task on a thread.
@@ -61,15 +81,32 @@ export type TaskRunner = <Task extends RecordTask>(
   task: Task,
 ) => Promise<TaskResults[Task['kind']]>;
 
-export async function runJob(job: SchemaJob, stepsMax: number): Promise<JobResult> {
+export async function runJob(job: Job, stepsMax: number): Promise<JobResult> {
+  if (!('body' in job)) return runSchemaJob(job, stepsMax, loadFormat);
+  try {
+    return { kind: 'body', value: decodeBody(job) };
+  } catch (error) {
+    if (!(error instanceof RegistryError)) throw error;
+    return { kind: 'invalid-body', errorCode: error.errorCode, message: error.message };
+  }
+}
+
+export async function runSchemaJob(
+  job: SchemaJob,
+  stepsMax: number,
+  formatOf: (type: SchemaType) => Promise<SchemaFormat>,
+): Promise<SchemaResult> {
   const budget = new Budget(stepsMax, 'the schema');
   try {
-    const format = await loadFormat(job.type);
+    const format = await formatOf(job.type);
     const schema = format.parse(job.source, { isNew: job.isNew, budget });
-    const printed = job.styles.map((style) => schema.print(style, budget));
+    const printed = job.style && schema.print(job.style, budget);
+    const digests = job.digestStyles.map((style) =>
+      digestOf(style === job.style ? printed! : schema.print(style, budget)),
+    );
     const parse = (source: SchemaSource) => format.parse(source, { isNew: false, budget });
     const conflict = job.check && findConflict(schema, job.check, parse, budget);
-    return { kind: 'done', printed, conflict, steps: stepsMax - budget.remaining };
+    return { kind: 'done', printed, digests, conflict, steps: stepsMax - budget.remaining };
   } catch (error) {
     if (error instanceof LimitError)
       return { kind: error.limit === 'budget' ? 'over-budget' : 'invalid', message: error.message };

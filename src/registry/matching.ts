@@ -1,11 +1,8 @@
 /** Finds the version of a subject that a client's schema stands for. */
 import type { PrintStyle, SchemaSource } from '../schema/format';
 import { resolveSource } from './sources';
-import { isSameJson, versionProperty, withoutVersionProperty } from './state/content';
+import { isSameContent, isSameJson, versionProperty, withoutVersionProperty } from './state/content';
 import { RegistryError } from './state/errors';
-import { digestOf } from './state/guid';
-import { contextOf } from './state/names';
-import { schemasWithContent } from './state/register';
 import type { SchemaContent, StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
 import type { Work } from './work';
@@ -35,8 +32,7 @@ const stylesOf = ({ schemaType, references }: SchemaContent): readonly PrintStyl
     ? ['plain', 'normalized', 'resolved']
     : ['plain', 'normalized'];
 
-function formsOf(printed: readonly string[]): Forms {
-  const [plain, normalized, resolved] = printed.map(digestOf);
+function formsOf([plain, normalized, resolved]: readonly string[]): Forms {
   return { plain: plain!, normalized: normalized!, resolved: resolved ?? plain! };
 }
 
@@ -47,32 +43,27 @@ export async function prepare(
   source: SchemaSource,
   { isNew, normalize }: { readonly isNew: boolean; readonly normalize: boolean },
 ): Promise<Candidate> {
-  const { printed } = await work.run({
+  const { digests, printed } = await work.run({
     type: content.schemaType,
     source,
     isNew,
-    styles: stylesOf(content),
+    style: normalize ? 'normalized' : 'plain',
+    digestStyles: stylesOf(content),
     check: null,
   });
-  const forms = formsOf(printed);
-  if (!normalize) return { content: { ...content, schema: printed[0]! }, source, forms };
+  const forms = formsOf(digests);
   return {
-    content: { ...content, schema: printed[1]! },
+    content: { ...content, schema: printed! },
     source,
-    forms: { ...forms, plain: forms.normalized },
+    forms: normalize ? { ...forms, plain: forms.normalized } : forms,
   };
 }
 
-/** The highest of the subject's `versions` with exactly this content. Parses nothing. */
-export function findExact(
-  state: RegistryView,
-  subject: string,
+/** The highest of the `versions` with exactly this content. Parses nothing. */
+export const findExact = (
   content: SchemaContent,
   versions: readonly SubjectVersion[],
-): SubjectVersion | null {
-  const ids = schemasWithContent(state, contextOf(subject), content).map(({ id }) => id);
-  return ids.length === 0 ? null : (versions.findLast(({ schema }) => ids.includes(schema.id)) ?? null);
-}
+): SubjectVersion | null => versions.findLast(({ schema }) => isSameContent(schema, content)) ?? null;
 
 /** A client does not know the version property that the registry added. */
 function hasSameMetadata({ metadata }: SchemaContent, { schema, version }: SubjectVersion): boolean {
@@ -128,9 +119,16 @@ export class Matcher {
       if (error instanceof RegistryError) return null;
       throw error;
     }
-    const styles = stylesOf(schema);
-    const result = await work.attempt({ type: schema.schemaType, source, isNew: false, styles, check: null });
-    const forms = result.kind === 'done' ? formsOf(result.printed) : null;
+    const digestStyles = stylesOf(schema);
+    const result = await work.attempt({
+      type: schema.schemaType,
+      source,
+      isNew: false,
+      style: null,
+      digestStyles,
+      check: null,
+    });
+    const forms = result.kind === 'done' ? formsOf(result.digests) : null;
     this.#forms.set(schema, forms);
     return forms;
   }

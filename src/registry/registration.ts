@@ -195,11 +195,11 @@ export class Submission {
   ): Promise<Match | null> {
     const { state, work, matcher } = this.services;
     // Most clients send the text as it is stored.
-    const asSent = this.#normalize ? null : findExact(state, this.subject, content, versions);
+    const asSent = this.#normalize ? null : findExact(content, versions);
     if (asSent !== null) return { version: asSent, isExact: true };
     if (versions.length === 0 && !isLookUp) return null;
     const candidate = await this.#prepare(content, false);
-    const exact = findExact(state, this.subject, candidate.content, versions);
+    const exact = findExact(candidate.content, versions);
     if (exact !== null) return { version: exact, isExact: true };
     const version = await matcher.find(state, work, candidate, { versions, isLookUp });
     return version && { version, isExact: false };

@@ -1,8 +1,8 @@
 /** The registry's operations over a store. The routes add HTTP and permissions. */
 import { LimitError, SchemaError } from '../schema/errors';
 import type { PrintStyle, SchemaSource, SchemaType } from '../schema/format';
-import { loadFormat } from '../schema/formats';
-import { LoadedSchema } from '../schema/loaded-schema';
+import type { SchemaLoader } from '../schema/formats/loader';
+import type { LoadedSchema } from '../schema/loaded-schema';
 import { BoundedCache } from './cache';
 import type { JobRunner, TaskRunner } from './job';
 import { Matcher } from './matching';
@@ -33,6 +33,7 @@ export interface RegistryOptions {
   readonly settings: RegistrySettings;
   readonly runOnWorker: JobRunner;
   readonly runTask: TaskRunner;
+  readonly loader: SchemaLoader;
   /** A monotonic clock. */
   nowMs(): number;
 }
@@ -60,14 +61,17 @@ export class Registry implements Schemas {
   readonly #store: SchemaStore;
   readonly runOnWorker: JobRunner;
   readonly runTask: TaskRunner;
+  readonly loader: SchemaLoader;
   readonly nowMs: () => number;
   readonly #matcher = new Matcher();
   readonly #parsed = new BoundedCache<StoredSchema, LoadedSchema | RegistryError>(PARSED_CACHE_STEPS_MAX);
   readonly #printed = new BoundedCache<StoredSchema, Printed>(PRINTED_CACHE_LENGTH_MAX);
+  readonly #parsing = new Map<StoredSchema, Promise<LoadedSchema | RegistryError>>();
   /** By subject: the end of the last registration that is waiting or running. */
   readonly #queues = new Map<string, Promise<unknown>>();
 
-  constructor({ store, settings, runOnWorker, runTask, nowMs }: RegistryOptions) {
+  constructor({ store, settings, runOnWorker, runTask, loader, nowMs }: RegistryOptions) {
+    this.loader = loader;
     this.runTask = runTask;
     this.nowMs = nowMs;
     this.settings = settings;
@@ -150,7 +154,7 @@ export class Registry implements Schemas {
   }
 
   newWork(): Work {
-    return new Work(this.runOnWorker);
+    return new Work(this.runOnWorker, this.loader);
   }
 
   /** Works on the local state, and takes the subject as it is. */
@@ -237,25 +241,31 @@ export class Registry implements Schemas {
     if (style === undefined || (type === 'AVRO' && references.length === 0)) return schema.schema;
     const cached = this.#printed.get(schema);
     if (cached?.style === style) return cached.text;
-    const job = { type, source: this.sourceOf(schema), isNew: false, styles: [style], check: null };
-    const text = (await this.newWork().run(job)).printed[0]!;
+    const job = { type, source: this.sourceOf(schema), isNew: false, style, digestStyles: [], check: null };
+    const text = (await this.newWork().run(job)).printed!;
     this.#printed.set(schema, { style, text }, text.length + 200);
     return text;
   }
 
   async parse(schema: StoredSchema): Promise<LoadedSchema> {
-    const parsed = this.#parsed.get(schema) ?? (await this.#parse(schema));
+    let parsed = this.#parsed.get(schema);
+    if (parsed === undefined) {
+      if (!this.#parsing.has(schema))
+        this.#parsing.set(
+          schema,
+          this.#parse(schema).finally(() => this.#parsing.delete(schema)),
+        );
+      parsed = await this.#parsing.get(schema)!;
+    }
     if (parsed instanceof RegistryError) throw parsed;
     return parsed;
   }
 
   async #parse(schema: StoredSchema): Promise<LoadedSchema | RegistryError> {
-    const format = await loadFormat(schema.schemaType);
-    let parsed = this.#parsed.get(schema);
-    if (parsed !== undefined) return parsed;
+    let parsed: LoadedSchema | RegistryError;
     let weight = PARSED_ENTRY_STEPS;
     try {
-      parsed = new LoadedSchema(schema.schemaType, this.sourceOf(schema), format);
+      parsed = await this.loader.load(schema.schemaType, this.sourceOf(schema));
       weight += parsed.steps;
     } catch (error) {
       if (!(error instanceof SchemaError || error instanceof LimitError)) throw error;

@@ -1,8 +1,8 @@
 /** Finds or registers the schema that a produce request names. */
 import type { SchemaType } from '../schema/format';
-import { loadFormat } from '../schema/formats';
+import type { SchemaLoader } from '../schema/formats/loader';
 import { FIRST_MESSAGE } from '../schema/framing';
-import { LoadedSchema } from '../schema/loaded-schema';
+import type { LoadedSchema } from '../schema/loaded-schema';
 import type { Caller } from '../security/principal';
 import type { RestContext, RestSchemas, RestSchemaVersion } from './context';
 import { badRequest, RestError, RestErrorCode } from './errors';
@@ -23,13 +23,16 @@ export interface SchemaChoice {
   readonly strategy?: (typeof STRATEGIES)[number] | null;
 }
 
+interface Resolving {
+  readonly caller: Caller;
+  readonly context: RestContext;
+  readonly loader: SchemaLoader;
+}
+
 /** @throws RestError */
-export async function resolveSchema(
-  { caller, context }: { readonly caller: Caller; readonly context: RestContext },
-  choice: SchemaChoice,
-): Promise<RestSchemaVersion> {
-  const schema = await withRegistry(context.schemasFor(caller), (registry) =>
-    find(context, registry, choice),
+export async function resolveSchema(call: Resolving, choice: SchemaChoice): Promise<RestSchemaVersion> {
+  const schema = await withRegistry(call.context.schemasFor(call.caller), (registry) =>
+    find(call, registry, choice),
   );
   if (choice.type === null || schema.parsed.type === choice.type) return schema;
   throw failure(`Schema ${schema.id} has the type ${schema.parsed.type}, not ${choice.type}`);
@@ -38,7 +41,7 @@ export async function resolveSchema(
 const failure = (message: string): RestError => new RestError(RestErrorCode.SERIALIZATION_FAILED, message);
 
 async function find(
-  context: RestContext,
+  { context, loader }: Resolving,
   registry: RestSchemas,
   choice: SchemaChoice,
 ): Promise<RestSchemaVersion> {
@@ -62,7 +65,7 @@ async function find(
   }
   if (text !== null) {
     const source = { text, references: [] };
-    const subject = known ?? (await subjectOf(new LoadedSchema(type!, source, await loadFormat(type!))));
+    const subject = known ?? (await subjectOf(await loader.load(type!, source)));
     return registry.register(subject, type!, text);
   }
   if (known === null) throw badRequest(`The strategy ${strategy} needs schema_id or schema`);

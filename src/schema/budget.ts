@@ -3,6 +3,8 @@ import { LimitError } from './errors';
 
 /** About 10 ms: what may run on the event loop. */
 export const INLINE_STEPS = 200_000;
+/** What fits into those 10 ms while the code is cold, as it is for work that is rare. */
+export const COLD_STEPS = 30_000;
 /** About 5 s: for a worker thread or the command line. */
 export const BACKGROUND_STEPS = 100_000_000;
 /** The nesting of types, references and payload values. */

@@ -4,7 +4,7 @@ import { LimitError } from './errors';
 import type { ParsedSchema, PayloadCodec, SchemaFormat, SchemaSource, SchemaType } from './format';
 
 /** All that the event loop can spare, because each payload of a costlier schema needs a trip to the thread. */
-const PARSE_STEPS = 2 * INLINE_STEPS;
+export const PARSE_STEPS_MAX = 120_000;
 
 export const isOverBudget = (error: unknown): boolean =>
   error instanceof LimitError && error.limit === 'budget';
@@ -12,6 +12,8 @@ export const isOverBudget = (error: unknown): boolean =>
 export class LoadedSchema {
   /** Spent on parsing, and roughly proportional to the memory of the result. */
   readonly steps: number = 0;
+  /** Above the constructor's `stepsMax` if the schema needs the thread. */
+  readonly triedSteps: number;
   #parsed: ParsedSchema | null = null;
 
   /** @throws SchemaError, LimitError */
@@ -19,14 +21,16 @@ export class LoadedSchema {
     readonly type: SchemaType,
     readonly source: SchemaSource,
     format: SchemaFormat,
+    stepsMax = PARSE_STEPS_MAX,
   ) {
-    const budget = new Budget(PARSE_STEPS);
+    const budget = new Budget(stepsMax);
     try {
       this.#parsed = format.parse(source, { isNew: false, budget });
-      this.steps = PARSE_STEPS - budget.remaining;
+      this.steps = stepsMax - budget.remaining;
     } catch (error) {
       if (!isOverBudget(error)) throw error;
     }
+    this.triedSteps = stepsMax - budget.remaining;
   }
 
   /** null: the schema needs the thread. @throws PayloadError, LimitError */

@@ -1,6 +1,6 @@
 /** The work on keys and values, as tasks that survive `structuredClone`, so that costly ones can run on a thread. */
 import { isUtf8 } from 'node:buffer';
-import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from './budget';
+import { BACKGROUND_STEPS, Budget, COLD_STEPS, payloadBudget } from './budget';
 import { LimitError, PayloadError } from './errors';
 import type { PayloadCodec } from './format';
 import { type JsonValue, parseJson, printJson } from './json';
@@ -32,8 +32,6 @@ export interface TaskResults {
   readonly decode: string;
 }
 
-/** About 5 ms, which leaves time for the rest of the turn. */
-const INLINE_TASK_STEPS = INLINE_STEPS / 2;
 /** About 150,000 values, which is what a megabyte of ordinary JSON has. */
 export const JSON_STEPS_MAX = 3_000_000;
 /** Of the conversions that Node does natively. */
@@ -99,12 +97,14 @@ export function convertInline<T>(
   sizeBytes: number,
   convert: (codec: PayloadCodec | null, budget: Budget) => T,
 ): T | null {
+  // The Protobuf library builds all types of a schema for the first conversion, and cannot be interrupted.
+  if (schema?.type === 'PROTOBUF' && schema.steps > COLD_STEPS) return null;
   const codec = schema?.codec(indexes) ?? null;
   if (schema !== null && codec === null) return null;
   const allowed = payloadBudget(sizeBytes);
-  if (allowed.steps <= INLINE_TASK_STEPS) return convert(codec, allowed);
+  if (allowed.steps <= COLD_STEPS) return convert(codec, allowed);
   try {
-    return convert(codec, new Budget(INLINE_TASK_STEPS));
+    return convert(codec, new Budget(COLD_STEPS));
   } catch (error) {
     if (isOverBudget(error)) return null;
     throw error;

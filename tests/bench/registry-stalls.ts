@@ -101,7 +101,15 @@ function requestSteps(format: string, json: object): Step[] {
   ]);
 }
 
+/** These compile the broker's code for Produce and Fetch, whatever the record is. They precede every other case. */
+const FIRST_USE = 'the first requests to the HTTP API, without a schema';
+const FIRST_STEPS: readonly Step[] = [
+  ['Produce', '/topics/plain', Buffer.from('{"records":[{"value":1}]}'), 'json'],
+  ['Fetch', '/topics/plain/records'],
+];
+
 export const STALL_CASES: Readonly<Record<string, () => Step[]>> = Object.fromEntries([
+  [FIRST_USE, () => []],
   ...Object.keys(FORMATS).flatMap((format) =>
     [10, 500, 2_000, 10_000].map((count) => [
       `${format} with ${count} fields`,
@@ -147,13 +155,14 @@ export async function stallsOf(name: string): Promise<Stalls> {
   const seed = [
     { topic: 'checked', partitions: 1, configs: { 'value.schema.validation': 'payload' } },
     { topic: 'large', partitions: 8 },
+    { topic: 'plain', partitions: 1 },
   ];
   const broker = await built.Broker.start({ registry: true, rest: true, seed });
   // Neither the start of the HTTP client nor the garbage of the bodies is the broker's work.
   await statusOf(broker.restUrl!);
   globalThis.gc!();
   const stalls: Stalls = {};
-  for (const [step, target, body, format, status = 200] of steps) {
+  for (const [step, target, body, format, status = 200] of [...FIRST_STEPS, ...steps]) {
     const url = (target.startsWith('/topics') ? broker.restUrl : broker.registryUrl) + target;
     const type = format && `application/vnd.kafka.${format}.v2+json`;
     stalls[step] = await longestStallMs(async () =>
@@ -161,6 +170,7 @@ export async function stallsOf(name: string): Promise<Stalls> {
     );
   }
   agent.destroy();
+  if (name !== FIRST_USE) for (const [step] of FIRST_STEPS) delete stalls[step];
   await broker.stop();
   return stalls;
 }

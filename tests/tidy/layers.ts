@@ -470,6 +470,7 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
   'pino-pretty': ['src/telemetry/logger.ts'],
   re2js: ['src/text/regex/re2.ts'],
   '@bufbuild/protobuf': ['src/schema/protobuf/'],
+  '@bufbuild/protobuf/codegenv2': ['src/schema/protobuf/'],
   '@bufbuild/protobuf/reflect': ['src/schema/protobuf/'],
   '@bufbuild/protobuf/wire': ['src/schema/protobuf/'],
   '@bufbuild/protobuf/wkt': ['src/schema/protobuf/'],

@@ -69,7 +69,7 @@ async function loadEncoder(
     throw error;
   });
   if (found === null) {
-    if (side === 'value') tell(`Subject ${subject} does not exist, so values are written as they are`);
+    if (side === 'value') tell(`Subject ${subject} does not exist, so values are written as they are\n`);
     return null;
   }
   const schema = await schemas.parse(found, subject);

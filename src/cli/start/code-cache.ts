@@ -1,11 +1,11 @@
 /**
  * Node 22.1 and later cache compiled code between runs. For Node 20 the build writes a code cache next to the
- * broker's bundle, because compiling it takes a quarter of the startup time.
+ * broker's bundle and the registry's, because compiling them takes a quarter of the startup time.
  */
 import { createHash } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readFileSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Script } from 'node:vm';
 
 const KEY_SIZE_BYTES = 20;
@@ -38,6 +38,8 @@ export interface LoadedProgram {
   readonly exports: unknown;
   /** Saves the code compiled so far for later starts. */
   keep(): void;
+  /** The same for the bundles that the program has loaded from its own folder. */
+  keepBundles(): void;
 }
 
 /** The exports of a CommonJS file, or null if it has no code cache that this process can use. */
@@ -51,17 +53,43 @@ export function loadCached(path: string): unknown {
     return null;
   }
   if (!keyOf(source).equals(cache.subarray(0, KEY_SIZE_BYTES))) return null;
-  return run(path, source, cache.subarray(KEY_SIZE_BYTES)).exports;
+  return run(path, source, cache.subarray(KEY_SIZE_BYTES), loadCached).exports;
 }
 
-export const loadToKeep = (path: string): LoadedProgram => run(path, readWrapped(path), undefined);
+export function loadToKeep(path: string): LoadedProgram {
+  const bundles: LoadedProgram[] = [];
+  const loadBundle = (file: string): unknown => bundles[bundles.push(loadToKeep(file)) - 1]!.exports;
+  return {
+    ...run(path, readWrapped(path), undefined, loadBundle),
+    keepBundles() {
+      for (const bundle of bundles) bundle.keep();
+    },
+  };
+}
 
-function run(path: string, source: Buffer, cachedData: Buffer | undefined): LoadedProgram {
+/** Like `require`, but tries `loadBundle` first for a file beside `path`. */
+function requireOf(path: string, loadBundle: (path: string) => unknown): NodeJS.Require {
+  const own = createRequire(path);
+  const loaded = new Map<string, unknown>();
+  const load = (id: string): unknown => {
+    if (!/^\.\/[\w-]+\.js$/.test(id)) return own(id);
+    if (!loaded.has(id)) loaded.set(id, loadBundle(join(dirname(path), id)) ?? own(id));
+    return loaded.get(id);
+  };
+  return Object.assign(load, own);
+}
+
+function run(
+  path: string,
+  source: Buffer,
+  cachedData: Buffer | undefined,
+  loadBundle: (path: string) => unknown,
+): Omit<LoadedProgram, 'keepBundles'> {
   // If the V8 flags differ from those of the build, V8 compiles the source instead.
   const script = new Script(source.toString(), { filename: path, cachedData });
   const program = { exports: {} };
   const main = script.runInThisContext() as (...args: readonly unknown[]) => void;
-  main.call(program.exports, program.exports, createRequire(path), program, path, dirname(path));
+  main.call(program.exports, program.exports, requireOf(path, loadBundle), program, path, dirname(path));
   return {
     exports: program.exports,
     keep() {

@@ -30,7 +30,9 @@ function findId(call: Call): SubjectVersion {
 
 export async function getById(call: Call): Promise<unknown> {
   const fetchesMaxId = call.flag('fetchMaxId');
-  if (fetchesMaxId) await call.registry.catchUp();
+  // Karapace's parameter.
+  const includesSubjects = call.flag('includeSubjects');
+  if (fetchesMaxId || includesSubjects) await call.registry.catchUp();
   const found = findId(call);
   const { subject, version, schema } = found;
   const maxId = fetchesMaxId ? call.state.maxId(schema.context) : undefined;
@@ -39,6 +41,7 @@ export async function getById(call: Call): Promise<unknown> {
     version,
     ...contentJson(schema, await renderingOf(call, schema)),
     maxId,
+    subjects: includesSubjects ? [...usesOf(call, schema, false).keys()].sort() : undefined,
     ...statusJson(found),
   };
 }
@@ -47,14 +50,18 @@ export async function getTextById(call: Call): Promise<RawBody> {
   return new RawBody(await formatted(call, findId(call).schema));
 }
 
-/** One version for each subject. */
-function usesOfId(call: Call): readonly { subject: string; version: number }[] {
-  const deleted = call.flag('deleted');
+/** The highest version of each subject that has the schema. */
+function usesOf(call: Call, schema: StoredSchema, deleted: boolean): ReadonlyMap<string, number> {
   const versions = new Map<string, number>();
-  for (const { subject, version, isDeleted } of holdersOf(call, findId(call).schema)) {
+  for (const { subject, version, isDeleted } of holdersOf(call, schema)) {
     if ((deleted || !isDeleted) && call.access.sees('describe', subject))
       versions.set(subject, Math.max(version, versions.get(subject) ?? 0));
   }
+  return versions;
+}
+
+function usesOfId(call: Call): readonly { subject: string; version: number }[] {
+  const versions = usesOf(call, findId(call).schema, call.flag('deleted'));
   return call
     .page([...versions.keys()].sort())
     .map((subject) => ({ subject, version: versions.get(subject)! }));

@@ -10,7 +10,7 @@ const RENDERING = 'format&referenceFormat&findTags';
 const VERSIONS = '/subjects/:subject/versions';
 
 export const routes: readonly Route[] = [
-  route(`GET /schemas/ids/:id?subject&${RENDERING}&fetchMaxId`, 'local-first', ids.getById),
+  route(`GET /schemas/ids/:id?subject&${RENDERING}&fetchMaxId&includeSubjects`, 'local-first', ids.getById),
   route('GET /schemas/ids/:id/schema?subject&format', 'local-first', ids.getTextById),
   route(`GET /schemas/ids/:id/subjects?subject&deleted&${PAGE}`, 'current', ids.listSubjectsOfId),
   route(`GET /schemas/ids/:id/versions?subject&deleted&${PAGE}`, 'current', ids.listVersionsOfId),

@@ -60,7 +60,7 @@ function checkFieldNames(fields: JsonFields, known: readonly string[]): void {
 /** Merges; a field that is null or empty is removed. */
 export async function updateConfig(call: Call): Promise<unknown> {
   const subject = scopeOf(call, 'alter-config');
-  const sent = readBody(call);
+  const sent = await readBody(call);
   // GET spells the level differently, and clients send its response back.
   const hasOnlyLevel =
     Object.hasOwn(sent, 'compatibilityLevel') &&
@@ -103,7 +103,7 @@ function checkModeMutable(call: Call): void {
 
 export async function setMode(call: Call): Promise<unknown> {
   const subject = scopeOf(call, 'alter-config');
-  const fields = readBody(call);
+  const fields = await readBody(call);
   checkSubject(subject ?? '', 'setting');
   const text = readString(fields.mode, 'mode');
   const mode = text?.toUpperCase() as Mode;

@@ -135,7 +135,7 @@ export async function getByMetadata(call: Call): Promise<unknown> {
 
 export async function register(call: Call): Promise<unknown> {
   const subject = call.subject('register');
-  const fields = readBody(call);
+  const fields = await readBody(call);
   const input = readSchemaInput(fields);
   authorizeReferences(call, subject, input);
   const options = { normalize: call.flag('normalize') };
@@ -156,7 +156,7 @@ export async function register(call: Call): Promise<unknown> {
 export async function lookUp(call: Call): Promise<unknown> {
   const { registry } = call;
   const subject = call.subject('read');
-  const input = readSchemaInput(readBody(call));
+  const input = readSchemaInput(await readBody(call));
   authorizeReferences(call, subject, input);
   const deleted = call.flag('deleted');
   const work = registry.newWork();
@@ -184,7 +184,7 @@ const isInvalidSchema = (error: unknown): error is RegistryError =>
 
 export async function testCompatibility(call: Call): Promise<unknown> {
   const subject = call.subject('read');
-  const fields = readBody(call);
+  const fields = await readBody(call);
   let previous = versionsOf(call, subject, false);
   if (call.params.version !== undefined) {
     const version = versionParam(call);

@@ -17,14 +17,14 @@ const metadataOf = (artifact: artifacts.Artifact, found: SubjectVersion) => ({
 });
 
 /** The body is the schema, or an envelope with references. */
-function readContent(call: Call): artifacts.Content {
+async function readContent(call: Call): Promise<artifacts.Content> {
   const common = {
     type: headerOf(call.request, 'x-registry-artifacttype'),
     isCanonical: call.flag('canonical'),
   };
   if (!headerOf(call.request, 'content-type')?.includes('.extended+json'))
-    return { ...common, text: readText(call.request.body), references: [] };
-  const { content, references } = readBody(call);
+    return { ...common, text: await readText(call), references: [] };
+  const { content, references } = await readBody(call);
   return {
     ...common,
     text: requireString(content, 'content'),
@@ -40,7 +40,7 @@ async function createArtifact(call: Call): Promise<unknown> {
     ifExists: artifacts.readIfExists(call, values),
     version: headerOf(call.request, 'x-registry-version'),
   };
-  return metadataOf(artifact, await artifacts.create(call, artifact, readContent(call), creation));
+  return metadataOf(artifact, await artifacts.create(call, artifact, await readContent(call), creation));
 }
 
 function getMetadata(call: Call): unknown {
@@ -50,7 +50,7 @@ function getMetadata(call: Call): unknown {
 
 async function findByContent(call: Call): Promise<unknown> {
   const artifact = artifacts.artifactOf(call, 'read');
-  const found = await artifacts.findContent(call, artifact, readContent(call));
+  const found = await artifacts.findContent(call, artifact, await readContent(call));
   if (found !== null) return metadataOf(artifact, found);
   throw call.state.latest(artifact.subject) === null ? subjectNotFound(artifact.subject) : schemaNotFound();
 }

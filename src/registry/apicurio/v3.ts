@@ -26,7 +26,7 @@ function metadataOf(artifact: artifacts.Artifact, found: SubjectVersion) {
 }
 
 async function createArtifact(call: Call): Promise<unknown> {
-  const body = readBody(call);
+  const body = await readBody(call);
   const artifact = artifacts.artifactOf(
     call,
     'register',
@@ -77,7 +77,7 @@ function listVersions(call: Call): unknown {
 async function searchByContent(call: Call): Promise<unknown> {
   const artifact = artifacts.artifactOf(call, 'read', call.text('groupId'), call.text('artifactId'));
   const found = await artifacts.findContent(call, artifact, {
-    text: readText(call.request.body),
+    text: await readText(call),
     type: call.text('artifactType'),
     references: [],
     isCanonical: call.flag('canonical'),

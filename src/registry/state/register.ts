@@ -45,11 +45,7 @@ export const nextVersion = (state: RegistryView, subject: string): number =>
   (state.versions(subject).at(-1)?.version ?? 0) + 1;
 
 /** Several ids can have one content after an import or a takeover. */
-export const schemasWithContent = (
-  state: RegistryView,
-  context: string,
-  content: SchemaContent,
-): StoredSchema[] =>
+const schemasWithContent = (state: RegistryView, context: string, content: SchemaContent): StoredSchema[] =>
   state
     .schemasByGuid(guidOf(content))
     .filter((each) => each.context === context && isSameContent(each, content));

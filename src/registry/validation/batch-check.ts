@@ -1,7 +1,7 @@
 /** Checks the keys or the values of one batch, record by record, in steps that do not block the event loop. */
 import { RecordCursor } from '../../../protocol/batch';
 import type { PartValidation } from '../../config/schema-validation';
-import { Budget, INLINE_STEPS, payloadBudget } from '../../schema/budget';
+import { Budget, COLD_STEPS, INLINE_STEPS, payloadBudget } from '../../schema/budget';
 import { LimitError, PayloadError, SchemaError } from '../../schema/errors';
 import type { PayloadCodec } from '../../schema/format';
 import { FIRST_MESSAGE, readMessageIndexes } from '../../schema/framing';
@@ -237,7 +237,7 @@ export class BatchCheck {
   #checkPayload(accepted: Accepted, start: number, end: number): string | null | Wait {
     if (accepted.codec === null) return this.#defer(accepted, start, end);
     const allowed = payloadBudget(end - start);
-    const budget = allowed.steps <= INLINE_STEPS ? allowed : new Budget(INLINE_STEPS);
+    const budget = allowed.steps <= COLD_STEPS ? allowed : new Budget(COLD_STEPS);
     try {
       return accepted.codec.validate(this.#cursor.bytes, start, end, budget);
     } catch (error) {

@@ -11,7 +11,7 @@ import {
 import type { PartValidation, RecordPart } from '../../config/schema-validation';
 import type { Host } from '../../host/host';
 import type { CheckedBatch, SchemaChecker, SchemaRejection } from '../../partition/schema-check';
-import { INLINE_STEPS } from '../../schema/budget';
+import { COLD_STEPS } from '../../schema/budget';
 import type { Logger } from '../../telemetry/logger';
 import type { SchemaValidationCounts } from '../../telemetry/schema-validation';
 import type { Registry } from '../registry';
@@ -31,7 +31,7 @@ export interface ValidatorOptions {
 }
 
 /** With the one payload that may exceed it, a turn stays below 20 ms. */
-const TURN_STEPS = INLINE_STEPS / 2;
+const TURN_STEPS = COLD_STEPS;
 /** After the registry was out of reach: the pause between warnings, and before `count` waits for it again. */
 const UNAVAILABLE_PAUSE_MS = 30_000;
 

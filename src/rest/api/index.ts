@@ -3,6 +3,7 @@
 import type { Api, ApiRequest, ApiResponse } from '../../http/api';
 import { mediaTypeOf, negotiate } from '../../http/media-types';
 import { RouteTable, splitTarget } from '../../http/route-table';
+import { SchemaLoader } from '../../schema/formats/loader';
 import type { Caller } from '../../security/principal';
 import { ClientPool } from '../client-pool';
 import { Consumers } from '../consumer/consumers';
@@ -64,6 +65,7 @@ export function createRestApi(context: RestContext): RestApi {
   const services: RestServices = {
     pages,
     turns,
+    loader: new SchemaLoader(() => turns.next()),
     context,
     clients: new ClientPool(context),
     consumers: new Consumers(context, pages),

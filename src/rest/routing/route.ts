@@ -2,6 +2,7 @@
 import type { Cluster } from '../../client/cluster';
 import type { ApiRequest, ApiResponse } from '../../http/api';
 import type { PathParams, RoutePattern } from '../../http/route-table';
+import type { SchemaLoader } from '../../schema/formats/loader';
 import type { Caller } from '../../security/principal';
 import type { ClientPool } from '../client-pool';
 import type { Consumers } from '../consumer/consumers';
@@ -16,6 +17,7 @@ export interface RestServices {
   readonly consumers: Consumers;
   readonly pages: PageResources;
   readonly turns: Turns;
+  readonly loader: SchemaLoader;
   /** The reads and event streams without a group that are in progress. */
   readonly readers: Set<Cluster>;
 }

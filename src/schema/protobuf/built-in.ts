@@ -105,10 +105,19 @@ interface BuiltIn {
   readonly entries: ReadonlyMap<string, Entry>;
 }
 
+function once<T>(make: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= make());
+}
+
+const wellKnownFiles = once(() =>
+  WELL_KNOWN.map(({ proto }) => [proto.name, fromDescriptor(proto)] as const),
+);
+
 function link(): BuiltIn {
   const budget = new Budget(Infinity);
   const problems = new Problems(true);
-  const files = new Map(WELL_KNOWN.map(({ proto }) => [proto.name, fromDescriptor(proto)]));
+  const files = new Map(wellKnownFiles());
   for (const [name, text] of Object.entries(DECLARED)) {
     const packageName = name.split('/').slice(0, -1).join('.');
     files.set(
@@ -127,7 +136,10 @@ function link(): BuiltIn {
   return { files, entries };
 }
 
-const BUILT_IN = link();
+const builtIn = once(link);
 
-export const builtInFile = (path: string): ProtoFile | undefined => BUILT_IN.files.get(path);
-export const builtInEntry = (fullName: string): Entry | undefined => BUILT_IN.entries.get(fullName);
+/** The work of the first use, for a caller that wants to spread it. */
+export const BUILT_IN_STEPS: readonly (() => unknown)[] = [wellKnownFiles, builtIn];
+
+export const builtInFile = (path: string): ProtoFile | undefined => builtIn().files.get(path);
+export const builtInEntry = (fullName: string): Entry | undefined => builtIn().entries.get(fullName);

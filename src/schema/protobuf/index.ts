@@ -1,54 +1,18 @@
-/** Protobuf schemas: proto2 and proto3, as text or as a `FileDescriptorProto` in base64. */
-import { toBinary } from '@bufbuild/protobuf';
-import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
-import type { Budget } from '../budget';
-import type {
-  CompatibilityOptions,
-  Incompatibility,
-  ParsedSchema,
-  PayloadCodec,
-  PrintStyle,
-  SchemaFormat,
-} from '../format';
-import { Codecs } from './codec';
-import { checkCanRead } from './compatibility';
-import { encodeOptions } from './encode-options';
-import { type LinkedFile, link } from './linker';
-import { printFile } from './printer';
-import { toDescriptor } from './to-descriptor';
-import { validate } from './validation';
+/** The entry point of the Protobuf bundle. Evaluating all of it at once would hold the event loop for over 50 ms. */
+import type { SchemaFormat } from '../format';
 
-export class ProtobufSchema implements ParsedSchema {
-  readonly type = 'PROTOBUF';
-  #codecs: Codecs | null = null;
-
-  constructor(readonly linked: LinkedFile) {}
-
-  print(style: PrintStyle, budget: Budget): string {
-    const { linked } = this;
-    if (style !== 'serialized') return printFile(linked, style, budget);
-    const encoded = encodeOptions(linked, budget);
-    const descriptor = toDescriptor(linked.file, (options) => encoded.get(options), budget);
-    return Buffer.from(toBinary(FileDescriptorProtoSchema, descriptor)).toString('base64');
+/** Yields between steps of up to about 15 ms, and always the same number of times. */
+export function* loadProtobuf(): Generator<void, SchemaFormat> {
+  yield;
+  require('./library');
+  yield;
+  require('./from-descriptor');
+  yield;
+  const { BUILT_IN_STEPS } = require('./built-in') as typeof import('./built-in');
+  for (const step of BUILT_IN_STEPS) {
+    yield;
+    step();
   }
-
-  checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
-    return checkCanRead(this.linked.file, (writer as ProtobufSchema).linked.file, options);
-  }
-
-  codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec {
-    this.#codecs ??= new Codecs(this.linked.file, budget);
-    return this.#codecs.get(messageIndexes);
-  }
+  yield;
+  return (require('./schema') as typeof import('./schema')).protobufFormat;
 }
-
-export const protobufFormat = {
-  parse(source, { isNew, budget }): ProtobufSchema {
-    const linked = link(source, isNew, budget);
-    if (isNew) {
-      encodeOptions(linked, budget);
-      validate(linked, budget);
-    }
-    return new ProtobufSchema(linked);
-  },
-} satisfies SchemaFormat;

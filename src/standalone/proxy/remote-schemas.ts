@@ -13,8 +13,8 @@ import type { RestSchema, RestSchemas, RestSchemaVersion } from '../../rest/cont
 import { INLINE_STEPS } from '../../schema/budget';
 import { LimitError, SchemaError } from '../../schema/errors';
 import type { SchemaType } from '../../schema/format';
-import { loadFormat } from '../../schema/formats';
-import { LoadedSchema } from '../../schema/loaded-schema';
+import { SchemaLoader } from '../../schema/formats/loader';
+import type { LoadedSchema } from '../../schema/loaded-schema';
 
 /** In characters of keys and schemas, and steps of parsing. */
 const CACHE_WEIGHT_MAX = 8 * 1024 * 1024;
@@ -24,6 +24,7 @@ const ENTRY_WEIGHT = 1_000;
 export class RemoteSchemas implements RestSchemas {
   readonly #client: RegistryClient;
   readonly #schemas: RegistrySchemas;
+  readonly #loader = new SchemaLoader(() => new Promise((resolve) => setImmediate(resolve)));
   readonly #loaded = new BoundedCache<string, LoadedSchema>(CACHE_WEIGHT_MAX);
   readonly #loading = new Map<string, Promise<LoadedSchema>>();
   readonly #versions = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);
@@ -54,7 +55,7 @@ export class RemoteSchemas implements RestSchemas {
     const loading = fetch().then(async (content) => {
       const type = content.schemaType ?? 'AVRO';
       const source = await this.#schemas.sourceOf(content, subject);
-      const loaded = new LoadedSchema(type, source, await loadFormat(type));
+      const loaded = await this.#loader.load(type, source);
       this.#loaded.set(key, loaded, ENTRY_WEIGHT + source.text.length + loaded.steps);
       return loaded;
     });

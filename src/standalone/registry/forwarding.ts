@@ -49,6 +49,7 @@ export function withForwarding<Client>(local: Api<Client>, options: ForwardingOp
   }
   return {
     errorResponse: (error) => local.errorResponse(error),
+    findCached: (target, accept, client) => local.findCached?.(target, accept, client),
     handle(request, client) {
       const { method, target } = request;
       const isRead =

@@ -8,6 +8,7 @@ import { Registry } from '../../registry/registry';
 import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
 import type { RegistryLimits } from '../../registry/state/limits';
 import { COMPATIBILITY_LEVELS } from '../../registry/state/types';
+import { SchemaLoader } from '../../schema/formats/loader';
 import type { Logger } from '../../telemetry/logger';
 import { clusterFactoryOf } from '../common/kafka-connection';
 import { type Endpoint, Listeners, urlOf } from '../common/listeners';
@@ -71,6 +72,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     settings: registrySettings,
     runOnWorker: worker.run,
     runTask: tasks.run,
+    loader: new SchemaLoader(() => new Promise((resolve) => setImmediate(resolve))),
     nowMs: () => performance.now(),
   });
   const api = registryApi(registry, () => store.clusterId);

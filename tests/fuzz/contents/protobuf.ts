@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { BACKGROUND_STEPS, Budget, INLINE_STEPS } from '../../../src/schema/budget';
 import { LimitError, PayloadError, SchemaError } from '../../../src/schema/errors';
 import type { ParsedSchema } from '../../../src/schema/format';
-import { protobufFormat } from '../../../src/schema/protobuf/index';
+import { protobufFormat } from '../../../src/schema/protobuf/schema';
 import type { SeededRandom } from '../../sim/random';
 import { PROTO_REFERENCES } from '../../support/proto-files';
 import type { Outcome } from './target';

@@ -25,8 +25,8 @@ import {
 } from '@bufbuild/protobuf/wkt';
 import { BACKGROUND_STEPS, Budget } from '../../../src/schema/budget';
 import { SchemaError } from '../../../src/schema/errors';
-import { type ProtobufSchema, protobufFormat } from '../../../src/schema/protobuf/index';
 import { defaultJsonName } from '../../../src/schema/protobuf/model';
+import { type ProtobufSchema, protobufFormat } from '../../../src/schema/protobuf/schema';
 import { SeededRandom } from '../../sim/random';
 import { generateProtoFile, PROTO_REFERENCES } from '../../support/proto-files';
 import { installProtoc } from './install';

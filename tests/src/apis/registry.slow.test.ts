@@ -101,6 +101,13 @@ test('the registry creates its topic with the first write, and protects it', asy
   expect(created!.error?.message).toContain('exactly one partition');
 
   expect(await register(broker, 'a')).toMatchObject({ id: 1 });
+  const accented = '{"type":"int","note":"é€😀"}';
+  const { id } = await register(broker, 'accented', accented);
+  // The second response comes from the cache.
+  const lookUp = () => call(broker, `/schemas/ids/${id}`);
+  expect([await lookUp(), await lookUp()]).toMatchObject([{ schema: accented }, { schema: accented }]);
+  for (const query of ['', '?permanent=true']) await call(broker, `/subjects/accented${query}`, 'DELETE');
+  expect(await lookUp()).toMatchObject({ error_code: 40403 });
 
   await expect(produce(cluster, {}, {})).rejects.toThrow('clients cannot write to it');
   await expect(createPartitions(cluster, '_schemas', 2)).rejects.toThrow('exactly one partition');
@@ -116,7 +123,7 @@ test('the registry creates its topic with the first write, and protects it', asy
   expect(metrics.match(/^pyralog_registry_(up|schemas|writes_total|failed_writes_total) .*/gm)).toEqual([
     'pyralog_registry_up 1',
     'pyralog_registry_schemas 1',
-    'pyralog_registry_writes_total 1',
+    'pyralog_registry_writes_total 4',
     'pyralog_registry_failed_writes_total 1',
   ]);
 });
@@ -265,7 +272,8 @@ describe('the thread for costly schemas', () => {
     type: 'AVRO',
     source: { text: '"int"', references: [] },
     isNew: true,
-    styles: ['plain'],
+    style: 'plain',
+    digestStyles: [],
     check: null,
   } as const;
   const workerOf = (...options: ConstructorParameters<typeof SchemaWorker>): SchemaWorker => {
@@ -283,7 +291,7 @@ describe('the thread for costly schemas', () => {
     const { run } = workerOf(join(dist, 'schema-thread.js'), { jobsMax: 2 });
     const accepted = [run(job), run({ ...job, source: { text: '"long"', references: [] } })];
     await expect(run(job)).rejects.toThrow('The limit of 2 costly schemas');
-    expect(await Promise.all(accepted)).toMatchObject([{ printed: ['"int"'] }, { printed: ['"long"'] }]);
+    expect(await Promise.all(accepted)).toMatchObject([{ printed: '"int"' }, { printed: '"long"' }]);
   });
 
   test('ends a job at its timeout, and reports a thread that fails', async () => {

@@ -57,6 +57,7 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ],
     ['GET /schemas/ids/1?subject=b/c', has({ subject: 'b/c' })],
     ['GET /schemas/ids/1/subjects', ['a', 'b/c']],
+    ['GET /schemas/ids/1?includeSubjects=true', has({ subjects: ['a', 'b/c'] })],
     ['GET /schemas/ids/1/versions?limit=1', [{ subject: 'a', version: 1 }]],
     [`GET /schemas/guids/${STRING_GUID.toUpperCase()}`, { ...STORED_STRING, ...STATUS }],
     [`GET /schemas/guids/${STRING_GUID}/ids`, [{ context: '.', id: 1 }]],
@@ -421,6 +422,24 @@ describe("Confluent's API", () => {
     expect(registry.workerJobs).toBeGreaterThan(0);
     for (const subject of 'abc') await registry.call(`POST /subjects/${subject}/versions`, padded(140_000));
     expect(await registry.call('GET /schemas')).toHaveLength(3);
+  });
+
+  test.each([
+    ['UTF-8', Buffer.from('\ufeff{"alias":"é"}')],
+    ['UTF-16LE', Buffer.from('\ufeff{"alias":"é"}', 'utf16le')],
+    ['UTF-16BE', Buffer.from('\ufeff{"alias":"é"}', 'utf16le').swap16()],
+  ])('a body may be %s with a byte order mark', async (_encoding, body) => {
+    expect(await new TestRegistry().call('PUT /config/a', body)).toEqual({ alias: 'é' });
+  });
+
+  test.each([
+    ['{"alias":"b"}', { alias: 'b' }],
+    ['{"alias"', 'error 400'],
+    [`{"a":${'['.repeat(101)}${']'.repeat(101)}}`, 'error 413'],
+  ])('large body %# is decoded on the worker', async (json, expected) => {
+    const registry = new TestRegistry();
+    expect(await registry.call('PUT /config/a', json + ' '.repeat(200_000))).toEqual(expected);
+    expect(registry.workerJobs).toBe(1);
   });
 
   test('a schema that another registry printed differently keeps its id', async () => {

@@ -1,6 +1,6 @@
 import { Budget, INLINE_STEPS } from '../../../src/schema/budget';
 import { findMessage, messagesOf } from '../../../src/schema/message-names';
-import { protobufFormat } from '../../../src/schema/protobuf';
+import { protobufFormat } from '../../../src/schema/protobuf/schema';
 
 test('a message is found by its full name or an unambiguous end of it', () => {
   const text = 'syntax = "proto3"; package shop; message Item {} message Order { message Item {} }';

@@ -1,7 +1,9 @@
 import { Budget } from '../../../src/schema/budget';
 import { loadFormat } from '../../../src/schema/formats';
+import { SchemaLoader } from '../../../src/schema/formats/loader';
 import { LoadedSchema } from '../../../src/schema/loaded-schema';
 import { convertInline, decodeValue, runTask } from '../../../src/schema/record-tasks';
+import { costlySchema } from '../../support/costly-schema';
 
 const load = async (text: string): Promise<LoadedSchema> =>
   new LoadedSchema('AVRO', { text, references: [] }, await loadFormat('AVRO'));
@@ -21,6 +23,31 @@ test.each([
     decodeValue('string', codec, bytes, budget),
   );
   expect(json?.length).toBe(length);
+});
+
+test('a cold parser takes several turns for a large schema, with the same result as a warm one', async () => {
+  let turnCount = 0;
+  const loader = new SchemaLoader(async () => void turnCount++);
+  const loadRecord = async (fieldCount: number) => {
+    turnCount = 0;
+    const loaded = await loader.load('AVRO', { text: costlySchema('R', fieldCount), references: [] });
+    return { hasCodec: loaded.codec([]) !== null, turnCount };
+  };
+  await loader.format('AVRO');
+  const cold = await loadRecord(250);
+  expect(cold.turnCount).toBeGreaterThan(3);
+  expect(cold.hasCodec).toBe(true);
+  expect(await loadRecord(250)).toEqual({ hasCodec: true, turnCount: 1 });
+  expect((await loadRecord(1000)).hasCodec).toBe(false);
+});
+
+test('the Protobuf format loads in several turns, and only once', async () => {
+  let turnCount = 0;
+  const loader = new SchemaLoader(async () => void turnCount++);
+  const format = await loader.format('PROTOBUF');
+  const firstCount = turnCount;
+  expect(firstCount).toBeGreaterThan(4);
+  expect([await loader.format('PROTOBUF'), turnCount]).toEqual([format, firstCount]);
 });
 
 test('a validation task has a result for each payload', async () => {

@@ -26,6 +26,20 @@ test('a program runs from its code cache, until its source changes', () => {
   expect(existsSync(`${path}.code.new`)).toBe(false);
 });
 
+test('a bundle beside the program is loaded once, with or without a cache of its own', () => {
+  writeFileSync(path, "exports.load = () => require('./feature.js');");
+  writeFileSync(join(directory, 'feature.js'), 'exports.isFromNode = module.id !== undefined;');
+  type Program = { readonly load: () => unknown };
+  const program = loadToKeep(path);
+  program.keep();
+  expect((loadCached(path) as Program).load()).toEqual({ isFromNode: true });
+  (program.exports as Program).load();
+  program.keepBundles();
+  const { load } = loadCached(path) as Program;
+  expect(load()).toEqual({ isFromNode: false });
+  expect(load()).toBe(load());
+});
+
 test('errors name the lines of the file', () => {
   writeFileSync(path, '\n\nexports.fail = () => {\n  throw new Error("no");\n};\n');
   loadToKeep(path).keep();

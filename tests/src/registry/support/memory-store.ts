@@ -15,6 +15,7 @@ import { RegistryState } from '../../../../src/registry/state/state';
 import type { SchemasRecord } from '../../../../src/registry/state/types';
 import type { SchemaStore } from '../../../../src/registry/store';
 import { BACKGROUND_STEPS } from '../../../../src/schema/budget';
+import { SchemaLoader } from '../../../../src/schema/formats/loader';
 
 export const NOW_MS = 1_700_000_000_000;
 
@@ -98,6 +99,7 @@ export class TestRegistry {
         return structuredClone(await host.serve(structuredClone(request)));
       }),
       store: this.store,
+      loader: new SchemaLoader(async () => {}),
       nowMs: () => 0,
       settings: { ...DEFAULT_SETTINGS, ...settings },
       runOnWorker: (job) => {

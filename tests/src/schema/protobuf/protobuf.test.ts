@@ -2,7 +2,7 @@ import { BACKGROUND_STEPS, Budget, INLINE_STEPS, payloadBudget } from '../../../
 import { LimitError, PayloadError, SchemaError } from '../../../../src/schema/errors';
 import type { JsonStyle, PrintStyle } from '../../../../src/schema/format';
 import { parseJson } from '../../../../src/schema/json';
-import { protobufFormat } from '../../../../src/schema/protobuf/index';
+import { protobufFormat } from '../../../../src/schema/protobuf/schema';
 
 const budget = () => new Budget(BACKGROUND_STEPS);
 const proto3 = (body: string) => `syntax = "proto3"; ${body}`;
