@@ -1,7 +1,8 @@
 /**
  * `npm run chaos -- upgrade [--from COMMIT]`: for each earlier release in docs/releasing.md, replaces its three brokers
  * with this build one by one, rolls back, and upgrades again, while producers write and a group reads. Then it enables
- * the new features and moves a replica. The releases are built from the history of this repository.
+ * the new features, moves a replica, and starts a mirror, after which the earlier release must be rejected with the reason.
+ * The releases are built from the history of this repository.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,9 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import type { Cluster } from '../../src/client/cluster';
 import { describeLayout, reassign, upgradeFeatures } from '../../src/client/membership';
 import { createTopics } from '../../src/client/topics';
 import { METADATA_VERSION, servesMoves } from '../../src/metadata/features';
+import { defineMirror, listMirrors } from '../../src/mirror/admin/control';
 import { buildOf, MissingCommitError } from '../support/earlier-build';
 import { Fleet } from '../support/fleet';
 import { freePorts } from '../support/ports';
@@ -52,6 +55,11 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
   const writers = ledger.acknowledged.map((_, partition) =>
     write(load, partition, { acks: -1, batchRecords: 20, recordsPerS: 400 }),
   );
+  const definition = new Map([
+    ['bootstrap.servers', fleet.addresses],
+    ['topics', 'none-*'],
+  ]);
+  const startMirror = (via: Cluster): Promise<void> => defineMirror(via, 'old', definition);
   const waitForProgress = async (): Promise<void> => {
     const before = [...ledger.acknowledged];
     await until('the group to commit new records', () =>
@@ -74,6 +82,10 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
           persist(() => upgradeFeatures(newer)),
           /INVALID_UPDATE_VERSION/,
         );
+        await assert.rejects(
+          persist(() => startMirror(newer)),
+          /cluster upgrade|INVALID_REQUEST/,
+        );
         await newer.close();
       }
     }
@@ -88,6 +100,23 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
       (await describeLayout(cluster)).partitions.some(
         ({ index, name, replicas }) => name === 'stream' && index === 0 && replicas.join() === '3,1',
       ),
+    );
+  };
+  const refuseDowngrade = async (): Promise<void> => {
+    await persist(() => startMirror(cluster));
+    await until('every broker to have the mirror', async () => {
+      const brokers = fleet.nodeIds.map((nodeId) => clusterAt(fleet.address(nodeId)));
+      const lists = await Promise.all(
+        brokers.map((broker) => listMirrors(broker).finally(() => broker.close())),
+      );
+      return lists.every((names) => names.length === 1);
+    });
+    await fleet.stop([2]);
+    upgraded.delete(2);
+    await fleet.start([2]);
+    await until(
+      'the earlier release to report its rejection',
+      () => fleet.countOf('Broker 2 runs an older release', 2) > 0,
     );
   };
   const operate = async (): Promise<void> => {
@@ -106,7 +135,9 @@ async function upgradeUnderLoad(release: EarlierRelease, fleet: Fleet, upgraded:
     { lost, duplicated, reordered, violations: ledger.violations },
     { lost: 0, duplicated: 0, reordered: 0, violations: [] },
   );
-  await Promise.all([health.close(), cluster.close()]);
+  await health.close();
+  await refuseDowngrade();
+  await cluster.close();
 }
 
 async function testUpgrade(release: EarlierRelease): Promise<void> {

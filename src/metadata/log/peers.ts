@@ -1,4 +1,5 @@
 /** Messages about metadata between brokers: changes for the controller, progress of images, leaders. */
+import { ErrorCode } from '../../../protocol';
 import type { PeerIdentity, Peers } from '../../cluster/types';
 import type { BrokerRegistration } from '../controller/brokers';
 import type { PartitionName } from '../controller/changes';
@@ -10,7 +11,7 @@ import {
   SHARE_VERSION_LEVEL,
 } from '../features';
 import { decodeLeaders, encodeLeaders, type LeaderNotice, type LeaderTable } from '../leaders';
-import type { QuorumImage } from '../types';
+import type { QuorumImage, Result } from '../types';
 import type { BrokerMetadata, MetadataPeers, Transfer } from './metadata';
 import { ProgressWaits } from './progress-waits';
 
@@ -95,10 +96,15 @@ export class MetadataLink implements MetadataPeers {
       const decision = decode(body) as Decision;
       const { change, request, timeoutMs } = decision;
       if (!Number.isFinite(timeoutMs)) throw new TypeError('invalid timeout');
-      const addressed = change === 'register-broker' ? this.#addressed(from, decision) : request;
-      metadata().decideFor(change, addressed, timeoutMs, (response) =>
-        respond(encode({ response, endOffset: metadata().image.endOffset } satisfies Decided)),
-      );
+      const isRegistration = change === 'register-broker';
+      const addressed = isRegistration ? this.#addressed(from, decision) : request;
+      metadata().decideFor(change, addressed, timeoutMs, (response) => {
+        // An older release may be unable to read the log. It would wait for it, and never report the reason.
+        const isTooOld =
+          isRegistration &&
+          (response as { why: Result } | null)?.why.errorCode === ErrorCode.UNSUPPORTED_VERSION;
+        respond(encode({ response, endOffset: isTooOld ? 0 : metadata().image.endOffset } satisfies Decided));
+      });
     });
     peers.onRequest(HAS, (_from, body, response) => this.#onHas(decode(body) as Has, response));
     peers.onRequest(TRANSFER, (_from, body, respond) => {
