@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startBrokerProcess } from '../../tests/support/broker-process';
@@ -9,9 +9,9 @@ import type { Suite } from '../suite';
 import { debeziumMoveSuite } from './debezium-suite';
 import { compileJava, RealKafka, runJava, whilePyralogRuns } from './real-kafka';
 
-const CASE_WITHIN_MS = 600_000;
+export const CASE_WITHIN_MS = 600_000;
 
-const pyralog = (address: string, ...args: readonly string[]): Promise<string> =>
+export const pyralog = (address: string, ...args: readonly string[]): Promise<string> =>
   runOk(process.execPath, ['dist/pyralog.js', ...args, '-b', address, '--timeout', '60000'], {
     timeoutMs: CASE_WITHIN_MS,
   });
@@ -43,6 +43,17 @@ export const mirrorSuite: Suite = {
       await kafka.format();
       await kafka.whileRunning(async () => {
         expected = await printed(kafka.bootstrap, 'write', 'print');
+        await check('a clone that cannot be written names its partition, and leaves nothing', async () => {
+          const limited = ['-c', 'ulimit -f 0; exec "$@"', 'sh', process.execPath, 'dist/pyralog.js'];
+          await assert.rejects(
+            runOk('sh', [...limited, 'clone', 'txn', '--to', clone, '-b', kafka.bootstrap]),
+            /txn-0: EFBIG/,
+          );
+          assert.deepEqual(
+            readdirSync(folder).filter((name) => name.startsWith('clone')),
+            [],
+          );
+        });
         await pyralog(kafka.bootstrap, 'clone', '*', '--to', clone);
         await check(
           'a mirror has the gaps, transactions and group offsets of Kafka, and its group resumes at the next record',

@@ -94,6 +94,7 @@ export class RealKafka {
     folder: string,
     directory: string,
     settings: readonly string[] = [],
+    listeners: readonly string[] = [],
   ): Promise<RealKafka> {
     const [port, other] = (await freePorts(2)) as [number, number];
     const quorum = release.usesZooKeeper
@@ -103,7 +104,7 @@ export class RealKafka {
           'process.roles=broker,controller',
           'controller.listener.names=CONTROLLER',
           `controller.quorum.voters=1@127.0.0.1:${other}`,
-          `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${other}`,
+          `listeners=${[`PLAINTEXT://127.0.0.1:${port}`, `CONTROLLER://127.0.0.1:${other}`, ...listeners]}`,
           ...AUTHORIZER,
         ];
     const node = kafkaServer(release, join(folder, 'kafka'), port, [

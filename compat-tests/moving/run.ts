@@ -8,6 +8,8 @@ import { debeziumImportSuite } from './debezium-suite';
 import { importSuite } from './import-suite';
 import { liveImportSuite } from './live-import-suite';
 import { migratedImportSuite } from './migrated-import-suite';
+import { mirrorFailoverSuite } from './mirror-failover-suite';
+import { mirrorSecuritySuite } from './mirror-security-suite';
 import { debeziumMirrorSuite, mirrorSuite } from './mirror-suite';
 
 runSuites(
@@ -23,6 +25,8 @@ runSuites(
     debeziumImportSuite('debezium-import', { jars: 'java' }),
     debeziumImportSuite('debezium-import-zookeeper', { jars: 'kafka-3.9', usesZooKeeper: true }),
     mirrorSuite,
+    mirrorSecuritySuite,
+    mirrorFailoverSuite,
     debeziumMirrorSuite,
   ],
   process.argv.slice(2),
