@@ -1,7 +1,7 @@
 /**
  * Writes the V8 code cache of the broker's bundle: `write-code-cache BUNDLE DATA_DIR`, run by build.mjs. It starts a
  * broker first, so that the cache also holds the functions that are compiled during a start. The bundle of the
- * schema registry and the HTTP API gets a cache too.
+ * schema registry gets a cache too.
  */
 import v8 from 'node:v8';
 import type { StartArguments } from '../src/cli/start/arguments';
@@ -22,7 +22,7 @@ async function main(bundle: string, dataDir: string): Promise<void> {
   program.keep();
   // Afterwards, so that a start without the registry reads no more than it needs. That bundle loads with the flags set.
   v8.setFlagsFromString = setFlagsFromString;
-  await start({ ...options, dataDir: `${dataDir}-apis`, registryPort: 0, restPort: 0 });
+  await start({ ...options, dataDir: `${dataDir}-apis`, registryPort: 0 });
   program.keepBundles();
   process.exit();
 }

@@ -220,6 +220,7 @@ paths:
           description: Success
           content:
             application/json: { schema: { $ref: '#/components/schemas/Page' } }
+            application/vnd.kafka.binary.v2+json: { schema: { type: array, items: { type: object }, description: The records of a page. The media types of the other formats give the same. } }
             text/event-stream: { schema: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /consumers/{group}:

@@ -66,7 +66,10 @@ export async function schemasOf(context: Context): Promise<RestSchemas> {
 }
 
 export function codecOf({ id, parsed }: RestSchema, indexes: readonly number[]): PayloadCodec {
-  const codec: PayloadCodec | null = parsed.codec(indexes, new Budget(PAYLOAD_STEPS, 'preparing the schema'));
+  const codec: PayloadCodec | null = parsed.codecWithoutThread(
+    indexes,
+    new Budget(PAYLOAD_STEPS, 'preparing the schema'),
+  );
   if (codec === null) throw invalid(`schema ${id} is too large for the console`);
   return codec;
 }

@@ -63,6 +63,8 @@ export async function listenAtAll(
 }
 
 async function addressesOf(host: string): Promise<readonly string[]> {
+  // Saves loading the resolver.
+  if (/^\d+(?:\.\d+){3}$/.test(host)) return [host];
   const found = await promises.lookup(host, { all: true });
   return [...new Set(found.map(({ address }) => address))];
 }

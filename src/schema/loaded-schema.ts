@@ -15,12 +15,14 @@ export class LoadedSchema {
   /** Above the constructor's `stepsMax` if the schema needs the thread. */
   readonly triedSteps: number;
   #parsed: ParsedSchema | null = null;
+  /** Weak, because no cache counts its memory. */
+  #parsedOnDemand: WeakRef<ParsedSchema> | null | undefined;
 
   /** @throws SchemaError, LimitError */
   constructor(
     readonly type: SchemaType,
     readonly source: SchemaSource,
-    format: SchemaFormat,
+    private readonly format: SchemaFormat,
     stepsMax = PARSE_STEPS_MAX,
   ) {
     const budget = new Budget(stepsMax);
@@ -31,6 +33,22 @@ export class LoadedSchema {
       if (!isOverBudget(error)) throw error;
     }
     this.triedSteps = stepsMax - budget.remaining;
+  }
+
+  /** As `codec`, for a caller that has no thread and accepts a longer stall instead. null: that is not enough. */
+  codecWithoutThread(messageIndexes: readonly number[], budget: Budget): PayloadCodec | null {
+    const codec = this.codec(messageIndexes, budget);
+    if (codec !== null || this.#parsedOnDemand === null) return codec;
+    try {
+      const options = { isNew: false, budget: new Budget(2 * INLINE_STEPS) };
+      const parsed = this.#parsedOnDemand?.deref() ?? this.format.parse(this.source, options);
+      this.#parsedOnDemand = new WeakRef(parsed);
+      return parsed.codec(messageIndexes, budget);
+    } catch (error) {
+      if (!isOverBudget(error)) throw error;
+      this.#parsedOnDemand = null;
+      return null;
+    }
   }
 
   /** null: the schema needs the thread. @throws PayloadError, LimitError */

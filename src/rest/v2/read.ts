@@ -39,6 +39,8 @@ export const readRoutes: readonly RestRoute[] = [
 const cursorOf = (positions: Iterable<Pick<PartitionOffset, 'offset' | 'partition'>>): string =>
   Array.from(positions, ({ offset, partition }) => `${partition}:${offset}`).join();
 
+const formatAccepted = (accepted: string) => V2_FORMATS.find((format) => mediaTypeFor(format) === accepted);
+
 async function read(call: Call): Promise<ApiResponse> {
   const { accepted, context, query, request } = call;
   const { signal } = request;
@@ -53,6 +55,9 @@ async function read(call: Call): Promise<ApiResponse> {
   let positions = await startOf(call, cluster);
   if (accepted !== EVENT_STREAM) {
     const page = await next(positions, timeoutMs);
+    // Redpanda's HTTP Proxy has this route, and its clients accept a format's media type.
+    if (call.params.partition !== undefined && formatAccepted(accepted) !== undefined)
+      return responseOf(200, accepted, [jsonList(page.records)]);
     const body = jsonList(
       page.records,
       '{"records":',
@@ -86,8 +91,7 @@ function pageOptionsOf({
   request,
 }: Call): () => Omit<PageOptions, 'deadlineMs'> {
   const { isolation, readSizeBytesMax } = context.settings;
-  const ofAccept = V2_FORMATS.find((format) => mediaTypeFor(format) === accepted);
-  const value = query.choice('format', FORMATS) ?? ofAccept ?? 'binary';
+  const value = query.choice('format', FORMATS) ?? formatAccepted(accepted) ?? 'binary';
   const shape = {
     key: query.choice('key_format', FORMATS) ?? value,
     value,

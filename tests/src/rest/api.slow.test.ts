@@ -438,6 +438,11 @@ describe('reading without a group', () => {
     });
   });
 
+  test("a partition is read as a bare list by a client that accepts a format's media type, as in Redpanda", async () => {
+    const line = 'GET /topics/paged/partitions/1/records?offset=1&max_bytes=1024&timeout=30000';
+    expect(await rest.call(line, '', { accept: typeOf('json') })).toMatchObject([{ value: 3, offset: 1 }]);
+  });
+
   test('an event stream continues after Last-Event-ID', async () => {
     const headers = { accept: 'text/event-stream', 'last-event-id': '0:1' };
     const request = rest.open('GET /topics/paged/partitions/0/records?format=string', headers).end();

@@ -41,6 +41,17 @@ test('a cold parser takes several turns for a large schema, with the same result
   expect((await loadRecord(1000)).hasCodec).toBe(false);
 });
 
+test.each([
+  [1000, true],
+  [4000, false],
+])('without a thread, a schema of %d fields has a codec: %s', async (fieldCount, hasCodec) => {
+  const loaded = await load(costlySchema('R', fieldCount));
+  expect([loaded.codec([]), loaded.codecWithoutThread([], new Budget(1e6)) !== null]).toEqual([
+    null,
+    hasCodec,
+  ]);
+});
+
 test('the Protobuf format loads in several turns, and only once', async () => {
   let turnCount = 0;
   const loader = new SchemaLoader(async () => void turnCount++);
