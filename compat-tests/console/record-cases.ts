@@ -346,7 +346,7 @@ export const recordCases: readonly Case[] = [
       await tab.sees(tab.rows().first(), 'update public.orders id=7', '"new" → "paid"');
       await tab.rows().first().click();
       await tab.sees('.panel', 'state "new" "paid"', 'compared with the previous record');
-      await tab.page.getByRole('link', { name: 'History of this key' }).click();
+      await tab.page.getByRole('link', { name: 'Key history' }).click();
       await tab.sees('main', 'History of the key id=7', '2 found', '"new" → "paid"');
     },
   },

@@ -73,20 +73,10 @@ function childAt(bytes: Buffer, start: number, end: number, segment: string): nu
   return -1;
 }
 
-/** The path leads into an array without an index, so it may have several values. */
-export const SEVERAL = -2;
 /** Each level reads its elements twice. */
 const ARRAYS_MAX = 4;
 
 const isIndex = (segment: string): boolean => /^\d+$/.test(segment);
-
-/** Where the value at the path begins, in the JSON from `start` to `end`; -1 if there is none; or `SEVERAL`. */
-export function positionOf(bytes: Buffer, start: number, end: number, path: readonly string[]): number {
-  let at = skipSpace(bytes, start, end);
-  for (let depth = 0; depth < path.length && at >= 0; depth++)
-    at = bytes[at] === OPEN_ARRAY && !isIndex(path[depth]!) ? SEVERAL : childAt(bytes, at, end, path[depth]!);
-  return at;
-}
 
 /** The JSON at the path. In an array, `*` is each element, and a name is that member of each element. Skip empty texts. */
 export function* jsonAt(bytes: Buffer, path: readonly string[], start = 0, arrays = 0): Generator<string> {

@@ -1,7 +1,7 @@
 /** Drops most records that cannot match a query, before any object is made for them. */
 import type { RecordCursor } from '../../protocol/batch';
 import { binaryFormsOf, comparesNumbers, formsOf, holds, literalPattern, NUMBER } from './comparisons';
-import { positionOf, SEVERAL, shortNumberAt } from './json-path';
+import { shortNumberAt } from './json-path';
 import type { Term } from './query';
 import type { ScanOptions } from './scan';
 
@@ -13,47 +13,67 @@ function isAt(form: Buffer, bytes: Buffer, start: number): boolean {
   return true;
 }
 
-/** A test that allocates nothing, and is false only for a record that cannot match the term; null if there is none. */
-function quickTestOf(term: Term): ((cursor: RecordCursor) => boolean) | null {
-  const { field, isNegated, isQuoted, operator, path, pattern, text } = term;
-  if (isNegated || pattern !== null) return null;
-  if (field === 'key' && path.length === 0 && operator === ':' && text !== 'null') {
-    const forms = formsOf(text, isQuoted);
-    return ({ bytes, keyAt, keyLength }) => {
-      for (const form of forms) if (form.length === keyLength && isAt(form, bytes, keyAt)) return true;
-      return false;
-    };
-  }
-  if (field !== 'value' || path.length === 0 || !comparesNumbers(term)) return null;
-  const bound = Number(text);
-  return ({ bytes, valueAt, valueLength }) => {
-    const at = positionOf(bytes, valueAt, valueAt + valueLength, path);
-    if (at < 0) return at === SEVERAL;
-    const number = shortNumberAt(bytes, at, valueAt + valueLength);
-    return Number.isNaN(number) || holds(operator, number - bound);
+/** Allocates nothing. null unless the term wants one key. */
+function keyTestOf({ field, isNegated, isQuoted, operator, path, pattern, text }: Term) {
+  if (
+    field !== 'key' ||
+    path.length > 0 ||
+    operator !== ':' ||
+    isNegated ||
+    pattern !== null ||
+    text === 'null'
+  )
+    return null;
+  const forms = formsOf(text, isQuoted);
+  return ({ bytes, keyAt, keyLength }: RecordCursor): boolean => {
+    for (const form of forms) if (form.length === keyLength && isAt(form, bytes, keyAt)) return true;
+    return false;
   };
 }
 
-/** Looks for the longest text that a match must contain, in the whole batch at once, and then runs the quick tests. */
+/** The next position from `from` on that a matching record could contain, or the end. `text` is `records` as Latin-1. */
+type Finder = (text: string, records: Buffer, from: number) => number;
+
+function textFinder(literal: string): Finder {
+  const wanted = literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
+  return (text, _records, from) => {
+    wanted.lastIndex = from;
+    return wanted.exec(text)?.index ?? text.length;
+  };
+}
+
+/** Compares the number after each member with the last name of the path, at any depth: far faster than following the path. */
+function numberFinder(term: Term): Finder | null {
+  const { field, isNegated, operator, path } = term;
+  const name = path.at(-1) ?? '';
+  if (field === 'header' || isNegated || !comparesNumbers(term) || !isPlainName(name) || name.length > 64)
+    return null;
+  const member = new RegExp(`"${literalPattern(name).source}"[\\0- ]*:[\\0- ]*`, 'g');
+  const bound = Number(term.text);
+  return (text, records, from) => {
+    for (member.lastIndex = from; member.test(text); ) {
+      const number = shortNumberAt(records, member.lastIndex, records.length);
+      if (Number.isNaN(number) || holds(operator, number - bound)) return member.lastIndex;
+    }
+    return text.length;
+  };
+}
+
+/** Looks in the whole batch at once, for the longest text that a match must contain, or else for a number. */
 export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOptions['prefilter'] {
-  const quickTests = terms.flatMap((term) => quickTestOf(term) ?? []).slice(0, 2);
-  const [literal = ''] = terms
-    // The name of a field is usually in every record, so looking for it would only cost time.
-    .filter((term) => term.path.length === 0 || quickTestOf(term) === null)
+  const [keyTest] = terms.flatMap((term) => keyTestOf(term) ?? []);
+  const [byNumber] = terms.flatMap((term) => numberFinder(term) ?? []);
+  const [literal] = terms
+    .filter((term) => numberFinder(term) === null)
     .flatMap(requiredTexts)
     .sort((left, right) => right.length - left.length);
-  if (literal === '' && quickTests.length === 0) return undefined;
-  const wanted = literal === '' ? null : literalPattern(literal.slice(0, 64).replace(/[\ud800-\udbff]$/, ''));
+  const find = literal ? textFinder(literal) : byNumber;
+  if (find === undefined && keyTest === undefined) return undefined;
   return (records) => {
     if (records.length > PREFILTERED_SIZE_BYTES_MAX || (hasSchemas && records.includes('_schema_id')))
       return () => true;
-    const text = wanted === null ? '' : records.toString('latin1');
-    const find = (from: number): number => {
-      if (wanted === null) return from;
-      wanted.lastIndex = from;
-      return wanted.exec(text)?.index ?? text.length;
-    };
-    let hit = find(0);
+    const text = find === undefined ? '' : records.toString('latin1');
+    let hit = find?.(text, records, 0) ?? 0;
     if (hit === records.length && !hasSchemas) return null;
     return (start, end, cursor) => {
       const { keyAt, keyLength, valueAt, valueLength } = cursor;
@@ -62,13 +82,14 @@ export function prefilterOf(terms: readonly Term[], hasSchemas: boolean): ScanOp
         ((valueLength > 4 && records[valueAt] === 0) || (keyLength > 4 && records[keyAt] === 0))
       )
         return true;
-      if (hit < start) hit = find(start);
-      if (hit >= end) return false;
-      for (const test of quickTests) if (!test(cursor)) return false;
-      return true;
+      if (find !== undefined && hit < start) hit = find(text, records, start);
+      return hit < end && (keyTest?.(cursor) ?? true);
     };
   };
 }
+
+/** An index has no text, and JSON has several ways to write the other characters. */
+const isPlainName = (segment: string): boolean => !/^(?:\d*|\*)$|[\\"\ufffd]/.test(segment);
 
 /** Texts that a record must contain to match the term. */
 function requiredTexts({ field, isNegated, isQuoted, operator, path, pattern, text }: Term): string[] {
@@ -78,6 +99,6 @@ function requiredTexts({ field, isNegated, isQuoted, operator, path, pattern, te
   const hasOtherForms = isInJson ? NUMBER.test(text) : operator === ':' && binaryFormsOf(text).length > 0;
   const isLiteral = isQuoted || (text !== 'null' && !hasOtherForms);
   const own = pattern === null && (operator === '~' || (operator === ':' && isLiteral)) ? [text] : [];
-  const texts = own.length > 0 ? own : path.filter((segment) => !/^(?:\d+|\*)$/.test(segment));
+  const texts = own.length > 0 ? own : path.filter(isPlainName);
   return texts.filter((one) => !/[\\"\ufffd]/.test(one));
 }

@@ -126,12 +126,12 @@ async function* scanBatch(
     let testedBytes = 0;
     const cursor = new RecordCursor();
     cursor.openPlain(bytes, 0, plain, Number.POSITIVE_INFINITY);
-    for (let checkedAt = 0; cursor.next() && cursor.offset < range.endOffset; ) {
-      if (cursor.startAt - checkedAt >= WALKED_BYTES_PER_CLOCK_CHECK) {
-        checkedAt = cursor.startAt;
+    const walk = { cursor, range, isCandidate, checkedAt: 0 };
+    for (let step = nextCandidate(walk); step !== 'end'; step = nextCandidate(walk)) {
+      if (step === 'check') {
         if (context.isSliceOver()) await context.pause();
+        continue;
       }
-      if (cursor.offset < range.startOffset || !isCandidate(cursor.startAt, cursor.endAt, cursor)) continue;
       const record = new StoredRecord(range, kind, bytes, cursor);
       const isHeld = mayMatch?.(record) ?? true;
       testedBytes += cursor.endAt - cursor.startAt;
@@ -154,6 +154,27 @@ async function* scanBatch(
   if (isBackward) range.endOffset = Math.max(range.startOffset, Math.min(range.endOffset, baseOffset));
   else range.startOffset = Math.min(range.endOffset, Math.max(range.startOffset, nextOffset));
   if (context.isSliceOver()) await context.pause();
+}
+
+interface Walk {
+  readonly cursor: RecordCursor;
+  readonly range: Range;
+  readonly isCandidate: (start: number, end: number, cursor: RecordCursor) => boolean;
+  /** The position at the last `check`. */
+  checkedAt: number;
+}
+
+/** Apart from `scanBatch`, because V8 optimizes a loop far better outside a generator. `check`: look at the clock. */
+function nextCandidate(walk: Walk): 'found' | 'check' | 'end' {
+  const { cursor, isCandidate } = walk;
+  const { endOffset, startOffset } = walk.range;
+  const checkAt = walk.checkedAt + WALKED_BYTES_PER_CLOCK_CHECK;
+  while (cursor.endAt < checkAt) {
+    if (!cursor.next() || cursor.offset >= endOffset) return 'end';
+    if (cursor.offset >= startOffset && isCandidate(cursor.startAt, cursor.endAt, cursor)) return 'found';
+  }
+  walk.checkedAt = cursor.endAt;
+  return 'check';
 }
 
 /** A large batch is decompressed on another thread. */

@@ -1,5 +1,6 @@
 /** Searches topics, and lists the records of one key. */
 
+import { baseOffsetOf, recordCountOf } from '../../protocol/batch';
 import { partitionOf } from '../client/partitioner';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
@@ -260,7 +261,11 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
         const match = filter.matches(record);
         if (match === true || (match !== false && (await match))) {
           rows.push(await search.row(record));
-          if (--left === leftAfterTurn) break;
+          if (--left > leftAfterTurn) continue;
+          // The next turn counts the rest of this batch again.
+          const rest = record.offset - Math.max(baseOffsetOf(record.batch, 0), range.startOffset);
+          meter.records -= Math.min(rest, recordCountOf(record.batch, 0));
+          break;
         }
       }
     } catch (error) {

@@ -57,31 +57,40 @@ const connect = ({ address }: BrokerProcess): Cluster =>
 
 const MODES = ['off', 'auto'] as const;
 
-/** The two modes take turns, so that a change in the machine's speed affects both. */
+const orderOf = (round: number): number[] => (round % 2 === 0 ? [0, 1] : [1, 0]);
+
+/** The two modes take turns of 100 ms, so that a change in the machine's speed affects both. */
 async function atRest(): Promise<void> {
-  const samples = MODES.map(() => ({ times: [] as number[], sizes: [] as number[], rates: [] as number[] }));
+  const samples = MODES.map(() => ({ times: [] as number[], sizes: [] as number[] }));
+  const ratios: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    for (const at of round % 2 === 0 ? [0, 1] : [1, 0]) {
-      const { rates, sizes, times } = samples[at]!;
+    const brokers: BrokerProcess[] = [];
+    for (const at of orderOf(round)) {
       const broker = await start(`${at}-${round}`, '--override', `console.mode=${MODES[at]}`);
       await broker.adminPort();
-      times.push(Number((await broker.waitForLog(/"startMs":(\d+)/))[1]));
-      sizes.push(residentMb(broker));
-      const cluster = connect(broker);
-      await createTopic(cluster, { name: 'probe', partitions: 1, replicationFactor: 1, configs: [] }, false);
-      await produceRate(cluster, 700);
-      rates.push(await produceRate(cluster, 1_000));
-      cluster.destroy();
-      await broker.stop();
-      rmSync(join(directory, `${at}-${round}`), { recursive: true });
+      samples[at]!.times.push(Number((await broker.waitForLog(/"startMs":(\d+)/))[1]));
+      samples[at]!.sizes.push(residentMb(broker));
+      brokers[at] = broker;
     }
+    const clusters = brokers.map(connect);
+    for (const at of orderOf(round)) {
+      await createTopic(clusters[at]!, { name: 'probe', partitions: 1, replicationFactor: 1, configs: [] }, false);
+      await produceRate(clusters[at]!, 700);
+    }
+    for (let turn = 0; turn < 20; turn++) {
+      const rates: number[] = [];
+      for (const at of orderOf(turn)) rates[at] = await produceRate(clusters[at]!, 100);
+      ratios.push(rates[1]! / rates[0]!);
+    }
+    for (const cluster of clusters) cluster.destroy();
+    await Promise.all(brokers.map((broker) => broker.kill()));
+    for (const at of MODES.keys()) rmSync(join(directory, `${at}-${round}`), { recursive: true });
   }
-  for (const [at, { rates, sizes, times }] of samples.entries()) {
+  for (const [at, { sizes, times }] of samples.entries()) {
     show(`start, console.mode=${MODES[at]}`, median(times), 'ms');
     show(`memory, console.mode=${MODES[at]}`, median(sizes), 'MB');
-    show(`produce requests, console.mode=${MODES[at]}`, median(rates), '/s');
   }
-  show('produce, auto against off', median(samples[1]!.rates) / median(samples[0]!.rates), '×', '≥ 0.98');
+  show(`produce, auto against off, median of ${ratios.length} turns`, median(ratios), '×', '≥ 0.98');
 }
 
 /** Of small requests, in which a cost per request shows most. */
@@ -93,7 +102,7 @@ async function produceRate(cluster: Cluster, durationMs: number): Promise<number
     for (; performance.now() < endMs; count++) await send(cluster, 'probe', 0, batch);
   };
   await Promise.all(Array.from({ length: 64 }, loop));
-  return (1000 * count) / durationMs;
+  return (1000 * count) / (durationMs + performance.now() - endMs);
 }
 
 const batchOf = (count: number): Buffer =>
@@ -176,6 +185,8 @@ async function largeTopic(broker: BrokerProcess, cluster: Cluster): Promise<void
   }
   await withTab(broker, async (tab) => {
     await tab.visit('topics');
+    // Chromium is still starting its other processes.
+    await pause(2_000);
     const times: number[] = [];
     for (let round = 0; round < ROUNDS; round++) {
       await untilRows(tab, 'topics', 'Topics');

@@ -78,14 +78,14 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
         )}
         {!isMarker(record) && key !== null && (
           <a class="button" href={link(['topics', topic, 'history'], { of: addressOf(record) })}>
-            History of this key
+            Key history
           </a>
         )}
         <a
           class="button"
           href={link(['topics', topic], { partition, at: offset, record: addressOf(record) })}
         >
-          Show its neighbours
+          Neighbours
         </a>
       </div>
       {change && <ChangeView change={change} />}

@@ -25,7 +25,13 @@ const COLUMNS: readonly Column<Client>[] = [
       </>
     ),
   },
-  { title: 'Library', width: 170, sortBy: (row) => row.software ?? '', cell: (row) => row.software ?? NONE },
+  {
+    title: 'Library',
+    width: 170,
+    isOptional: true,
+    sortBy: (row) => row.software ?? '',
+    cell: (row) => row.software ?? NONE,
+  },
   {
     title: 'Principal',
     width: 150,

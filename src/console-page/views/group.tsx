@@ -68,7 +68,7 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     { title: 'End', width: offsetWidth, isNumber: true, cell: (row) => row.endOffset ?? NONE },
     {
       title: 'Lag',
-      width: 136,
+      width: 96 + 8 * Math.max(4, integer(largest).length),
       isNumber: true,
       cell: ({ lag }) => (
         <>

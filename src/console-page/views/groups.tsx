@@ -19,7 +19,7 @@ export function GroupState({ state }: { state: string }) {
 const COLUMNS: readonly Column<GroupSummary>[] = [
   { title: 'Group', sortBy: (row) => row.group, cell: (row) => <b>{row.group || '""'}</b> },
   { title: 'State', width: 168, sortBy: (row) => row.state, cell: (row) => <GroupState state={row.state} /> },
-  { title: 'Type', width: 100, sortBy: (row) => row.type, cell: (row) => row.type },
+  { title: 'Type', width: 100, isOptional: true, sortBy: (row) => row.type, cell: (row) => row.type },
   { title: 'Topics', isOptional: true, cell: (row) => row.topics.slice(0, 20).join(', ') },
   numberColumn('Members', 96, (row) => row.members),
   numberColumn('Lag', 120, (row) => row.lag, {

@@ -47,6 +47,7 @@ const BROKER_COLUMNS: readonly Column<BrokerSummary>[] = [
     title: 'Replicas',
     hint: 'Including those of internal topics',
     width: 80,
+    isOptional: true,
     isNumber: true,
     cell: (row) => integer(row.replicas),
   },

@@ -113,6 +113,7 @@ describe('a broker without security', () => {
     const lines = await api.stream('search', { query: 'pad', topics: ['numbers'], limit: 6 });
     const first = lines.flatMap(({ records }) => records.map(({ key }) => Number(key!.text)));
     expect(first.sort()).toEqual(numbers.slice(-6));
+    expect(lines.at(-1)!.progress.scannedRecords).toBe(6);
   });
 
   test('the live view sends what follows its cursor, and a download can be uploaded again', async () => {

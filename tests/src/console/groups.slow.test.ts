@@ -60,6 +60,17 @@ test('the list and the page agree on the lag in records and time, also after rec
   expect(await listed('slow')).toBeUndefined();
 });
 
+test('a client is listed with its library and the address that it was told', async () => {
+  await cluster.describe([]);
+  expect((await api.call('clients', {})).clients).toMatchObject([
+    {
+      clientId: 'app',
+      software: expect.stringMatching(/^pyralog\S* \d/),
+      advertised: [broker.bootstrapServers],
+    },
+  ]);
+});
+
 test('a list with more positions than one request may read is completed by the next', async () => {
   const offsets = Array.from({ length: 210 }, (_, at) => at);
   await createTopic(
