@@ -74,7 +74,11 @@ async function atRest(): Promise<void> {
     }
     const clusters = brokers.map(connect);
     for (const at of orderOf(round)) {
-      await createTopic(clusters[at]!, { name: 'probe', partitions: 1, replicationFactor: 1, configs: [] }, false);
+      await createTopic(
+        clusters[at]!,
+        { name: 'probe', partitions: 1, replicationFactor: 1, configs: [] },
+        false,
+      );
       await produceRate(clusters[at]!, 700);
     }
     for (let turn = 0; turn < 20; turn++) {
