@@ -1,6 +1,6 @@
 /**
- * Avro records of 200 bytes per second of CPU time, and the CPU time until hostile input has used up the budget for
- * work on the event loop, which should stay below 20 ms.
+ * Avro records of 200 bytes per second of CPU time, and the CPU time until hostile input has used up `INLINE_STEPS`,
+ * which calibrates the steps.
  */
 import { avroFormat } from '../../src/schema/avro';
 import { Writer } from '../../src/schema/avro/writer';
