@@ -63,6 +63,7 @@ step all differential-new 1800 suites 'npm run -s differential -- --only walks -
 step all releases 900 one 'npm run -s compat -- releases'
 step all fuzz-import 3600 one 'npm run -s fuzz -- import --count 2000'
 step all bench-import 600 one 'npm run -s bench -- import'
+step all bench-mirror 900 one 'npm run -s bench -- mirror'
 step all moving 3600 suites 'npm run -s compat -- moving'
 step all s3 900 one 'npm run -s compat -- s3'
 step all protoc 900 one 'npm run -s compat -- protoc --seed $SEED'

@@ -67,7 +67,7 @@ const COMMANDS = {
     mirror: {
       file: 'tests/bench/mirror.ts',
       build: true,
-      options: '--records N --source NAME',
+      options: '--records N --partitions N',
       about: 'throughput of a mirror against MirrorMaker 2, and its lag',
     },
     floor: { file: 'tests/bench/floor/server.ts', about: 'starts the minimal broker that --floor measures' },

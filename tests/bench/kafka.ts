@@ -15,7 +15,7 @@ import { freePort, freePorts } from '../support/ports';
 import { type Brokers, folder } from './brokers';
 
 /** The heap of `kafka-server-start.sh` and the performance flags of `kafka-run-class.sh`. */
-const JVM_FLAGS = [
+export const JVM_FLAGS = [
   '-Xms1g',
   '-Xmx1g',
   '-server',
