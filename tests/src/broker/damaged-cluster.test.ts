@@ -6,7 +6,9 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '../../../protocol';
+import { buildBatch } from '../../../protocol/batch';
 import { METADATA_TOPIC_ID } from '../../../src/metadata/topic-names';
+import type { MachinePartition } from '../../../src/partition/types';
 import { ClusterWorld } from '../../support/cluster-world';
 
 async function create(cluster: ClusterWorld, via: number, name: string): Promise<string> {
@@ -49,4 +51,22 @@ test('a broker with a damaged metadata log gets it from the others and starts', 
   expect(await create(cluster, 3, 'e')).toBe('NONE');
   await cluster.pass(1_000);
   expect(await topicsKnownTo(cluster, 3)).toBe('a b c d e');
+});
+
+test('a starting broker logs why it cannot read the metadata log', async () => {
+  const cluster = new ClusterWorld();
+  await cluster.start();
+  await cluster.pass(1_000);
+  const metadataLog = (): MachinePartition | undefined =>
+    cluster.running
+      .map(({ broker }) => broker!.services.partitions.get(METADATA_TOPIC_ID, 0) as MachinePartition)
+      .find(({ isReady }) => isReady);
+  await cluster.untilTrue(() => metadataLog() !== undefined);
+  metadataLog()!.propose(buildBatch({ records: [{ timestamp: 0, key: null, value: null }] }), () => {});
+  await cluster.pass(100);
+  for (const nodeId of [1, 2, 3]) cluster.crash(nodeId);
+  cluster.node(3).lines.length = 0;
+  for (const nodeId of [1, 2, 3]) cluster.launch(nodeId).catch(() => {});
+  await cluster.pass(2_000);
+  expect(cluster.node(3).lines).toContainEqual(expect.stringMatching(/^error .*a record without a value/));
 });
