@@ -29,6 +29,8 @@ export interface ClusterNode {
 
 const BROKER_IDS: readonly number[] = [1, 2, 3];
 const CONTROLLER_ID = 4;
+/** By default a broker that is killed forgets the deletions of records of its last minute. */
+const FREQUENT_CHECKPOINTS = 'log.flush.start.offset.checkpoint.interval.ms=200';
 
 export class RealCluster {
   /** The brokers come first. */
@@ -79,7 +81,7 @@ export class RealCluster {
       ];
       const port = nodeId === CONTROLLER_ID ? controllerPort(nodeId) : clientPort(nodeId);
       const own = usesZooKeeper ? zooKeeperSettings(nodeId) : kraftSettings(nodeId);
-      const kafka = kafkaServer(layout, home, port, settings(own, directories));
+      const kafka = kafkaServer(layout, home, port, settings([...own, FREQUENT_CHECKPOINTS], directories));
       const file = join(home, 'pyralog.properties');
       writeFileSync(file, settings(kraftSettings(nodeId), directories.slice(0, 1)).join('\n'));
       const pyralog = new PeerNode('Pyralog', [process.execPath, 'dist/pyralog.js', 'start'], file, port);

@@ -205,7 +205,7 @@ export class KraftMetadata {
         return;
       }
       case 'ProducerIdsRecord':
-        this.nextProducerId = record.value.nextProducerId;
+        this.nextProducerId = Number(record.value.nextProducerId);
         return;
       case 'FeatureLevelRecord':
         return;

@@ -51,7 +51,8 @@ export class TransactionOutcomes {
 
   #end(transaction: Transaction): Transaction {
     const { nextProducerId, producerEpoch, producerId, state } = transaction;
-    this.producerIdMax = Math.max(this.producerIdMax, producerId, nextProducerId);
+    // An id above 2^53 is a bigint. The import refuses it.
+    this.producerIdMax = Math.max(this.producerIdMax, Number(producerId), Number(nextProducerId));
     // The new epoch fences a producer that is still running, so that it cannot commit the rest.
     const decided =
       state === 'Ongoing'

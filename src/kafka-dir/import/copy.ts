@@ -169,14 +169,16 @@ export class ImportCopy {
         return [];
       }
       this.groups.add(group);
-      if (committed.offset > endOffset) {
+      // A client may commit any int64, which is a bigint above 2^53.
+      const isBeyondEnd = committed.offset > endOffset;
+      if (isBeyondEnd) {
         warn(
           `Group ${group} had committed offset ${committed.offset} of ${partitionName(topic, partition)}, which ends at ${endOffset}. It continues from there`,
         );
       }
       return offsetRecord(group, topic, partition, {
         ...committed,
-        offset: Math.min(committed.offset, endOffset),
+        offset: isBeyondEnd ? endOffset : committed.offset,
       });
     });
     await this.#writeState(task, [...others, ...records], 0);

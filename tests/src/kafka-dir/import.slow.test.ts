@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
-import { ProduceRequest, ProduceResponse } from '../../../protocol';
+import { encodeMetadataRecord, ProduceRequest, ProduceResponse } from '../../../protocol';
 import { buildBatch, recordsOf } from '../../../protocol/batch';
 import { describeAcls } from '../../../src/client/acls';
 import { Cluster, parseBootstrap } from '../../../src/client/cluster';
@@ -119,7 +119,7 @@ const SAMPLE = {
   empty: '40..40:  / ',
   // Committed, aborted, open, decided, hanging, and no transaction.
   txn: '0..11: 0 1 4 5 6 7 / 0 5 7',
-  g: ['compacted 30', 'plain 11', 'txn 5'],
+  g: ['compacted 30', 'empty 40', 'plain 11', 'txn 5'],
 };
 
 const filesIn = (directory: string): string[] =>
@@ -228,6 +228,10 @@ test.each<[string, Files]>([
   [
     'tiered storage is not supported',
     sampleBroker(topicRecords('tiered', { 'remote.storage.enable': 'true' })),
+  ],
+  [
+    'is above the limit',
+    sampleBroker([encodeMetadataRecord('ProducerIdsRecord', { brokerId: 1, nextProducerId: 2n ** 60n })]),
   ],
   ['record type 99 is unknown', sampleBroker([Buffer.from([1, 99, 0, 0])])],
   ['has no records in __cluster_metadata-0', without(sampleBroker(), '__cluster_metadata-0')],

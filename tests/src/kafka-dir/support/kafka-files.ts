@@ -132,7 +132,7 @@ export function snapshot(
   return { [`__cluster_metadata-0/${name}`]: Buffer.concat(batches) };
 }
 
-export const committed = (group: string, topic: string, offset: number, partition = 0) =>
+export const committed = (group: string, topic: string, offset: number | bigint, partition = 0) =>
   encodeGroupRecord(
     'OffsetCommit',
     { group, topic, partition },
@@ -238,6 +238,7 @@ export const sampleBroker = (moreRecords: readonly Buffer[] = []): Files => ({
       ]),
       recordBatch(3, [committed('g', 'plain', 12)], inTransaction(3)),
       recordBatch(4, [committed('g', 'txn', 5)], inTransaction(4)),
+      recordBatch(5, [committed('g', 'empty', 2n ** 63n - 1n)]),
     ],
   }),
 });
