@@ -1,7 +1,6 @@
 /** Deletion of topics, by name or by id (KIP-516). */
 
 import { ErrorCode, zeroUuid } from '../../../protocol';
-import { MIRROR_NAME } from '../../config/mirror-config';
 import type { MutationOrigin } from '../../quotas/client-quotas';
 import type { MetadataRecord } from '../records';
 import { isProtectedSchemasTopic, schemasTopicMessage } from '../schemas-topic';
@@ -82,8 +81,8 @@ function checkDeletion(state: ControllerState, doomed: DoomedTopic): DeletedTopi
       ? failed(doomed, ErrorCode.UNKNOWN_TOPIC_ID, `No topic has the id ${topicId}.`)
       : failed(doomed, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No topic is named '${name}'.`);
   }
-  // A mirror copies its topic again, which is the only repair of a stopped copy.
-  if (isProtectedSchemasTopic(topic.name, state.image) && !topic.configs.has(MIRROR_NAME))
+  // Also while it is mirrored: the registry could create it again before the mirror does, and reissue its ids.
+  if (isProtectedSchemasTopic(topic.name, state.image))
     return failed(doomed, ErrorCode.POLICY_VIOLATION, schemasTopicMessage('it cannot be deleted'));
   return { name: topic.name, topicId: topic.id, errorCode: ErrorCode.NONE, errorMessage: null };
 }

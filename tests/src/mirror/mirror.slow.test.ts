@@ -214,7 +214,7 @@ describe('mirror', () => {
       error_code: 42205,
       message: expect.stringContaining('read-only while mirror old copies _schemas'),
     });
-    expect((await deleteTopics(here.client, ['_schemas']))[0]!.error).toBeNull();
+    expect((await deleteTopics(here.client, ['_schemas']))[0]!.error?.message).toContain('cannot be deleted');
     await register(source, 'second', 'float');
     await serves('first', 'second');
     expect(await here.run('mirror promote old --quiet-ms 0')).toContain('is promoted');
