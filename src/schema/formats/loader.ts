@@ -2,7 +2,7 @@
 import { COLD_STEPS } from '../budget';
 import type { SchemaFormat, SchemaSource, SchemaType } from '../format';
 import { LoadedSchema, PARSE_STEPS_MAX } from '../loaded-schema';
-import { isSchemaType, loadFormat, type NextTurn } from './index';
+import { loadFormat, type NextTurn } from './index';
 
 /** An attempt to parse may take this share of the steps of all earlier ones, on top of `COLD_STEPS`. */
 const WARM_SHARE = 1 / 6;
@@ -16,8 +16,12 @@ export class SchemaLoader {
 
   /** @throws SchemaError */
   format(type: SchemaType): Promise<SchemaFormat> {
-    const loading = this.#formats.get(type) ?? loadFormat(type, this.nextTurn);
-    if (isSchemaType(type)) this.#formats.set(type, loading);
+    const known = this.#formats.get(type);
+    if (known !== undefined) return known;
+    const loading = loadFormat(type, this.nextTurn);
+    this.#formats.set(type, loading);
+    // The type may be unknown, or its bundle unreadable for a moment.
+    loading.catch(() => this.#formats.delete(type));
     return loading;
   }
 

@@ -61,6 +61,15 @@ test('the Protobuf format loads in several turns, and only once', async () => {
   expect([await loader.format('PROTOBUF'), turnCount]).toEqual([format, firstCount]);
 });
 
+test('a format that failed to load is loaded again', async () => {
+  let turnCount = 0;
+  const loader = new SchemaLoader(async () => {
+    if (turnCount++ === 0) throw new Error('EMFILE');
+  });
+  await expect(loader.format('AVRO')).rejects.toThrow('EMFILE');
+  await expect(loader.load('AVRO', { text: '"int"', references: [] })).resolves.toBeDefined();
+});
+
 test('a validation task has a result for each payload', async () => {
   const codec = (await load('"int"')).codec([0], new Budget(1000));
   const task = { kind: 'validate', indexes: [0], bytes: Uint8Array.of(2, 0x80, 4), ends: [1, 2, 3] } as const;
