@@ -220,6 +220,9 @@ async function inNewDirectory(directory: string, mode: number, work: () => Promi
   }
 }
 
+/** A client can put any id into a batch. No broker issues ids this high, and Kafka's next one must not overflow. */
+const ISSUED_PRODUCER_ID_MAX = 2 ** 52;
+
 class ExportCopy {
   readonly totalSizeBytes: number;
   /** -1 if no batch has a producer. */
@@ -298,7 +301,9 @@ class ExportCopy {
         if (startsSegment) segmentCount++;
         for (const at of batchPositions(batches)) {
           if (segmentCount === 1) timestamp = Math.max(timestamp, maxTimestampOf(batches, at));
-          this.producerIdMax = Math.max(this.producerIdMax, producerIdOf(batches, at));
+          const producerId = producerIdOf(batches, at);
+          if (producerId < ISSUED_PRODUCER_ID_MAX)
+            this.producerIdMax = Math.max(this.producerIdMax, producerId);
           const info = infoOf(batches, at);
           if (info?.isTransactional !== true) continue;
           producers.append(++count, info);

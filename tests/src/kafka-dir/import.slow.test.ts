@@ -370,21 +370,23 @@ test('both directions warn of records that the default retention would delete', 
 test('Kafka hands out no producer id that an exported batch has', async () => {
   const [directory, to] = [join(work, 'foreign-ids'), join(work, 'foreign-ids-exported')];
   await onBroker(directory, async (cluster) => {
-    const records = batch([0], { producerId: 7_000, producerEpoch: 0, baseSequence: 0 });
-    const { id } = await cluster.retrying(() => cluster.topic('t', true));
-    const topicId = Buffer.from(id, 'base64url')
-      .toString('hex')
-      .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-    const { responses } = await (await cluster.any()).send(
-      { request: ProduceRequest, response: ProduceResponse },
-      {
-        transactionalId: null,
-        acks: -1,
-        timeoutMs: 30_000,
-        topicData: [{ name: 't', topicId, partitionData: [{ index: 0, records }] }],
-      },
-    );
-    expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+    for (const producerId of [7_000, 2 ** 53 - 1]) {
+      const records = batch([0], { producerId, producerEpoch: 0, baseSequence: 0 });
+      const { id } = await cluster.retrying(() => cluster.topic('t', true));
+      const topicId = Buffer.from(id, 'base64url')
+        .toString('hex')
+        .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+      const { responses } = await (await cluster.any()).send(
+        { request: ProduceRequest, response: ProduceResponse },
+        {
+          transactionalId: null,
+          acks: -1,
+          timeoutMs: 30_000,
+          topicData: [{ name: 't', topicId, partitionData: [{ index: 0, records }] }],
+        },
+      );
+      expect(responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+    }
   });
   await exportKafka({ directories: [directory], to }, reporter);
   const { metadata } = await readLogDirectory(to);
