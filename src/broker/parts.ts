@@ -371,7 +371,7 @@ export class BrokerParts {
     );
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => {
-        // In a cluster the promise is resolved before the log is read, so the rejection reaches nobody.
+        // In a cluster the promise is resolved before the log is read, so the rejection has no effect.
         if (this.#isFollowing || this.#cluster !== null) levels.named('broker').error(error.message);
         reject(error instanceof CorruptEntryError ? new MetadataLogDamagedError(error.message, -1) : error);
       };
