@@ -200,7 +200,9 @@ async function throughput(
     return count / ((performance.now() - startedAtMs) / 1000);
   };
   const warmUntilMs = performance.now() + 1_000;
-  await run((request) => request * connections.length >= partitions && performance.now() >= warmUntilMs);
+  // A partition gets its files when its batches leave memory, which holds many of the first ones.
+  const warmCount = 3 * partitions;
+  await run((request) => request * connections.length >= warmCount && performance.now() >= warmUntilMs);
   // The files of new partitions are created after the first acknowledgements.
   await pause(SETTLE_MS);
   const untilMs = performance.now() + seconds * 1000;
