@@ -58,6 +58,7 @@ import {
   OURS,
   type Results,
   renderHeadlines,
+  renderLikeHeadlines,
   renderMeasured,
   renderNotes,
   renderTables,
@@ -249,6 +250,7 @@ class Book {
 
 function publish(results: Results): void {
   writeBetween('README.md', 'figures', renderHeadlines(results));
+  writeBetween('README.md', 'like', renderLikeHeadlines(results));
   const chart = '![Chart of selected ratios from the tables below](performance.svg)';
   const text = [renderNotes(results), chart, renderTables(results, 'manual')].join('\n\n');
   writeBetween('docs/performance.md', 'figures', text);

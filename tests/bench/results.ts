@@ -167,21 +167,30 @@ export function renderTables(results: Results, reader: 'manual' | 'terminal'): s
   return [...likeTable(all, baseline), ...tables, ...costTable(all, baseline)].join('\n\n');
 }
 
+const ratioColumn = (title: string, ours: string, theirs: string): Column => ({
+  title,
+  cell: ({ measured: { sides }, row }) => times(ratioOf(sides[ours], sides[theirs], row.figure)),
+});
+
+const likeColumns = (baseline: string): readonly Column[] => [
+  NAME,
+  ratioColumn('both with fsync', OURS, SYNCED),
+  ratioColumn('both without', CACHING, baseline),
+  ratioColumn('defaults: only Pyralog fsyncs', OURS, baseline),
+];
+
+/** The ratios at equal durability for README.md. */
+export function renderLikeHeadlines(results: Results): string {
+  const rows = comparisonsOf(results).filter(({ row }) => row.isLikeHeadline);
+  const unmarked = rows.map((one) => ({ ...one, isOlder: false }));
+  return results.baseline === null ? '' : table(likeColumns(results.baseline), unmarked);
+}
+
 /** The ratios at equal durability, of the rows that have all four sides. */
 function likeTable(all: readonly Comparison[], baseline: string | null): readonly string[] {
   const rows = all.filter(({ measured }) => SYNCED in measured.sides);
   if (rows.length === 0 || baseline === null) return [];
-  const ratio = (title: string, ours: string, theirs: string): Column => ({
-    title,
-    cell: ({ measured: { sides }, row }) => times(ratioOf(sides[ours], sides[theirs], row.figure)),
-  });
-  const columns = [
-    NAME,
-    ratio('both with fsync', OURS, SYNCED),
-    ratio('both without', CACHING, baseline),
-    ratio('defaults: only Pyralog fsyncs', OURS, baseline),
-    ratio('Pyralog ÷ Node floor', OURS, FLOOR),
-  ];
+  const columns = [...likeColumns(baseline), ratioColumn('Pyralog ÷ Node floor', OURS, FLOOR)];
   return [
     '### Like for like',
     `Pyralog's throughput divided by that of ${baseline}. The tables below have the figures.`,

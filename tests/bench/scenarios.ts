@@ -19,6 +19,8 @@ export interface Row {
   readonly isInChart: boolean;
   /** Also shown in README.md, for readers who have not tried the broker yet. */
   readonly isHeadline: boolean;
+  /** Also shown in the comparison at equal durability of README.md. */
+  readonly isLikeHeadline: boolean;
 }
 
 /**
@@ -102,7 +104,7 @@ export const LIKE_PARTS: Readonly<Record<string, readonly string[]>> = {
 export const suitsFloor = ({ load, setup }: Scenario): boolean =>
   setup === 'one' && typeof load === 'object' && ['raw-produce', 'small'].includes(load[0]!);
 
-type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline'>>;
+type RowOptions = Partial<Pick<Row, 'target' | 'isInChart' | 'isHeadline' | 'isLikeHeadline'>>;
 
 const more = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
   what,
@@ -112,6 +114,7 @@ const more = (what: string, figure: string, unit: string, options: RowOptions = 
   isLessBetter: false,
   isInChart: false,
   isHeadline: false,
+  isLikeHeadline: false,
   ...options,
 });
 const less = (what: string, figure: string, unit: string, options: RowOptions = {}): Row => ({
@@ -189,6 +192,7 @@ const ofProduce: readonly Definition[] = [
     more('produce, 4 partitions, 256 KiB batches', 'mb_s', 'MB/s', {
       isInChart: true,
       isHeadline: true,
+      isLikeHeadline: true,
     }),
     { disk: { files: 4, sizeBytes: 262_144, inFlight: 5 } },
   ),
@@ -204,7 +208,7 @@ const ofProduce: readonly Definition[] = [
   produce(
     'produce-4x16k',
     '--partitions 4 --batch-bytes 16K',
-    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 1.1 }),
+    more('produce, 4 partitions, 16 KiB batches', 'mb_s', 'MB/s', { target: 1.1, isLikeHeadline: true }),
     { disk: { files: 1, sizeBytes: 16_384, inFlight: 5 } },
   ),
   produce(
@@ -384,6 +388,7 @@ const ofSmallRequests: readonly Definition[] = [
     16,
     more('one record per request, 16 connections', 'requests_s', 'requests/s', {
       target: 1.25,
+      isLikeHeadline: true,
       isInChart: true,
     }),
   ),
@@ -404,6 +409,7 @@ const ofCold: readonly Definition[] = [
     'small-16',
     'small --conns 16',
     more('new broker: one record per request, 16 connections', 'requests_s', 'requests/s', {
+      isLikeHeadline: true,
       isInChart: true,
     }),
   ),

@@ -1,7 +1,13 @@
 // The tables of measured figures are what `npm run bench -- --render` makes of docs/performance.json.
 import { readFileSync } from 'node:fs';
 import { renderChart } from '../bench/chart';
-import { type Results, renderHeadlines, renderNotes, renderTables } from '../bench/results';
+import {
+  type Results,
+  renderHeadlines,
+  renderLikeHeadlines,
+  renderNotes,
+  renderTables,
+} from '../bench/results';
 
 const results = JSON.parse(readFileSync('docs/performance.json', 'utf8')) as Results;
 
@@ -9,6 +15,12 @@ test('README.md has four headlines', () => {
   const headlines = renderHeadlines(results);
   expect(readFileSync('README.md', 'utf8')).toContain(`<!-- figures -->\n${headlines}\n<!-- /figures -->`);
   expect(headlines.split('\n')).toHaveLength(2 + 4);
+});
+
+test('README.md compares the brokers at equal durability, warm and new', () => {
+  const rows = renderLikeHeadlines(results);
+  expect(readFileSync('README.md', 'utf8')).toContain(`<!-- like -->\n${rows}\n<!-- /like -->`);
+  expect(rows.match(/ × \|/g)).toHaveLength(4 * 3);
 });
 
 test('docs/performance.md has the notes, the chart and all tables', () => {
