@@ -152,7 +152,7 @@ async function recentProblems(
   });
   const problems = new Map<string, Problem>();
   const rebalances = new Map<string, number>();
-  // Outside the classic protocol, every member that joins raises the epoch, which is no problem.
+  // Outside the classic protocol, every member that joins raises the epoch, so that is not reported.
   const limits = new Map(
     groups
       .filter(({ members }) => members > 0)

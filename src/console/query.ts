@@ -108,7 +108,7 @@ export function meaningOf({ field, isNegated, isQuoted, operator, path, pattern,
     isBare && field === 'any' && /^[a-z_][\w.]*(?:[:=<>]|!=)/i.test(text)
       ? `; for a field, write value.${text}${/[:=<>]$/.test(text) ? '… without a space' : ''}`
       : isBare && text.includes('*')
-        ? '; * is no wildcard, but ~ means "contains"'
+        ? '; * is not a wildcard, but ~ means "contains"'
         : pattern === null && operator === ':' && /[a-z]/i.test(text) && field !== 'time'
           ? ', in this case; ~ ignores case'
           : '';
