@@ -15,17 +15,21 @@ export class InProcessSocket extends Duplex {
   #isEnded = false;
 
   #defer: (run: () => void) => unknown = (run) => setImmediate(run);
+  #allocate: (sizeBytes: number) => Buffer = Buffer.allocUnsafe;
 
   /**
    * @param connect  Hands the stream to a broker. null: the broker rejects it.
    * @param defer  Runs a function in a later turn of the event loop.
+   * @param allocate  Provides the memory for what the broker sends.
    */
   static async open(
     connect: (stream: Stream) => Promise<StreamHandler> | StreamHandler | null,
     defer?: (run: () => void) => void,
+    allocate?: (sizeBytes: number) => Buffer,
   ): Promise<InProcessSocket> {
     const socket = new InProcessSocket();
     if (defer !== undefined) socket.#defer = defer;
+    if (allocate !== undefined) socket.#allocate = allocate;
     socket.#handler = await connect(socket.#brokerSide());
     if (socket.#handler !== null && !socket.destroyed) return socket;
     socket.#handler?.onClose(null);
@@ -39,7 +43,7 @@ export class InProcessSocket extends Duplex {
       ...noAddress,
       write: (buffers, written) => {
         // Copied, because the broker reuses the buffers after `written`.
-        if (!this.#isEnded) this.push(Buffer.concat(buffers));
+        if (!this.#isEnded) this.push(this.#joined(buffers));
         this.#defer(written);
       },
       pauseReading: () => {
@@ -56,6 +60,16 @@ export class InProcessSocket extends Duplex {
       },
       destroy: () => void this.destroy(),
     };
+  }
+
+  #joined(buffers: readonly Uint8Array[]): Buffer {
+    const all = this.#allocate(buffers.reduce((sum, { length }) => sum + length, 0));
+    let at = 0;
+    for (const buffer of buffers) {
+      all.set(buffer, at);
+      at += buffer.length;
+    }
+    return all;
   }
 
   setNoDelay(): void {}

@@ -247,6 +247,7 @@ export async function* download(input: Input, context: Context): AsyncGenerator<
       isBackward: false,
       showHidden: false,
       expected: 1_000,
+      isLent: true,
       prefilter: filter.prefilter,
       mayMatch: filter.mayMatch,
       isExhausted: () => false,

@@ -23,6 +23,7 @@ import { ConsoleError, codeOf, invalid, statuses } from './errors';
 import { Input } from './input';
 import { LargeBatches } from './large-batches';
 import { Logins } from './logins';
+import { ResponseBuffers } from './response-buffers';
 import { calls, isChange, streams } from './routes';
 import { Samples } from './samples';
 import { runTest, testStateOf } from './test-controls';
@@ -228,10 +229,15 @@ export class Console implements ConsoleServer {
     const { address, broker, exchange } = visit;
     const { host, logLevels } = broker.services;
     const principal = this.#demandPrincipal(visit);
+    const buffers = new ResponseBuffers();
     const cluster = clientFor(
       broker,
       { principal, clientAddress: address },
-      { clientId: CONSOLE_CLIENT_ID, timeoutMs: TIMEOUT_MS },
+      {
+        clientId: CONSOLE_CLIENT_ID,
+        timeoutMs: TIMEOUT_MS,
+        allocate: (sizeBytes) => buffers.allocate(sizeBytes),
+      },
     );
     exchange.signal.addEventListener('abort', () => cluster.destroy());
     const user = principalText(principal);
@@ -239,6 +245,7 @@ export class Console implements ConsoleServer {
     return {
       broker,
       cluster,
+      buffers,
       permissions: permissionsOf(visit, principal),
       principal: user,
       hostName: hostNameOf(exchange.headers).replace(/^\[|\]$/g, ''),

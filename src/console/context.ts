@@ -5,6 +5,7 @@ import type { Cluster } from '../client/cluster';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import type { Permissions } from '../security/authorizer/permissions';
 import type { EventSubject } from '../telemetry/events';
+import type { ResponseBuffers } from './response-buffers';
 import type { Samples } from './samples';
 
 export type Apis = typeof import('../apis/apis');
@@ -13,6 +14,8 @@ export interface Context {
   readonly broker: RunningBroker;
   /** Has the ACLs and quotas of the principal. It is closed when the request ends. */
   readonly cluster: Cluster;
+  /** The memory of `cluster`'s responses. */
+  readonly buffers: ResponseBuffers;
   readonly permissions: Permissions;
   readonly principal: string;
   /** The name by which the browser reached this machine. */

@@ -47,6 +47,8 @@ export interface ScanOptions {
     | undefined;
   /** Drops records before they are yielded, which costs far more than most tests. */
   readonly mayMatch?: ((record: StoredRecord) => boolean) | undefined;
+  /** A record is valid only until the next is requested. No other request may use the context's cluster at the same time. */
+  readonly isLent?: boolean;
   /** Checked between batches, to end the scan early. */
   readonly isExhausted: () => boolean;
 }
@@ -70,12 +72,15 @@ export async function* scan(
   options: ScanOptions,
   meter: Meter,
 ): AsyncGenerator<StoredRecord> {
-  const { expected, isBackward, isExhausted } = options;
+  const { expected, isBackward, isExhausted, isLent } = options;
   let span = expected;
   let sizeBytes = Math.min(FETCH_SIZE_BYTES, expected * 4096);
+  let previous: Batch | undefined;
   while (range.startOffset < range.endOffset && !isExhausted()) {
+    if (isLent && previous !== undefined) context.buffers.recycle(previous.bytes);
     const from = isBackward ? Math.max(range.startOffset, range.endOffset - span) : range.startOffset;
     const { batches, logStartOffset } = await fetchBatches(context, range, from, sizeBytes);
+    previous = batches[0];
     await context.pause();
     if (logStartOffset > from) {
       range.startOffset = Math.min(logStartOffset, range.endOffset);

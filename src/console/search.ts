@@ -253,6 +253,7 @@ async function* run(input: Input, context: Context, search: Search): AsyncGenera
         isBackward: true,
         showHidden,
         expected: 1_000,
+        isLent: true,
         prefilter: filter.prefilter,
         mayMatch: filter.mayMatch,
         isExhausted,

@@ -7,7 +7,10 @@ import { InProcessSocket } from '../client/in-process-socket';
 import { inProcessEndpoint, nodeIdOfInProcessHost } from '../config/in-process-listener';
 import type { Caller } from '../security/principal';
 
-export type ClientOptions = Pick<ClusterOptions, 'clientId' | 'timeoutMs'>;
+export interface ClientOptions extends Pick<ClusterOptions, 'clientId' | 'timeoutMs'> {
+  /** Provides the memory for responses. */
+  readonly allocate?: (sizeBytes: number) => Buffer;
+}
 
 /**
  * Returns a client that has the ACLs and quotas of `caller` on every broker. It opens no socket. The route must have
@@ -16,14 +19,18 @@ export type ClientOptions = Pick<ClusterOptions, 'clientId' | 'timeoutMs'>;
 export function clientFor(
   broker: Pick<RunningBroker, 'nodeId' | 'connect'>,
   caller: Caller,
-  { clientId, timeoutMs }: ClientOptions,
+  { allocate, clientId, timeoutMs }: ClientOptions,
 ): Cluster {
   const dial = async ({ host }: Address): Promise<InProcessSocket> => {
     const nodeId = nodeIdOfInProcessHost(host);
     if (nodeId === null)
       throw new BrokerConnectionError('UNKNOWN_HOST', `${host} is not a broker of this cluster`);
     try {
-      return await InProcessSocket.open((stream) => broker.connect(nodeId, stream, caller));
+      return await InProcessSocket.open(
+        (stream) => broker.connect(nodeId, stream, caller),
+        undefined,
+        allocate,
+      );
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const reason = code === 'UNSUPPORTED' ? code : 'UNREACHABLE';

@@ -116,6 +116,19 @@ describe('a broker without security', () => {
     expect(lines.at(-1)!.progress.scannedRecords).toBe(6);
   });
 
+  test('a search and a download that reuse their buffer return every record intact', async () => {
+    const values = numbers.slice(0, 60).map((n) => `${n} `.repeat(20_000));
+    await api.call('topic/create', { topic: 'wide' });
+    for (const text of values)
+      await api.call('produce', { topic: 'wide', key: null, value: { text }, headers: [] });
+    const downloaded = (await api.stream('download', { topic: 'wide' })) as { value: string }[];
+    expect(downloaded.map(({ value }, at) => value === values[at])).toEqual(values.map(() => true));
+    const rows = (await api.stream('search', { query: '" "', topics: ['wide'] })).flatMap(
+      ({ records }) => records,
+    );
+    expect(rows.map(({ value }) => value!.text)).toEqual(values.map((one) => one.slice(0, 1_000)).reverse());
+  });
+
   test('the live view sends what follows its cursor, and a download can be uploaded again', async () => {
     await write(api, 'live', [{ value: 'old' }]);
     const { tailCursor } = await api.call('records', { topic: 'live' });
