@@ -22,6 +22,8 @@ export interface Calls {
   >;
 
   topics: Call<Empty, { topics: TopicSummary[] } & Gathered>;
+  /** What every tab of a topic needs. Unlike `topic`, it reads nothing from other brokers or about groups. */
+  outline: Call<{ topic: string }, TopicOutline>;
   topic: Call<{ topic: string }, TopicDetail>;
   'topic/create': Call<
     { topic: string; partitions?: number; replicationFactor?: number; configs?: Record<string, string> },
@@ -347,6 +349,11 @@ export interface TopicSummary {
   isCompacted: boolean;
   /** Partitions without a leader, or with replicas that are out of sync. */
   unhealthyPartitions: number;
+}
+
+export interface TopicOutline {
+  isInternal: boolean;
+  partitionCount: number;
 }
 
 export interface TopicDetail extends Gathered {

@@ -358,9 +358,11 @@ function pageFile(method: string, path: string): ApiResponse {
   const name = path === '/' ? 'index.html' : path.slice('/console/'.length);
   if (!Object.hasOwn(files, name) || (method !== 'GET' && method !== 'HEAD'))
     throw new ConsoleError('not-found', 'There is no such file');
+  // Chromium would request the icon again at each change of the view.
+  const caching = name === 'icon.svg' ? { 'cache-control': 'max-age=86400' } : {};
   return {
     status: 200,
-    headers: { ...SECURITY_HEADERS, 'content-type': files[name]!.type },
+    headers: { ...SECURITY_HEADERS, ...caching, 'content-type': files[name]!.type },
     body: [files[name]!.text],
   };
 }

@@ -14,7 +14,15 @@ import { produce } from './produce';
 import { history, search } from './search';
 import { describeSubject, listSubjects } from './subjects';
 import { READING_COMMANDS } from './test-controls';
-import { addTopic, changeTopic, describeTopic, emptyTopic, listTopics, removeTopic } from './topics';
+import {
+  addTopic,
+  changeTopic,
+  describeTopic,
+  emptyTopic,
+  listTopics,
+  outlineTopic,
+  removeTopic,
+} from './topics';
 
 type CallName = Exclude<keyof Calls, 'session' | 'login' | 'logout' | 'test'>;
 
@@ -42,6 +50,7 @@ export const calls: {
     return { lines: await explain(cluster, subject as ExplainSubject) };
   },
   topics: listTopics,
+  outline: outlineTopic,
   topic: describeTopic,
   'topic/create': addTopic,
   'topic/alter': changeTopic,

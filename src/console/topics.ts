@@ -7,7 +7,7 @@ import { alterTopic, createPartitions, createTopic, deleteRecords, deleteTopics 
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
 import { mergeClients } from '../telemetry/merge-clients';
-import type { Calls, Change, TopicClient, TopicDetail, TopicSummary } from './api';
+import type { Calls, Change, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
 import { type Context, commandOf, seesCluster, seesTopic, withConnection } from './context';
 import { invalid } from './errors';
 import { groupSummaries } from './group-list';
@@ -52,6 +52,13 @@ export async function listTopics(_input: Input, context: Context): Promise<Calls
     topics: [...topics.values()].sort((left, right) => (left.topic < right.topic ? -1 : 1)),
     missingBrokers: gathered.missingBrokers,
   };
+}
+
+export async function outlineTopic(input: Input, context: Context): Promise<TopicOutline> {
+  const topic = input.name('topic');
+  const { errorCode, isInternal, partitions } = (await context.cluster.describe([topic])).topics[0]!;
+  check(errorCode, `Topic ${topic}`);
+  return { isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME, partitionCount: partitions.length };
 }
 
 export async function describeTopic(input: Input, context: Context): Promise<TopicDetail> {

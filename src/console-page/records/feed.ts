@@ -1,6 +1,6 @@
 /** The rows of a list of records: pages or search results, and live records in front of them. */
 import { signal } from '@preact/signals';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type {
   RecordAddress,
   RecordRow,
@@ -100,9 +100,8 @@ export class Feed {
     const abort = this.#request.signal;
     this.#update({ isLoading: true, error: null });
     try {
-      await (this.source.kind === 'records'
-        ? this.#readPage(this.source.request, abort)
-        : this.#search(abort));
+      if (this.source.kind === 'records') return await this.#readPage(this.source.request, abort);
+      await this.#search(abort);
       this.#update({ isLoading: false });
     } catch (error) {
       this.#update({ isLoading: false, error: abort.aborted ? null : asApiError(error) });
@@ -185,14 +184,16 @@ export class Feed {
       const { rows, hiddenCount, problems } = this.state.peek();
       this.#next = page.next ?? undefined;
       this.#tailCursor ??= page.tailCursor;
+      isEmpty = page.records.length === 0 && page.next !== null;
+      // In one update, because each renders all rows.
       this.#update({
+        isLoading: isEmpty,
         rows: distinct([...rows, ...page.records]),
         hasMore: page.next !== null,
         hiddenCount: hiddenCount + page.hiddenCount,
         problems: [...new Set([...problems, ...page.problems])],
         canFollow: true,
       });
-      isEmpty = page.records.length === 0 && page.next !== null;
     }
   }
 
@@ -240,15 +241,17 @@ export class Feed {
  */
 export function useFeed(source: Source, live: TailRequest | null, run: number): Feed {
   const [replacements, setReplacements] = useState(0);
-  const feed = useMemo(
-    () => new Feed(source),
-    [JSON.stringify(source), startedAtMs.value, run, replacements],
-  );
+  const isOnline = sessionError.value === null;
+  const feed = useMemo(() => {
+    const created = new Feed(source);
+    // Not in an effect, so that the broker reads the records while the view is rendered.
+    if (isOnline) void created.more();
+    return created;
+  }, [JSON.stringify(source), startedAtMs.value, run, replacements]);
   const isReplaced = feed.state.value.liveError?.code === 'conflict';
   useEffect(() => setReplacements((count) => count + Number(isReplaced)), [feed, isReplaced]);
-  const isOnline = sessionError.value === null;
-  useEffect(() => () => feed.stop(), [feed]);
-  useEffect(() => {
+  useLayoutEffect(() => () => feed.stop(), [feed]);
+  useLayoutEffect(() => {
     const { canFollow, error } = feed.state.peek();
     if (isOnline && (!canFollow || error !== null)) void feed.more();
   }, [feed, isOnline]);

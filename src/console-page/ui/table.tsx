@@ -1,6 +1,6 @@
 /** A table with rows of one height, of which only the visible ones are rendered. */
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { integer } from '../core/format';
 import { useKeys } from '../core/keys';
 import { go, linkHere, parameter, replace } from '../core/router';
@@ -140,8 +140,11 @@ export function Table<Row>(props: TableProps<Row>) {
 
   const pageRows = Math.max(1, Math.floor(height / ROW_HEIGHT) - 1);
   const topRow = Math.max(0, Math.min(Math.ceil(top / ROW_HEIGHT), rows.length - pageRows));
+  // The first frame has only the visible rows.
+  const [isPainted, setPainted] = useState(false);
+  useEffect(() => setPainted(rows.length > 0), [rows.length > 0]);
   const start = Math.max(0, topRow - EXTRA_ROWS);
-  const shown = rows.slice(start, topRow + pageRows + EXTRA_ROWS);
+  const shown = rows.slice(start, topRow + pageRows + (isPainted ? EXTRA_ROWS : 1));
   const below = rows.length - start - shown.length;
   const tabStop = shown.find((row) => keyOf(row) === (selected || cursor?.key)) ?? rows[topRow];
 

@@ -164,14 +164,15 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
   const shown = TABS.find((each) => each.toLowerCase() === tab) ?? 'Records';
   // A topic that does not exist yet appears when its first record is written.
   const [isMissing, setMissing] = useState(false);
-  const loaded = useCall('topic', { topic }, shown === 'Records' && !isMissing ? 0 : 2000);
-  useEffect(() => setMissing(loaded.error?.code === 'not-found'), [loaded.error]);
-  const produce = loaded.data?.isInternal === false && (
+  const outline = useCall('outline', { topic }, shown === 'Records' && !isMissing ? 0 : 2000);
+  useEffect(() => setMissing(outline.error?.code === 'not-found'), [outline.error]);
+  const produce = outline.data?.isInternal === false && (
     <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
       Produce
     </ChangeButton>
   );
   const Detail = { Partitions, Clients, Settings: TopicSettings }[shown as string];
+  const loaded = useCall('topic', Detail === undefined ? null : { topic }, 2000);
   return (
     <>
       <Header parent="Topics" title={topic} actions={produce}>
@@ -193,7 +194,7 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
         (tab === 'history' ? (
           <KeyHistory topic={topic} />
         ) : (
-          <TopicRecords key={isMissing} topic={topic} partitionCount={loaded.data?.partitions.length ?? 0} />
+          <TopicRecords key={isMissing} topic={topic} partitionCount={outline.data?.partitionCount ?? 0} />
         ))}
     </>
   );
