@@ -9,6 +9,7 @@ import { completionScript, shells } from './cli/parse/completion';
 import { withoutNamingOptions } from './cli/parse/kafka-options';
 import { calledTool } from './cli/parse/kafka-tool';
 import { commandAt, nameOf, type Outline, outlineOf } from './cli/parse/outline';
+import { removeMarks, withMarkedNames, withoutMarks } from './cli/parse/separator';
 import { explained, valueError } from './cli/parse/usage-errors';
 import { readPlainStart, startOptions } from './cli/start/arguments';
 import { serviceCommands, serviceOptions } from './cli/start/service-arguments';
@@ -116,6 +117,7 @@ async function runCommandLine(args: readonly string[]): Promise<void> {
     // Usage errors are in English, like all other output.
     .detectLocale(false)
     .parserConfiguration({ 'dot-notation': false })
+    .middleware(removeMarks, true)
     .command(START, 'Start a broker', declareStart, async (argv) =>
       (await brokerSide()).start({ ...argv, override: argv.override ?? [] }),
     );
@@ -162,7 +164,7 @@ async function explain(error: Error, args: readonly string[]): Promise<void> {
   if (error.name !== 'Error' && error.name !== 'YError') throw error;
   const known = await outline(args[0]);
   const { path } = commandAt(known, args);
-  const problem = printable(explained(error.message, known, args));
+  const problem = printable(withoutMarks(explained(error.message, known, args)));
   process.stderr.write(`pyralog: ${problem}\nSee ${path.join(' ')} --help\n`);
 }
 
@@ -170,7 +172,7 @@ function run(args: readonly string[]): Promise<void> {
   const [command, ...rest] = args;
   const plain = command === 'start' ? readPlainStart(rest) : null;
   if (plain !== null) return brokerSide().then(({ start }) => start(plain));
-  const own = withoutNamingOptions(args);
+  const own = withMarkedNames(withoutNamingOptions(args));
   return runCommandLine(own).catch((error: Error) => explain(error, own));
 }
 

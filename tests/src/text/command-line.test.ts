@@ -1,0 +1,18 @@
+import { commandLine, optionWith } from '../../../src/text/command-line';
+
+test.each([
+  ['orders', 'pyralog group seek orders --to=end'],
+  ['-orders', 'pyralog group seek --to=end -- -orders'],
+  ['help', 'pyralog group seek --to=end -- help'],
+  ["a'; $b", "pyralog group seek 'a'\\''; $b' --to=end"],
+  ['', "pyralog group seek '' --to=end"],
+])('the command for %j', (name, line) => {
+  expect(commandLine('group seek', [name], ['--to=end'])).toBe(line);
+});
+
+test('a value that begins with a dash is joined to its option', () => {
+  expect([optionWith('--topic', 'a'), optionWith('--topic', '-a')]).toEqual([
+    ['--topic', 'a'],
+    ['--topic=-a'],
+  ]);
+});
