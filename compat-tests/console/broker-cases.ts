@@ -52,9 +52,24 @@ export const brokerCases: readonly Case[] = [
         await tab.sees('main', text);
         assert.doesNotMatch(await tab.page.content(), /top-secret/);
       }
-      await tab.click('Create topic');
-      await tab.enter('Name', 'mine');
-      await tab.sees('dialog [role=alert]', /authoriz|permission/i);
+      const isDenied = async (name: string, reason: string): Promise<void> => {
+        await tab.page.getByRole('button', { name, exact: true, disabled: true }).press('Enter');
+        await tab.sees('.toast', `User:bob has no ${reason}`);
+        await tab.counts(tab.page.locator('dialog'), 0);
+      };
+      await isDenied('Create topic', 'Create permission');
+      const acl = 'acl add --allow bob --operation read --topic private --sasl admin --sasl-mechanism PLAIN';
+      execFileSync(process.execPath, ['dist/pyralog.js', ...acl.split(' '), '-b', broker.address], {
+        env: { ...process.env, PYRALOG_PASSWORD: 'a' },
+      });
+      await tab.visit('topics/private?record=private:0:0');
+      await isDenied('Produce', 'Write permission on topic private');
+      await isDenied('Edit and resend', 'Write permission on topic private');
+      await tab.visit('topics/private/partitions');
+      await isDenied('Add partitions', 'Alter permission');
+      await tab.visit('topics/private/settings');
+      for (const name of ['Empty topic', 'Delete topic']) await isDenied(name, 'Delete permission');
+      await tab.audit();
       await broker.process.stop();
     },
   },

@@ -21,7 +21,7 @@ export interface Calls {
     { lines: string[] }
   >;
 
-  topics: Call<Empty, { topics: TopicSummary[] } & Gathered>;
+  topics: Call<Empty, { topics: TopicSummary[]; creationDenial: Denial } & Gathered>;
   /** What every tab of a topic needs. Unlike `topic`, it reads nothing from other brokers or about groups. */
   outline: Call<{ topic: string }, TopicOutline>;
   topic: Call<{ topic: string }, TopicDetail>;
@@ -111,6 +111,9 @@ export interface Change {
   command: string;
 }
 
+/** Why the principal may not do something; null if it may. */
+export type Denial = string | null;
+
 export interface Gathered {
   /** Brokers that did not respond or are too old, so that their part is missing. */
   missingBrokers: number[];
@@ -191,6 +194,7 @@ export interface RecordRow extends RecordAddress {
 }
 
 export interface RecordDetail extends RecordRow {
+  resendDenial: Denial;
   batch: {
     baseOffset: number;
     lastOffset: number;
@@ -351,7 +355,13 @@ export interface TopicSummary {
   unhealthyPartitions: number;
 }
 
+export type TopicDenials = Record<
+  'download' | 'produce' | 'addPartitions' | 'configure' | 'empty' | 'delete',
+  Denial
+>;
+
 export interface TopicOutline {
+  denials: TopicDenials;
   isInternal: boolean;
   partitionCount: number;
 }
@@ -359,6 +369,7 @@ export interface TopicOutline {
 export interface TopicDetail extends Gathered {
   topic: string;
   topicId: string;
+  denials: TopicDenials;
   isInternal: boolean;
   partitions: {
     partition: number;
@@ -408,8 +419,11 @@ export interface GroupSummary {
   isLagMsPartial: boolean;
 }
 
+export type GroupDenials = Record<'reset' | 'delete', Denial>;
+
 export interface GroupDetail extends Gathered {
   group: string;
+  denials: GroupDenials;
   type: GroupType;
   state: string;
   assignor: string;

@@ -16,6 +16,7 @@ import { recordJson } from '../client/record-lines';
 import type { RecordDetail, RecordPage, RecordRow, TailLine } from './api';
 import type { Context } from './context';
 import { DETAIL, Decoder } from './decoder';
+import { denialOf } from './denials';
 import { addEarlierStates } from './earlier-states';
 import { ConsoleError, codeOf, invalid } from './errors';
 import type { Input } from './input';
@@ -171,6 +172,7 @@ export async function readRecord(input: Input, context: Context): Promise<Record
   const sequence = baseSequence < 0 ? -1 : (baseSequence + offset - baseOffsetOf(batch, 0)) % 2 ** 31;
   return {
     ...(await new Decoder(context).row(record, DETAIL, () => previousOf(record, context))),
+    resendDenial: denialOf(context, 'Write', 'topic', record.topic),
     batch: {
       baseOffset: baseOffsetOf(batch, 0),
       lastOffset: nextOffsetOf(batch, 0) - 1,

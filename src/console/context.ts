@@ -5,6 +5,7 @@ import type { Cluster } from '../client/cluster';
 import { CLUSTER_NAME, Operation, Resource } from '../security/authorizer/actions';
 import type { Permissions } from '../security/authorizer/permissions';
 import type { EventSubject } from '../telemetry/events';
+import { optionWith } from '../text/command-line';
 import type { ResponseBuffers } from './response-buffers';
 import type { Samples } from './samples';
 
@@ -61,25 +62,16 @@ export function advertisedAddress(
   return endpoint === null ? '' : addressText(endpoint);
 }
 
-/** Adds the options that make a command reach this cluster. */
-export function withConnection(command: string, context: Context): string {
+/** The options that make a command reach this cluster. */
+export function connectionOptions(context: Context): string[] {
   const { broker, principal } = context;
   const listener = clientListenerOf(context);
   const address = advertisedAddress(context, broker.nodeId, listener);
   const protocol =
     broker.services.config.listeners.find(({ name }) => name === listener.name)?.securityProtocol ?? '';
-  const options = [
+  return [
     /^(?:(?:localhost|127\.0\.0\.1):9092)?$/.test(address) ? [] : ['-b', address],
     protocol.endsWith('SSL') ? '--tls' : [],
-    protocol.startsWith('SASL') ? ['--sasl', principal.replace(/^User:/, '')] : [],
+    protocol.startsWith('SASL') ? optionWith('--sasl', principal.replace(/^User:/, '')) : [],
   ].flat();
-  return `${command} ${shellWords(...options)}`.trimEnd();
 }
-
-export const commandOf = (...args: readonly (string | number)[]): string => shellWords('pyralog', ...args);
-
-/** Quoted for a POSIX shell. */
-export const shellWords = (...args: readonly (string | number)[]): string =>
-  args
-    .map((arg) => (/^[\w@%+=:,./-]+$/.test(`${arg}`) ? arg : `'${`${arg}`.replaceAll("'", `'\\''`)}'`))
-    .join(' ');

@@ -6,9 +6,11 @@ import { comparePartitions, partitionKey, type TopicPartition } from '../client/
 import { gatherEvents } from '../client/reports';
 import { moveShareGroup } from '../client/share-groups';
 import { nodeIdOfInProcessHost } from '../config/in-process-listener';
+import { commandLine, optionWith } from '../text/command-line';
 import { counted } from '../text/counted';
 import type { Change, GroupDetail, GroupPartition, ResetResult } from './api';
-import { type Context, commandOf, seesTopic, withConnection } from './context';
+import { type Context, connectionOptions, seesTopic } from './context';
+import { groupDenials, resetDenial } from './denials';
 import { ConsoleError, invalid } from './errors';
 import { ageOf, FirstUnread } from './first-unread';
 import type { Input } from './input';
@@ -63,6 +65,7 @@ export async function describeGroup(input: Input, context: Context): Promise<Gro
     lagMs: lag === 0 ? 0 : ages.length === 0 ? null : ages.reduce((max, ageMs) => Math.max(max, ageMs)),
     trend: lag === null ? [] : context.samples.lag(context.principal, group, context.nowMs, lag),
     timeline,
+    denials: groupDenials(context, group),
     missingBrokers,
   };
 }
@@ -150,25 +153,28 @@ export async function resetOffsets(input: Input, context: Context): Promise<Rese
   if (selected.length === 0) problems.push('The group has no offsets; choose a topic');
   if (description.members.length > 0)
     problems.unshift(`The group has ${counted(description.members.length, 'member')}; stop them first`);
-  const obstacle = problems[0] ?? null;
+  const denial = resetDenial(context, group, logs, input.flag('execute'));
+  const obstacle = denial ?? problems[0] ?? null;
   const selection =
-    topic === null ? [] : ['--topic', indexes === null ? topic : `${topic}:${indexes.join()}`];
-  const command = commandOf('group', 'seek', group, `--to=${input.name('to')}`, ...selection);
+    topic === null ? [] : optionWith('--topic', indexes === null ? topic : `${topic}:${indexes.join()}`);
+  const options = [`--to=${input.name('to')}`, ...selection];
   if (input.flag('execute')) {
+    // Checked here, because a commit would move the offsets of the permitted topics and refuse only the others.
+    if (denial !== null) throw new ConsoleError('forbidden', denial);
     if (obstacle !== null) throw new ConsoleError('conflict', obstacle);
     const offsets = partitions.map(({ to, ...rest }) => ({ ...rest, offset: to }));
     await (description.type === 'share' ? moveShareGroup : commitOffsets)(cluster, group, offsets);
-    context.changed(`run ${command}`, { group });
+    context.changed(`run ${commandLine('group seek', [group], options)}`, { group });
   }
   const timestampMs = point.kind === 'time' ? point.timestampMs : null;
-  return { command: withConnection(command, context), partitions, timestampMs, obstacle };
+  const command = commandLine('group seek', [group], [...options, ...connectionOptions(context)]);
+  return { command, partitions, timestampMs, obstacle };
 }
 
 export async function removeGroup(input: Input, context: Context): Promise<Change> {
   const group = input.name('group');
   const { error } = await deleteGroup(context.cluster, group);
   if (error !== null) throw error;
-  const command = commandOf('group', 'delete', group);
-  context.changed(`run ${command}`, { group });
-  return { command: withConnection(command, context) };
+  context.changed(`run ${commandLine('group delete', [group])}`, { group });
+  return { command: commandLine('group delete', [group], connectionOptions(context)) };
 }

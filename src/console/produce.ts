@@ -7,11 +7,12 @@ import { Budget } from '../schema/budget';
 import { FIRST_MESSAGE, frame, KEY_SCHEMA_HEADER, VALUE_SCHEMA_HEADER } from '../schema/framing';
 import { findMessage, messagesOf } from '../schema/message-names';
 import { Operation, Resource } from '../security/authorizer/actions';
+import { commandLine, shellWords } from '../text/command-line';
 import { counted } from '../text/counted';
 import { InputError } from '../text/encoding';
 import { JsonStream } from '../text/json-stream';
 import type { Calls } from './api';
-import { type Context, commandOf, shellWords, withConnection } from './context';
+import { type Context, connectionOptions } from './context';
 import { codecOf, PAYLOAD_STEPS, schemasOf } from './decoder';
 import { ConsoleError, codeOf, invalid } from './errors';
 import { Input } from './input';
@@ -114,7 +115,7 @@ async function uploadedRecords(lines: Buffer, context: Context): Promise<Produce
 
 /** A record that is too long for a command line is taken from a file, as an upload is. */
 function produceCommand(topic: string, typed: ProducedRecord | null, context: Context): string {
-  const command = withConnection(commandOf('produce', topic, '--json'), context);
+  const command = commandLine('produce', [topic], ['--json', ...connectionOptions(context)]);
   if (typed === null) return `${command} < FILE`;
   const line = JSON.stringify({
     partition: typed.partition ?? undefined,

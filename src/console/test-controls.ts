@@ -1,7 +1,8 @@
 /** The test controls as the console offers them. */
 import type { TestEndpoint } from '../http/test-controls';
+import { commandLine } from '../text/command-line';
 import type { Calls, TestState } from './api';
-import { type Context, commandOf } from './context';
+import type { Context } from './context';
 import { ConsoleError, invalid } from './errors';
 import { Input } from './input';
 
@@ -33,14 +34,18 @@ export async function runTest(
   const result = await tests.run(name, args).catch((error: NodeJS.ErrnoException) => {
     throw error.code === undefined ? error : invalid(error.message);
   });
+  const names: string[] = [];
   const options = Object.entries(args).flatMap(([key, value]) => {
     const isPositional =
       POSITIONAL.includes(key) || (!['fault', 'explain'].includes(name) && ['topic', 'node'].includes(key));
-    if (isPositional) return `${value}`;
+    if (isPositional || key === 'recording') {
+      names.push(isPositional ? `${value}` : 'FILE');
+      return [];
+    }
     const option = `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return key === 'recording' ? 'FILE' : value === true ? option : `${option}=${value}`;
+    return value === true ? option : `${option}=${value}`;
   });
-  const command = commandOf('test', name, ...options);
+  const command = commandLine(`test ${name}`, names, options);
   if (!READING_COMMANDS.includes(name)) context.changed(`run ${command}`);
   return { command, result: result as Record<string, unknown> };
 }

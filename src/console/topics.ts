@@ -7,8 +7,10 @@ import { alterTopic, createPartitions, createTopic, deleteRecords, deleteTopics 
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
 import { Operation } from '../security/authorizer/actions';
 import { mergeClients } from '../telemetry/merge-clients';
+import { commandLine } from '../text/command-line';
 import type { Calls, Change, TopicClient, TopicDetail, TopicOutline, TopicSummary } from './api';
-import { type Context, commandOf, seesCluster, seesTopic, withConnection } from './context';
+import { type Context, connectionOptions, seesCluster, seesTopic } from './context';
+import { creationDenial, topicDenials } from './denials';
 import { invalid } from './errors';
 import { groupSummaries } from './group-list';
 import { Input, isName } from './input';
@@ -50,6 +52,7 @@ export async function listTopics(_input: Input, context: Context): Promise<Calls
   }
   return {
     topics: [...topics.values()].sort((left, right) => (left.topic < right.topic ? -1 : 1)),
+    creationDenial: creationDenial(context),
     missingBrokers: gathered.missingBrokers,
   };
 }
@@ -58,7 +61,11 @@ export async function outlineTopic(input: Input, context: Context): Promise<Topi
   const topic = input.name('topic');
   const { errorCode, isInternal, partitions } = (await context.cluster.describe([topic])).topics[0]!;
   check(errorCode, `Topic ${topic}`);
-  return { isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME, partitionCount: partitions.length };
+  return {
+    isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME,
+    partitionCount: partitions.length,
+    denials: topicDenials(context, topic),
+  };
 }
 
 export async function describeTopic(input: Input, context: Context): Promise<TopicDetail> {
@@ -84,6 +91,7 @@ export async function describeTopic(input: Input, context: Context): Promise<Top
   return {
     topic,
     topicId: id,
+    denials: topicDenials(context, topic),
     isInternal: isInternal || topic === SCHEMAS_TOPIC_NAME,
     partitions: partitions.map(({ index, inSyncReplicas, leaderId, replicas }) => {
       const [, , startOffset = null, endOffset = null, , sizeBytes = null] = logs.get(index) ?? [];
@@ -134,9 +142,8 @@ function configsIn(input: Input): [key: string, value: string | null][] {
 }
 
 function changed(context: Context, topic: string, verb: string, ...options: (string | number)[]): Change {
-  const command = commandOf('topic', verb, topic, ...options);
-  context.changed(`run ${command}`, { topic });
-  return { command: withConnection(command, context) };
+  context.changed(`run ${commandLine(`topic ${verb}`, [topic], options)}`, { topic });
+  return { command: commandLine(`topic ${verb}`, [topic], [...options, ...connectionOptions(context)]) };
 }
 
 export async function addTopic(input: Input, context: Context): Promise<Change> {

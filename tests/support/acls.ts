@@ -33,7 +33,16 @@ export async function startWithAuthorizer(overrides: Readonly<Record<string, str
 }
 
 const resourceTypes = { topic: 2, group: 3, cluster: 4, transactionalId: 5 } as const;
-const operations = { all: 2, read: 3, write: 4, create: 5, delete: 6, alter: 7, describe: 8 } as const;
+const operations = {
+  all: 2,
+  read: 3,
+  write: 4,
+  create: 5,
+  delete: 6,
+  alter: 7,
+  describe: 8,
+  alterConfigs: 11,
+} as const;
 
 /** A rule of CreateAcls: `allow alice read topic orders*` names a prefix. */
 export function ruleOf(text: string) {

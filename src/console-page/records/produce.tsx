@@ -1,7 +1,9 @@
 /** Dialogs that move records into and out of a topic. */
+
 import { signal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { DownloadRequest, Payload, PayloadInput, RecordDetail } from '../../console/api';
+import { commandLine } from '../../text/command-line';
 import { ApiError, call, rawLines } from '../core/api';
 import { bytes, counted } from '../core/format';
 import { indented } from '../core/json';
@@ -140,7 +142,7 @@ async function importFile(topic: string, file: File | undefined): Promise<void> 
   if (file.size > IMPORT_BYTES_MAX)
     throw new ApiError(
       'invalid',
-      `The file is larger than 8 MiB. Use: pyralog produce ${topic} --json < FILE`,
+      `The file is larger than 8 MiB. Use: ${commandLine('produce', [topic], ['--json'])} < FILE`,
     );
   const lines = await file
     .arrayBuffer()
@@ -324,7 +326,7 @@ export function DownloadDialog({ request }: { request: DownloadRequest }) {
       if (length > DOWNLOAD_BYTES_MAX)
         throw new ApiError(
           'invalid',
-          `That is more than 512 MiB. Use: pyralog consume ${request.topic} -e --json`,
+          `That is more than 512 MiB. Use: ${commandLine('consume', [request.topic], ['-e', '--json'])}`,
         );
       if (parts.push(`${line}\n`) % 1000 === 0)
         setReceived(`${counted(parts.length, 'record')}, ${bytes(length)}`);

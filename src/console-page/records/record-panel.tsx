@@ -1,4 +1,5 @@
 import type { RecordAddress, RecordDetail } from '../../console/api';
+import { commandLine } from '../../text/command-line';
 import { bytes, counted, dateTime, isoTime } from '../core/format';
 import { searchTerm } from '../core/json';
 import { link } from '../core/router';
@@ -66,13 +67,16 @@ function Details({ record, onSearch }: Props & { record: RecordDetail }) {
   const { topic, partition, offset, timestampMs, key, value, change, batch } = record;
   const { producer } = batch;
   const file = `${topic}-${partition}-${offset}`;
-  const command = `pyralog consume ${topic} -p ${partition} -o ${offset} -n 1 --json`;
+  const command = commandLine('consume', [topic], ['-p', partition, '-o', offset, '-n', 1, '--json']);
   return (
     <>
       <div class="row">
         <Kind row={record} />
         {!isMarker(record) && (
-          <ChangeButton onClick={() => openDialog(<ProduceDialog topic={topic} from={record} />)}>
+          <ChangeButton
+            denial={record.resendDenial}
+            onClick={() => openDialog(<ProduceDialog topic={topic} from={record} />)}
+          >
             Edit and resend
           </ChangeButton>
         )}

@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Denial } from '../../console/api';
 import { useKeys } from '../core/keys';
 import { linkHere, parameter, replace } from '../core/router';
 import { copyText } from '../core/save';
 import { isReadOnly } from '../core/session';
+import { showFailure } from '../core/toast';
 import { Icon, type IconName } from './icon';
 
 interface ButtonProps {
@@ -12,11 +14,18 @@ interface ButtonProps {
   icon?: IconName;
   kind?: 'primary' | 'danger' | 'quiet';
   label?: string;
+  denial?: Denial | undefined;
 }
 
-export function Button({ onClick, children, icon, kind, label }: ButtonProps) {
+/** A denied button still takes the focus and a click, so that the keyboard and a finger reach the reason too. */
+const actionOf = (onClick: () => void, denial: Denial) =>
+  denial === null
+    ? { onClick }
+    : { 'aria-disabled': true, title: denial, onClick: () => showFailure(denial) };
+
+export function Button({ onClick, children, icon, kind, label, denial = null }: ButtonProps) {
   return (
-    <button type="button" class={`button ${kind ?? ''}`} aria-label={label} onClick={onClick}>
+    <button type="button" class={`button ${kind ?? ''}`} aria-label={label} {...actionOf(onClick, denial)}>
       {icon && <Icon name={icon} />}
       {children}
     </button>
@@ -28,9 +37,20 @@ export function ChangeButton(props: ButtonProps) {
   return isReadOnly.value ? null : <Button {...props} />;
 }
 
-export function IconButton({ icon, label, onClick }: { icon: IconName; label: string; onClick: () => void }) {
+export function IconButton({
+  icon,
+  label,
+  onClick,
+  denial = null,
+}: Pick<ButtonProps, 'denial' | 'onClick'> & { icon: IconName; label: string }) {
   return (
-    <button type="button" class="button quiet square" aria-label={label} title={label} onClick={onClick}>
+    <button
+      type="button"
+      class="button quiet square"
+      aria-label={label}
+      title={label}
+      {...actionOf(onClick, denial)}
+    >
       <Icon name={icon} />
     </button>
   );

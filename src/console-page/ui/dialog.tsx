@@ -5,6 +5,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Change } from '../../console/api';
 import { asApiError } from '../core/api';
 import { refresh } from '../core/session';
+import { showFailure, toast } from '../core/toast';
 import { Button, Command, IconButton } from './controls';
 import { Icon } from './icon';
 import { Notice } from './states';
@@ -12,7 +13,6 @@ import { Notice } from './states';
 const TOAST_MS = 15_000;
 
 const dialog = signal<VNode | null>(null);
-const toast = signal<{ message: string; command: string | null } | null>(null);
 
 export function openDialog(content: VNode | null): void {
   dialog.value = content;
@@ -27,7 +27,7 @@ export function reportChange(message: string, { command }: Change): void {
 }
 
 export function reportFailure(error: unknown): void {
-  toast.value = { message: asApiError(error).message, command: null };
+  showFailure(asApiError(error).message);
 }
 
 export function Overlays() {

@@ -181,10 +181,14 @@ export function Group({ group }: { group: string }) {
   );
   const actions = data && (
     <>
-      <ChangeButton kind="danger" onClick={() => openDialog(confirm)}>
+      <ChangeButton kind="danger" denial={data.denials.delete} onClick={() => openDialog(confirm)}>
         Delete
       </ChangeButton>
-      <ChangeButton kind="primary" onClick={() => openDialog(<ResetDialog detail={data} />)}>
+      <ChangeButton
+        kind="primary"
+        denial={data.denials.reset}
+        onClick={() => openDialog(<ResetDialog detail={data} />)}
+      >
         Reset offsets
       </ChangeButton>
     </>

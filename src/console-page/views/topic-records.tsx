@@ -1,4 +1,6 @@
 import { useState } from 'preact/hooks';
+import type { TopicOutline } from '../../console/api';
+import { commandLine } from '../../text/command-line';
 import { go, link, linkHere, parameter, replace } from '../core/router';
 import { type Feed, parseAddress, type Source, useFeed } from '../records/feed';
 import { DownloadDialog } from '../records/produce';
@@ -33,12 +35,13 @@ function NoRecords({ topic, feed }: { topic: string; feed: Feed }) {
   return (
     <Empty icon="topics" title="No records yet">
       <p>Records appear here as they arrive.</p>
-      <Command text={`echo hello | pyralog produce ${topic}`} />
+      <Command text={`echo hello | ${commandLine('produce', [topic])}`} />
     </Empty>
   );
 }
 
-export function TopicRecords({ topic, partitionCount }: { topic: string; partitionCount: number }) {
+export function TopicRecords({ topic, outline }: { topic: string; outline: TopicOutline | null }) {
+  const partitionCount = outline?.partitionCount ?? 0;
   const [query, position, partition] = [parameter('q'), parameter('at'), parameter('partition')];
   const order = parameter('order') === 'oldest' ? 'oldest' : 'newest';
   const partitions = partition === '' ? {} : { partitions: [Number(partition)] };
@@ -99,6 +102,7 @@ export function TopicRecords({ topic, partitionCount }: { topic: string; partiti
         <IconButton
           icon="download"
           label="Download records"
+          denial={outline?.denials.download}
           onClick={() => openDialog(<DownloadDialog request={{ topic, ...partitions, ...search }} />)}
         />
       </div>

@@ -63,7 +63,7 @@ function EditDialog({
   );
 }
 
-function Removal({ topic }: { topic: string }) {
+function Removal({ topic, denials }: Pick<TopicDetail, 'denials' | 'topic'>) {
   const empty = async () =>
     reportChange(`Deleted all records of ${topic}`, await call('topic/empty', { topic }));
   const remove = async (): Promise<void> => {
@@ -83,17 +83,17 @@ function Removal({ topic }: { topic: string }) {
   );
   return (
     <div class="actions">
-      <ChangeButton kind="danger" onClick={() => openDialog(confirmEmpty)}>
+      <ChangeButton kind="danger" denial={denials.empty} onClick={() => openDialog(confirmEmpty)}>
         Empty topic
       </ChangeButton>
-      <ChangeButton kind="danger" onClick={() => openDialog(confirmRemove)}>
+      <ChangeButton kind="danger" denial={denials.delete} onClick={() => openDialog(confirmRemove)}>
         Delete topic
       </ChangeButton>
     </div>
   );
 }
 
-export function TopicSettings({ detail: { topic, configs, isInternal } }: { detail: TopicDetail }) {
+export function TopicSettings({ detail: { topic, configs, isInternal, denials } }: { detail: TopicDetail }) {
   const columns: Column<Setting>[] = [
     { title: 'Name', cell: (row) => <code title={row.documentation ?? undefined}>{row.name}</code> },
     {
@@ -112,6 +112,7 @@ export function TopicSettings({ detail: { topic, configs, isInternal } }: { deta
         <ChangeButton
           kind="quiet"
           label={`Edit ${row.name}`}
+          denial={denials.configure}
           onClick={() => openDialog(<EditDialog topic={topic} setting={row} />)}
         >
           Edit
@@ -137,7 +138,7 @@ export function TopicSettings({ detail: { topic, configs, isInternal } }: { deta
     <>
       <div class="toolbar">
         <FilterBox label="Filter settings" />
-        {!isInternal && <Removal topic={topic} />}
+        {!isInternal && <Removal topic={topic} denials={denials} />}
       </div>
       <Scroller label="Settings" kind="page tall">
         {card('Set for this topic', false)}

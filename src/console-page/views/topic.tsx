@@ -33,7 +33,7 @@ function AddPartitions({ topic, count }: { topic: string; count: number }) {
   );
 }
 
-function Partitions({ detail: { topic, topicId, partitions } }: { detail: TopicDetail }) {
+function Partitions({ detail: { topic, topicId, partitions, denials } }: { detail: TopicDetail }) {
   const largest = partitions.reduce((max, { sizeBytes }) => Math.max(max, sizeBytes ?? 0), 1);
   const columns: Column<TopicDetail['partitions'][number]>[] = [
     { title: 'Partition', width: 96, sortBy: (row) => row.partition, cell: (row) => <b>{row.partition}</b> },
@@ -80,6 +80,7 @@ function Partitions({ detail: { topic, topicId, partitions } }: { detail: TopicD
         <div class="actions">
           <ChangeButton
             icon="plus"
+            denial={denials.addPartitions}
             onClick={() => openDialog(<AddPartitions topic={topic} count={partitions.length} />)}
           >
             Add partitions
@@ -167,7 +168,12 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
   const outline = useCall('outline', { topic }, shown === 'Records' && !isMissing ? 0 : 2000);
   useEffect(() => setMissing(outline.error?.code === 'not-found'), [outline.error]);
   const produce = outline.data?.isInternal === false && (
-    <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<ProduceDialog topic={topic} />)}>
+    <ChangeButton
+      kind="primary"
+      icon="plus"
+      denial={outline.data.denials.produce}
+      onClick={() => openDialog(<ProduceDialog topic={topic} />)}
+    >
       Produce
     </ChangeButton>
   );
@@ -194,7 +200,7 @@ export function Topic({ topic, tab }: { topic: string; tab: string }) {
         (tab === 'history' ? (
           <KeyHistory topic={topic} />
         ) : (
-          <TopicRecords key={isMissing} topic={topic} partitionCount={outline.data?.partitionCount ?? 0} />
+          <TopicRecords key={isMissing} topic={topic} outline={outline.data} />
         ))}
     </>
   );

@@ -123,7 +123,12 @@ function TopicList({ topics }: { topics: readonly TopicSummary[] }) {
 export function Topics() {
   const loaded = useCall('topics', {}, 3000);
   const create = (
-    <ChangeButton kind="primary" icon="plus" onClick={() => openDialog(<CreateDialog />)}>
+    <ChangeButton
+      kind="primary"
+      icon="plus"
+      denial={loaded.data?.creationDenial}
+      onClick={() => openDialog(<CreateDialog />)}
+    >
       Create topic
     </ChangeButton>
   );
