@@ -79,6 +79,9 @@ describe('a broker without security', () => {
     expect(page.text).toContain('<html');
     expect(page.headers['content-security-policy']).toContain("default-src 'none'");
     expect((await api.send('/', undefined)).text).toContain('/metrics');
+    const caching = async (file: string) =>
+      (await api.send(`/console/${file}`, undefined)).headers['cache-control'];
+    expect([await caching('console.js'), await caching('icon.svg')]).toEqual(['no-store', 'max-age=86400']);
   });
 
   test.each([
@@ -173,6 +176,45 @@ describe('a broker without security', () => {
     await expect(
       api.call('produce', { topic: 'large', key: null, value: null, headers: many }),
     ).rejects.toThrow('more than 10000');
+  });
+
+  test('uploads, downloads, cursors and lists of open records have limits', async () => {
+    const headers = Array(10_001).fill({ name: 'h', value: null });
+    await write(api, 'limits', [{ value: 'x' }]);
+    await expect(
+      api.call('produce', { topic: 'limits', lines: JSON.stringify({ headers }) }),
+    ).rejects.toThrow('line 1: there are more than 10000 headers');
+    const producer = kafkaOf(broker).producer();
+    await producer.connect();
+    await producer.send({
+      topic: 'limits',
+      messages: [{ value: 'x', headers: { h: Array(10_001).fill('') } }],
+    });
+    await producer.disconnect();
+    await expect(api.stream('download', { topic: 'limits' })).rejects.toThrow(
+      'offset 1 has more than 10000 headers',
+    );
+    const cursor = `[0,[]${' '.repeat(300_000)}]`;
+    expect((await api.call('records', { topic: 'limits', cursor })).records).toEqual([]);
+    const records = Array(5_001).fill({ topic: 'limits', partition: 0, offset: 0, producerId: 0 });
+    await expect(api.call('outcomes', { records })).rejects.toThrow('more than 5000');
+  });
+
+  test('a search says how it read its terms, and which texts it did not read in full', async () => {
+    await write(api, 'long', [{ value: 'x'.repeat(900_000) }]);
+    const lines = await api.stream('search', { query: '/needle/ -key:7', topics: ['long'] });
+    expect(lines[0]!.meanings).toHaveLength(2);
+    expect(lines.at(-1)!.progress.problems).toEqual([expect.stringContaining('not searched in full')]);
+    const paused = await api.stream('search', { query: 'pad', topics: ['numbers'], limit: 1 });
+    expect(paused.at(-1)!.progress).toMatchObject({ end: 'limit', waitingPartitions: 2 });
+  });
+
+  test('a live view ends when its topic has been replaced, even by a longer one', async () => {
+    await write(api, 'replaced', [{ value: 'old' }]);
+    const { tailCursor: cursor } = await api.call('records', { topic: 'replaced' });
+    await api.call('topic/delete', { topic: 'replaced' });
+    await write(api, 'replaced', [{ value: 'new' }, { value: 'new' }]);
+    await expect(api.stream('tail', { topic: 'replaced', cursor })).rejects.toThrow('conflict');
   });
 
   test('markers and aborted records appear only on request, and are no lag', async () => {
@@ -341,6 +383,11 @@ describe('a broker without security', () => {
       text,
     });
     expect(await found({ query: 'value.id:9007199254740993', topics: ['avro'] })).toEqual(['k']);
+    expect(await api.call('outline', { topic: '_schemas' })).toMatchObject({ isInternal: true });
+    expect((await api.call('topics', {})).topics).toContainEqual(
+      expect.objectContaining({ topic: '_schemas', isInternal: true }),
+    );
+    expect(await found({ query: 'avro-value', topics: [] })).toEqual([]);
     expect((await api.call('subjects', {})).subjects).toMatchObject([
       { subject: 'avro-value', compatibility: 'BACKWARD' },
     ]);

@@ -84,6 +84,29 @@ test.each([
   ).toBe(true);
 });
 
+/** The indexes of the values that pass the prefilter, all in one batch. */
+function prefiltered(query: string, values: readonly string[]): number[] {
+  const batch = buildBatch({ records: values.map((value) => ({ ...record, value: Buffer.from(value) })) });
+  const isCandidate = new Matcher(parseQuery(query), 0, false).prefilter!(batch);
+  const cursor = new RecordCursor();
+  cursor.open(batch, 0, Number.POSITIVE_INFINITY);
+  const passed: number[] = [];
+  while (cursor.next()) if (isCandidate?.(cursor.startAt, cursor.endAt, cursor)) passed.push(cursor.offset);
+  return passed;
+}
+
+test('the prefilter compares short numbers itself, and passes every other spelling', () => {
+  const values = ['5', ' 11 ', '2e1', '"12"', '10', '12345678901234567890', '-11', '10.5'];
+  const records = values.map((total) => `{"total" :${total}}`);
+  expect(prefiltered('value.total>10', records)).toEqual([1, 2, 3, 5, 7]);
+  expect(prefiltered('value.total>10', ['{"total":5}', '{"subtotal":50}'])).toEqual([]);
+});
+
+test('the prefilter, which cannot pause, does not read a batch above 2 MiB', () => {
+  expect(prefiltered('needle', ['x'.repeat(2_000_000)])).toEqual([]);
+  expect(prefiltered('needle', ['x'.repeat(2_100_000)])).toEqual([0]);
+});
+
 const part = (json: string) => ({ bytes: Buffer.from(json) });
 
 test('a change event shows decimals, dates and large numbers by its schema', () => {
