@@ -92,8 +92,9 @@ async function buildFeature(name, entry, isBorrowed, options) {
     packages: 'bundle',
     write: false,
     metafile: true,
-    banner: { js: "'use strict'; module.exports = (borrowed) => { const module = {};" },
-    footer: { js: 'return module.exports; };' },
+    // V8 compiles a function in parentheses at once. Any other it would parse a second time when it is called.
+    banner: { js: "'use strict'; module.exports = (function (borrowed) { const module = {};" },
+    footer: { js: 'return module.exports; });' },
     plugins: [...options.plugins, borrow],
   });
   const output = result.outputFiles.find(({ path }) => path.endsWith('.js'));
