@@ -1164,6 +1164,7 @@ components:
         isolation.level: { type: string, enum: [ read_uncommitted, read_committed ] }
         fetch.min.bytes: { type: integer }
         consumer.request.timeout.ms: { type: integer }
+        topic.metadata.refresh.interval.ms: { type: integer, minimum: 100, maximum: 3600000, default: 5000 }
     Instance:
       type: object
       properties: { instance_id: { type: string }, base_uri: { type: string } }

@@ -34,6 +34,8 @@ export interface ManagedConsumerOptions {
   readonly group: string;
   readonly offsetReset: 'earliest' | 'latest' | 'none';
   readonly isAutoCommit: boolean;
+  /** How often a subscription looks for new topics and partitions. */
+  readonly metadataAgeMsMax: number;
 }
 
 /** A pattern is compiled for each use, because a compiled one may grow to megabytes. */
@@ -51,7 +53,6 @@ export interface Snapshot {
 
 /** Another member's join waits for the next heartbeat. */
 const HEARTBEAT_MS = 1_000;
-const METADATA_AGE_MS_MAX = 5_000;
 const AUTO_COMMIT_MS = 5_000;
 const CLOSE_TIMEOUT_MS = 5_000;
 
@@ -345,13 +346,14 @@ export class ManagedConsumer {
         this.#version++;
       }
     };
+    const delayMs = Math.min(HEARTBEAT_MS, this.#options.metadataAgeMsMax);
     // Keeps the membership alive between reads.
-    this.#timer = setTimeout(() => this.#run(heartbeat).catch(() => {}), HEARTBEAT_MS).unref();
+    this.#timer = setTimeout(() => this.#run(heartbeat).catch(() => {}), delayMs).unref();
   }
 
   async #haveTopicsChanged(): Promise<boolean> {
     const awaitsTopic = [...this.#topics.values()].includes(0);
-    if (!awaitsTopic && performance.now() - this.#describedMs < METADATA_AGE_MS_MAX) return false;
+    if (!awaitsTopic && performance.now() - this.#describedMs < this.#options.metadataAgeMsMax) return false;
     const topics = await this.#describe();
     return (
       topics.size !== this.#topics.size ||

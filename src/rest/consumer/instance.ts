@@ -70,6 +70,7 @@ export const INSTANCE_FIELDS: readonly string[] = [
   'isolation.level',
   'fetch.min.bytes',
   'consumer.request.timeout.ms',
+  'topic.metadata.refresh.interval.ms',
   'responseMinBytes',
   'requestWaitMs',
 ];
@@ -91,6 +92,8 @@ export function instanceConfigOf(body: Fields, settings: RestSettings) {
     sizeBytesMin: either('fetch.min.bytes', 'responseMinBytes', -1, 10_000_000) ?? -1,
     defaultTimeoutMs: settings.readTimeoutMs,
     timeoutMsMax: either('consumer.request.timeout.ms', 'requestWaitMs', 0, INT32_MAX),
+    // Karapace's option.
+    metadataAgeMsMax: body.integer('topic.metadata.refresh.interval.ms', 100, 3_600_000) ?? 5_000,
   };
 }
 
@@ -115,8 +118,8 @@ export class Instance {
     group: string,
     readonly config: InstanceConfig,
   ) {
-    const { isAutoCommit, offsetReset } = config;
-    const options = { group, offsetReset, isAutoCommit };
+    const { isAutoCommit, metadataAgeMsMax, offsetReset } = config;
+    const options = { group, offsetReset, isAutoCommit, metadataAgeMsMax };
     this.consumer = new ManagedConsumer(newClient(context, caller), newClient(context, caller), options);
   }
 

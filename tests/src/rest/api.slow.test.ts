@@ -329,6 +329,23 @@ describe('consumer instances', () => {
     await rest.call(`DELETE ${path}`);
   });
 
+  test('topic.metadata.refresh.interval.ms sets when a pattern finds new topics', async () => {
+    const withInterval = (ms: number) => ({ 'topic.metadata.refresh.interval.ms': ms });
+    expect(await rest.call('POST /consumers/eager', withInterval(99))).toBe('422 422');
+    await createTopic('later-0');
+    const lazy = await createInstance('lazy', null, withInterval(3_600_000));
+    const eager = await createInstance('eager', null, withInterval(100));
+    for (const path of [lazy, eager]) {
+      await rest.call(`POST ${path}/subscription`, { topic_pattern: 'later-\\d' });
+      await read(path, 'timeout=0');
+    }
+    await produceValues('later-1', 1);
+    // The default interval is longer than this timeout.
+    expect(valuesOf(await read(eager, 'timeout=4000'))).toEqual([1]);
+    expect(await rest.call(`GET ${lazy}/subscription`)).toEqual({ topics: ['later-0'] });
+    for (const path of [lazy, eager]) await rest.call(`DELETE ${path}`);
+  });
+
   test('a record that cannot be decoded stops the reads after those before it', async () => {
     await produce('mixed', { records: ['1', 'x', '2'].map((text) => ({ value: base64(text) })) }, 'binary');
     const path = await createInstance('mixed', null);
