@@ -2,11 +2,10 @@
 import type { RunningBroker } from '../broker/broker';
 import type { Api } from '../http/api';
 import type { HttpClient } from '../http/security/http-security';
-import { FULL_ACCESS } from '../registry/access';
+import type { RegistryAccess } from '../registry/access';
 import { createApiHandler } from '../registry/api/handler';
 import { BODY_SIZE_BYTES_MAX, errorResponse } from '../registry/api/http';
 import type { Registry } from '../registry/registry';
-import { everyRight } from '../security/authorizer/permissions';
 import { LookUpCache } from './look-up-cache';
 import { registryOf } from './registry';
 import { subjectAccessOf } from './subject-access';
@@ -21,15 +20,15 @@ export function registryApi(registry: Registry, clusterId: () => string): Api<Ht
     handle(request, client) {
       const { headers, method, target } = request;
       const access = subjectAccessOf(client.permissions, client.caller.principal);
-      const run = (body: Buffer) => handler({ method, target, headers, body, access });
-      if (method === 'POST' || method === 'PUT') return request.body(BODY_SIZE_BYTES_MAX).then(run);
-      // With an authorizer, each request must pass the ACLs.
-      return method === 'GET' && access === FULL_ACCESS
-        ? lookUps.fill(target, headers.accept, () => run(NO_BODY))
-        : run(NO_BODY);
+      const run = (body: Buffer, checked: RegistryAccess) =>
+        handler({ method, target, headers, body, access: checked });
+      if (method === 'POST' || method === 'PUT')
+        return request.body(BODY_SIZE_BYTES_MAX).then((body) => run(body, access));
+      if (method !== 'GET') return run(NO_BODY, access);
+      return lookUps.fill(target, headers.accept, access, (recorded) => run(NO_BODY, recorded));
     },
     findCached: (target, accept, { permissions }) =>
-      permissions === everyRight ? lookUps.find(target, accept) : undefined,
+      lookUps.find(target, accept, subjectAccessOf(permissions)),
     errorResponse: ({ status, message }) => errorResponse(status, message),
   };
 }

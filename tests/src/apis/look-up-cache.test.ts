@@ -1,20 +1,35 @@
 import { LookUpCache } from '../../../src/apis/look-up-cache';
 import { registryApi } from '../../../src/apis/registry-api';
 import type { ApiRequest } from '../../../src/http/api';
+import { FULL_ACCESS } from '../../../src/registry/access';
 import { RegistryState } from '../../../src/registry/state/state';
 import { everyRight } from '../../../src/security/authorizer/permissions';
 import { brokerCaller } from '../../../src/security/principal';
 import { TestRegistry } from '../registry/support/memory-store';
 
-test('a caller to whom ACLs apply gets no cached response', async () => {
+test('a cached response goes only to callers who would get the same one', async () => {
   const { registry } = new TestRegistry();
-  await registry.register('a', { schema: '"int"' });
+  for (const subject of ['a-value', 'b-value']) await registry.register(subject, { schema: '"int"' });
   const api = registryApi(registry, () => 'cluster');
-  const [target, admin] = ['/schemas/ids/1', { caller: brokerCaller, permissions: everyRight }];
-  await api.handle({ method: 'GET', target, headers: {} } as ApiRequest, admin);
-  expect(api.findCached!(target, undefined, admin)?.bytes).toContain('int');
-  const permissions = { may: () => false, sees: () => false, mayAny: () => false };
-  expect(api.findCached!(target, undefined, { ...admin, permissions })).toBeUndefined();
+  const target = '/schemas/ids/1';
+  const readerOf = (topics: readonly string[]) => {
+    const may = (_operation: number, _type: number, name: string): boolean => topics.includes(name);
+    return { caller: brokerCaller, permissions: { may, sees: may, mayAny: () => false } };
+  };
+  const topics = ['b'];
+  const admin = { caller: brokerCaller, permissions: everyRight };
+  const callers = [admin, readerOf(['a']), readerOf(topics), readerOf([])];
+  const cachedSubjects = () =>
+    callers.map((one) => JSON.parse(api.findCached!(target, undefined, one)?.bytes ?? '{}').subject ?? null);
+  const get = (at: number) => api.handle({ method: 'GET', target, headers: {} } as ApiRequest, callers[at]!);
+
+  await get(0);
+  expect(cachedSubjects()).toEqual(['a-value', 'a-value', null, null]);
+  await get(2);
+  expect((await get(3)).status).toBe(403);
+  expect(cachedSubjects()).toEqual([null, null, 'b-value', null]);
+  topics.pop();
+  expect(cachedSubjects()).toEqual([null, null, null, null]);
 });
 
 test('only successful look-ups by id are kept, and only until the state changes', async () => {
@@ -24,7 +39,8 @@ test('only successful look-ups by id are kept, and only until the state changes'
   const get = async (target: string, accept?: string, status = 200, padding = ''): Promise<string> => {
     const handle = async () => ({ status, headers: {}, body: [`${++count}${padding}`] });
     return (
-      cache.find(target, accept)?.bytes ?? [...(await cache.fill(target, accept, handle)).body].join()
+      cache.find(target, accept, FULL_ACCESS)?.bytes ??
+      [...(await cache.fill(target, accept, FULL_ACCESS, handle)).body].join()
     ).trim();
   };
   const twice = async (...args: Parameters<typeof get>) => `${await get(...args)} ${await get(...args)}`;
