@@ -44,6 +44,9 @@ export interface ConsoleContext
 
 export type LoadConsole = (context: ConsoleContext) => Promise<ConsoleServer>;
 
+/** On demand, because a broker may have no HTTP port. */
+export const loadHttp = (): typeof import('node:http') => require('node:http');
+
 /**
  * @param brokers  The brokers of this process; empty until they serve. Health and most metrics are the first one's.
  * @throws AdminListenError
@@ -53,8 +56,7 @@ export async function startAdmin(
   brokers: () => readonly RunningBroker[],
   { config, loadConsole, logger, tests }: AdminOptions,
 ): Promise<AdminServer> {
-  // Loaded only if the admin port is enabled.
-  const { createServer } = require('node:http') as typeof import('node:http');
+  const { createServer } = loadHttp();
   const context: RouteContext & AccessPolicy = {
     brokers,
     process: new ProcessWatch(),

@@ -8,7 +8,7 @@ import type { BrokerOptions, RunningBroker } from '../../broker/broker';
 import type { BrokerConfig } from '../../config/broker-config';
 import { adminHostOf } from '../../http/auth';
 import { consolePolicyOf } from '../../http/console-policy';
-import { type AdminServer, startAdmin } from '../../http/server';
+import { type AdminServer, loadHttp, startAdmin } from '../../http/server';
 import type { TestEndpoint } from '../../http/test-controls';
 import { ApiPorts, type WithApis } from '../../launch/apis';
 import { loadConsole } from '../../launch/console';
@@ -58,6 +58,8 @@ function tuneCollector(): void {
 }
 
 export async function start(args: ServiceArguments): Promise<void> {
+  // A changed V8 flag voids the code cache of Node's own modules, which then take three times as long to load.
+  if (args.adminPort !== -1 || args.registryPort !== undefined || args.restPort !== undefined) loadHttp();
   tuneCollector();
   // The broker's own log levels, which clients may change, decide what is written.
   const output = standardOutput();
