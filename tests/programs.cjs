@@ -7,7 +7,8 @@ const { readFileSync } = require('node:fs');
 const SEEDS = '--seeds N --first N --seed N --seconds N --workers N --failures N --trace';
 
 /**
- * `build`: needs the bundles in dist/. `args`: defaults that the user's arguments override. `flags` go to Node.
+ * `build`: needs the bundles in dist/, or the listed steps of the build.
+ * `args`: defaults that the user's arguments override. `flags` go to Node.
  * `options`: all that the program takes, where it does not check them itself. `N` stands for a whole number.
  */
 const COMMANDS = {
@@ -48,7 +49,7 @@ const COMMANDS = {
     },
     registry: {
       file: 'tests/bench/registry.ts',
-      build: true,
+      build: ['code', 'cache'],
       options: '--rounds N --only PART,PART',
       about: 'start time, look-ups, load time and stalls of the schema registry',
     },
@@ -316,7 +317,7 @@ function main([command, ...args]) {
     fail(`Unknown name "${args[0]}".\n${list(command)}`);
   const problem = program.options === undefined ? null : checkOptions(program.options, args);
   if (problem !== null) fail(`${problem}\nOptions: ${program.options}`);
-  if (program.build) runNode(['docker/build.mjs', 'code']);
+  if (program.build) runNode(['docker/build.mjs', ...(program.build === true ? ['code'] : program.build)]);
   const runner = require.resolve('./support/run.cjs');
   const all = [runner, program.file, ...args, ...(program.args ?? [])];
   if (program.flags) return runNode([...program.flags, ...all]);

@@ -1,12 +1,18 @@
 /** How long schemas and payloads hold a broker's event loop. The broker runs in this process, beside a timer. */
 import assert from 'node:assert/strict';
+import { existsSync, openSync, readSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import { join } from 'node:path';
 import type { Broker } from '../../src/embedded';
 import { costlySchema } from '../support/costly-schema';
 
-/** In milliseconds, by step. */
-export type Stalls = Record<string, number>;
+export interface Stall {
+  /** Without the time for which the event loop's thread waited for a core. */
+  readonly ownMs: number;
+  readonly wallMs: number;
+}
+/** By step. */
+export type Stalls = Record<string, Stall>;
 /** The target begins with `/topics` for the HTTP API. */
 type Step = readonly [
   name: string,
@@ -135,17 +141,38 @@ export const STALL_CASES: Readonly<Record<string, () => Step[]>> = Object.fromEn
   ]),
 ]);
 
+const SCHEDSTAT = '/proc/thread-self/schedstat';
+const schedstat = existsSync(SCHEDSTAT) ? openSync(SCHEDSTAT, 'r') : null;
+const line = Buffer.alloc(64);
+
+/** How long this thread has been runnable without a core; 0 outside Linux. */
+const waitedMs = (): number =>
+  schedstat === null
+    ? 0
+    : Number(line.toString('latin1', 0, readSync(schedstat, line, 0, line.length, 0)).split(' ')[1]) / 1e6;
+
+/** A clock that stands still while other threads have the cores. It does count blocking calls and garbage collection. */
+function ownTimeMs(): number {
+  for (;;) {
+    const [before, nowMs] = [waitedMs(), performance.now()];
+    if (waitedMs() === before) return nowMs - before;
+  }
+}
+
 /** The longest time between two runs of a timer during `work`. */
-async function longestStallMs(work: () => Promise<unknown>): Promise<number> {
-  let [lastMs, longestMs] = [performance.now(), 0];
+async function longestStall(work: () => Promise<unknown>): Promise<Stall> {
+  const longest = { ownMs: 0, wallMs: 0 };
+  let last = { ownMs: ownTimeMs(), wallMs: performance.now() };
   const tick = (): void => {
-    const nowMs = performance.now();
-    [lastMs, longestMs] = [nowMs, Math.max(longestMs, nowMs - lastMs)];
+    const now = { ownMs: ownTimeMs(), wallMs: performance.now() };
+    longest.ownMs = Math.max(longest.ownMs, now.ownMs - last.ownMs);
+    longest.wallMs = Math.max(longest.wallMs, now.wallMs - last.wallMs);
+    last = now;
   };
   const timer = setInterval(tick, 1);
   await work().finally(() => clearInterval(timer));
   tick();
-  return longestMs;
+  return longest;
 }
 
 /** Needs `--expose-gc`. */
@@ -165,7 +192,7 @@ export async function stallsOf(name: string): Promise<Stalls> {
   for (const [step, target, body, format, status = 200] of [...FIRST_STEPS, ...steps]) {
     const url = (target.startsWith('/topics') ? broker.restUrl : broker.registryUrl) + target;
     const type = format && `application/vnd.kafka.${format}.v2+json`;
-    stalls[step] = await longestStallMs(async () =>
+    stalls[step] = await longestStall(async () =>
       assert.equal(await statusOf(url, body, type), status, step),
     );
   }

@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- registry`: what the schema registry costs and achieves. Memory and CPU time need Linux.
- * `--only` takes start, full (loading, look-ups and registrations with 10,000 schemas) and stalls.
+ * `--only` takes start, full (loading, look-ups and registrations with 10,000 schemas) and stalls. It fails if a
+ * target is missed.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -13,7 +14,7 @@ import { Cluster } from '../../src/client/cluster';
 import { Producer } from '../../src/client/producer';
 import { type BrokerProcess, startBrokerProcess } from '../support/broker-process';
 import { costlySchema } from '../support/costly-schema';
-import { agent, bodyOf, STALL_CASES, type Stalls, stallsOf, statusOf } from './registry-stalls';
+import { agent, bodyOf, STALL_CASES, type Stall, type Stalls, stallsOf, statusOf } from './registry-stalls';
 
 const option = (name: string): string | undefined => process.argv.find((_, at, all) => all[at - 1] === name);
 
@@ -25,27 +26,42 @@ const CONNECTIONS = 32;
 const REGISTRATIONS = 300;
 const ON = ['--registry-port', '0'];
 
+/** Every request passes the authorizer, which has no ACL and allows it. */
+const AUTHORIZED = [
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found=true',
+].flatMap((setting) => ['--override', setting]);
+
+const LATER_MS_MAX = 30;
+const LOAD_MS_MAX = 1000;
+const LOOK_UPS_PER_SECOND_MIN = 15_000;
+const STALL_MS_MAX = 20;
+
 let work: string;
 const rows: (readonly [string, string, string])[] = [];
 
+function report(what: string, measured: string, target = '', isMet = true): void {
+  rows.push([what, measured, isMet ? target : `${target}: MISSED`]);
+  if (!isMet) process.exitCode = 1;
+}
+
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
-function start(directory: string, args: readonly string[]): Promise<BrokerProcess> {
-  const own = [
-    '--host',
-    '127.0.0.1',
-    '--port',
-    '0',
-    '--admin-port',
-    '-1',
-    '--data-dir',
-    join(work, directory),
-  ];
-  return startBrokerProcess({ args: [...own, ...args] });
+function start(directory: string, args: readonly string[], adminPort = -1): Promise<BrokerProcess> {
+  const own = ['--host', '127.0.0.1', '--port', '0', '--admin-port', String(adminPort)];
+  return startBrokerProcess({ args: [...own, '--data-dir', join(work, directory), ...args] });
 }
 
 const urlOf = (broker: BrokerProcess): string => /Schema registry on (http:[^,"]+)/.exec(broker.log())![1]!;
-const startMsOf = (broker: BrokerProcess): number => Number(/"startMs":(\d+)/.exec(broker.log())![1]);
+
+/** Until the last port is open. The admin port opens after the line that has `startMs`. */
+async function startMsOf(broker: BrokerProcess, hasAdminPort: boolean): Promise<number> {
+  const entryOf = async (pattern: RegExp): Promise<{ time: string | number; startMs: number }> =>
+    JSON.parse((await broker.waitForLog(pattern))[0]);
+  const serving = await entryOf(/^.*"startMs".*$/m);
+  const last = hasAdminPort ? await entryOf(/^.*Health and metrics on.*$/m) : serving;
+  return serving.startMs + Math.max(0, new Date(last.time).getTime() - new Date(serving.time).getTime());
+}
 
 /** NaN without /proc. */
 function procNumber({ child }: BrokerProcess, file: string, pattern: RegExp): number {
@@ -57,24 +73,27 @@ const rssMbOf = (broker: BrokerProcess): number => procNumber(broker, 'status', 
 /** Of the main thread. */
 const cpuMsOf = (broker: BrokerProcess): number => procNumber(broker, 'schedstat', /^(\d+)/) / 1e6;
 
-async function measureStarts(): Promise<void> {
+async function measureStarts(hasAdminPort: boolean): Promise<void> {
   const variants = { off: [], on: ON, 'on, with the HTTP API': [...ON, '--rest-port', '0'] };
   const samples = new Map(Object.keys(variants).map((name) => [name, [] as number[][]]));
   await (await start('empty', [])).stop();
   for (let round = 0; round < ROUNDS; round++) {
     for (const [name, args] of Object.entries(variants)) {
-      const broker = await start('empty', args);
-      samples.get(name)!.push([startMsOf(broker), cpuMsOf(broker), rssMbOf(broker)]);
+      const broker = await start('empty', args, hasAdminPort ? 0 : -1);
+      samples.get(name)!.push([await startMsOf(broker, hasAdminPort), cpuMsOf(broker), rssMbOf(broker)]);
       await broker.stop();
     }
   }
-  for (const [name, all] of samples) {
-    const [wall, cpu, rss] = [0, 1, 2].map((column) => median(all.map((one) => one[column]!)).toFixed(0));
-    rows.push([
-      `start, registry ${name}`,
-      `${wall} ms, ${cpu} ms of CPU, ${rss} MB`,
-      name === 'on' ? '30 ms more' : '',
-    ]);
+  const mediansOf = (name: string): number[] =>
+    [0, 1, 2].map((column) => median(samples.get(name)!.map((one) => one[column]!)));
+  for (const name of samples.keys()) {
+    const [wall, cpu, rss] = mediansOf(name).map((value) => value.toFixed(0));
+    const what = `start ${hasAdminPort ? 'with' : 'without'} an admin port, registry ${name}`;
+    // Within each round, because the machine's speed drifts between rounds.
+    const laterMs = median(samples.get(name)!.map(([ms], round) => ms! - samples.get('off')![round]![0]!));
+    const measured = `${wall} ms${name === 'off' ? '' : ` (${laterMs} more)`}, ${cpu} ms of CPU, ${rss} MB`;
+    if (name === 'on') report(what, measured, `${LATER_MS_MAX} ms more`, laterMs <= LATER_MS_MAX);
+    else report(what, measured);
   }
 }
 
@@ -136,59 +155,80 @@ function lookUp(port: number, count: number): Promise<void> {
   });
 }
 
+type Times = readonly [wallMs: number, cpuMs: number];
+
+async function timed(broker: BrokerProcess, run: () => Promise<unknown>): Promise<Times> {
+  const [wallMs, cpuMs] = [performance.now(), cpuMsOf(broker)];
+  await run();
+  return [performance.now() - wallMs, cpuMsOf(broker) - cpuMs];
+}
+
+const rate = (count: number, [wallMs, cpuMs]: Times): string =>
+  `${Math.round((1000 * count) / wallMs)} a second, ${Math.round((1000 * count) / cpuMs)} a second of CPU`;
+
+/** The first ones fill the cache, and run before V8 has optimized the code. */
+async function measureLookUps(broker: BrokerProcess, condition: string): Promise<void> {
+  const port = Number(new URL(urlOf(broker)).port);
+  for (const which of ['the first', 'further']) {
+    const times = await timed(broker, () =>
+      Promise.all(Array.from({ length: CONNECTIONS }, () => lookUp(port, Math.ceil(LOOK_UPS / CONNECTIONS)))),
+    );
+    const what = `${which} ${LOOK_UPS} look-ups by id, ${CONNECTIONS} connections${condition}`;
+    const isMet = (1000 * LOOK_UPS) / times[0] >= LOOK_UPS_PER_SECOND_MIN;
+    if (which === 'further')
+      report(what, rate(LOOK_UPS, times), `${LOOK_UPS_PER_SECOND_MIN} a second`, isMet);
+    else report(what, rate(LOOK_UPS, times));
+  }
+}
+
 async function measureFull(): Promise<void> {
   await fillTopic();
   const broker = await start('full', ON);
   const url = urlOf(broker);
-  const timed = async (run: () => Promise<unknown>): Promise<readonly [wallMs: number, cpuMs: number]> => {
-    const [wallMs, cpuMs] = [performance.now(), cpuMsOf(broker)];
-    await run();
-    return [performance.now() - wallMs, cpuMsOf(broker) - cpuMs];
-  };
-  const rate = (count: number, [wallMs, cpuMs]: readonly [number, number]): string =>
-    `${Math.round((1000 * count) / wallMs)} a second, ${Math.round((1000 * count) / cpuMs)} a second of CPU`;
-  const [loadMs] = await timed(async () =>
+  const [loadMs] = await timed(broker, async () =>
     assert.equal(await statusOf(`${url}/schemas/ids/${SCHEMAS}`), 200),
   );
   const loaded = `${loadMs.toFixed(0)} ms after the start; ${cpuMsOf(broker).toFixed(0)} ms of CPU with it, ${rssMbOf(broker).toFixed(0)} MB`;
-  rows.push([`${SCHEMAS} schemas of 1 KB are loaded`, loaded, '1000 ms']);
-  const lookUps = (count: number) => () =>
-    Promise.all(
-      Array.from({ length: CONNECTIONS }, () =>
-        lookUp(Number(new URL(url).port), Math.ceil(count / CONNECTIONS)),
-      ),
-    );
-  for (const [what, target] of [
-    ['the first', ''],
-    ['further', '15000 a second'],
-  ] as const)
-    rows.push([
-      `${what} ${LOOK_UPS} look-ups by id, ${CONNECTIONS} connections`,
-      rate(LOOK_UPS, await timed(lookUps(LOOK_UPS))),
-      target,
-    ]);
-  const registrations = await timed(async () => {
+  report(`${SCHEMAS} schemas of 1 KB are loaded`, loaded, `${LOAD_MS_MAX} ms`, loadMs < LOAD_MS_MAX);
+  await measureLookUps(broker, '');
+  const registrations = await timed(broker, async () => {
     for (let index = 0; index < REGISTRATIONS; index++)
       assert.equal(
         await statusOf(`${url}/subjects/new-${index}/versions`, bodyOf(costlySchema(`n${index}`, 15))),
         200,
       );
   });
-  rows.push(['registrations, one at a time', rate(REGISTRATIONS, registrations), '']);
+  report('registrations, one at a time', rate(REGISTRATIONS, registrations));
   await broker.stop();
+  const authorized = await start('full', [...ON, ...AUTHORIZED]);
+  assert.equal(await statusOf(`${urlOf(authorized)}/schemas/ids/${SCHEMAS}`), 200);
+  await measureLookUps(authorized, ', with an authorizer');
+  await authorized.stop();
 }
 
-/** Each case runs in a new process, whose code is not compiled yet. A figure is the median of the rounds. */
+/**
+ * Each case runs in a new process, whose code is not compiled yet. A figure is the median of the rounds.
+ * The one in parentheses includes the time for which the event loop waited for a core.
+ */
 function measureStalls(): void {
   for (const name of Object.keys(STALL_CASES)) {
     const rounds = Array.from({ length: Math.min(ROUNDS, STALL_ROUNDS) }, () => {
       const output = execFileSync(process.execPath, ['--expose-gc', __filename, '--stalls', name]);
       return JSON.parse(output.toString()) as Stalls;
     });
-    const steps = Object.keys(rounds[0]!).map(
-      (step) => `${step} ${median(rounds.map((one) => one[step]!)).toFixed(0)}`,
+    const steps = Object.keys(rounds[0]!);
+    const medianOf = (step: string, clock: keyof Stall): number =>
+      median(rounds.map((one) => one[step]![clock]));
+    report(
+      `longest stall in ms, ${name}`,
+      steps
+        .map(
+          (step) => `${step} ${medianOf(step, 'ownMs').toFixed(0)} (${medianOf(step, 'wallMs').toFixed(0)})`,
+        )
+        .join(', '),
+      String(STALL_MS_MAX),
+      steps.every((step) => medianOf(step, 'ownMs') <= STALL_MS_MAX),
     );
-    rows.push([`longest stall in ms, ${name}`, steps.join(', '), '20']);
   }
 }
 
@@ -196,7 +236,7 @@ async function main(): Promise<void> {
   work = mkdtempSync(join(tmpdir(), 'pyralog-registry-bench-'));
   try {
     for (const [name, measure] of Object.entries({
-      start: measureStarts,
+      start: () => measureStarts(false).then(() => measureStarts(true)),
       full: measureFull,
       stalls: measureStalls,
     }))

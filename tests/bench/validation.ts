@@ -230,7 +230,8 @@ async function main(): Promise<void> {
   );
   console.log(`payload: ${payloadRate.toLocaleString('en')} records in a second of the broker's CPU time`);
   assert(idShare <= ID_SHARE_MAX, `checking ids costs more than ${100 * ID_SHARE_MAX} %`);
-  assert(payloadRate >= PAYLOADS_PER_SECOND_MIN, `fewer than ${PAYLOADS_PER_SECOND_MIN} payloads a second`);
+  for (const rate of [payloadRate, median('none payload', 'rate')])
+    assert(rate >= PAYLOADS_PER_SECOND_MIN, `fewer than ${PAYLOADS_PER_SECOND_MIN} payloads a second`);
 }
 
 void main();
