@@ -1,5 +1,7 @@
 /** The schema registry of one broker. */
+
 import type { BrokerConfig } from '../config/broker-config';
+import { nextTurn } from '../http/next-turn';
 import { Registry } from '../registry/registry';
 import type { StoreServices } from '../registry/replicated/log-client';
 import { ReplicatedStore } from '../registry/replicated/store';
@@ -21,7 +23,7 @@ export class BrokerRegistry extends Registry implements OpenRegistry {
       settings: settingsOf(services.config),
       runOnWorker: worker.run,
       runTask: tasks.run,
-      loader: new SchemaLoader(() => new Promise((resolve) => services.host.endOfTurn(resolve))),
+      loader: new SchemaLoader(nextTurn),
       nowMs: () => services.host.monotonic.nowMs(),
     });
     this.#store = store;

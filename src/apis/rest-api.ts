@@ -26,7 +26,7 @@ export function openRest(broker: RunningBroker, url: () => string): RestApi {
     get scheme() {
       return url().startsWith('https:') ? 'https' : 'http';
     },
-    clientFor: (caller, options) => clientFor(broker, caller, options),
+    clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
     schemasFor({ clientAddress: remoteAddress, principal }) {
       const permissions = services.authorizer?.permissionsOf({
         principal,

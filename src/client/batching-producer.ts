@@ -99,17 +99,18 @@ export class BatchingProducer {
     return this.#turn++ % partitionCount;
   }
 
-  /** Never rejects. Records of a partition are written in the order of the calls, with acks=all. */
-  send(topic: string, partition: number, record: NewRecord): Promise<Acknowledgement | Error> {
-    return new Promise((resolve) => {
-      const key = `${topic} ${partition}`;
-      const busy = this.#lanes.get(key);
-      if (busy !== undefined) return void busy.queue.push({ record, resolve });
-      const lane = { key, topic, partition, queue: [{ record, resolve }] };
-      this.#lanes.set(key, lane);
-      // Other records of this turn of the event loop join the first batch.
-      setImmediate(() => void this.#drain(lane));
-    });
+  /**
+   * Records of a partition are written in the order of the calls, with acks=all. A callback, because the promises of
+   * 50,000 records would make the garbage collector's pauses long.
+   */
+  send(topic: string, partition: number, record: NewRecord, resolve: Pending['resolve']): void {
+    const key = `${topic} ${partition}`;
+    const busy = this.#lanes.get(key);
+    if (busy !== undefined) return void busy.queue.push({ record, resolve });
+    const lane = { key, topic, partition, queue: [{ record, resolve }] };
+    this.#lanes.set(key, lane);
+    // Other records of this turn of the event loop join the first batch.
+    setImmediate(() => void this.#drain(lane));
   }
 
   async #drain(lane: Lane): Promise<void> {

@@ -13,6 +13,7 @@ export class InProcessSocket extends Duplex {
   #onConsumed: ((error?: Error) => void) | null = null;
   #isPaused = false;
   #isEnded = false;
+  #takesTurns = false;
 
   #defer: (run: () => void) => unknown = (run) => setImmediate(run);
   #allocate: (sizeBytes: number) => Buffer = Buffer.allocUnsafe;
@@ -72,6 +73,15 @@ export class InProcessSocket extends Duplex {
     return all;
   }
 
+  /**
+   * Gives each further request a turn of the event loop, as a network would. Otherwise a series of requests to which
+   * the broker responds at once is a single stall.
+   */
+  takeTurns(): this {
+    this.#takesTurns = true;
+    return this;
+  }
+
   setNoDelay(): void {}
 
   destroySoon(): void {
@@ -84,7 +94,8 @@ export class InProcessSocket extends Duplex {
   override _writev(chunks: { chunk: Buffer }[], onConsumed: (error?: Error) => void): void {
     this.#unread = chunks.length === 1 ? chunks[0]!.chunk : Buffer.concat(chunks.map(({ chunk }) => chunk));
     this.#onConsumed = onConsumed;
-    this.#deliver();
+    if (this.#takesTurns) this.#defer(() => this.#deliver());
+    else this.#deliver();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {

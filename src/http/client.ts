@@ -10,6 +10,8 @@ import type { Caller } from '../security/principal';
 export interface ClientOptions extends Pick<ClusterOptions, 'clientId' | 'timeoutMs'> {
   /** Provides the memory for responses. */
   readonly allocate?: (sizeBytes: number) => Buffer;
+  /** See `InProcessSocket.takeTurns`. */
+  readonly takesTurns?: boolean;
 }
 
 /**
@@ -19,18 +21,19 @@ export interface ClientOptions extends Pick<ClusterOptions, 'clientId' | 'timeou
 export function clientFor(
   broker: Pick<RunningBroker, 'nodeId' | 'connect'>,
   caller: Caller,
-  { allocate, clientId, timeoutMs }: ClientOptions,
+  { allocate, clientId, takesTurns, timeoutMs }: ClientOptions,
 ): Cluster {
   const dial = async ({ host }: Address): Promise<InProcessSocket> => {
     const nodeId = nodeIdOfInProcessHost(host);
     if (nodeId === null)
       throw new BrokerConnectionError('UNKNOWN_HOST', `${host} is not a broker of this cluster`);
     try {
-      return await InProcessSocket.open(
+      const socket = await InProcessSocket.open(
         (stream) => broker.connect(nodeId, stream, caller),
         undefined,
         allocate,
       );
+      return takesTurns ? socket.takeTurns() : socket;
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const reason = code === 'UNSUPPORTED' ? code : 'UNREACHABLE';

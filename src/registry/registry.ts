@@ -42,6 +42,8 @@ export interface RegistryOptions {
 const PARSED_CACHE_STEPS_MAX = 4_000_000;
 const PARSED_ENTRY_STEPS = 1000;
 const PRINTED_CACHE_LENGTH_MAX = 8 * 1024 * 1024;
+/** Applying a longer schema to the state and sending it in a response each get a turn of the event loop. */
+const LONG_SCHEMA_LENGTH = 64 * 1024;
 /** A registration is checked again when another broker changed its subject meanwhile. */
 const REGISTER_ATTEMPTS_MAX = 100;
 /** After this time a registration starts no further attempt, nor its first if it has waited for others so long. */
@@ -224,6 +226,7 @@ export class Registry implements Schemas {
       // Otherwise a concurrent request has erased it already.
       if (stored?.schema.id !== result.id) continue;
       this.#matcher.remember(stored.schema, plan.candidate);
+      if (stored.schema.schema.length > LONG_SCHEMA_LENGTH) await this.loader.nextTurn();
       return stored;
     }
     const message = `Subject '${subject}' changed during each of ${REGISTER_ATTEMPTS_MAX} attempts to register`;

@@ -163,17 +163,21 @@ export class RecordPrinter {
     const { headers, offset, partition, timestamp, topic } = record;
     const key = await this.#decode(record, 'key');
     const value = await this.#decode(record, 'value');
-    let text = `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value}`;
-    text += `,"partition":${partition},"offset":${offset}`;
-    if (this.shape.hasTimestamp) text += `,"timestamp":${timestamp}`;
+    // A join makes one flat string. Concatenation would leave the copying to the turn that sends the whole page.
+    const parts = [
+      `{"topic":${JSON.stringify(topic)},"key":${key},"value":${value}`,
+      `,"partition":${partition},"offset":${offset}`,
+    ];
+    if (this.shape.hasTimestamp) parts.push(`,"timestamp":${timestamp}`);
     if (this.shape.hasHeaders) {
       const printed = headers.map((header) => ({
         name: header.key,
         value: header.value?.toString('base64') ?? null,
       }));
-      text += `,"headers":${JSON.stringify(printed)}`;
+      parts.push(`,"headers":${JSON.stringify(printed)}`);
     }
-    return `${text}}`;
+    parts.push('}');
+    return parts.join('');
   }
 
   async #decode(record: ReadRecord, side: Side): Promise<string> {

@@ -7,7 +7,8 @@ import type { Pacer } from './pacer';
 
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] =
   Buffer.from('"\\,:{}[]');
-const SLICE_BYTES = 64 * 1024;
+/** Scanning this much takes about a millisecond while the code is cold. */
+const SLICE_BYTES = 16 * 1024;
 const EMPTY = Buffer.alloc(0);
 
 const isBlank = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;

@@ -1,13 +1,14 @@
 /** Lets a loop over many records give way to the broker's other work. */
+import { nextTurn } from '../http/next-turn';
 
-const SLICE_MS = 4;
+const SLICE_MS = 3;
 
 /** Continues one paused loop in each turn of the event loop, so that a turn does not grow with the number of requests. */
 export class Turns {
   readonly #paused: (() => void)[] = [];
 
   next(): Promise<void> {
-    return new Promise((resolve) => this.#paused.push(resolve) === 1 && setImmediate(this.#resume));
+    return new Promise((resolve) => this.#paused.push(resolve) === 1 && nextTurn().then(this.#resume));
   }
 
   readonly #resume = (): void => {

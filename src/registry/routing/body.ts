@@ -9,6 +9,8 @@ const INLINE_SIZE_BYTES_MAX = 192 * 1024;
 
 async function decode({ registry, request: { body } }: Call, isJson: boolean): Promise<unknown> {
   if (body.length <= INLINE_SIZE_BYTES_MAX) return decodeBody({ body, isJson });
+  // Receiving the body and copying it to the thread each take some milliseconds.
+  await registry.loader.nextTurn();
   const result = await registry.runOnWorker({ body, isJson });
   if (result.kind === 'body') return result.value;
   const { errorCode, message } = result as { readonly errorCode?: number; readonly message: string };

@@ -55,7 +55,7 @@ const FETCH_SIZE_BYTES_MAX = 1024 * 1024;
 const READ_LIMITS: ReadLimits = {
   batchSizeBytesMax: 16 * 1024 * 1024,
   headersMax: 10_000,
-  pollRecordsMax: 2_000,
+  pollRecordsMax: 1_000,
 };
 /** Once it has enough, a read collects more for this long, so that a steady producer cannot delay it. */
 const COLLECT_MS = 50;
@@ -106,11 +106,14 @@ class PageBuilder {
   sizeBytes = 0;
   /** Of the printed records. */
   length = 0;
+  /** Its slices include the time that fetching takes. */
+  readonly #pacer: Pacer;
 
   constructor(
     from: readonly PartitionOffset[],
     private readonly options: PageOptions,
   ) {
+    this.#pacer = new Pacer(options.resources.turns);
     for (const position of from) this.moveTo(position);
   }
 
@@ -121,9 +124,8 @@ class PageBuilder {
   /** false: the page is full. */
   async maybeAddAll(records: readonly ReadRecord[]): Promise<boolean> {
     const { countMax, lengthMax, printer, recordLengthMax, resources, sizeBytesMax } = this.options;
-    const pacer = new Pacer(resources.turns);
     for (const record of records) {
-      if (pacer.isDue) await pacer.pause();
+      if (this.#pacer.isDue) await this.#pacer.pause();
       const { key, offset, partition, topic, value } = record;
       const isFirst = this.records.length === 0;
       this.sizeBytes += (key?.length ?? 0) + (value?.length ?? 0);
@@ -156,11 +158,9 @@ export function rotated<T>(items: readonly T[], turn: number): readonly T[] {
 }
 
 /** One join, because each further concatenation would copy the whole text again when it is sent. */
-export const jsonList = (records: readonly PageRecord[], prefix = '', suffix = ''): string =>
-  [
-    prefix,
-    '[',
-    ...records.flatMap(({ json }, index) => (index === 0 ? json : [',', json])),
-    ']',
-    suffix,
-  ].join('');
+export function jsonList(records: readonly PageRecord[], prefix = '', suffix = ''): string {
+  const items = records.length === 0 ? [''] : records.map(({ json }) => json);
+  items[0] = `${prefix}[${items[0]}`;
+  items[items.length - 1] += `]${suffix}`;
+  return items.join(',');
+}

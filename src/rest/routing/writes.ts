@@ -2,6 +2,7 @@
 import type { NewRecord } from '../../../protocol/batch';
 import type { Acknowledgement, BatchingProducer } from '../../client/batching-producer';
 import { partitionOf } from '../../client/partitioner';
+import { SMALL_BODY_BYTES } from '../../http/api-exchange';
 import { RestError } from '../errors';
 import { Fields, withoutBom } from '../fields';
 import { splitArray } from '../json-split';
@@ -16,7 +17,8 @@ export interface Write {
   readonly partition: number | null;
 }
 
-const SETTLED_IN_A_ROW_MAX = 4_096;
+/** The response to more records is begun in a turn of its own. */
+const RESULTS_IN_SAME_TURN_MAX = 4_096;
 const RECORDS_MAX = 50_000;
 /** The objects that a record needs until it is acknowledged. */
 const RECORD_OVERHEAD_BYTES = 512;
@@ -34,6 +36,8 @@ export async function readRecordList(
 ): Promise<{ readonly elements: readonly Buffer[]; readonly rest: Fields }> {
   const body = await request.body(context.settings.bodySizeBytesMax);
   const pacer = new Pacer(turns);
+  // Receiving a large body has used up this turn.
+  if (body.length > SMALL_BODY_BYTES) await pacer.pause();
   const { elements, rest } = await splitArray(withoutBom(body), name, RECORDS_MAX, pacer);
   request.reserve(2 * body.length + RECORD_OVERHEAD_BYTES * elements.length);
   const value = rest.length === 0 ? null : await parseInTurns(rest, [], pacer);
@@ -58,23 +62,30 @@ export async function writeAll(
   );
   const count = await producer.partitionCount(topic, highest);
   const keyless = producer.nextPartition(count);
-  const results: (Promise<Acknowledgement | Error> | Error)[] = [];
+  const results = new Array<Acknowledgement | Error>(writes.length);
+  let missingCount = writes.length;
+  let onComplete = (): void => {};
+  const settle = (index: number, result: Acknowledgement | Error): void => {
+    results[index] = result;
+    if (--missingCount === 0) onComplete();
+  };
   const pacer = new Pacer(turns);
-  for (const write of writes) {
+  for (let index = 0; index < writes.length; index++) {
     if (pacer.isDue) await pacer.pause();
+    const write = writes[index]!;
     if (write instanceof Error) {
-      results.push(write);
+      settle(index, write);
       continue;
     }
     const { record } = write;
     const partition = write.partition ?? (record.key === null ? keyless : partitionOf(record.key, count));
-    const exists = partition >= 0 && partition < count;
-    results.push(exists ? producer.send(topic, partition, record) : partitionNotFound(topic, partition));
+    if (partition < 0 || partition >= count) settle(index, partitionNotFound(topic, partition));
+    else producer.send(topic, partition, record, settle.bind(null, index));
   }
-  // Promise.all would take them all in one turn.
-  const settled: (Acknowledgement | Error)[] = [];
-  for (const result of results) {
-    if (settled.push(await result) % SETTLED_IN_A_ROW_MAX === 0) await pacer.pause();
-  }
-  return settled;
+  if (missingCount > 0)
+    await new Promise<void>((resolve) => {
+      onComplete = resolve;
+    });
+  if (writes.length > RESULTS_IN_SAME_TURN_MAX) await pacer.pause();
+  return results;
 }

@@ -1,4 +1,5 @@
 /** The schemas of the HTTP API, from any registry with Confluent's API. */
+
 import {
   type RegistryClient,
   RegistryError,
@@ -6,6 +7,7 @@ import {
   type SubjectVersion,
 } from '../../client/registry-client';
 import { RegistrySchemas } from '../../client/registry-schemas';
+import { nextTurn } from '../../http/next-turn';
 import { BoundedCache } from '../../registry/cache';
 import { invalidSchema } from '../../registry/state/errors';
 import { contextOf, DEFAULT_CONTEXT } from '../../registry/state/names';
@@ -24,7 +26,7 @@ const ENTRY_WEIGHT = 1_000;
 export class RemoteSchemas implements RestSchemas {
   readonly #client: RegistryClient;
   readonly #schemas: RegistrySchemas;
-  readonly #loader = new SchemaLoader(() => new Promise((resolve) => setImmediate(resolve)));
+  readonly #loader = new SchemaLoader(nextTurn);
   readonly #loaded = new BoundedCache<string, LoadedSchema>(CACHE_WEIGHT_MAX);
   readonly #loading = new Map<string, Promise<LoadedSchema>>();
   readonly #versions = new BoundedCache<string, number>(CACHE_WEIGHT_MAX);

@@ -1,9 +1,11 @@
 /** The schema registry alone, in place of Confluent's. */
+
 import { registryApi } from '../../apis/registry-api';
 import { SchemaWorker } from '../../apis/schema-worker';
 import { openTaskRunner } from '../../apis/task-runner';
 import { MemoryLimit } from '../../config/memory-limits';
 import { heapLimitBytes } from '../../host/node/heap';
+import { nextTurn } from '../../http/next-turn';
 import { Registry } from '../../registry/registry';
 import { RegistryError, RegistryErrorCode } from '../../registry/state/errors';
 import type { RegistryLimits } from '../../registry/state/limits';
@@ -72,7 +74,7 @@ export async function createRegistryService(settings: Settings, logger: Logger):
     settings: registrySettings,
     runOnWorker: worker.run,
     runTask: tasks.run,
-    loader: new SchemaLoader(() => new Promise((resolve) => setImmediate(resolve))),
+    loader: new SchemaLoader(nextTurn),
     nowMs: () => performance.now(),
   });
   const api = registryApi(registry, () => store.clusterId);

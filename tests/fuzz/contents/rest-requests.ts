@@ -140,7 +140,7 @@ export async function createTarget(): Promise<FuzzTarget<Input>> {
   const api = createRestApi({
     settings: defaultRestSettings,
     scheme: 'http',
-    clientFor: (caller, options) => clientFor(broker, caller, options),
+    clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
     schemasFor: () => schemas,
     runTask: registry.runTask,
     codecs: broker.services.host.codecs,

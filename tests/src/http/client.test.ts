@@ -206,3 +206,19 @@ test('a broker that stops closes forwarded connections and accepts no in-process
     message: 'Cannot reach broker 3: this broker is stopping',
   });
 });
+
+test('a client that takes turns lets other work run between its requests', async () => {
+  const client = clientFor(brokers[0]!, brokerCaller, {
+    clientId: 'test',
+    timeoutMs: 20_000,
+    takesTurns: true,
+  });
+  clients.push(client);
+  await client.describe([]);
+  let hasTurned = false;
+  setImmediate(() => {
+    hasTurned = true;
+  });
+  await client.describe([]);
+  expect(hasTurned).toBe(true);
+});

@@ -1,6 +1,7 @@
 // The parts of the HTTP API that need no broker.
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { nextTurn } from '../../../src/http/next-turn';
 import { restRoutes } from '../../../src/rest/api';
 import { base64Of, integerOf, parseBody, RawJson, timestampOf } from '../../../src/rest/fields';
 import { ObjectStream, splitArray } from '../../../src/rest/json-split';
@@ -128,7 +129,7 @@ describe('parsing in turns', () => {
   test('paused loops continue in different turns', async () => {
     const events: string[] = [];
     const resumed = ['a', 'b'].map((name) => new Pacer(turns).pause().then(() => events.push(name)));
-    setImmediate(() => events.push('other work'));
+    void nextTurn().then(() => events.push('other work'));
     await Promise.all(resumed);
     expect(events).toEqual(['a', 'other work', 'b']);
   });

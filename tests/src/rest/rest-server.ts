@@ -30,7 +30,7 @@ export async function startRestServer(
   const api = createRestApi({
     settings: { ...defaultRestSettings, ...settings },
     scheme: 'http',
-    clientFor: (caller, options) => clientFor(broker, caller, options),
+    clientFor: (caller, options) => clientFor(broker, caller, { ...options, takesTurns: true }),
     schemasFor({ principal }) {
       const may = (_action: string, subject: string | null) =>
         principal.name === 'admin' || !subject?.startsWith('secret');
