@@ -271,7 +271,9 @@ export const recordCases: readonly Case[] = [
       await tab.sees('.toast', 'Wrote offset 0', 'pyralog produce original');
       await tab.rows().click();
       await tab.click('Edit and resend');
+      await tab.page.getByPlaceholder('0, as before').waitFor();
       await tab.fill('Key', 'k2');
+      await tab.page.getByPlaceholder('by key').waitFor();
       await tab.click('Send');
       await tab.sees('.toast', 'Wrote offset 1');
       await tab.click('Download records');

@@ -1,11 +1,13 @@
 /**
  * `npm run bench -- console`: the console's cost while no page is open, the first records of a large topic in Chromium,
  * search and its effect on producers, and long lists. `--only` takes some of `rest`, `records` and `lists`.
+ * It exits with 1 if a target is missed.
  */
+import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { launchBrowser, Tab } from '../../compat-tests/console/browser';
 import { ProduceRequest, ProduceResponse } from '../../protocol';
@@ -33,13 +35,23 @@ const PARTITIONS = 4;
 const BATCH_RECORDS = 500;
 
 const directory = mkdtempSync(join(tmpdir(), 'pyralog-console-'));
-const show = (name: string, value: number, unit: string, target = ''): void =>
-  console.log(
-    `${name.padEnd(56)}${value.toFixed(unit === '×' ? 2 : 1).padStart(9)} ${unit.padEnd(5)}${target && `target ${target}`}`,
-  );
+/** Below node_modules, so that its bundles find their dependencies. */
+const bareBuild = resolve(`node_modules/.cache/pyralog/bare-${process.pid}`);
 
-const start = (name: string, ...more: string[]): Promise<BrokerProcess> =>
+type Target = readonly [relation: '≤' | '≥', bound: number];
+
+function show(name: string, value: number, unit: string, target?: Target): void {
+  const isMet = target === undefined || (target[0] === '≤' ? value <= target[1] : value >= target[1]);
+  if (!isMet) process.exitCode = 1;
+  const note = target === undefined ? '' : `target ${target.join(' ')}${isMet ? '' : '  MISSED'}`;
+  console.log(
+    `${name.padEnd(56)}${value.toFixed(unit === '×' ? 3 : 1).padStart(9)} ${unit.padEnd(5)}${note}`,
+  );
+}
+
+const start = (name: string, more: readonly string[] = [], build = 'dist'): Promise<BrokerProcess> =>
   startBrokerProcess({
+    command: [process.execPath, join(build, 'pyralog.js'), 'start'],
     args: ['--port', '0', '--admin-port', '0', '--data-dir', join(directory, name), ...more],
   });
 
@@ -55,18 +67,41 @@ async function timed(run: () => Promise<unknown>): Promise<number> {
 const connect = ({ address }: BrokerProcess): Cluster =>
   new Cluster({ bootstrap: parseBootstrap(address)!, clientId: 'bench', timeoutMs: 120_000 });
 
-const MODES = ['off', 'auto'] as const;
+/** No setting turns the statistics of clients off. In this copy of the build, connections have none to update. */
+function writeBareBuild(): void {
+  cpSync('dist', bareBuild, { recursive: true });
+  const file = join(bareBuild, 'start.js');
+  const parts = readFileSync(file, 'utf8').split(/\w+\.info\.activity = .*\.clients\.opened\(.*\);/);
+  assert.equal(parts.length, 2, 'start.js must create the statistics of a connection in one place');
+  writeFileSync(file, parts.join(''));
+}
 
-const orderOf = (round: number): number[] => (round % 2 === 0 ? [0, 1] : [1, 0]);
+const VARIANTS = [
+  { mode: 'off', build: 'dist' },
+  { mode: 'auto', build: 'dist' },
+  { mode: 'off', build: bareBuild },
+] as const;
+const [OFF, AUTO, BARE] = [0, 1, 2];
 
-/** The two modes take turns of 100 ms, so that a change in the machine's speed affects both. */
+/** Each variant has each position equally often, and none runs twice in a row, which would favour it. */
+const orderOf = (round: number): number[] => VARIANTS.map((_, at) => (round + at) % VARIANTS.length);
+
+async function eventCount(broker: BrokerProcess): Promise<number> {
+  const { events } = await new ConsoleClient(await broker.adminPort()).call('events', { limit: 1_000 });
+  return events.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** The variants take turns of 100 ms, so that a change in the machine's speed affects all. */
 async function atRest(): Promise<void> {
-  const samples = MODES.map(() => ({ times: [] as number[], sizes: [] as number[] }));
-  const ratios: number[] = [];
+  writeBareBuild();
+  const samples = VARIANTS.map(() => ({ times: [] as number[], sizes: [] as number[] }));
+  const turns: number[][] = [];
+  let events = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const brokers: BrokerProcess[] = [];
     for (const at of orderOf(round)) {
-      const broker = await start(`${at}-${round}`, '--override', `console.mode=${MODES[at]}`);
+      const { build, mode } = VARIANTS[at]!;
+      const broker = await start(`${at}-${round}`, ['--override', `console.mode=${mode}`], build);
       await broker.adminPort();
       samples[at]!.times.push(Number((await broker.waitForLog(/"startMs":(\d+)/))[1]));
       samples[at]!.sizes.push(residentMb(broker));
@@ -81,20 +116,28 @@ async function atRest(): Promise<void> {
       );
       await produceRate(clusters[at]!, 700);
     }
-    for (let turn = 0; turn < 20; turn++) {
+    for (let turn = 0; turn < 21; turn++) {
       const rates: number[] = [];
       for (const at of orderOf(turn)) rates[at] = await produceRate(clusters[at]!, 100);
-      ratios.push(rates[1]! / rates[0]!);
+      turns.push(rates);
     }
+    // Only now, because counting loads the console.
+    const before = await eventCount(brokers[AUTO]!);
+    await produceRate(clusters[AUTO]!, 100);
+    events += (await eventCount(brokers[AUTO]!)) - before;
     for (const cluster of clusters) cluster.destroy();
     await Promise.all(brokers.map((broker) => broker.kill()));
-    for (const at of MODES.keys()) rmSync(join(directory, `${at}-${round}`), { recursive: true });
+    for (const at of VARIANTS.keys()) rmSync(join(directory, `${at}-${round}`), { recursive: true });
   }
-  for (const [at, { sizes, times }] of samples.entries()) {
-    show(`start, console.mode=${MODES[at]}`, median(times), 'ms');
-    show(`memory, console.mode=${MODES[at]}`, median(sizes), 'MB');
-  }
-  show(`produce, auto against off, median of ${ratios.length} turns`, median(ratios), '×', '≥ 0.98');
+  const [offMs, offMb] = [median(samples[OFF]!.times), median(samples[OFF]!.sizes)];
+  show('start, console.mode=off', offMs, 'ms');
+  show('  auto against off', median(samples[AUTO]!.times) / offMs, '×', ['≤', 1.1]);
+  show('memory, console.mode=off', offMb, 'MB');
+  show('  auto against off', median(samples[AUTO]!.sizes) / offMb, '×', ['≤', 1.02]);
+  const against = (other: number): number => median(turns.map((rates) => rates[AUTO]! / rates[other]!));
+  show(`produce, auto against off, median of ${turns.length} turns`, against(OFF), '×', ['≥', 0.98]);
+  show('  against a build without the statistics of clients', against(BARE), '×', ['≥', 0.98]);
+  show('  events recorded while producing', events, '', ['≤', 0]);
 }
 
 /** Of small requests, in which a cost per request shows most. */
@@ -196,7 +239,7 @@ async function largeTopic(broker: BrokerProcess, cluster: Cluster): Promise<void
       await untilRows(tab, 'topics', 'Topics');
       times.push(await untilRows(tab, 'topics/orders', 'Records'));
     }
-    show(`records visible in a topic of ${RECORDS}, first time`, times[0]!, 'ms', '≤ 300');
+    show(`records visible in a topic of ${RECORDS}, first time`, times[0]!, 'ms', ['≤', 300]);
     show('  median', median(times), 'ms');
   });
   const api = new ConsoleClient(await broker.adminPort());
@@ -208,8 +251,8 @@ async function largeTopic(broker: BrokerProcess, cluster: Cluster): Promise<void
       bytes = (await api.stream('search', { query, topics: ['orders'] })).at(-1)!.progress.scannedBytes;
     });
     const p99 = await producerP99(cluster, searching);
-    show(`search for ${query}`, bytes / 1000 / (await searching), 'MB/s', '≥ 200');
-    show("  added to the producer's p99", p99 - idleMs, 'ms', '≤ 5');
+    show(`search for ${query}`, bytes / 1000 / (await searching), 'MB/s', ['≥', 200]);
+    show("  added to the producer's p99", p99 - idleMs, 'ms', ['≤', 5]);
   }
 }
 
@@ -251,7 +294,7 @@ async function longLists(broker: BrokerProcess, cluster: Cluster): Promise<void>
     for (const table of ['Topics', 'Groups']) {
       show(`${ITEMS} ${table.toLowerCase()} visible`, await untilRows(tab, table.toLowerCase(), table), 'ms');
       const frames = await tab.page.evaluate<number[]>(FRAME_TIMES);
-      show('  frame while scrolling, median', median(frames), 'ms');
+      show('  frame while scrolling, median', median(frames), 'ms', ['≤', 20]);
       show('  frame while scrolling, p99', frames[Math.floor(0.99 * frames.length)]!, 'ms');
       const type = `const box = document.querySelector('[type=search]'); box.value = '-4'; box.dispatchEvent(new Event('input'))`;
       const isFiltered = `!document.querySelector('.status').textContent.replace(',', '').startsWith('${ITEMS} ')`;
@@ -276,4 +319,6 @@ async function main(): Promise<void> {
   }
 }
 
-void main().finally(() => rmSync(directory, { recursive: true, force: true }));
+void main().finally(() => {
+  for (const folder of [directory, bareBuild]) rmSync(folder, { recursive: true, force: true });
+});
