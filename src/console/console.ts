@@ -42,7 +42,7 @@ const TIMEOUT_MS = 10_000;
 /** A reader that takes nothing for this long is disconnected. */
 const IDLE_TIMEOUT_MS = 60_000;
 /** A Produce request needs about three turns of the event loop, and waits for one slice in each. */
-const SLICE_MS = 0.75;
+const SLICE_MS = 0.3;
 const LOOPBACK = /^127\.|^::1$/;
 const JSON_HEADERS: Readonly<Record<string, string>> = {
   ...SECURITY_HEADERS,
