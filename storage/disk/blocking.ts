@@ -7,9 +7,12 @@
 const LATEST_SHARE = 1 / 16;
 /** An operation counts for at most this multiple of the limit, so that one outlier does not end blocking. */
 const OUTLIER_FACTOR = 4;
-/** An operation that takes this multiple of the limit ends blocking at once. */
-const STALL_FACTOR = 50;
-/** The pool is then used for this multiple of the last duration, and at least for `PAUSE_MS_MIN`. */
+/**
+ * Blocking also ends when a run of operations exceeds its limits by this multiple of the limit in total: one stall, or
+ * outliers so frequent that the true mean is too high.
+ */
+const EXCESS_FACTOR = 49;
+/** The pool is then used for this multiple of the time lost, and at least for `PAUSE_MS_MIN`. */
 const PAUSE_FACTOR = 20;
 const PAUSE_MS_MIN = 2_000;
 
@@ -20,6 +23,7 @@ export const blockingLimit = (meanMsMax = 0): BlockingLimit | undefined =>
 export class BlockingLimit {
   readonly #meanMsMax: number;
   #meanMs = 0;
+  #excessMs = 0;
   #pausedUntilMs = 0;
 
   /** @param meanMsMax  Limit on the mean duration of recent operations. */
@@ -36,9 +40,11 @@ export class BlockingLimit {
     const limitMs = this.#meanMsMax;
     const tookMs = endedMs - beganMs;
     this.#meanMs += (Math.min(tookMs, OUTLIER_FACTOR * limitMs) - this.#meanMs) * LATEST_SHARE;
-    if (this.#meanMs <= limitMs && tookMs < STALL_FACTOR * limitMs) return;
+    this.#excessMs = Math.max(0, this.#excessMs + tookMs - limitMs);
+    if (this.#meanMs <= limitMs && this.#excessMs < EXCESS_FACTOR * limitMs) return;
+    this.#pausedUntilMs = endedMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (this.#excessMs + limitMs));
     // After the pause, one more slow operation starts the next one.
     this.#meanMs = limitMs;
-    this.#pausedUntilMs = endedMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * tookMs);
+    this.#excessMs = 0;
   }
 }

@@ -28,6 +28,21 @@ describe('BlockingLimit', () => {
     expect(run(new BlockingLimit(limitMs), durationsMs)[0]).toBe(count);
   });
 
+  test('no mix of slow and fast operations keeps blocking with a mean above the limit', () => {
+    for (const slowMs of [3, 8, 20, 49]) {
+      for (let period = 1; period <= 40; period++) {
+        const durationsMs = repeated(2_000, 0.1).map((fastMs, at) => (at % period === 0 ? slowMs : fastMs));
+        const [count, nowMs] = run(new BlockingLimit(1), durationsMs);
+        expect({ slowMs, period, isWithinLimit: nowMs < count + 100 }).toMatchObject({ isWithinLimit: true });
+      }
+    }
+  });
+
+  test('rare outliers do not add up', () => {
+    const durationsMs = repeated(2_000, 0.1).map((fastMs, at) => (at % 50 === 0 ? 20 : fastMs));
+    expect(run(new BlockingLimit(1), durationsMs)[0]).toBe(2_000);
+  });
+
   test('after a pause, one operation shows whether the disk is still slow', () => {
     const limit = new BlockingLimit(1);
     const [, endedMs] = run(limit, repeated(100, 5));
