@@ -167,3 +167,10 @@ test.each([
 ])('with %j, unwritten batches may take %d MiB', (settings, mib) => {
   expect(defaultBrokerConfig(settings).journal.lazySizeBytesMax).toBe(mib << 20);
 });
+
+test('only a broker without peers blocks the event loop on its disk', () => {
+  const alone = { 'node.id': '1', 'disk.blocking.ms': '3' };
+  const voters = '1@one:9093,2@two:9093,3@three:9093';
+  expect(load(alone).config!.journal.blockingMsMax).toBe(3);
+  expect(load({ ...alone, 'controller.quorum.voters': voters }).config!.journal.blockingMsMax).toBe(0);
+});
