@@ -11,6 +11,9 @@ type Bucket<V> = ReadonlyMap<string, V>;
 
 export class PersistentMap<V> implements ReadonlyMap<string, V> {
   readonly #buckets: readonly (Bucket<V> | undefined)[];
+  /** The last lookup: consecutive requests mostly name the same topic. It cannot go stale in an immutable map. */
+  #lastKey: string | null = null;
+  #lastValue: V | undefined = undefined;
 
   private constructor(
     buckets: readonly (Bucket<V> | undefined)[],
@@ -24,7 +27,11 @@ export class PersistentMap<V> implements ReadonlyMap<string, V> {
   }
 
   get(key: string): V | undefined {
-    return this.#buckets[bucketOf(key)]?.get(key);
+    if (key !== this.#lastKey) {
+      this.#lastValue = this.#buckets[bucketOf(key)]?.get(key);
+      this.#lastKey = key;
+    }
+    return this.#lastValue;
   }
 
   has(key: string): boolean {
