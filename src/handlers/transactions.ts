@@ -48,8 +48,8 @@ export function joinPartitions(
   // If this disk has the only copy, a later write always follows the coordinator's write on it: no sync is
   // needed first.
   const respondWhen = joining.every(({ partition }) => partition.isOnlyCopy) ? 'placed' : 'committed';
-  const producer = { transactionalId, producerId, producerEpoch };
-  broker.joinTransaction({ ...producer, respondWhen, client, partitions }, (errorCodes) => {
+  const request = { transactionalId, producerId, producerEpoch, respondWhen, client, partitions } as const;
+  broker.joinTransaction(request, (errorCodes) => {
     for (const [nth, at] of requested.entries()) {
       joined[at] = { ...joined[at]!, errorCode: errorCodes[nth]! };
     }

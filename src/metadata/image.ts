@@ -220,8 +220,9 @@ export class ImageEdit {
       byId.delete(id);
       byName.delete(topic.name);
     }
-    for (const edit of this.#topics.values()) {
-      const topic: TopicImage = { ...edit, isInternal: isInternalTopicName(edit.name) };
+    for (const { configs, id, name, partitions } of this.#topics.values()) {
+      // Not a spread: with a new key after it, each topic would get its own hidden class.
+      const topic: TopicImage = { id, name, partitions, configs, isInternal: isInternalTopicName(name) };
       byId.set(topic.id, topic);
       byName.set(topic.name, topic);
     }

@@ -56,7 +56,7 @@ export function infoOf(batch: Buffer, at: number, transactionVersion = 0): Batch
     lastOffset: firstOffset + lastOffsetDeltaOf(batch, at),
     maxTimestamp: maxTimestampOf(batch, at),
     isTransactional: isTransactional(batch, at),
-    marker: marker === null ? null : { ...marker, transactionVersion },
+    marker: marker === null ? null : { transactionVersion, ...marker },
   };
 }
 
