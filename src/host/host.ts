@@ -200,6 +200,8 @@ export interface Host {
   readonly issuedIds?: IssuedIds;
   /** The heap limit of the process. Absent if the host has no such limit. */
   heapLimitBytes?(): number;
+  /** Clients are waiting for elections: the host should postpone its background work. Called for each partition. */
+  readonly onFailover?: (() => void) | undefined;
   /**
    * Calls `run` at the end of this turn of the event loop (setImmediate). Group commit uses it to collect
    * writes.

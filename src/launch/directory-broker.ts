@@ -6,6 +6,7 @@ import { nodeDisk } from '../../storage';
 import { type BrokerOptions, type RunningBroker, startBroker } from '../broker/broker';
 import { listElements } from '../config/keys';
 import { storeDirectory } from '../data-dir/location';
+import type { Host } from '../host/host';
 import { ID_FLOORS_PATH, type IdFloors, parseIdFloors } from '../host/id-floors';
 import { lockDirectory } from '../host/node/directory-lock';
 import { monotonicMs, nodeHost } from '../host/node/host';
@@ -26,9 +27,9 @@ export interface DirectoryBroker extends RunningBroker {
  * keeps the lock: the disk may still be busy with writes of this broker.
  */
 export async function startInDirectory(
-  options: { readonly directory: string } & Omit<BrokerOptions, 'host'>,
+  options: { readonly directory: string } & Pick<Host, 'onFailover'> & Omit<BrokerOptions, 'host'>,
 ): Promise<DirectoryBroker> {
-  const { directory: _directory, ...rest } = options;
+  const { directory: _directory, onFailover, ...rest } = options;
   const directory = storeDirectory(resolve(options.directory));
   makeDirectory(directory);
   const lock = await lockDirectory(directory).catch((error: unknown) => {
@@ -36,7 +37,8 @@ export async function startInDirectory(
   });
   let broker: RunningBroker;
   try {
-    const host = { ...nodeHost(nodeDisk(directory, monotonicMs)), idFloors: readIdFloors(directory) };
+    const idFloors = readIdFloors(directory);
+    const host = { ...nodeHost(nodeDisk(directory, monotonicMs)), idFloors, onFailover };
     broker = await startBroker({ host, ...rest });
   } catch (error) {
     lock.release();

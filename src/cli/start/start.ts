@@ -13,6 +13,7 @@ import type { TestEndpoint } from '../../http/test-controls';
 import { ApiPorts, type WithApis } from '../../launch/apis';
 import { loadConsole } from '../../launch/console';
 import { type DirectoryBroker, startInDirectory } from '../../launch/directory-broker';
+import { optimizerPause } from '../../launch/optimizer-pause';
 import type { Seeding } from '../../launch/seed/seeding';
 import { LogLevels, ROOT_LOGGER } from '../../telemetry/levels';
 import { createLogger, type Logger } from '../../telemetry/logger';
@@ -100,6 +101,8 @@ export async function start(args: ServiceArguments): Promise<void> {
     const early = setTimeout(admin.open, ADMIN_EARLY_MS);
     await importData?.();
     const apiPorts = new ApiPorts(all.map(({ config }) => config));
+    const nodeOptions = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
+    const onFailover = optimizerPause(nodeOptions, setFlagsFromString);
     const startOne = (
       config: BrokerConfig,
       more: Pick<BrokerOptions, 'beforeClients' | 'abandoned'>,
@@ -107,7 +110,7 @@ export async function start(args: ServiceArguments): Promise<void> {
       const own = configs.length === 1 ? sink : sink.child({ node: config.nodeId });
       const shared = { logger: own, logLevel, controls: controls ?? undefined };
       const startBroker = (all: Omit<BrokerOptions, 'host'>): Promise<DirectoryBroker> =>
-        startInDirectory({ directory: config.logDir, ...all });
+        startInDirectory({ directory: config.logDir, onFailover, ...all });
       return apiPorts.startWithApis(startBroker, { config, ...shared, ...more });
     };
     const startAll = (

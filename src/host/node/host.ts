@@ -63,7 +63,7 @@ function sharedTick(): Host['afterCall'] {
   };
 }
 
-function nodeClock(): MonotonicClock {
+export function nodeClock(): MonotonicClock {
   return {
     nowMs: monotonicMs,
     after(delayMs, run): Timer {

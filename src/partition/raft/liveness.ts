@@ -37,7 +37,7 @@ const MAX_WAIT_TICKS = 25;
 const SLOWDOWN_MAX = 5;
 
 export interface LivenessOptions {
-  readonly host: Pick<Host, 'monotonic' | 'endOfTurn'>;
+  readonly host: Pick<Host, 'monotonic' | 'endOfTurn' | 'onFailover'>;
   readonly early: EarlyMessages;
   readonly selfId: number;
   /** The memberships of all replicas on this broker. */
@@ -171,6 +171,7 @@ export class Liveness implements PeerListener {
       if (this.#isDeserted(member, membership)) return true;
       if (member.node.role === 'leader' || !membership.isInUse || !visit(member, membership)) return false;
       this.#elections.hurry();
+      this.#options.host.onFailover?.();
       return true;
     });
     this.#walk(

@@ -20,3 +20,19 @@ test('partitions in use elect their leaders together, and share the journal writ
   cluster.pass(100);
   expect(indexes.map((index) => cluster.leader(index)!.leaderEpoch)).toEqual(Array(PARTITION_COUNT).fill(2));
 });
+
+test.each([
+  ['a partition in use', true],
+  ['an idle partition', false],
+])('the host is told of a failover only if clients wait for it: %s', (_, isInUse) => {
+  const cluster = new PartitionCluster();
+  cluster.create();
+  const leader = cluster.elected();
+  if (isInUse) cluster.append(leader, textBatch('a=1'));
+  cluster.pass(100);
+  let isTold = false;
+  Object.assign(cluster.node(2).machine.host, { onFailover: () => (isTold = true) });
+  cluster.crash(1, 'process');
+  cluster.elected(0, (id) => id !== 1);
+  expect(isTold).toBe(isInUse);
+});
