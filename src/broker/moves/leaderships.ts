@@ -1,7 +1,6 @@
 /** Transfers leaderships: to other brokers when this one stops, and back to the preferred replicas. */
 import type { MonotonicClock, Timer } from '../../host/host';
 import type { PartitionRegistry } from '../../partition/hosted/partitions';
-import type { Partition } from '../../partition/types';
 import type { Transfers } from './transfers';
 
 export interface LeadershipsOptions {
@@ -34,7 +33,7 @@ export class Leaderships {
    */
   handOver(stalledMsMax: number, timeoutMs: number, done: () => void): void {
     this.close();
-    const { clock, registry, transfers } = this.#options;
+    const { clock, nodeId, registry, transfers } = this.#options;
     const startMs = clock.nowMs();
     let movedAtMs = startMs;
     let missing = 1;
@@ -54,27 +53,14 @@ export class Leaderships {
       done();
     };
     for (const replica of registry.all()) {
-      const successor = this.#successorOf(replica);
-      if (successor === null) continue;
+      if (!replica.isLeader) continue;
+      // An election would also prefer them in the order of the assignment.
+      const successors = replica.replicas.filter((id) => id !== nodeId);
       missing++;
-      transfers.move(replica, successor, timeoutMs, over);
+      transfers.moveToAny(replica, successors, timeoutMs, over);
     }
     transfers.hurry();
     over(false);
-  }
-
-  /**
-   * The first caught-up replica in the order of the assignment, which is also the
-   * one an election would choose.
-   */
-  #successorOf(replica: Partition): number | null {
-    if (!replica.isLeader) return null;
-    const { nodeId } = this.#options;
-    const isAble = (id: number): boolean => id !== nodeId && replica.inSyncReplicas.includes(id);
-    const { caughtUpReplicas, replicas } = replica;
-    return (
-      replicas.find((id) => isAble(id) && caughtUpReplicas.includes(id)) ?? replicas.find(isAble) ?? null
-    );
   }
 
   #planBalance(): void {

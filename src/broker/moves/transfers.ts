@@ -19,10 +19,13 @@ export type Movable = Pick<
 
 interface Transfer {
   readonly replica: Movable;
-  readonly nodeId: number;
+  /** The acceptable successors, the best first. */
+  readonly nodeIds: readonly number[];
   readonly requestedMs: number;
   readonly timeoutMs: number;
   readonly done: (isMoved: boolean) => void;
+  /** Its turn has come and it could not begin. It is retried, but idle partitions no longer wait for it. */
+  isRefused: boolean;
 }
 
 /** Limits for transfers in progress. Partitions that clients use go first. */
@@ -67,11 +70,21 @@ export class Transfers {
    * did not come within `timeoutMs`.
    */
   move(replica: Movable, nodeId: number, timeoutMs: number, done: (isMoved: boolean) => void): void {
-    if (this.#isClosed || !replica.isLeader || !replica.inSyncReplicas.includes(nodeId))
-      return done(replica.leaderId === nodeId);
+    this.moveToAny(replica, [nodeId], timeoutMs, done);
+  }
+
+  /** Like `move`, to the first of `nodeIds` that has caught up when the transfer begins. */
+  moveToAny(
+    replica: Movable,
+    nodeIds: readonly number[],
+    timeoutMs: number,
+    done: (isMoved: boolean) => void,
+  ): void {
+    if (this.#isClosed || !replica.isLeader || !nodeIds.some((id) => replica.inSyncReplicas.includes(id)))
+      return done(nodeIds.includes(replica.leaderId));
     const requestedMs = this.#clock.nowMs();
     const queue = replica.isInUse ? this.#awaited : this.#others;
-    queue.push({ replica, nodeId, requestedMs, timeoutMs, done });
+    queue.push({ replica, nodeIds, requestedMs, timeoutMs, done, isRefused: false });
     if (this.#timer !== null) return;
     // Requests often come by the hundred: the delay lets all of them arrive before the order is chosen.
     this.#timer = this.#clock.after(LOOK_MS, this.#look);
@@ -102,18 +115,18 @@ export class Transfers {
     for (const { transfer } of [...this.#running.values()]) this.#isOver(transfer);
     this.#begin(this.#awaited, this.#awaitedMax);
     const waitingCount = this.#others.length;
-    if (this.#awaited.length === 0 && this.#clock.nowMs() - this.#calmMs >= PAUSE_MS)
+    if (this.#awaited.every(({ isRefused }) => isRefused) && this.#clock.nowMs() - this.#calmMs >= PAUSE_MS)
       this.#begin(this.#others, this.#othersMax + Math.floor(waitingCount / WAITING_PER_TRANSFER));
     if (this.#isClosed || this.#running.size + this.#awaited.length + waitingCount === 0) return;
     this.#timer ??= this.#clock.after(LOOK_MS, this.#look);
   };
 
-  #isOver({ replica, nodeId, requestedMs, timeoutMs, done }: Transfer): boolean {
+  #isOver({ replica, nodeIds, requestedMs, timeoutMs, done }: Transfer): boolean {
     const isOpen = replica.isHandingOver || (!replica.isLeader && replica.leaderId < 0);
     // A replica that was removed meanwhile never hears of the next leader.
     if (isOpen && this.#clock.nowMs() - requestedMs < timeoutMs) return false;
     this.#running.delete(replica);
-    done(replica.leaderId === nodeId);
+    done(nodeIds.includes(replica.leaderId));
     return true;
   }
 
@@ -123,17 +136,20 @@ export class Transfers {
     for (const { begunMs } of this.#running.values()) if (nowMs - begunMs < SLOW_MS) running++;
     for (let at = 0; at < queue.length && running < countMax; ) {
       const transfer = queue[at]!;
-      const { replica, nodeId, requestedMs, timeoutMs, done } = transfer;
+      const { replica, nodeIds, requestedMs, timeoutMs, done } = transfer;
       const isDue = replica.isCommitted || nowMs - requestedMs >= LULL_MS_MAX;
-      if (isDue && !this.#running.has(replica) && replica.transferLeadership(nodeId)) {
+      if (isDue && !this.#running.has(replica) && nodeIds.some((id) => replica.transferLeadership(id))) {
         queue.splice(at, 1);
         this.#running.set(replica, { transfer, begunMs: nowMs });
         if (queue === this.#awaited) this.#calmMs = nowMs;
         running++;
       } else if (!replica.isLeader || nowMs - requestedMs >= timeoutMs) {
         queue.splice(at, 1);
-        done(replica.leaderId === nodeId);
-      } else at++;
+        done(nodeIds.includes(replica.leaderId));
+      } else {
+        transfer.isRefused ||= isDue;
+        at++;
+      }
     }
   }
 }

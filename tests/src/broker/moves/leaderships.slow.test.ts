@@ -74,4 +74,20 @@ describe('the hand-over of a broker that stops', () => {
     await cluster.stop(1);
     expect(scheduler.nowMs - startMs).toBeLessThan(1_000);
   });
+
+  test('ends after 3 s on a machine so overloaded that it would wait longer for progress', async () => {
+    const cluster = await written();
+    const { scheduler } = cluster.world;
+    // Each stall is below the silence limit that the earlier ones have raised.
+    for (const stallMs of [200, 200, 200, 500, 500, 500, 1_500, 1_500, 1_500]) {
+      cluster.node(3).machine.disk.lifetime.freezeUntil(scheduler.nowMs + stallMs);
+      await cluster.pass(stallMs + 1_000);
+    }
+    for (const nodeId of [2, 3])
+      cluster.node(nodeId).machine.disk.faults.stuckUntilMs = Number.MAX_SAFE_INTEGER;
+    const startMs = scheduler.nowMs;
+    await cluster.stop(1);
+    expect(scheduler.nowMs - startMs).toBeGreaterThanOrEqual(3_000);
+    expect(scheduler.nowMs - startMs).toBeLessThan(3_750);
+  });
 });
