@@ -122,17 +122,21 @@ function nodeNetwork(onAccepted: () => void): Network {
         );
       };
       const accepted = (socket: Socket): void => {
-        onAccepted();
         const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
-        if (handler === null) socket.destroy();
-        else stream.startAccepted(handler);
+        if (handler === null) {
+          socket.destroy();
+          return;
+        }
+        onAccepted();
+        stream.startAccepted(handler);
       };
       const shakingHands = (socket: Socket): Handshake | null => {
-        onAccepted();
         const stream = new NodeStream(nextStreamId++, socket, clusterServices);
         const handler = accept(stream);
-        return handler === null ? null : stream.shakeHands(handler);
+        if (handler === null) return null;
+        onAccepted();
+        return stream.shakeHands(handler);
       };
       const bound = (error: Error | null, servers: readonly OpenedServer[]): void =>
         error === null ? done(null, listenerOf(servers)) : done(error, null);

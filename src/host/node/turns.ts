@@ -5,12 +5,18 @@
  * so the last of a hundred clients that arrive after a failover would wait for a second. While connections keep
  * arriving, the work at the end of the turn therefore waits. No appends are acknowledged meanwhile, so few new requests
  * arrive and the iterations are short.
+ *
+ * A request needs several turns, so a stream of connections that never ends would delay it several times. The waits
+ * therefore draw on a reserve of time, which covers a burst and refills slowly.
  */
 import type { Host } from '../host';
 
 /** Limits for one turn. Replication and heartbeats wait for its end. */
 export const ACCEPTS_PER_TURN = 64;
 export const ACCEPTING_MS_MAX = 50;
+/** Limits for all turns: the size of the reserve, and the share of time by which it refills. */
+const RESERVE_MS_MAX = 1_000;
+const REFILL_SHARE = 0.1;
 
 export interface Turns extends Pick<Host, 'endOfTurn'> {
   /** A listener has accepted a connection, and others may be waiting behind it. */
@@ -23,16 +29,27 @@ export function nodeTurns(nowMs: () => number): Turns {
   let beganMs = 0;
   let acceptedCount = 0;
   let checkedCount = 0;
+  let reserveMs = RESERVE_MS_MAX;
+  let refilledMs = nowMs();
+
+  const refill = (): void => {
+    const timeMs = nowMs();
+    reserveMs = Math.min(RESERVE_MS_MAX, reserveMs + REFILL_SHARE * (timeMs - refilledMs));
+    refilledMs = timeMs;
+  };
 
   const afterIteration = (): void => {
     // The first iteration also does the usual work of a turn, which alone may exceed the limit on a busy broker.
     if (checkedCount === 0) beganMs = nowMs();
     const mayHaveMore = acceptedCount > checkedCount;
     checkedCount = acceptedCount;
-    if (mayHaveMore && acceptedCount < ACCEPTS_PER_TURN && nowMs() - beganMs < ACCEPTING_MS_MAX) {
+    const heldMs = nowMs() - beganMs;
+    if (mayHaveMore && acceptedCount < ACCEPTS_PER_TURN && heldMs < ACCEPTING_MS_MAX) {
       setImmediate(afterIteration);
       return;
     }
+    // One long iteration, as in a suspended process, must not leave a debt.
+    reserveMs = Math.max(0, reserveMs - heldMs);
     for (const run of held!) setImmediate(run);
     held = null;
   };
@@ -44,6 +61,8 @@ export function nodeTurns(nowMs: () => number): Turns {
     },
     onAccepted() {
       if (held === null) {
+        refill();
+        if (reserveMs < ACCEPTING_MS_MAX) return;
         held = [];
         acceptedCount = checkedCount = 0;
         setImmediate(afterIteration);

@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import type { Listener } from '../../../../src/host/host';
+import type { Listener, Stream, StreamHandler } from '../../../../src/host/host';
 import { nodeHost } from '../../../../src/host/node/host';
 import { ACCEPTING_MS_MAX, ACCEPTS_PER_TURN, nodeTurns } from '../../../../src/host/node/turns';
 import type { Disk } from '../../../../storage';
@@ -23,6 +23,61 @@ function acceptedInTurn(waitingCount: number, acceptMs: number): Promise<number>
       resolve(acceptedCount);
     }),
   );
+}
+
+/** Connections arrive one per iteration of 2 ms, while a chain of steps waits for the end of one turn after another. */
+function stream() {
+  let nowMs = 0;
+  const turns = nodeTurns(() => nowMs);
+  /** Resolves with the number of steps for each connection. It is 1 if no step is held back. */
+  const stepsPerConnection = async (count: number): Promise<number> => {
+    let stepCount = 0;
+    let isOver = false;
+    const step = (): void => {
+      stepCount++;
+      if (!isOver) turns.endOfTurn(step);
+    };
+    turns.endOfTurn(step);
+    for (let accepted = 0; accepted < count; accepted++) {
+      nowMs += 2;
+      turns.onAccepted();
+      await new Promise(setImmediate);
+    }
+    isOver = true;
+    return stepCount / count;
+  };
+  const pause = async (durationMs: number): Promise<void> => {
+    await new Promise<void>(turns.endOfTurn);
+    nowMs += durationMs;
+  };
+  return { stepsPerConnection, pause };
+}
+
+/** Connects 50 clients at once. Resolves with the number that the listener took before a turn ended. */
+async function takenInTurn(handler: StreamHandler | null): Promise<number> {
+  // On a loaded machine the time limit would end the turn.
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
+  const host = nodeHost(undefined as unknown as Disk);
+  const sockets: Socket[] = [];
+  const streams: Stream[] = [];
+  let listener: Listener | null = null;
+  try {
+    return await new Promise<number>((resolve, reject) => {
+      const accept = (accepted: Stream): StreamHandler | null => {
+        if (streams.push(accepted) === 2) host.endOfTurn(() => resolve(streams.length));
+        return handler;
+      };
+      host.network.listen({ host: '127.0.0.1', port: 0 }, accept, (error, bound) => {
+        if (bound === null) return reject(error);
+        listener = bound;
+        while (sockets.length < 50) sockets.push(connect(bound.port, '127.0.0.1').on('error', () => {}));
+      });
+    });
+  } finally {
+    clock.mockRestore();
+    for (const socket of sockets) socket.destroy();
+    (listener as Listener | null)?.close(() => {});
+  }
 }
 
 describe('a turn of the event loop', () => {
@@ -52,32 +107,24 @@ describe('a turn of the event loop', () => {
     expect(order).toEqual(['before', 'first', 'second']);
   });
 
+  test('waits for a burst of connections, but seldom during a sustained stream', async () => {
+    const { stepsPerConnection, pause } = stream();
+    expect(await stepsPerConnection(300)).toBeLessThan(0.05);
+    await stepsPerConnection(300);
+    expect(await stepsPerConnection(1_000)).toBeGreaterThan(0.85);
+    // A long pause restores the time for one burst, and no more.
+    await pause(3_600_000);
+    expect(await stepsPerConnection(300)).toBeLessThan(0.05);
+    await stepsPerConnection(300);
+    expect(await stepsPerConnection(1_000)).toBeGreaterThan(0.85);
+  });
+
   test('accepts many waiting connections of a listener', async () => {
-    const clientCount = 50;
-    // On a loaded machine the time limit would end the turn.
-    const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
-    const host = nodeHost(undefined as unknown as Disk);
-    const sockets: Socket[] = [];
-    let listener: Listener | null = null;
-    let acceptedCount = 0;
-    try {
-      const inFirstTurn = await new Promise<number>((resolve, reject) => {
-        const accept = (): null => {
-          if (acceptedCount++ === 0) host.endOfTurn(() => resolve(acceptedCount));
-          return null;
-        };
-        host.network.listen({ host: '127.0.0.1', port: 0 }, accept, (error, bound) => {
-          if (bound === null) return reject(error);
-          listener = bound;
-          while (sockets.length < clientCount)
-            sockets.push(connect(bound.port, '127.0.0.1').on('error', () => {}));
-        });
-      });
-      expect(inFirstTurn).toBeGreaterThan(clientCount / 5);
-    } finally {
-      clock.mockRestore();
-      for (const socket of sockets) socket.destroy();
-      (listener as Listener | null)?.close(() => {});
-    }
+    const handler = { readBuffer: () => Buffer.alloc(1), onData: () => {}, onClose: () => {} };
+    expect(await takenInTurn(handler)).toBeGreaterThan(10);
+  });
+
+  test('does not wait for connections that are refused', async () => {
+    expect(await takenInTurn(null)).toBeLessThan(10);
   });
 });
