@@ -462,7 +462,7 @@ export class Node<E extends Entry> {
     const progress = progressOf(this.#raft, to);
     if (progress === undefined || progress.state !== 'snapshot') return;
     becomeProbe(progress, index === null ? progress.matchIndex + 1 : index + 1);
-    this.#raft.mustReplicate = index !== null;
+    this.#raft.mustReplicate ||= index !== null;
   }
 
   /** The leader of `term` contacted the host directly, as with a snapshot: a later term is adopted. */

@@ -210,6 +210,22 @@ test('a follower below the start of the log is given a snapshot, then the log', 
   expect(renderReady(node.ready()!)).toBe('read from=7 for=2; commit 5');
 });
 
+test('a failed snapshot does not withhold a deferred commit index from another follower', () => {
+  const node = new Node(options(6, [1, 1, 2], 2, 1));
+  for (let i = 0; i < 10; i++) node.tick();
+  step(node, { kind: 'pre-vote-response', term: 3, granted: true });
+  node.hardStateStored({ term: 3, votedFor: 1, votedForIncarnation: '1' });
+  step(node, { kind: 'vote-response', term: 3, granted: true });
+  step(node, { kind: 'append-rejected', term: 3, rejectedIndex: 8, hintIndex: 2, hintTerm: 1 });
+  node.deferCommit(true);
+  node.stored(9, 3);
+  expect(step(node, { kind: 'append-accepted', from: third, term: 3, matchIndex: 9 })).toBe('commit 9');
+  node.deferCommit(false);
+  node.snapshotSent(other, null);
+  const messages = node.ready()?.messages.filter(({ to }) => to.nodeId === third.nodeId);
+  expect(messages).toMatchObject([{ kind: 'append', commitIndex: 9 }]);
+});
+
 test('an installed snapshot replaces log, commit index and membership; an older one changes nothing', () => {
   const node = new Node(options(1, [0, 1], 2));
   const memberships = [{ index: 30, membership: bootstrapMembership([self, other]) }];
