@@ -484,6 +484,25 @@ test('a consumer is directed to the replica in its rack, which serves it', async
   expect(await fetch(near)).toEqual({ preferredReadReplica: -1, hasRecords: true });
 });
 
+test.each([
+  ['with the next batch', {}, 19],
+  [
+    'at once if consumers are directed to them',
+    { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' },
+    20,
+  ],
+])('followers of a busy partition learn a commit %s', async (_, config, highWatermark) => {
+  const cluster = await started({ config });
+  await create(cluster, 1, 't', 1);
+  const leaderId = await leaderOf(cluster, 1, 't', 0);
+  for (let count = 0; count < 20; count++) {
+    await produce(cluster, leaderId, 't', 0, 'a=1');
+    await cluster.pass(20);
+  }
+  const replicas = cluster.broker((leaderId % 3) + 1).upkeep.replicas();
+  expect(replicas.find(({ name }) => name === 't-0')!.highWatermark).toBe(highWatermark);
+});
+
 // A firewall may open the port for clients and close the one for brokers.
 test('links between brokers are accepted only on the announced port', async () => {
   const cluster = await started();

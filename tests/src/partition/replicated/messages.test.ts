@@ -5,10 +5,19 @@ import { shown } from '../../../support/partition-world';
 const BATCH_COUNT = 20;
 
 /** Appends a batch every 50 ms. Returns the cluster, and the messages for each batch after the first 20. */
-function written(mayDeferCommits = true): [PartitionCluster, number] {
+function written({ mayDeferCommits = true, hasStateMachine = false } = {}): [PartitionCluster, number] {
   const cluster = new PartitionCluster({ registry: { mayDeferCommits } });
   cluster.create();
   const leader = cluster.elected();
+  const ignore = (): void => {};
+  if (hasStateMachine)
+    leader.listen({
+      onLeading: ignore,
+      onFollowing: ignore,
+      onReplaced: ignore,
+      onRecovered: ignore,
+      onCommitted: ignore,
+    });
   let before = 0;
   for (let offset = 0; offset < 2 * BATCH_COUNT; offset++) {
     if (offset === BATCH_COUNT) before = cluster.network.messageCount;
@@ -30,8 +39,11 @@ describe('messages of a partition with three replicas', () => {
     expect(watermarks(cluster)).toEqual([40, 40, 40]);
   });
 
-  test('a batch takes eight if followers must learn each commit at once', () => {
-    const [cluster, count] = written(false);
+  test.each([
+    ['consumers read from followers', { mayDeferCommits: false }],
+    ['the log holds a state machine', { hasStateMachine: true }],
+  ])('a batch takes eight, and followers learn each commit at once, if %s', (_, options) => {
+    const [cluster, count] = written(options);
     expect(Math.round(count)).toBe(8);
     expect(watermarks(cluster)).toEqual([40, 40, 40]);
   });
