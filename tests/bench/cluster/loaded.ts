@@ -7,6 +7,7 @@
  *
  * `--before` and `--after` are the seconds of load around the signal; by default `--after` grows with the partitions.
  * `--against` also takes the path of a built `pyralog.js`, and alternates between the builds.
+ * Exits with 1 if a partition gets no acknowledgement after the fault.
  */
 import { buildOf } from '../../support/earlier-build';
 import { median } from '../../support/statistics';
@@ -39,7 +40,21 @@ interface Round {
   readonly beforeMs: number;
 }
 
-async function measure(program: string, load: Load): Promise<Round> {
+interface Outcome {
+  readonly round: Round;
+  /** What was not acknowledged after the fault, or null. */
+  readonly failure: string | null;
+}
+
+function failureOf(found: Readonly<Record<string, unknown>>, signal: string): string | null {
+  const silentCount = found.never_acked_again as number;
+  if (silentCount > 0) return `${silentCount} partitions got no acknowledgement after the signal`;
+  // A broker that stops still acknowledges. A partition that fails afterwards shows in the batch that its writer gave up.
+  const recordCount = (found.unknown_present as number) + (found.unknown_absent as number);
+  return signal === 'TERM' && recordCount > 0 ? `${recordCount} records were never acknowledged` : null;
+}
+
+async function measure(program: string, load: Load): Promise<Outcome> {
   const { afterSeconds, beforeSeconds, partitions, rate, signal } = load;
   const nodes = await Nodes.place('loaded', 3, ['auto.leader.rebalance.enable=false'], 3, program);
   await nodes.start();
@@ -59,12 +74,13 @@ async function measure(program: string, load: Load): Promise<Round> {
   const waitMs = (gap: Gap): number =>
     signal === 'TERM' ? gap.longest_gap_ms : (gap.first_ack_ms ?? Number.POSITIVE_INFINITY);
   const moved = gaps.filter((gap) => gap.leader_from === id).map(waitMs);
-  return {
+  const round = {
     medianMs: median(moved),
     longestMs: highest(moved),
     othersMs: median(gaps.filter((gap) => gap.leader_from !== id).map((gap) => gap.longest_gap_ms)),
     beforeMs: found.longest_gap_before_kill_ms as number,
   };
+  return { round, failure: failureOf(found, signal) };
 }
 
 const COLUMNS: Readonly<Record<keyof Round, string>> = {
@@ -118,20 +134,24 @@ async function main(): Promise<number> {
     builds.set(against, against.endsWith('.js') ? against : await buildOf(against));
   await buildGenerator();
   const rows = [['partitions', 'signal', 'build', ...Object.values(COLUMNS)]];
+  const failures: string[] = [];
   for (const load of loads) {
     const rounds = new Map([...builds.keys()].map((name) => [name, [] as Round[]]));
     for (let count = 0; count < roundCount; count++) {
       for (const [name, program] of count % 2 === 0 ? builds : [...builds].reverse()) {
-        const round = await measure(program, load);
+        const { round, failure } = await measure(program, load);
         rounds.get(name)!.push(round);
-        console.error(`${load.partitions} partitions, ${load.signal}, ${name}: ${cells([round]).join(', ')}`);
+        const title = `${load.partitions} partitions, ${load.signal}, ${name}`;
+        console.error(`${title}: ${cells([round]).join(', ')}`);
+        if (failure !== null) failures.push(`${title}: ${failure}`);
       }
     }
     for (const [name, all] of rounds) rows.push([String(load.partitions), load.signal, name, ...cells(all)]);
   }
   rows.splice(1, 0, ['--:', '---', '---', ...Object.keys(COLUMNS).map(() => '--:')]);
   for (const row of rows) console.log(`| ${row.join(' | ')} |`);
-  return 0;
+  for (const failure of failures) console.error(`FAILED ${failure}`);
+  return failures.length === 0 ? 0 : 1;
 }
 
 runProgram(main);
