@@ -6,9 +6,15 @@ import type { Call } from './call';
 
 /** Decoding this much takes up to about 3 ms. */
 const INLINE_SIZE_BYTES_MAX = 192 * 1024;
+/** The schema in a larger body is parsed in another turn of the event loop. */
+const SAME_TURN_SIZE_BYTES_MAX = 16 * 1024;
 
 async function decode({ registry, request: { body } }: Call, isJson: boolean): Promise<unknown> {
-  if (body.length <= INLINE_SIZE_BYTES_MAX) return decodeBody({ body, isJson });
+  if (body.length <= INLINE_SIZE_BYTES_MAX) {
+    const value = decodeBody({ body, isJson });
+    if (body.length > SAME_TURN_SIZE_BYTES_MAX) await registry.loader.nextTurn();
+    return value;
+  }
   // Receiving the body and copying it to the thread each take some milliseconds.
   await registry.loader.nextTurn();
   const result = await registry.runOnWorker({ body, isJson });
