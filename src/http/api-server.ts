@@ -1,7 +1,7 @@
 /** The port of a public API: the schema registry or the HTTP API. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Logger } from '../telemetry/logger';
-import { type Api, RejectedRequestError } from './api';
+import { type Api, type CachedResponse, RejectedRequestError } from './api';
 import { type ApiLimits, ApiMemory, Exchange, hasBody } from './api-exchange';
 import { listenAtAll, portOf } from './listen';
 
@@ -47,6 +47,7 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
   const limits = { ...defaultApiLimits, ...options.limits };
   const memory = new ApiMemory(limits);
   const waiting = new WeakMap<object, number>();
+  const sendCached = cachedSender();
   const listener: ApiListener<Client> = (request, response, client) => {
     const start = (): void => {
       const { headers, method, url } = request;
@@ -56,7 +57,7 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
           : undefined;
       if (cached === undefined)
         void serve(options, new Exchange(request, response, memory), response, client);
-      else response.writeHead(200, cached.headers).end(cached.bytes, 'latin1');
+      else sendCached(response, cached);
     };
     if (response.socket !== null) return start();
     // A pipelined request waits for the responses before it, so that a connection has one response in memory.
@@ -83,6 +84,21 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
   return {
     port: portOf(servers[0]!),
     close: async () => void (await Promise.all(servers.map(close))),
+  };
+}
+
+/**
+ * Sends the cached responses of one turn of the event loop together. Much of a small write's cost is waking its reader,
+ * which a client with several connections then needs only once.
+ */
+function cachedSender(): (response: ServerResponse, cached: CachedResponse) => void {
+  const queue: (readonly [ServerResponse, CachedResponse])[] = [];
+  const flush = (): void => {
+    for (const [response, { bytes, headers }] of queue.splice(0))
+      response.writeHead(200, headers).end(bytes, 'latin1');
+  };
+  return (response, cached) => {
+    if (queue.push([response, cached]) === 1) setImmediate(flush);
   };
 }
 

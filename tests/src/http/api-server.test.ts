@@ -42,13 +42,16 @@ describe('the server', () => {
   let errors: string[];
   const text = (status: number, body: string): ApiResponse => ({ status, headers: {}, body: [body] });
 
+  const findCached: NonNullable<Api<null>['findCached']> = (target) =>
+    target === '/cached' ? { headers: ['content-length', '3'], bytes: 'hit' } : undefined;
+
   async function start(handle: Api<null>['handle'], limits: Partial<ApiLimits> = {}): Promise<void> {
     sockets = [];
     errors = [];
     server = await startApiServer<null>({
       name: 'test',
       at: { host: '127.0.0.1', port: 0 },
-      api: { handle, errorResponse: ({ message, status }) => text(status, message) },
+      api: { handle, findCached, errorResponse: ({ message, status }) => text(status, message) },
       logger: { error: (_fields: unknown, message?: string) => void errors.push(message!) },
       createServer: (listener) => createServer((request, response) => listener(request, response, null)),
       limits,
@@ -179,5 +182,14 @@ describe('the server', () => {
     send(get('/b'));
     await waitUntil('a stream has ended', () => ended.length > 0);
     expect(ended).toHaveLength(1);
+  });
+
+  test('cached responses keep their order, and reach a client that has closed its side', async () => {
+    await start(() => text(200, 'miss'));
+    const request = (target: string): string => `GET ${target} HTTP/1.1\r\nHost: a\r\n\r\n`;
+    const pipelined = receive(send(request('/cached').repeat(2) + request('/other')), 'miss');
+    const halfClosed = receive(send(request('/cached')).end(), 'hit');
+    expect((await pipelined).match(/hit|miss/g)).toEqual(['hit', 'hit', 'miss']);
+    expect(await halfClosed).toContain('200 OK');
   });
 });
