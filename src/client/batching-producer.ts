@@ -49,7 +49,16 @@ export interface Acknowledgement {
 
 interface Pending {
   readonly record: NewRecord;
-  resolve(result: Acknowledgement | Error): void;
+  /** null once the record has its result. */
+  resolve: Resolve | null;
+}
+
+type Resolve = (result: Acknowledgement | Error) => void;
+
+/** A batch that is written in parts may fail after some of its records have their results. */
+function settle(pending: Pending, result: Acknowledgement | Error): void {
+  pending.resolve?.(result);
+  pending.resolve = null;
 }
 
 interface Identity {
@@ -103,7 +112,7 @@ export class BatchingProducer {
    * Records of a partition are written in the order of the calls, with acks=all. A callback, because the promises of
    * 50,000 records would make the garbage collector's pauses long.
    */
-  send(topic: string, partition: number, record: NewRecord, resolve: Pending['resolve']): void {
+  send(topic: string, partition: number, record: NewRecord, resolve: Resolve): void {
     const key = `${topic} ${partition}`;
     const busy = this.#lanes.get(key);
     if (busy !== undefined) return void busy.queue.push({ record, resolve });
@@ -132,7 +141,7 @@ export class BatchingProducer {
         // The batch may have been written, so its sequence numbers must not be used for other records.
         this.#identity = null;
         // Those that wait would fail likewise, each after another timeout.
-        for (const { resolve } of [...batch, ...queue.splice(0)]) resolve(error as Error);
+        for (const pending of [...batch, ...queue.splice(0)]) settle(pending, error as Error);
       }
     }
     this.#lanes.delete(lane.key);
@@ -155,9 +164,9 @@ export class BatchingProducer {
     const { baseOffset, errorCode, logAppendTimeMs } = result;
     if (errorCode === ErrorCode.NONE) {
       sequences.set(key, (baseSequence + batch.length) % 2 ** 31);
-      for (const [index, { record, resolve }] of batch.entries()) {
-        const timestamp = logAppendTimeMs >= 0 ? logAppendTimeMs : record.timestamp;
-        resolve({ partition, offset: baseOffset + index, timestamp });
+      for (const [index, pending] of batch.entries()) {
+        const timestamp = logAppendTimeMs >= 0 ? logAppendTimeMs : pending.record.timestamp;
+        settle(pending, { partition, offset: baseOffset + index, timestamp });
       }
       return;
     }
@@ -169,9 +178,9 @@ export class BatchingProducer {
     }
     if (!recordErrorCodes.has(errorCode)) throw errorOf(null);
     const reasons = new Map(result.recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage]));
-    const others = batch.filter(({ resolve }, index) => {
+    const others = batch.filter((pending, index) => {
       const isRejected = batch.length === 1 || reasons.has(index);
-      if (isRejected) resolve(errorOf(reasons.get(index)));
+      if (isRejected) settle(pending, errorOf(reasons.get(index)));
       return !isRejected;
     });
     // In halves, because a broker may name only the first invalid record, or none.
