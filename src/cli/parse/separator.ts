@@ -5,13 +5,16 @@
 import { needsSeparator } from '../../text/command-line';
 
 const MARK = '\0';
+/** Has no effect, except that a preceding list or optional value ends at it. */
+const END_OF_OPTIONS = '--help=false';
 
 export function withMarkedNames(args: readonly string[]): readonly string[] {
   const at = args.indexOf('--');
   if (at < 0) return args;
-  // A preceding flag would take `true` or `false` as its value.
-  const isMisread = (name: string): boolean => needsSeparator(name) || name === 'true' || name === 'false';
-  return [...args.slice(0, at), ...args.slice(at + 1).map((name) => (isMisread(name) ? MARK + name : name))];
+  const options = args.slice(0, at);
+  if (options.includes('--help') || options.includes('-h')) return options;
+  const names = args.slice(at + 1).map((name) => (needsSeparator(name) ? MARK + name : name));
+  return [...options, END_OF_OPTIONS, ...names];
 }
 
 export const withoutMarks = (text: string): string => text.replaceAll(MARK, '');
