@@ -47,9 +47,9 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
   const limits = { ...defaultApiLimits, ...options.limits };
   const memory = new ApiMemory(limits);
   const waiting = new WeakMap<object, number>();
-  const sendCached = cachedSender();
+  const sendWithOthers = cachedSender();
   const listener: ApiListener<Client> = (request, response, client) => {
-    const start = (): void => {
+    const start = (mayWait = false): void => {
       const { headers, method, url } = request;
       const cached =
         method === 'GET' && !hasBody(headers)
@@ -57,9 +57,11 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
           : undefined;
       if (cached === undefined)
         void serve(options, new Exchange(request, response, memory), response, client);
+      else if (mayWait) sendWithOthers(response, cached);
       else sendCached(response, cached);
     };
-    if (response.socket !== null) return start();
+    // Node drops unsent responses when the client closes its side, which TLS can report with the request itself.
+    if (response.socket !== null) return start(!('encrypted' in response.socket));
     // A pipelined request waits for the responses before it, so that a connection has one response in memory.
     const { socket } = request;
     const count = (waiting.get(socket) ?? 0) + 1;
@@ -94,12 +96,15 @@ export async function startApiServer<Client>(options: ApiServerOptions<Client>):
 function cachedSender(): (response: ServerResponse, cached: CachedResponse) => void {
   const queue: (readonly [ServerResponse, CachedResponse])[] = [];
   const flush = (): void => {
-    for (const [response, { bytes, headers }] of queue.splice(0))
-      response.writeHead(200, headers).end(bytes, 'latin1');
+    for (const [response, cached] of queue.splice(0)) sendCached(response, cached);
   };
   return (response, cached) => {
     if (queue.push([response, cached]) === 1) setImmediate(flush);
   };
+}
+
+function sendCached(response: ServerResponse, { bytes, headers }: CachedResponse): void {
+  response.writeHead(200, headers).end(bytes, 'latin1');
 }
 
 function close(server: Server): Promise<void> {

@@ -43,7 +43,9 @@ describe('the server', () => {
   const text = (status: number, body: string): ApiResponse => ({ status, headers: {}, body: [body] });
 
   const findCached: NonNullable<Api<null>['findCached']> = (target) =>
-    target === '/cached' ? { headers: ['content-length', '3'], bytes: 'hit' } : undefined;
+    target === '/cached' || target === '/last'
+      ? { headers: ['content-length', '3'], bytes: target === '/last' ? 'end' : 'hit' }
+      : undefined;
 
   async function start(handle: Api<null>['handle'], limits: Partial<ApiLimits> = {}): Promise<void> {
     sockets = [];
@@ -188,8 +190,8 @@ describe('the server', () => {
     await start(() => text(200, 'miss'));
     const request = (target: string): string => `GET ${target} HTTP/1.1\r\nHost: a\r\n\r\n`;
     const pipelined = receive(send(request('/cached').repeat(2) + request('/other')), 'miss');
-    const halfClosed = receive(send(request('/cached')).end(), 'hit');
+    const halfClosed = receive(send(request('/cached').repeat(2) + request('/last')).end(), 'end');
     expect((await pipelined).match(/hit|miss/g)).toEqual(['hit', 'hit', 'miss']);
-    expect(await halfClosed).toContain('200 OK');
+    expect((await halfClosed).match(/hit|end/g)).toEqual(['hit', 'hit', 'end']);
   });
 });
