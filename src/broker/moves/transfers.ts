@@ -24,6 +24,8 @@ interface Transfer {
   readonly requestedMs: number;
   readonly timeoutMs: number;
   readonly done: (isMoved: boolean) => void;
+  /** Clients use the partition. */
+  readonly isAwaited: boolean;
   /** Its turn has come and it could not begin. It is retried, but idle partitions no longer wait for it. */
   isRefused: boolean;
 }
@@ -83,8 +85,9 @@ export class Transfers {
     if (this.#isClosed || !replica.isLeader || !nodeIds.some((id) => replica.inSyncReplicas.includes(id)))
       return done(nodeIds.includes(replica.leaderId));
     const requestedMs = this.#clock.nowMs();
-    const queue = replica.isInUse ? this.#awaited : this.#others;
-    queue.push({ replica, nodeIds, requestedMs, timeoutMs, done, isRefused: false });
+    const isAwaited = replica.isInUse;
+    const queue = isAwaited ? this.#awaited : this.#others;
+    queue.push({ replica, nodeIds, requestedMs, timeoutMs, done, isAwaited, isRefused: false });
     if (this.#timer !== null) return;
     // Requests often come by the hundred: the delay lets all of them arrive before the order is chosen.
     this.#timer = this.#clock.after(LOOK_MS, this.#look);
@@ -133,7 +136,10 @@ export class Transfers {
   #begin(queue: Transfer[], countMax: number): void {
     const nowMs = this.#clock.nowMs();
     let running = 0;
-    for (const { begunMs } of this.#running.values()) if (nowMs - begunMs < SLOW_MS) running++;
+    for (const { begunMs, transfer } of this.#running.values()) {
+      // A partition in use does not wait for idle ones.
+      if (nowMs - begunMs < SLOW_MS && (transfer.isAwaited || queue === this.#others)) running++;
+    }
     for (let at = 0; at < queue.length && running < countMax; ) {
       const transfer = queue[at]!;
       const { replica, nodeIds, requestedMs, timeoutMs, done } = transfer;

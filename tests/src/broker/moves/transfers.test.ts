@@ -50,3 +50,19 @@ test('a transfer to a replica that lags does not delay idle partitions, and is r
   cluster.until(() => results.length === 2);
   expect([results[1], busy.leaderId]).toEqual(['busy true', 2]);
 });
+
+test('a partition in use does not wait for idle transfers that have begun', () => {
+  const { cluster, busy, transfers } = started();
+  const indexes = Array.from({ length: 40 }, (_, at) => at + 2);
+  for (const index of indexes) cluster.create(index, { replicas: [1, 2, 3] });
+  const idle = indexes.map((index) => cluster.elected(index));
+  cluster.append(busy, textBatch('b=2'));
+  cluster.pass(50);
+  // Slow elections keep the first idle transfers running.
+  for (const { machine } of cluster.nodes) machine.disk.faults.latencyMs = 30;
+  for (const replica of idle) transfers.move(replica, 2, 3_000, () => {});
+  cluster.until(() => idle.some(({ isHandingOver }) => isHandingOver));
+  transfers.move(busy, 3, 3_000, () => {});
+  cluster.pass(10);
+  expect(busy.isHandingOver || !busy.isLeader).toBe(true);
+});
