@@ -10,7 +10,8 @@ export const PAUSE_MS = 1_000;
 export const PAUSE_INTERVAL_MS = 10_000;
 
 /** The operator has chosen the compilers, and the end of a pause would override that. */
-const COMPILER_OPTION = /--(no[-_]?)?(jitless|opt|turbofan|lite[-_]mode)(?![-\w])/;
+const COMPILER_OPTION =
+  /--(no[-_]?)?(jitless|opt|turbofan|lite.mode|max.opt|disable.optimizing.compilers)(?![-\w])/;
 
 /**
  * Returns the function that starts a pause, or undefined if `nodeOptions` forbid it. The flags belong to the process:

@@ -25,6 +25,7 @@ test.each([
   ['--max-old-space-size=512 --no-opt', false],
   ['--no_turbofan', false],
   ['--lite-mode', false],
+  ['--max-opt=2', false],
   ['--optimize-for-size --max-old-space-size=512', true],
 ])('with the options %s of Node, pauses are %s', (nodeOptions, isAllowed) => {
   expect(paused(nodeOptions).pause !== undefined).toBe(isAllowed);
