@@ -87,6 +87,19 @@ const TRIAL_S = 10;
 const BASELINE_TRIAL_S = 5;
 const COORDINATOR_MS = 3_000;
 
+const VALUE_FLAGS = ['--against', '--only', '--rounds', '--copies', '--seconds'];
+const SWITCHES = ['--caching', '--floor', '--like', '--built', '--write', '--render', '--list'];
+
+/** A mistyped flag would otherwise start an hour of benchmarks. */
+function checkFlags(args: readonly string[]): void {
+  for (let at = 0; at < args.length; at++) {
+    const flag = args[at]!;
+    if (SWITCHES.includes(flag)) continue;
+    if (!VALUE_FLAGS.includes(flag)) throw new UsageError(`Unknown option ${flag}; see --help`);
+    if (args[++at]?.startsWith('--') ?? true) throw new UsageError(`${flag} needs a value`);
+  }
+}
+
 const setups: readonly Setup[] = ['own', 'one', 'three'];
 
 interface Options {
@@ -334,6 +347,7 @@ function onTwoConnections(scenario: Scenario): Scenario {
 }
 
 async function main(): Promise<number> {
+  checkFlags(process.argv.slice(2));
   const { after, has } = commandArgs();
   const against = after('--against', '') || null;
   const isLike = has('--like');
