@@ -379,6 +379,8 @@ export interface LogStoreOptions {
   readonly elapsedMs?: () => number;
   /** Runs `run` one turn of the event loop later, so that a journal write can wait for more entries. */
   readonly endOfTurn?: (run: () => void) => void;
+  /** Runs `run` after the current callback of the event loop. It completes journal writes that have blocked. */
+  readonly afterCall?: (run: () => void) => void;
   readonly journal: JournalConfig;
   /** Compresses large batches on other threads. If omitted, compaction does so itself, whatever their size. */
   readonly codecs?: Codecs;

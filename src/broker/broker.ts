@@ -273,6 +273,7 @@ async function openStore(
         timers: host.monotonic,
         elapsedMs: () => host.brokerTime.elapsedMs(),
         endOfTurn: host.endOfTurn,
+        afterCall: host.afterCall,
         journal,
         codecs: host.codecs,
         // Room for one more journal file. Reserved after a delay, so that short-lived

@@ -207,6 +207,6 @@ export interface Host {
    * writes.
    */
   endOfTurn(run: () => void): void;
-  /** Calls `run` after the current callback of the event loop and the promises that it settled. */
+  /** Calls `run` after the current callback of the event loop, before the next one. */
   afterCall(run: () => void): void;
 }

@@ -16,9 +16,11 @@ const EXCESS_FACTOR = 49;
 const PAUSE_FACTOR = 20;
 const PAUSE_MS_MIN = 2_000;
 
+type AfterCall = (run: () => void) => void;
+
 /** Returns undefined if `meanMsMax` is 0: no operation blocks. */
-export const blockingLimit = (meanMsMax = 0): BlockingLimit | undefined =>
-  meanMsMax > 0 ? new BlockingLimit(meanMsMax) : undefined;
+export const blockingLimit = (meanMsMax = 0, afterCall?: AfterCall): BlockingLimit | undefined =>
+  meanMsMax > 0 ? new BlockingLimit(meanMsMax, afterCall) : undefined;
 
 export class BlockingLimit {
   readonly #meanMsMax: number;
@@ -26,8 +28,14 @@ export class BlockingLimit {
   #excessMs = 0;
   #pausedUntilMs = 0;
 
-  /** @param meanMsMax  Limit on the mean duration of recent operations. */
-  constructor(meanMsMax: number) {
+  /**
+   * @param meanMsMax  Limit on the mean duration of recent operations.
+   * @param afterCall  Defers the callback of an operation that blocked. By default the disk uses a tick.
+   */
+  constructor(
+    meanMsMax: number,
+    readonly afterCall?: AfterCall,
+  ) {
     this.#meanMsMax = meanMsMax;
   }
 

@@ -180,10 +180,12 @@ class NodeFile implements DiskFile {
     if (blocking === undefined) return false;
     const beganMs = this.ways.nowMs();
     if (!blocking.allows(beganMs)) return false;
+    const afterCall = blocking.afterCall ?? process.nextTick;
     try {
-      process.nextTick(done, null, transfer());
+      const sizeBytes = transfer();
+      afterCall(() => done(null, sizeBytes));
     } catch (error) {
-      process.nextTick(done, error, 0);
+      afterCall(() => done(error as NodeJS.ErrnoException, 0));
     }
     blocking.blocked(beganMs, this.ways.nowMs());
     return true;
@@ -195,21 +197,16 @@ class NodeFile implements DiskFile {
       return;
     }
     const ended = this.mode === 'direct' ? this.beginDirect(position, buffers, done) : done;
-    const written: Done = (error) => {
-      if (error !== null || this.mode !== 'buffered-synced') return ended(error);
-      this.sync(ended);
-    };
     // This write would wait in the device for another one in flight.
     const isAlone = this.mode === 'direct' && this.writesInFlight === 1;
-    this.writeFrom(position, buffers, 0, 0, written, isAlone ? blocking : undefined);
+    this.writeFrom(position, buffers, 0, 0, ended, isAlone ? blocking : undefined);
   }
 
   /** Decides whether this write uses the page cache. Call the returned function when the write has ended. */
   private beginDirect(position: number, buffers: readonly Uint8Array[], done: Done): Done {
-    assert(position % ALIGNMENT_BYTES === 0);
     let sizeBytes = 0;
     for (const buffer of buffers) {
-      assert(buffer.length % ALIGNMENT_BYTES === 0);
+      assert(position % ALIGNMENT_BYTES === 0 && buffer.length % ALIGNMENT_BYTES === 0);
       sizeBytes += buffer.length;
     }
     // All writes in flight must use the same mode: a direct write does not update pages cached by another
@@ -251,7 +248,7 @@ class NodeFile implements DiskFile {
         left -= buffers[index]!.length;
         index++;
       }
-      if (index === buffers.length) return done(null);
+      if (index === buffers.length) return this.mode === 'buffered-synced' ? this.sync(done) : done(null);
       if (kept === 0) return fail(done, new DiskError('EIO', 'write', this.path, 'nothing was written'));
       this.writeFrom(position + kept, buffers, index, left, done);
     };

@@ -131,7 +131,7 @@ export class GroupCommit implements LogCommit {
     this.#parts = parts;
     this.#options = options;
     this.#writeOptions = writeOptions;
-    this.#blocking = blockingLimit(options.journal.blockingMsMax);
+    this.#blocking = blockingLimit(options.journal.blockingMsMax, options.afterCall);
     const bypassOptions = {
       bypassSizeBytesMin: options.journal.bypassSizeBytesMin,
       inlineSizeBytesMax: inlineSizeBytesMax(writeOptions.sizeBytesMax),

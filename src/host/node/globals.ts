@@ -1,7 +1,7 @@
 /**
  * The real globals, which a host program may have replaced. The build substitutes these for the globals of
  * the same names: test environments such as jsdom have their own timers, no `setImmediate`, and a
- * `Uint8Array` that Buffer does not extend.
+ * `Uint8Array` that Buffer does not extend. Node's global `Buffer` is a getter, which each use would call.
  */
 import { Buffer } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
@@ -17,6 +17,7 @@ import {
 const bytes = Object.getPrototypeOf(Buffer) as Uint8ArrayConstructor;
 
 export {
+  Buffer,
   bytes as Uint8Array,
   clearImmediate,
   clearInterval,

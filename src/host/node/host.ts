@@ -26,7 +26,7 @@ const timeoutMsMax = 2 ** 31 - 1;
  */
 const KEEP_ALIVE_MS = 120_000;
 
-export const monotonicMs = (): number => performance.now();
+export const monotonicMs: () => number = performance.now.bind(performance);
 
 export function nodeHost(disk: Disk): Host {
   const monotonic = nodeClock();
@@ -42,24 +42,7 @@ export function nodeHost(disk: Disk): Host {
     codecs: nodeCodecs(),
     heapLimitBytes,
     endOfTurn: turns.endOfTurn,
-    afterCall: sharedTick(),
-  };
-}
-
-/** Like `process.nextTick`, with one tick for all callbacks: a journal write completes requests of many connections. */
-function sharedTick(): Host['afterCall'] {
-  let queue: (() => void)[] = [];
-  const drain = (): void => {
-    let next = 0;
-    try {
-      while (next < queue.length) queue[next++]!();
-    } finally {
-      queue = queue.slice(next);
-      if (queue.length > 0) process.nextTick(drain);
-    }
-  };
-  return (run) => {
-    if (queue.push(run) === 1) process.nextTick(drain);
+    afterCall: turns.afterCall,
   };
 }
 

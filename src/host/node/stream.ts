@@ -1,5 +1,5 @@
 /** Wraps a Node socket as a host stream: it reads into the handler's memory, and yields to other streams. */
-import { writeSync } from 'node:fs';
+import { writevSync } from 'node:fs';
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { Stream, StreamHandler } from '../host';
@@ -44,8 +44,8 @@ const LARGE_SIZE_BYTES = 2 * TURN_SIZE_BYTES;
  */
 const READ_SIZE_BYTES_MAX = 1 << 20;
 
-/** `tryWrite` joins its buffers here, and takes no more than fit. */
-const joined = Buffer.allocUnsafeSlow(16 * 1024);
+/** `tryWrite` copies what a full socket does not take, so it leaves larger writes to `write`. */
+const DIRECT_SIZE_BYTES_MAX = 16 * 1024;
 
 /** Node's handle of a TCP socket. `fd` is negative once it is closed, and always on Windows. */
 interface SocketHandle {
@@ -184,17 +184,16 @@ export class NodeStream implements Stream {
     const { fd = -1 } = this.#handle;
     let sizeBytes = 0;
     for (const buffer of buffers) sizeBytes += buffer.length;
-    if (fd < 0 || sizeBytes > joined.length) return false;
-    const bytes = buffers.length === 1 ? buffers[0]! : join(buffers);
+    if (fd < 0 || sizeBytes > DIRECT_SIZE_BYTES_MAX) return false;
     let writtenBytes: number;
     try {
-      writtenBytes = writeSync(fd, bytes, 0, sizeBytes);
+      writtenBytes = writevSync(fd, buffers);
     } catch {
       // The socket is full or broken. `write` waits for room, or reports the error.
       return false;
     }
     this.#isBulk = false;
-    if (writtenBytes < sizeBytes) socket.write(Buffer.from(bytes.subarray(writtenBytes, sizeBytes)));
+    if (writtenBytes < sizeBytes) socket.write(Buffer.concat(buffers).subarray(writtenBytes));
     return true;
   }
 
@@ -269,16 +268,6 @@ export class NodeStream implements Stream {
   destroy(): void {
     this.#socket.destroy();
   }
-}
-
-/** The result is valid until the next call, and may be longer than the buffers. */
-function join(buffers: readonly Uint8Array[]): Buffer {
-  let at = 0;
-  for (const buffer of buffers) {
-    joined.set(buffer, at);
-    at += buffer.length;
-  }
-  return joined;
 }
 
 /** Takes the next bytes of a write, up to the limit of a turn. */

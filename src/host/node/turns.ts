@@ -10,6 +10,7 @@
  * therefore draw on a reserve of time, which covers a burst and refills slowly.
  */
 import type { Host } from '../host';
+import { AfterCalls } from './after-calls';
 
 /** Limits for one turn. Replication and heartbeats wait for its end. */
 export const ACCEPTS_PER_TURN = 64;
@@ -18,12 +19,13 @@ export const ACCEPTING_MS_MAX = 50;
 const RESERVE_MS_MAX = 1_000;
 const REFILL_SHARE = 0.1;
 
-export interface Turns extends Pick<Host, 'endOfTurn'> {
+export interface Turns extends Pick<Host, 'afterCall' | 'endOfTurn'> {
   /** A listener has accepted a connection, and others may be waiting behind it. */
   onAccepted(): void;
 }
 
 export function nodeTurns(nowMs: () => number): Turns {
+  const afterCalls = new AfterCalls();
   /** The callbacks that wait for the last connection of this turn; null unless connections are being accepted. */
   let held: (() => void)[] | null = null;
   let beganMs = 0;
@@ -55,8 +57,9 @@ export function nodeTurns(nowMs: () => number): Turns {
   };
 
   return {
+    afterCall: afterCalls.add,
     endOfTurn(run) {
-      if (held === null) setImmediate(run);
+      if (held === null) setImmediate(() => afterCalls.run(run));
       else held.push(run);
     },
     onAccepted() {
