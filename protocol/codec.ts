@@ -13,6 +13,7 @@ import { layoutOf } from './layout';
 import { RecentText, RecentUuid } from './recent';
 import type { Fields, InputOf, Message, ValueOf } from './schema';
 import * as types from './types';
+import { BufferView } from './views';
 
 type Parts = Uint8Array | readonly Uint8Array[];
 
@@ -78,6 +79,7 @@ function refused(path: string, expected: string): EncodeError {
 const environment = {
   ...types,
   Buffer,
+  BufferView,
   RecentText,
   RecentUuid,
   none: [],
@@ -203,9 +205,10 @@ export function encodeResponse<F extends Fields>(
   value: InputOf<Message<F>>,
 ): Buffer[] {
   const plan = planOf(message, version);
-  const bodyAt = LENGTH_PREFIX_BYTES + responseHeaderSize(message, version);
+  const headerSizeBytes = responseHeaderSize(message, version);
+  const bodyAt = LENGTH_PREFIX_BYTES + headerSizeBytes;
   const buffer = Buffer.allocUnsafe(bodyAt + plan.size(value));
-  writeResponseHeader(message, version, correlationId, buffer, LENGTH_PREFIX_BYTES);
+  writeResponseHeader(headerSizeBytes, correlationId, buffer, LENGTH_PREFIX_BYTES);
   return frame(finish(plan, value, buffer, bodyAt));
 }
 

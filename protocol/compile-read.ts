@@ -173,7 +173,8 @@ function readUvarint(context: Context, what: string): string {
   const n = source.variable();
   refuse(context, 'p >= end', 'p', `${what} is missing`);
   source.line(`let ${n} = b[p++];`);
-  source.open(`if (${n} > 127) {`);
+  source.line(`if (${n} > 127 && p < end && b[p] < 128) ${n} = (${n} & 127) | (b[p++] << 7);`);
+  source.open(`else if (${n} > 127) {`);
   source.line('const length = varintLength(b, p - 1, end, 5);');
   refuse(context, 'length < 0', 'p - 1', `${what} is a varint that does not end`);
   source.line(`${n} = readUvarint(b, p - 1, length) | 0;`);
@@ -224,7 +225,10 @@ function readSized(context: Context, layout: Layout & { kind: 'string' | 'bytes'
   }
   refuse(context, `${n} > end - p`, at, `length \${${n}}, ${LEFT}`);
   if (!checks) {
-    const bytes = kind === 'string' ? `${textReader(context)}(b, p, ${n})` : `b.subarray(p, p + ${n})`;
+    const bytes =
+      kind === 'string'
+        ? `${textReader(context)}(b, p, ${n})`
+        : `new BufferView(b.buffer, b.byteOffset + p, ${n})`;
     source.line(`${value} = ${bytes};`);
   }
   source.line(`p += ${n};`);

@@ -119,7 +119,12 @@ function checkFixed(context: Context, layout: Layout, value: string, path: strin
       refuse(context, `${value} !== ${value} >>> 0`, path, 'a uint32');
       return;
     case 'int64':
-      refuse(context, `!isInt64(${value})`, path, 'a safe integer or a bigint of 64 bits');
+      refuse(
+        context,
+        `!Number.isSafeInteger(${value}) && !isInt64(${value})`,
+        path,
+        'a safe integer or a bigint of 64 bits',
+      );
       return;
     case 'float64':
       refuse(context, `typeof ${value} !== 'number'`, path, 'a number');

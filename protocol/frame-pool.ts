@@ -16,12 +16,16 @@ export const FRAME_MEMORY = {
 
 /** A buffer, owned by its reader and the frames in it. The last `release` returns it to its pool. */
 export class Memory {
+  /** The memory of `bytes`, which begin at its position 0. Looking it up for each frame is slow. */
+  readonly arrayBuffer: ArrayBufferLike;
   private owners = 1;
 
   constructor(
     readonly bytes: Buffer,
     private readonly pool: FramePool,
-  ) {}
+  ) {
+    this.arrayBuffer = bytes.buffer;
+  }
 
   retain(): void {
     assert(this.owners > 0);
@@ -58,6 +62,7 @@ export interface FramePoolOptions {
 export class FramePool {
   /** Idle readers read into this. A reader must move the bytes out before another reader reads. */
   readonly landing = Buffer.allocUnsafeSlow(FRAME_MEMORY.landingSizeBytes);
+  readonly landingMemory = this.landing.buffer;
   private readonly free = new Map<number, Buffer[]>();
   private pooled = 0;
   private used = 0;
@@ -110,9 +115,9 @@ export class FramePool {
    * the caller's.
    */
   gather(bytes: Uint8Array): { readonly memory: Memory; readonly at: number } {
-    assert(bytes.length <= FRAME_MEMORY.gatheredSizeBytes);
     let memory = this.gathering;
     if (memory === null || this.gatheredSizeBytes + bytes.length > FRAME_MEMORY.gatheredSizeBytes) {
+      assert(bytes.length <= FRAME_MEMORY.gatheredSizeBytes);
       this.gathering = memory = this.take(FRAME_MEMORY.gatheredSizeBytes);
       this.gatheredSizeBytes = 0;
     } else memory.retain();

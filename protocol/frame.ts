@@ -7,6 +7,7 @@ import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';
 import { readInt32 } from './types';
+import { BufferView } from './views';
 
 const LENGTH_PREFIX_BYTES = 4;
 /** Smallest buffer for an incomplete frame. Busy connections use larger ones. */
@@ -142,7 +143,7 @@ export class FrameReader {
     assert(sizeBytes >= 0 && sizeBytes <= this.lentSizeBytes);
     if (this.memory === null) {
       this.adaptToRead(sizeBytes);
-      if (sizeBytes > 0) this.leaveLanding(this.pool.landing.subarray(0, sizeBytes));
+      if (sizeBytes > 0) this.leaveLanding(new BufferView(this.pool.landingMemory, 0, sizeBytes));
     } else {
       this.filled += sizeBytes;
       // These bytes fill the frame's own memory by design: it does not follow that more are waiting.
@@ -155,8 +156,7 @@ export class FrameReader {
   /** @throws FrameSizeError  after all frames before the invalid one were returned. */
   next(): Frame | null {
     if (this.closed) return null;
-    const ready = this.ready.shift();
-    if (ready !== undefined) return ready;
+    if (this.ready.length > 0) return this.ready.shift()!;
     const pending = this.filled - this.start;
     if (this.ownSizeBytes >= 0 || pending < LENGTH_PREFIX_BYTES) return null;
     const memory = this.memory!;
@@ -165,7 +165,7 @@ export class FrameReader {
     if (pending - LENGTH_PREFIX_BYTES < sizeBytes) return null;
     const from = this.start + LENGTH_PREFIX_BYTES;
     this.start = from + sizeBytes;
-    const bytes = memory.bytes.subarray(from, this.start);
+    const bytes = new BufferView(memory.arrayBuffer, from, sizeBytes);
     if (this.pool.isHalfUsed && sizeBytes < memory.bytes.length / SHARED_PART_MIN) return copiedFrame(bytes);
     memory.retain();
     return new Frame(bytes, memory);
@@ -181,6 +181,7 @@ export class FrameReader {
 
   private adaptToRead(sizeBytes: number): void {
     this.isBusy = sizeBytes === this.lentSizeBytes && !this.pool.isScarce;
+    if (!this.isBusy && this.level === 0) return;
     const { busySizeBytes } = this;
     if (this.isBusy && sizeBytes >= busySizeBytes / 4) {
       this.level = Math.min(this.level + 1, FRAME_MEMORY.slabSizesBytes.length - 1);

@@ -37,7 +37,8 @@ export function responseHeaderVersion<F extends Fields>(response: Message<F>, ve
 export function peekApi(frame: Buffer): { readonly apiKey: number; readonly apiVersion: number } {
   if (frame.length < 4)
     throw new DecodeError('RequestHeader', 'requestApiKey', 0, `${frame.length} bytes left`);
-  return { apiKey: types.readInt16(frame, 0), apiVersion: types.readInt16(frame, 2) };
+  const both = types.readInt32(frame, 0);
+  return { apiKey: both >> 16, apiVersion: (both << 16) >> 16 };
 }
 
 /**
@@ -50,12 +51,9 @@ export function decodeRequestHeader(
   headerVersion: 1 | 2,
   clientIds?: RecentText,
 ): RequestHeader {
-  const fail = (path: string, at: number, reason: string): never => {
-    throw new DecodeError(`RequestHeader v${headerVersion}`, path, at, reason);
-  };
+  const fail = headerVersion === 1 ? failRequestV1 : failRequestV2;
   if (frame.length < FIXED_SIZE_BYTES + 2) fail('', frame.length, `the frame has only ${frame.length} bytes`);
-  const apiKey = types.readInt16(frame, 0);
-  const apiVersion = types.readInt16(frame, 2);
+  const { apiKey, apiVersion } = peekApi(frame);
   const correlationId = types.readInt32(frame, 4);
   const length = types.readInt16(frame, FIXED_SIZE_BYTES);
   let at = FIXED_SIZE_BYTES + 2;
@@ -73,6 +71,14 @@ export function decodeRequestHeader(
 }
 
 type Fail = (path: string, at: number, reason: string) => never;
+
+const failIn =
+  (header: string): Fail =>
+  (path, at, reason) => {
+    throw new DecodeError(header, path, at, reason);
+  };
+const failRequestV1 = failIn('RequestHeader v1');
+const failRequestV2 = failIn('RequestHeader v2');
 
 function readTags(frame: Buffer, start: number, fail: Fail): { fields: UnknownTaggedField[]; end: number } {
   let at = start;
@@ -106,9 +112,7 @@ export interface ResponseHeader {
 
 /** For clients and peers. @throws DecodeError */
 export function decodeResponseHeader(frame: Buffer, headerVersion: 0 | 1): ResponseHeader {
-  const fail = (path: string, at: number, reason: string): never => {
-    throw new DecodeError(`ResponseHeader v${headerVersion}`, path, at, reason);
-  };
+  const fail = failIn(`ResponseHeader v${headerVersion}`);
   if (frame.length < 4) fail('correlationId', 0, `${frame.length} bytes left`);
   const correlationId = types.readInt32(frame, 0);
   if (headerVersion === 0) return { correlationId, bodyOffset: 4 };
@@ -151,13 +155,14 @@ export function responseHeaderSize<F extends Fields>(response: Message<F>, versi
   return responseHeaderVersion(response, version) === 1 ? 5 : 4;
 }
 
-export function writeResponseHeader<F extends Fields>(
-  response: Message<F>,
-  version: number,
+/** @param sizeBytes  From `responseHeaderSize`. */
+export function writeResponseHeader(
+  sizeBytes: number,
   correlationId: number,
   buffer: Buffer,
   position: number,
-): number {
+): void {
   const at = types.writeInt32(buffer, position, correlationId);
-  return responseHeaderVersion(response, version) === 1 ? types.writeUvarint(buffer, at, 0) : at;
+  // Header v1 ends with its number of tagged fields.
+  if (at < position + sizeBytes) buffer[at] = 0;
 }

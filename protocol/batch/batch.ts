@@ -119,18 +119,26 @@ export interface BatchHeader {
   readonly recordCount: number;
 }
 
+/** Headers are copied here to be read: a `DataView` of each buffer would cost more. */
+const scratch = new Uint8Array(HEADER_SIZE_BYTES);
+const view = new DataView(scratch.buffer);
+
 /** For callers that need most fields, or some of them repeatedly. */
-export const headerOf = (buffer: Buffer, at: number): BatchHeader => ({
-  crc: readInt32(buffer, at + CRC_AT) >>> 0,
-  attributes: readInt16(buffer, at + 21),
-  lastOffsetDelta: readInt32(buffer, at + 23),
-  baseTimestamp: readInt64(buffer, at + 27),
-  maxTimestamp: readInt64(buffer, at + 35),
-  producerId: readInt64(buffer, at + 43),
-  producerEpoch: readInt16(buffer, at + 51),
-  baseSequence: readInt32(buffer, at + 53),
-  recordCount: readInt32(buffer, at + 57),
-});
+export function headerOf(buffer: Buffer, at: number): BatchHeader {
+  if (!(at >= 0 && at + HEADER_SIZE_BYTES <= buffer.length)) throw new RangeError(`no batch header at ${at}`);
+  for (let byte = CRC_AT; byte < HEADER_SIZE_BYTES; byte++) scratch[byte] = buffer[at + byte]!;
+  return {
+    crc: view.getUint32(CRC_AT),
+    attributes: view.getInt16(21),
+    lastOffsetDelta: view.getInt32(23),
+    baseTimestamp: view.getInt32(27) * TWO_POW_32 + view.getUint32(31),
+    maxTimestamp: view.getInt32(35) * TWO_POW_32 + view.getUint32(39),
+    producerId: view.getInt32(43) * TWO_POW_32 + view.getUint32(47),
+    producerEpoch: view.getInt16(51),
+    baseSequence: view.getInt32(53),
+    recordCount: view.getInt32(57),
+  };
+}
 
 /** The offset after the last one of the batch. */
 export const nextOffsetOf = (buffer: Buffer, at: number): number =>
@@ -180,8 +188,8 @@ export const setProducer = (
 
 /** Sets the two fields that the leader assigns. The checksum stays valid. */
 export function stampBatch(buffer: Buffer, at: number, baseOffset: number, leaderEpoch: number): void {
-  setBaseOffset(buffer, at, baseOffset);
-  setLeaderEpoch(buffer, at, leaderEpoch);
+  writeInt64(buffer, at, baseOffset);
+  writeInt32(buffer, at + 12, leaderEpoch);
 }
 
 export const computeCrc = (buffer: Buffer, at: number): number =>

@@ -95,6 +95,7 @@ function checkRequest(records: Buffer, apiVersion: number): number | RefusedBatc
     }
     if (codec > CompressionCode.zstd) return unknownCodec(codec);
   }
+  if (end === records.length) return end;
   const second = nextBatchEnd(records, end);
   if (typeof second !== 'number') return second;
   if (second !== NO_BATCH) {

@@ -2,12 +2,12 @@
 
 import { ErrorCode } from '../../../protocol';
 import {
+  type BatchHeader,
   type BatchResult,
+  headerOf,
   lastOffsetDeltaOf,
   markLogAppendTime,
   maxTimestampOf,
-  producerIdOf,
-  recordCountOf,
   stampBatch,
   type ValidateConfig,
   validateSmallBatch,
@@ -129,7 +129,7 @@ export class Appends {
       this.#refuse(refusal, null, listener);
     } else if (isMarker) {
       if (this.#side.config.timestampType === 'LogAppendTime') markLogAppendTime(request.records);
-      this.#appendValid(request, request.records, -1, listener);
+      this.#appendValid(request, request.records, headerOf(request.records, 0), -1, listener);
     } else {
       const { records, apiVersion } = request;
       const { validatedHereSizeBytesMax } = this.#context.host.codecs;
@@ -181,7 +181,7 @@ export class Appends {
 
   #appendValidated(request: AppendRequest, result: BatchResult, listener: OutcomeListener): void {
     if (result.errorCode === 0) {
-      this.#appendValid(request, result.batch, result.logAppendTimeMs, listener);
+      this.#appendValid(request, result.batch, result, result.logAppendTimeMs, listener);
       return;
     }
     const { errorCode, errorMessage, recordErrors, isOfRequest } = result;
@@ -192,6 +192,7 @@ export class Appends {
   #appendValid(
     request: AppendRequest,
     valid: Buffer,
+    header: Pick<BatchHeader, 'lastOffsetDelta' | 'maxTimestamp' | 'producerId' | 'recordCount'>,
     logAppendTimeMs: number,
     listener: OutcomeListener,
   ): void {
@@ -210,9 +211,9 @@ export class Appends {
     }
 
     const baseOffset = log.endOffset;
-    const nextOffset = baseOffset + lastOffsetDeltaOf(batch, 0) + 1;
+    const nextOffset = baseOffset + header.lastOffsetDelta + 1;
     stampBatch(batch, 0, baseOffset, this.#membership.leaderEpoch);
-    const info = producerIdOf(batch, 0) < 0 ? null : infoOf(batch, 0, request.transactionVersion);
+    const info = header.producerId < 0 ? null : infoOf(batch, 0, request.transactionVersion);
     if (info !== null) {
       const check = this.#checkProducer(info, request);
       if (check.kind === 'refused') {
@@ -233,16 +234,10 @@ export class Appends {
     }
 
     const member = this.#membership.member!;
-    const entry = member.propose(
-      EntryKind.batch,
-      nextOffset,
-      maxTimestampOf(batch, 0),
-      batch,
-      logAppendTimeMs,
-    );
+    const entry = member.propose(EntryKind.batch, nextOffset, header.maxTimestamp, batch, logAppendTimeMs);
     if (info !== null) this.#noteProducer(entry.index, info);
     this.#context.driver.proposed(batch.length);
-    traffic.messagesIn += recordCountOf(batch, 0);
+    traffic.messagesIn += header.recordCount;
     traffic.bytesIn += batch.length;
     if (isConverted) traffic.messagesConverted += nextOffset - baseOffset;
     if (batch === request.records || batch.buffer === request.records.buffer) {
