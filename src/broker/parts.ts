@@ -447,6 +447,7 @@ export class BrokerParts {
         epochIfLost: (partition) => this.#topics.epochIfLost(partition),
         whenLeaderStands: (topicId, index, done) => this.#topics.whenLeaderStands(topicId, index, done),
       });
+      Object.assign(this.services, { metadata: this.#metadata });
       // A log that was still in memory has been replayed before there was a listener.
       const { committedImage } = this.#machine!;
       if (committedImage.endOffset > 0) this.#clusterServices?.onImage(committedImage);
@@ -652,9 +653,8 @@ export class BrokerParts {
         tokens: () => this.#machine?.committedImage.tokens ?? NO_TOKENS,
       }),
       authorizer,
-      get metadata() {
-        return metadata();
-      },
+      // Set when the metadata log opens. With a getter, V8 would look up every service in a hash table.
+      metadata: metadata(),
       partitions: cluster === null ? this.#registry : new ServedPartitions(this.#registry, metadata),
       availability: new Availability({
         config,

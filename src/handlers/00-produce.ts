@@ -109,7 +109,9 @@ class Produce {
   readonly #acks: -1 | 0 | 1;
   readonly #context: RequestContext;
   readonly #joined: JoinedBatches;
-  readonly #response: { name: string; topicId: string; partitionResponses: PartitionResponse[] }[] = [];
+  readonly #topics: readonly Topic[];
+  /** In the order of `#topics`. */
+  readonly #response: { name: string; topicId: string; partitionResponses: PartitionResponse[] }[];
   /**
    * Starts at 1 for the loop itself, so that an append that completes at once does not finish the request.
    */
@@ -128,10 +130,12 @@ class Produce {
     this.#acks = acks;
     this.#context = context;
     this.#joined = joined;
+    this.#topics = withoutRepeats(request.topicData);
+    this.#response = new Array(this.#topics.length);
   }
 
   run(): Handled<Response> {
-    for (const topic of withoutRepeats(this.#request.topicData)) this.#appendTopic(topic);
+    for (let at = 0; at < this.#topics.length; at++) this.#appendTopic(this.#topics[at]!, at);
     this.#pending--;
     if (this.#pending === 0) return { response: this.#finished() };
     const response = new PendingResponse<Response | null | 'close'>();
@@ -159,10 +163,10 @@ class Produce {
     }
   }
 
-  #appendTopic(topic: Topic): void {
+  #appendTopic(topic: Topic, position: number): void {
     const found = findTopic(this.#context, topic);
     const partitionResponses: PartitionResponse[] = new Array(topic.partitionData.length);
-    this.#response.push({ name: topic.name, topicId: topic.topicId, partitionResponses });
+    this.#response[position] = { name: topic.name, topicId: topic.topicId, partitionResponses };
     for (let at = 0; at < topic.partitionData.length; at++) {
       this.#append(topic, found, topic.partitionData[at]!, partitionResponses, at);
     }

@@ -8,6 +8,7 @@
  */
 
 import { type Frame, peekApi } from '../../protocol';
+import { added, NOTHING } from '../../storage';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
@@ -79,7 +80,7 @@ export class Connection
   /** Nothing is read and no request starts. null: the client was never above its quota. */
   #pause: Pause | null = null;
   /** Results that the next flush encodes: they arrive inside a commit, where no other request may start. */
-  readonly #settled: Settled[] = [];
+  #settled: readonly Settled[] = NOTHING;
   #isFlushPlanned = false;
   #isClosed = false;
   #isEnding = false;
@@ -107,7 +108,7 @@ export class Connection
     this.#stream = stream;
     this.info = info;
     this.#context = context;
-    this.#inbox = new Inbox(context, info.session, (frame) => this.#divert(frame));
+    this.#inbox = new Inbox(context, info.session, (frame) => this.#mayBeBroker && this.#divert(frame));
     this.#outbox = new Outbox(stream, context.counters, context.unsent, this);
     this.#budget = new TurnBudget(context.host, () => this.begin());
     this.#awaitsTls = info.securityProtocol === 'SSL';
@@ -179,7 +180,6 @@ export class Connection
   }
 
   #divert(frame: Frame): boolean {
-    if (!this.#mayBeBroker) return false;
     if (this.#handOver(frame)) return true;
     this.#mayBeBroker = this.#isOfLogin(frame);
     return false;
@@ -264,7 +264,7 @@ export class Connection
     if (this.#isClosed) return;
     try {
       this.#startRequests();
-      this.resumeIfRoom();
+      if (this.#isPaused) this.resumeIfRoom();
       if (this.#isEnding) this.#endIfDone();
     } catch (error) {
       this.#fail(error);
@@ -346,7 +346,7 @@ export class Connection
     this.#isOrdering = ordered !== 'now';
     if (ordered instanceof Promise) ordered.then(this.#onOrdered, this.#onOrdered);
     response.listen((result, hasFailed) => {
-      this.#settled.push({ slot, result, hasFailed, throttleTimeMs });
+      this.#settled = added(this.#settled, { slot, result, hasFailed, throttleTimeMs });
       this.#planFlush();
     });
   }
@@ -354,7 +354,9 @@ export class Connection
   /** Must not throw: every request has to reach `#finish`, which releases its memory. */
   #finishSettled(): void {
     this.touch();
-    for (const { hasFailed, result, slot, throttleTimeMs } of this.#settled) {
+    const settled = this.#settled;
+    this.#settled = NOTHING;
+    for (const { hasFailed, result, slot, throttleTimeMs } of settled) {
       const request = slot.request!;
       try {
         const response = hasFailed ? this.#context.dispatcher.failed(request, result) : result;
@@ -365,7 +367,6 @@ export class Connection
       }
       if (request.ordered === undefined) this.#isOrdering = false;
     }
-    this.#settled.length = 0;
   }
 
   /** After version 0 of SaslHandshake, tokens are frames of their own, and a failure has no response. */
@@ -477,13 +478,13 @@ export class Connection
   }
 
   readonly #flush = (): void => {
-    if (this.#settled.length > 0) this.#finishSettled();
+    while (this.#settled.length > 0) this.#finishSettled();
     this.#isFlushPlanned = false;
     if (this.#outbox.isEnded) return;
     try {
       // The clock was read a moment ago, when the last response became ready.
       this.#outbox.flush(this.lastActiveMs);
-      this.#context.unsent.makeRoomFor(this);
+      if (this.#outbox.unsentSizeBytes > 0) this.#context.unsent.makeRoomFor(this);
     } catch (error) {
       this.#fail(error);
     }

@@ -75,8 +75,7 @@ export function dispatcher(
   const release = releaseOf(services.config.value('as.version'));
   /** An emulated older release supports neither later versions nor those that it has removed. */
   const isOfRelease = (apiKey: number, apiVersion: number): boolean => {
-    if (release === null) return true;
-    const range = release.rangeOf(apiKey);
+    const range = release!.rangeOf(apiKey);
     return range !== null && apiVersion >= range[0] && apiVersion <= range[1];
   };
 
@@ -107,7 +106,8 @@ export function dispatcher(
     if (handler === undefined || api === undefined) {
       throw new RefusedRequestError(`API key ${apiKey} is not supported`);
     }
-    const isServed = isServedVersion(api, apiVersion) && isOfRelease(apiKey, apiVersion);
+    const isServed =
+      isServedVersion(api, apiVersion) && (release === null || isOfRelease(apiKey, apiVersion));
     if (!isServed && apiKey !== API_VERSIONS_KEY) {
       const [lowest, highest] = release?.rangeOf(apiKey) ?? api.served;
       throw new RefusedRequestError(
@@ -146,7 +146,7 @@ export function dispatcher(
     }
     const { costBytes } = memory;
     const { response, ordered, cancelled, closes, sent: ownSent } = handle(api, handler, body, context);
-    const sent = memory.hold(costBytes, connection, ownSent);
+    const sent = costBytes === 0 ? ownSent : memory.hold(costBytes, connection, ownSent);
     // Hot path: a spread would add a tenth to the cost of a small request.
     return { api, handler, body, context, responseVersion, response, ordered, cancelled, closes, sent };
   };

@@ -4,7 +4,7 @@ import { type ClientSession, isAuthenticated } from '../security/listeners/sessi
 import type { ServerContext } from './context';
 import { describeInvalidFrame } from './foreign-protocol';
 import type { Receiver, Reservation } from './receive-budget';
-import { type Slot, slotOf } from './slot';
+import { type Slot, SlotQueue, slotOf } from './slot';
 
 /** Further frames stay in the read buffer, where they need no objects. */
 const WAITING_COUNT_MAX = 512;
@@ -25,7 +25,7 @@ export class Inbox {
   /** The reader may hold more complete frames. True only while requests are waiting. */
   hasBacklog = false;
   readonly #reader: FrameReader;
-  readonly #waiting: Slot[] = [];
+  readonly #waiting = new SlotQueue();
   #waitingSizeBytes = 0;
   /** For the next frame of the reader. */
   #reservation: Reservation | null = null;
@@ -44,8 +44,8 @@ export class Inbox {
     return Math.min(this.context.requestSizeBytesMax, this.session.requestSizeBytesMax);
   }
 
-  get first(): Slot | undefined {
-    return this.#waiting[0];
+  get first(): Slot | null {
+    return this.#waiting.first;
   }
 
   /** Bytes after the waiting requests. */
@@ -59,7 +59,7 @@ export class Inbox {
 
   /** The socket should not be read. */
   get isFull(): boolean {
-    return this.#exceeds(1);
+    return this.count > 0 && this.#exceeds(1);
   }
 
   get isHalfFull(): boolean {
@@ -99,7 +99,8 @@ export class Inbox {
         this.context.inFlight.add(frame.buffer.length);
         this.heldSizeBytes += frame.buffer.length;
         this.#waitingSizeBytes += frame.buffer.length;
-        this.count = this.#waiting.push(slotOf(frame, nowMs));
+        this.#waiting.push(slotOf(frame, nowMs));
+        this.count++;
         this.context.counters.requestsWaiting++;
         if (this.#reservation !== null) this.#releaseReservation();
       }
@@ -112,7 +113,8 @@ export class Inbox {
 
   /** Removes the first request. The caller must `release` its frame. */
   take(): Slot {
-    const slot = this.#waiting.shift()!;
+    const slot = this.#waiting.first!;
+    this.#waiting.removeThrough(slot);
     this.count--;
     this.#waitingSizeBytes -= slot.frame!.buffer.length;
     this.context.counters.requestsWaiting--;

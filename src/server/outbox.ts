@@ -1,7 +1,7 @@
 /** The started requests of a connection, from their handlers until the socket has taken their responses. */
 import type { Stream } from '../host/host';
 import type { BrokerCounters } from '../telemetry/counters';
-import { elapsedUs, type Slot } from './slot';
+import { elapsedUs, type Slot, SlotQueue } from './slot';
 import type { UnsentResponses } from './unsent-responses';
 
 /** The objects that stay in memory with a response until the socket has taken it. */
@@ -18,6 +18,8 @@ export interface OutboxOwner {
 }
 
 export class Outbox {
+  /** Requests whose responses were not handed to the stream yet. */
+  count = 0;
   /** Approximate memory of the responses that are ready or being written. */
   unsentSizeBytes = 0;
   /** Since when it has had unsent responses without completing a write. */
@@ -25,7 +27,7 @@ export class Outbox {
   /** `stream.end` was called: no more writes. */
   isEnded = false;
   /** Oldest first: the order of the responses. */
-  readonly #slots: Slot[] = [];
+  readonly #slots = new SlotQueue();
   #isClosed = false;
 
   constructor(
@@ -35,18 +37,14 @@ export class Outbox {
     private readonly owner: OutboxOwner,
   ) {}
 
-  /** Requests whose responses were not handed to the stream yet. */
-  get count(): number {
-    return this.#slots.length;
-  }
-
   /** A Produce request is running, so the connection waits for the log. */
   get isAppending(): boolean {
-    return this.#slots.some(({ apiKey, buffers }) => apiKey === PRODUCE_KEY && buffers === null);
+    return this.#slots.toArray().some(({ apiKey, buffers }) => apiKey === PRODUCE_KEY && buffers === null);
   }
 
   add(slot: Slot): void {
     this.#slots.push(slot);
+    this.count++;
   }
 
   /** @param buffers  Empty if no response is sent. */
@@ -63,27 +61,23 @@ export class Outbox {
 
   /** Sends the responses that are ready, in order, up to the first one that is not. The caller must `proceed`. */
   flush(nowMs: number): void {
-    const slots = this.#slots;
-    const buffers: Uint8Array[] = [];
-    const sent: (() => void)[] = [];
+    const { first } = this.#slots;
+    if (first === null || first.buffers === null || this.isEnded) return;
+    let last = first;
+    while (!last.closesAfter && last.next !== null && last.next.buffers !== null) last = last.next;
+    this.#slots.removeThrough(last);
+    this.isEnded = last.closesAfter;
+    const buffers = first === last ? first.buffers : buffersOf(first);
     let sizeBytes = 0;
-    let taken = 0;
-    while (taken < slots.length && !this.isEnded) {
-      const slot = slots[taken]!;
-      if (slot.buffers === null) break;
-      for (const buffer of slot.buffers) buffers.push(buffer);
+    for (let slot: Slot | null = first; slot !== null; slot = slot.next) {
       sizeBytes += slot.responseSizeBytes;
-      if (slot.request?.sent !== undefined) sent.push(slot.request.sent);
-      this.isEnded = slot.closesAfter;
-      taken++;
+      this.#handOver(slot, nowMs);
     }
-    const finished = slots.splice(0, taken);
-    for (const slot of finished) this.#count(slot, nowMs);
-    if (buffers.length === 0) for (const done of sent) this.owner.notify(done);
-    else if (this.stream.tryWrite?.(buffers)) this.#written(sizeBytes, sent, finished);
+    if (buffers.length === 0) this.#notifySent(first);
+    else if (this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
     else {
       this.stream.write(buffers, () => {
-        this.#written(sizeBytes, sent, finished);
+        this.#written(first, sizeBytes);
         this.owner.proceed();
       });
     }
@@ -95,7 +89,10 @@ export class Outbox {
     this.isEnded = true;
     this.#subtract(this.unsentSizeBytes);
     this.#isClosed = true;
-    const slots = this.#slots.splice(0);
+    const slots = this.#slots.toArray();
+    // Unlinked, so that a request that keeps running does not hold the responses behind it.
+    for (const slot of slots) this.#slots.removeThrough(slot);
+    this.count = 0;
     for (const { buffers, request } of slots) {
       if (buffers === null || request === null) continue;
       this.counters.responsesWaiting--;
@@ -109,25 +106,39 @@ export class Outbox {
     this.total.remove(sizeBytes);
   }
 
-  #count(slot: Slot, nowMs: number): void {
+  #handOver(slot: Slot, nowMs: number): void {
+    this.count--;
     if (slot.apiKey < 0) return;
     slot.sentUs = elapsedUs(slot, nowMs);
     this.counters.responsesWaiting--;
     this.counters.answered(slot.apiKey, slot);
     // The slot stays until the socket has taken the response. The memory of the request need not.
+    slot.sent = slot.request?.sent;
     slot.request = null;
     slot.buffers = null;
   }
 
-  #written(sizeBytes: number, sent: readonly (() => void)[], finished: readonly Slot[]): void {
+  #notifySent(first: Slot): void {
+    for (let slot: Slot | null = first; slot !== null; slot = slot.next)
+      if (slot.sent !== undefined) this.owner.notify(slot.sent);
+  }
+
+  #written(first: Slot, sizeBytes: number): void {
     if (!this.#isClosed) this.#subtract(sizeBytes);
-    for (const done of sent) this.owner.notify(done);
+    this.#notifySent(first);
     const nowMs = this.owner.touch();
     this.unsentSinceMs = nowMs;
-    for (const slot of finished) {
+    for (let slot: Slot | null = first; slot !== null; slot = slot.next) {
       if (slot.apiKey >= 0) this.counters.sent(slot.apiKey, elapsedUs(slot, nowMs) - slot.sentUs);
     }
   }
+}
+
+function buffersOf(first: Slot): Uint8Array[] {
+  const buffers: Uint8Array[] = [];
+  for (let slot: Slot | null = first; slot !== null; slot = slot.next)
+    for (const buffer of slot.buffers!) buffers.push(buffer);
+  return buffers;
 }
 
 function memoryOf(buffers: readonly Uint8Array[]): number {

@@ -57,7 +57,6 @@ export class RequestMemory {
 
   /** Counts a request as in progress. Returns `sent` extended by the release of its memory. */
   hold(bytes: number, connection: ConnectionInfo, sent: (() => void) | undefined): (() => void) | undefined {
-    if (bytes === 0) return sent;
     this.#usedBytes += bytes;
     const holder = { bytes, connection, sinceMs: this.#clock.nowMs() };
     this.#holders.add(holder);

@@ -16,6 +16,10 @@ export interface Slot extends RequestStages {
   /** Approximate memory of the response. */
   responseSizeBytes: number;
   closesAfter: boolean;
+  /** The request's `sent`, which is needed for longer than the request. */
+  sent: (() => void) | undefined;
+  /** Belongs to `SlotQueue`. */
+  next: Slot | null;
   startedUs: number;
   handledUs: number;
   readyUs: number;
@@ -30,6 +34,8 @@ export const slotOf = (frame: Frame | null, arrivedMs: number): Slot => ({
   buffers: null,
   responseSizeBytes: 0,
   closesAfter: false,
+  sent: undefined,
+  next: null,
   startedUs: 0,
   handledUs: 0,
   readyUs: 0,
@@ -38,3 +44,31 @@ export const slotOf = (frame: Frame | null, arrivedMs: number): Slot => ({
 
 /** Time since the request arrived. An integer, for which V8 makes no object; it overflows after half an hour. */
 export const elapsedUs = ({ arrivedMs }: Slot, nowMs: number): number => ((nowMs - arrivedMs) * 1000) | 0;
+
+/**
+ * Slots in the order of their requests; each is in at most one queue. Most connections have one request at a time, and
+ * an array would allocate and free its memory for each of them.
+ */
+export class SlotQueue {
+  first: Slot | null = null;
+  #last: Slot | null = null;
+
+  push(slot: Slot): void {
+    if (this.#last === null) this.first = slot;
+    else this.#last.next = slot;
+    this.#last = slot;
+  }
+
+  /** Removes the slots up to and including `last`. They stay linked to each other. */
+  removeThrough(last: Slot): void {
+    this.first = last.next;
+    last.next = null;
+    if (this.first === null) this.#last = null;
+  }
+
+  toArray(): Slot[] {
+    const slots: Slot[] = [];
+    for (let slot = this.first; slot !== null; slot = slot.next) slots.push(slot);
+    return slots;
+  }
+}
