@@ -82,8 +82,7 @@ export class RaftLog<E extends Entry> {
   }
 
   append(entry: E): void {
-    assert(entry.index === this.lastIndex + 1);
-    assert(entry.term >= this.lastTerm);
+    assert(entry.index === this.lastIndex + 1 && entry.term >= this.lastTerm);
     if (entry.term !== this.lastTerm || this.#runStarts.length === 0) {
       this.#runStarts = this.#runStarts.concat(entry.index);
       this.#runTerms = this.#runTerms.concat(entry.term);
@@ -91,14 +90,14 @@ export class RaftLog<E extends Entry> {
     this.lastIndex = entry.index;
     this.lastTerm = entry.term;
     this.#tail = added(this.#tail, entry);
-    this.#tailSizeBytes += entry.bytes.byteLength;
+    this.#tailSizeBytes += entry.bytes.length;
   }
 
   /** Removes the entries from `index` on. Committed entries are never removed. */
   truncate(index: number): void {
     assert(index > this.commitIndex, 'a committed entry would be truncated');
     assert(index >= this.firstIndex && index <= this.lastIndex);
-    for (const entry of this.#tail) if (entry.index >= index) this.#tailSizeBytes -= entry.bytes.byteLength;
+    for (const entry of this.#tail) if (entry.index >= index) this.#tailSizeBytes -= entry.bytes.length;
     this.#tail = this.#tail.filter((entry) => entry.index < index);
     this.#tailFirstIndex = Math.min(this.#tailFirstIndex, index);
     if (index <= this.handedIndex) {
@@ -156,7 +155,7 @@ export class RaftLog<E extends Entry> {
   dropTail(): void {
     const handed = this.handedIndex + 1 - this.#tailFirstIndex;
     if (handed <= 0) return;
-    for (let at = 0; at < handed; at++) this.#tailSizeBytes -= this.#tail[at]!.bytes.byteLength;
+    for (let at = 0; at < handed; at++) this.#tailSizeBytes -= this.#tail[at]!.bytes.length;
     this.#tail = handed === this.#tail.length ? NOTHING : this.#tail.slice(handed);
     this.#tailFirstIndex = this.handedIndex + 1;
   }
@@ -170,7 +169,7 @@ export class RaftLog<E extends Entry> {
     let sizeBytes = 0;
     for (let at = fromIndex - this.#tailFirstIndex; at < this.#tail.length; at++) {
       const entry = this.#tail[at]!;
-      sizeBytes += entry.bytes.byteLength;
+      sizeBytes += entry.bytes.length;
       if (entries.length > 0 && sizeBytes > sizeBytesMax) break;
       entries.push(entry);
     }
@@ -213,7 +212,7 @@ export class RaftLog<E extends Entry> {
     if (this.#tailSizeBytes <= this.#tailSizeBytesMax) return;
     let drop = 0;
     while (drop < this.#tail.length - 1 && this.#tailSizeBytes > this.#tailSizeBytesMax / 2) {
-      this.#tailSizeBytes -= this.#tail[drop]!.bytes.byteLength;
+      this.#tailSizeBytes -= this.#tail[drop]!.bytes.length;
       drop++;
     }
     this.#tail = this.#tail.slice(drop);

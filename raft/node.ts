@@ -91,10 +91,12 @@ export interface NodeOptions<E extends Entry> {
  * carries out each Ready in order. A group with one voter elects itself without a tick or a message.
  */
 export class Node<E extends Entry> {
+  /** Code outside `raft/` must not change it. */
+  readonly state: Readonly<Raft<E>>;
   readonly #raft: Raft<E>;
 
   constructor(options: NodeOptions<E>) {
-    this.#raft = newRaft(options);
+    this.state = this.#raft = newRaft(options);
     const raft = this.#raft;
     if (raft.log.lastIndex === 0 && options.bootstrap !== null) {
       const { bootstrap } = options;
@@ -212,10 +214,9 @@ export class Node<E extends Entry> {
   /** Appends the leader's next entry: index `lastIndex + 1`, the current term. */
   propose(entry: E): ProposalRejection | null {
     const raft = this.#raft;
-    const sizeBytes = entry.bytes.byteLength;
+    const sizeBytes = entry.bytes.length;
     const refusal = this.proposalRefusal(sizeBytes);
     if (refusal !== null) return refusal;
-    assert(entry.index === raft.log.lastIndex + 1);
     assert(entry.term === raft.term);
     assert(entry.kind !== RaftEntryKind.membership, 'memberships change through changeMembership');
     raft.log.append(entry);
@@ -498,11 +499,6 @@ export class Node<E extends Entry> {
     raft.log.startMovedTo(firstIndex);
     while (raft.memberships.length > 1 && raft.memberships[1]!.index < firstIndex)
       raft.memberships = raft.memberships.slice(1);
-  }
-
-  /** For `render` and tests. Code outside `raft/` must not change it. */
-  get state(): Readonly<Raft<E>> {
-    return this.#raft;
   }
 }
 

@@ -148,6 +148,7 @@ function forgetCommitted<E extends Entry>(raft: Raft<E>): void {
 
 /** Completes a committed joint configuration. A leader that is no longer a voter then steps down. */
 function afterMembershipCommit<E extends Entry>(raft: Raft<E>): void {
+  if (raft.isSoleVoter) return;
   const newest = raft.memberships[raft.memberships.length - 1];
   if (newest === undefined || newest.index > raft.log.commitIndex) return;
   if (isJoint(newest.membership)) {

@@ -146,10 +146,10 @@ export class Acks {
 
   /** Entries up to `index` were applied: the partition no longer needs their content. */
   applied(index: number): void {
-    for (let at = this.#appliedIndex + 1; at <= index; at++) {
-      const entry = this.#entries.get(at);
-      if (entry !== undefined) this.#weigh(-entry.bytes.length);
-    }
+    let sizeBytes = 0;
+    for (let at = this.#appliedIndex + 1; at <= index; at++)
+      sizeBytes += this.#entries.get(at)?.bytes.length ?? 0;
+    this.#weigh(-sizeBytes);
     this.#appliedIndex = Math.max(this.#appliedIndex, index);
   }
 

@@ -207,8 +207,7 @@ export class PartitionLog implements AckOwner {
 
   /** Adds the next entry to the end. */
   add(entry: PendingEntry): void {
-    assert(entry.index === this.#lastIndex + 1);
-    assert(entry.baseOffset === this.#endOffset);
+    assert(entry.index === this.#lastIndex + 1 && entry.baseOffset === this.#endOffset);
     this.acks.add(entry);
     this.#lastIndex = entry.index;
     this.#endOffset = entry.nextOffset;

@@ -97,10 +97,16 @@ export class PendingEntries {
   }
 
   push(entry: PendingEntry): void {
-    const { length } = this;
-    if (length === 0) this.#firstIndex = entry.index;
-    assert(entry.index === this.#firstIndex + length);
-    this.#entries.push(entry);
+    const length = this.#entries.length - this.#head;
+    if (length > 0) {
+      assert(entry.index === this.#firstIndex + length);
+      this.#entries.push(entry);
+      return;
+    }
+    // Among many partitions, each has one entry at a time. A push would allocate room for 17.
+    this.#entries = [entry];
+    this.#head = 0;
+    this.#firstIndex = entry.index;
   }
 
   /** Forgets the entries up to `index`. */
@@ -109,8 +115,8 @@ export class PendingEntries {
       this.#entries[this.#head++] = undefined;
       this.#firstIndex++;
     }
-    if (this.#head === this.#entries.length) {
-      this.#entries.length = 0;
+    if (this.#head > 1 && this.#head === this.#entries.length) {
+      this.#entries = [];
       this.#head = 0;
     } else if (this.#head > 1024 && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);

@@ -39,9 +39,10 @@ export class InSyncReplicas {
 
   update(leader: RaftNode): void {
     // A new leader does not know which replicas were in sync: every connected one gets the time to catch up.
-    const isNew = this.#term !== leader.term;
+    const { term } = leader.state;
+    const isNew = this.#term !== term;
     if (isNew) this.#lags = NOTHING;
-    this.#term = leader.term;
+    this.#term = term;
     // A leader without followers is the only replica in sync.
     if (!isNew && leader.state.progress.length === 1 && this.#nodeIds.length === 1) return;
     const nodeIds: number[] = [];
@@ -98,7 +99,8 @@ export function isKept(leader: RaftNode, index: number): boolean {
   const { progress, termStartIndex, log } = leader.state;
   if (index > log.commitIndex) return false;
   const coveringIndex = Math.max(index, termStartIndex);
-  const isJoint = progress.some(({ isOutgoing }) => isOutgoing);
+  let isJoint = false;
+  for (const { isOutgoing } of progress) isJoint ||= isOutgoing;
   let voters = 0;
   let copies = 0;
   for (const { isVoter, isOutgoing, lostIndex, matchIndex } of progress) {

@@ -162,10 +162,11 @@ export class RaftMember implements NodeHost<LogEntry> {
   ): PendingEntry {
     const { node } = this;
     const { endOffset } = this.#log;
-    const index = node.lastIndex + 1;
+    const { log, progress, term } = node.state;
+    const index = log.lastIndex + 1;
     const entry = new PendingEntry(
       index,
-      node.term,
+      term,
       kind,
       endOffset,
       nextOffset,
@@ -178,7 +179,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     this.#log.add(entry);
     const previousMs = this.#writtenAtMs;
     if (kind === EntryKind.batch) this.#writtenAtMs = this.#context.host.monotonic.nowMs();
-    const hasFollowers = node.state.progress.length > 1;
+    const hasFollowers = progress.length > 1;
     if (hasFollowers) this.#planCommit(entry, this.#writtenAtMs - previousMs);
     // Without followers, nothing happens to the entry until it is stored.
     if (hasFollowers || this.#approach !== null) this.#owner.mark();
@@ -409,7 +410,8 @@ export class RaftMember implements NodeHost<LogEntry> {
   takeReady(): void {
     const { node } = this;
     const { stored } = this.#log;
-    if (node.role === 'leader') this.#approach?.step(node, this.#context.host.monotonic);
+    const { state } = node;
+    if (state.role === 'leader') this.#approach?.step(node, this.#context.host.monotonic);
     // The storage removes old segments without an event.
     node.startMovedTo(stored.firstIndex);
     // One `Ready` per turn is enough: carrying it out creates no other.
@@ -421,7 +423,7 @@ export class RaftMember implements NodeHost<LogEntry> {
     }
     if (ready.hardState !== null) stored.saveHardState(ready.hardState);
     // A fenced replica stores no more entries. It still tells its followers that it has stepped down.
-    if (node.conflict !== null) return this.#send(ready);
+    if (state.conflict !== null) return this.#send(ready);
     if (ready.truncateFrom === null) this.#follow(ready);
     else this.#cut(ready.truncateFrom, ready);
   }
@@ -477,7 +479,7 @@ export class RaftMember implements NodeHost<LogEntry> {
       const refusal = this.#log.store(ready.entries);
       if (refusal !== null) this.#owner.onRefusal(refusal);
     }
-    this.#send(ready);
+    if (ready.messages.length > 0) this.#send(ready);
     for (const { index } of ready.readStates) this.#owner.onReadState(index);
     for (const read of ready.entryReads) this.#read(read.to, read.fromIndex, read.sizeBytesMax);
     for (const to of ready.snapshotsWanted) this.#owner.onSnapshotWanted(to);

@@ -54,8 +54,8 @@ const UNKNOWN: Standing = { leaderId: -1, term: 0, isReady: false, inSyncIds: []
 const UNREACHABLE: LogPosition = { term: Number.POSITIVE_INFINITY, index: 0 };
 
 /** A newer membership is in force as soon as it is in the log, but may still be lost with its entry. */
-function committedMembership(node: RaftNode): Membership | null {
-  return membershipAt(node.memberships, node.commitIndex)?.membership ?? null;
+function committedMembership({ state }: RaftNode): Membership | null {
+  return membershipAt(state.memberships, state.log.commitIndex)?.membership ?? null;
 }
 
 export class RaftMembership implements MemberOwner {
@@ -153,7 +153,8 @@ export class RaftMembership implements MemberOwner {
 
   /** Why this member should leave its Raft group; null if its log is intact or has no other copy. */
   get damage(): string | null {
-    return this.isAlone ? null : (this.#log.stored.quarantine?.reason ?? this.#damage);
+    const damage = this.#log.stored.quarantine?.reason ?? this.#damage;
+    return damage === null || this.isAlone ? null : damage;
   }
 
   get leaderId(): number {
@@ -162,7 +163,7 @@ export class RaftMembership implements MemberOwner {
   }
 
   get leaderEpoch(): number {
-    return this.node?.term ?? this.#log.stored.hardState.term;
+    return this.#member?.node.state.term ?? this.#log.stored.hardState.term;
   }
 
   get isLeader(): boolean {
@@ -176,7 +177,7 @@ export class RaftMembership implements MemberOwner {
   }
 
   #isReady(node: RaftNode): boolean {
-    return node.isTermCommitted && this.#announcedTerm === node.term;
+    return node.isTermCommitted && this.#announcedTerm === node.state.term;
   }
 
   /** Every entry that was appended here is committed. */
@@ -191,7 +192,7 @@ export class RaftMembership implements MemberOwner {
 
   /** Node ids. Only a leader knows them. */
   get inSyncReplicas(): readonly number[] {
-    if (this.node?.role === 'leader') return this.#inSync.nodeIds;
+    if (this.#member?.node.state.role === 'leader') return this.#inSync.nodeIds;
     return this.isLeader ? [this.#context.self.nodeId] : [];
   }
 
@@ -378,7 +379,7 @@ export class RaftMembership implements MemberOwner {
 
   /** See `PartitionLogOwner`. */
   isKept(index: number): boolean {
-    return isKept(this.node!, index);
+    return isKept(this.#member!.node, index);
   }
 
   /**
@@ -439,15 +440,16 @@ export class RaftMembership implements MemberOwner {
    * that leader is known, which takes a moment longer after a leadership transfer.
    */
   noteRole(node: RaftNode): void {
-    const isLeader = node.role === 'leader';
+    const { state } = node;
+    const isLeader = state.role === 'leader';
     const hadLed = this.#wasLeader;
     if (isLeader) this.#inSync.update(node);
-    const isNew = node.term !== this.#seenTerm || isLeader !== hadLed;
+    const isNew = state.term !== this.#seenTerm || isLeader !== hadLed;
     if (isNew) {
       this.#follow();
       this.#context.host.issuedIds?.note('leaderEpoch', node.term);
     }
-    this.#seenTerm = node.term;
+    this.#seenTerm = state.term;
     this.#wasLeader = isLeader;
     const isHandingOver = !isLeader && node.isHandingOver;
     const isLeaderKnown = (isNew || this.#wasHandingOver) && !isHandingOver;
@@ -469,11 +471,12 @@ export class RaftMembership implements MemberOwner {
    */
   announce(node: RaftNode): void {
     const { appliedIndex } = this.#log;
-    if (node.role !== 'leader') {
+    const { state } = node;
+    if (state.role !== 'leader') {
       if (node.leader !== null) this.#respondToWaiting(null);
     } else if (
+      this.#announcedTerm !== state.term &&
       node.isTermCommitted &&
-      this.#announcedTerm !== node.term &&
       appliedIndex >= node.commitIndex
     ) {
       this.#announcedTerm = node.term;
@@ -486,8 +489,8 @@ export class RaftMembership implements MemberOwner {
   /** Whether the leader, term, in-sync replicas or members changed since the last call. */
   takeNews(node: RaftNode): boolean {
     const isReady = this.#isReady(node);
-    const { term } = node;
-    const leaderId = node.leader?.nodeId ?? -1;
+    const { leader, term } = node.state;
+    const leaderId = leader?.nodeId ?? -1;
     const inSyncIds = isReady ? this.#inSync.nodeIds : UNKNOWN.inSyncIds;
     const membership = committedMembership(node);
     const told = this.#told;

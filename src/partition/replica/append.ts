@@ -203,7 +203,9 @@ export class Appends {
     // If validation rewrote the records, they are in new memory. Views are compared first, because getting
     // their ArrayBuffer is slow in V8.
     const isConverted = valid !== request.records && valid.buffer !== request.records.buffer;
-    const batch = isConverted ? valid : this.#detached(valid);
+    const isReplicated = this.#membership.replicas.length > 1;
+    const isKept = isReplicated || this.#side.config.writeCaching !== null;
+    const batch = isKept && !isConverted ? detached(valid) : valid;
     const limit = this.#sizeRefusal(batch.length);
     if (limit !== ErrorCode.NONE) {
       this.#refuse(limit, 'too much data is waiting to be committed', listener);
@@ -244,19 +246,10 @@ export class Appends {
       request.lease.retain();
       // With other replicas, no event signals that the bytes were sent to the last of them, so the memory is
       // never reused.
-      if (this.#membership.replicas.length <= 1) acks.hold(entry, request.lease);
+      if (!isReplicated) acks.hold(entry, request.lease);
     }
     if (request.acks === 0) acks.expect(entry, Awaiting.stored, -1, listener);
     else acks.expect(entry, awaitingOf(request.acks), timeoutMs, listener);
-  }
-
-  /**
-   * Other replicas, and a later fsync, need the bytes after the response is sent. A small batch is then
-   * copied, because it would otherwise retain the whole frame's memory.
-   */
-  #detached(batch: Buffer): Buffer {
-    const isKept = this.#membership.replicas.length > 1 || this.#side.config.writeCaching !== null;
-    return isKept && batch.length * SHARED_PART_MIN < batch.buffer.byteLength ? Buffer.from(batch) : batch;
   }
 
   /** See `Partition.admitProducer`. */
@@ -344,7 +337,7 @@ export class Appends {
     if (log.isDeleted) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     if (!isAdmitted || log.isQuarantined) return ErrorCode.KAFKA_STORAGE_ERROR;
     const membership = this.#membership;
-    if (membership.node?.role !== 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    if (membership.node?.state.role !== 'leader') return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     const hasCopies = acks !== -1 || membership.inSyncReplicas.length >= this.copiesMin;
     return hasCopies ? ErrorCode.NONE : ErrorCode.NOT_ENOUGH_REPLICAS;
   }
@@ -430,6 +423,14 @@ export class Appends {
       held.onDeadline();
     });
   }
+}
+
+/**
+ * Other replicas, and a later fsync, need the bytes after the response is sent. A small batch is then copied, because
+ * it would otherwise retain the whole frame's memory.
+ */
+function detached(batch: Buffer): Buffer {
+  return batch.length * SHARED_PART_MIN < batch.buffer.byteLength ? Buffer.from(batch) : batch;
 }
 
 /** Even acks=1 waits for the commit: a record that only the leader has is lost in the next election. */

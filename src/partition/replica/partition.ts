@@ -187,11 +187,12 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     const { member } = membership;
     if (member === null || member.isPaused) return;
     const { node } = member;
+    const { state } = node;
     membership.noteRole(node);
-    if (node.conflict !== null) return this.#fence(node.conflict);
-    log.advance(node.commitIndex, membership.listener);
+    if (state.conflict !== null) return this.#fence(state.conflict);
+    log.advance(state.log.commitIndex, membership.listener);
     log.tellStored();
-    if (node.role === 'leader') {
+    if (state.role === 'leader') {
       const inSyncCount = membership.inSyncReplicas.length;
       acknowledge(log.acks, node, inSyncCount, log.appliedIndex, this.appends.copiesMin);
     } else {
