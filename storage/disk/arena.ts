@@ -5,45 +5,43 @@
 import { assert } from '../../src/assert';
 import type { Disk } from './disk';
 
-export class Slab {
+class WritableSlab {
   readonly memory: Buffer;
   /** False for memory of a replayed journal, which is not reused. */
   readonly isPooled: boolean;
-  #at = 0;
-  #uses = 0;
+  /** Start of the free part. */
+  at = 0;
+  uses = 0;
+  readonly view: DataView;
 
   constructor(memory: Buffer, isPooled: boolean) {
     this.memory = memory;
     this.isPooled = isPooled;
-  }
-
-  /** Start of the free part. */
-  get at(): number {
-    return this.#at;
-  }
-
-  get uses(): number {
-    return this.#uses;
+    this.view = new DataView(memory.buffer, memory.byteOffset, memory.length);
   }
 
   /** The next `sizeBytes` of the free part are in use until the slab is empty again. */
   fill(sizeBytes: number): void {
-    this.#at += sizeBytes;
+    this.at += sizeBytes;
   }
 
   empty(): void {
-    this.#at = 0;
+    this.at = 0;
   }
 
   addUse(): void {
-    this.#uses++;
+    this.uses++;
   }
 
   removeUse(): void {
-    assert(this.#uses > 0);
-    this.#uses--;
+    assert(this.uses > 0);
+    this.uses--;
   }
 }
+
+/** The read-only view for other files: only the methods above change the fields. */
+export type Slab = Readonly<WritableSlab>;
+export const Slab: new (memory: Buffer, isPooled: boolean) => Slab = WritableSlab;
 
 /** The first slab is smaller: many brokers never need more, and start faster with it. */
 const FIRST_SLAB_SIZE_BYTES_MAX = 256 << 10;

@@ -21,7 +21,6 @@
 
 import { crc32c } from '../../protocol/batch';
 import { assert } from '../../src/assert';
-import { writeUint32LittleEndian } from './int32';
 import { readInt64LittleEndian, setInt64LittleEndian } from './int64';
 
 export const JOURNAL_VERSION = 2;
@@ -121,17 +120,19 @@ export const stampOf = (sequence: number, boot: number): number =>
   (Math.imul(sequence % 0x1_0000_0000, 0x9e37_79b1) ^ Math.imul(boot, 0x85eb_ca6b)) >>> 0;
 
 export function writeRecordHeader(
-  into: Buffer,
+  into: DataView,
   at: number,
   type: number,
   bodySizeBytes: number,
   logNumber: number,
   stamp: number,
 ): void {
-  writeUint32LittleEndian(into, at, type);
-  writeUint32LittleEndian(into, at + 4, bodySizeBytes);
-  writeUint32LittleEndian(into, at + 8, logNumber);
-  writeUint32LittleEndian(into, at + 12, stamp);
+  // The other fields are a constant, a hash, and a size within the write.
+  assert(logNumber === logNumber >>> 0, 'a field does not fit its header');
+  into.setUint32(at, type, true);
+  into.setUint32(at + 4, bodySizeBytes, true);
+  into.setUint32(at + 8, logNumber, true);
+  into.setUint32(at + 12, stamp, true);
 }
 
 export const recordType = (from: Buffer, at: number): number => from.readUInt32LE(at);

@@ -159,7 +159,7 @@ export class GroupCommit implements LogCommit {
     if (isRefused && entries.some((entry) => entry.kind === EntryKind.batch))
       throw new DiskFullError(this.#parts.space.error!);
     for (const entry of entries) {
-      assert(entry.kind === EntryKind.batch || entry.bytes.length <= PAYLOAD_SIZE_BYTES_MAX);
+      if (entry.kind !== EntryKind.batch) assert(entry.bytes.length <= PAYLOAD_SIZE_BYTES_MAX);
     }
   }
 
@@ -492,7 +492,8 @@ export class GroupCommit implements LogCommit {
 
   /** `log.storedIndex` may have moved. */
   reportStored(log: Log): void {
-    this.#options.onStored(log, log.storedIndex, log.termAt(log.storedIndex) ?? 0);
+    const { storedIndex } = log;
+    this.#options.onStored(log, storedIndex, log.termAt(storedIndex) ?? 0);
   }
 
   /** Called when nothing is in flight: resumes the work that waited for that, and forms the next write. */

@@ -61,6 +61,11 @@ export interface JournalWriteOptions {
 
 /** Largest record that is not an entry: the longest has a topic id or an incarnation. */
 const CONTROL_SIZE_BYTES_MAX = 512;
+/** The record of an entry without its bytes, with the most padding. */
+const ENTRY_OVERHEAD_BYTES = recordSizeBytes(ROW_SIZE_BYTES + 7);
+
+/** Buffer's own method checks its arguments in ten calls, and then calls this one. */
+const { fill } = Uint8Array.prototype;
 
 export class JournalWriteBuilder {
   readonly #options: JournalWriteOptions;
@@ -256,10 +261,10 @@ export class JournalWriteBuilder {
       this.#writes.push(this.#close(JournalFlag.none));
     if (this.#slab === null) this.#open(sizeBytes);
     const at = this.#at;
-    const { memory } = this.#slab!;
+    const { view } = this.#slab!;
     // The last word first: it is padding unless the body is longer, and is overwritten then.
-    writeUint32LittleEndian(memory, at + sizeBytes - 4, 0);
-    writeRecordHeader(memory, at, type, bodySizeBytes, logNumber, this.#stamp);
+    view.setUint32(at + sizeBytes - 4, 0);
+    writeRecordHeader(view, at, type, bodySizeBytes, logNumber, this.#stamp);
     this.#at += sizeBytes;
     this.#recordCount++;
     return at + RECORD_HEADER_SIZE_BYTES;
@@ -290,7 +295,7 @@ export class JournalWriteBuilder {
     const slab = this.#slab!;
     const usedSizeBytes = this.#at - this.#start;
     const sizeBytes = roundUp(usedSizeBytes, this.#options.alignmentBytes);
-    slab.memory.fill(0, this.#at, this.#start + sizeBytes);
+    fill.call(slab.memory, 0, this.#at, this.#start + sizeBytes);
     slab.fill(sizeBytes);
     this.#sizeHintBytes = Math.max(0, this.#sizeHintBytes - usedSizeBytes);
     const write: JournalWrite = {
@@ -323,7 +328,7 @@ export function pendingRecordsSizeBytes(log: Log, lastIndex: number): number {
   let sizeBytes = CONTROL_SIZE_BYTES_MAX;
   for (let index = log.formedIndex + 1; index <= lastIndex; index++) {
     const entry = log.tailAt(index)!;
-    sizeBytes += recordSizeBytes(ROW_SIZE_BYTES + 7) + (entry.isBypassed ? 0 : entry.length);
+    sizeBytes += ENTRY_OVERHEAD_BYTES + (entry.isBypassed ? 0 : entry.length);
   }
   return sizeBytes;
 }

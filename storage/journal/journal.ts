@@ -108,6 +108,8 @@ export class Journal {
   #writeSizeBytes = 0;
   #meanRecordCount = 0;
   #isFilling = false;
+  /** Zero-filling is waiting for the writes in flight. */
+  #isFillDeferred = false;
   /** Zero-filling is waiting for space. */
   #isParked = false;
   #whenFilled: (() => void) | null = null;
@@ -185,9 +187,8 @@ export class Journal {
    * the writes of many clients.
    */
   write(write: JournalBytes, done: () => void, blocking?: BlockingLimit): void {
-    assert(this.#waiting === null);
     const sizeBytes = write.memory.length;
-    assert(sizeBytes <= this.writeSizeBytesMax);
+    assert(this.#waiting === null && sizeBytes <= this.writeSizeBytesMax);
     this.#writeSizeBytes = Math.max(sizeBytes, this.#writeSizeBytes * 0.9);
     if (this.#position + sizeBytes > this.#fileSizeBytes && !this.#switch()) {
       this.#waiting = () => this.write(write, done);
@@ -221,7 +222,7 @@ export class Journal {
       this.#writingCount--;
       done();
       // There may now be no write in flight that zero-filling would delay.
-      if (this.#current.filledSizeBytes < this.#fileSizeBytes) this.#prepare();
+      if (this.#isFillDeferred) this.#prepare();
     };
     this.#meanRecordCount += (write.recordCount - this.#meanRecordCount) * LATEST_SHARE;
     const isQuiet = this.#meanRecordCount <= BLOCKING_RECORDS_MAX;
@@ -335,7 +336,8 @@ export class Journal {
     if (unready !== undefined) {
       const isUrgent = !unready.isCounted || unready.filledSizeBytes < this.#wantedSizeBytes(unready, 0.5);
       // This is called again when the write in flight finishes.
-      if (this.#writingCount > 0 && !isUrgent) return;
+      this.#isFillDeferred = this.#writingCount > 0 && !isUrgent;
+      if (this.#isFillDeferred) return;
       this.#isFilling = true;
       this.#makeReady(unready);
       return;

@@ -97,6 +97,7 @@ export class WriteCache {
    * Entries that were appended since the last flush count as stored from now on, as far as the caps allow it.
    */
   countAppended(): void {
+    if (this.#appended.length === 0) return;
     for (const log of this.#appended.splice(0)) if (this.#count(log)) this.#owner.reportStored(log);
   }
 

@@ -14,7 +14,7 @@ export function withEpoch(
   startOffset: number,
   startIndex: number,
 ): LeaderEpoch[] {
-  const isKnown = epochs[epochs.length - 1]?.epoch === epoch;
+  const isKnown = epochs.at(-1)?.epoch === epoch;
   return isKnown ? epochs : epochs.concat({ epoch, startOffset, startIndex });
 }
 
@@ -34,7 +34,7 @@ export function trimEpochs(epochs: LeaderEpoch[], firstIndex: number, firstOffse
 
 /** The epoch of `index`, or undefined if all epochs begin after it. */
 export function epochAtIndex(epochs: readonly LeaderEpoch[], index: number): number | undefined {
-  const last = epochs[epochs.length - 1];
+  const last = epochs.at(-1);
   return (last !== undefined && last.startIndex <= index ? last : lastFrom(epochs, 'startIndex', index))
     ?.epoch;
 }

@@ -160,7 +160,7 @@ class WritableLog implements StoredLog {
   }
 
   get lastTerm(): number {
-    return this.epochs[this.epochs.length - 1]?.epoch ?? this.previousTerm;
+    return this.epochs.at(-1)?.epoch ?? this.previousTerm;
   }
 
   /** An entry that bypasses the journal can fail on its own, and later entries fail with it. */
@@ -440,13 +440,16 @@ class WritableLog implements StoredLog {
       this.changing();
     }
     let sizeBytes = 0;
+    let { lastTerm } = this;
+    const elapsedMs = this.#owner!.elapsedMs();
     for (const entry of entries) {
-      assert(entry.index === this.lastIndex + 1);
-      assert(entry.baseOffset === this.endOffset);
-      assert(entry.term >= this.lastTerm);
-      const isBatch = entry.kind === EntryKind.batch;
-      assert(isBatch ? entry.nextOffset > entry.baseOffset : entry.nextOffset === entry.baseOffset);
-      this.add(entry, this.#segmentFor(entry), entry.bytes.length);
+      const { baseOffset, index, nextOffset, term } = entry;
+      const follows = index === this.lastIndex + 1 && baseOffset === this.endOffset && term >= lastTerm;
+      assert(
+        follows && (entry.kind === EntryKind.batch ? nextOffset > baseOffset : nextOffset === baseOffset),
+      );
+      lastTerm = term;
+      this.add(entry, this.#segmentFor(entry, elapsedMs), entry.bytes.length);
       sizeBytes += entry.bytes.length;
     }
     commit.appended(this, entries, sizeBytes);
@@ -667,8 +670,8 @@ class WritableLog implements StoredLog {
     return segment.nextOffset <= this.startOffset && segment.nextIndex - 1 <= this.durableIndex;
   }
 
-  #segmentFor(entry: LogEntry): Segment {
-    const last = this.segments[this.segments.length - 1];
+  #segmentFor(entry: LogEntry, elapsedMs: number): Segment {
+    const last = this.segments.at(-1);
     if (last === undefined || last.isSealed) return this.#newSegment();
     if (entry.kind !== EntryKind.batch || last.sizeBytes === 0) return last;
     const owner = this.#owner!;
@@ -677,7 +680,7 @@ class WritableLog implements StoredLog {
     const isFull = last.sizeBytes + entry.bytes.length > sizeBytesMax;
     const recordsAgeMs = last.firstTimestamp < 0 ? 0 : entry.maxTimestamp - last.firstTimestamp;
     // Records without timestamps, or with one in the future, would keep their segment for ever.
-    const ageMs = Math.max(recordsAgeMs, owner.elapsedMs() - last.sinceMs);
+    const ageMs = Math.max(recordsAgeMs, elapsedMs - last.sinceMs);
     if (!isFull && ageMs <= segmentAgeMsMax) return last;
     owner.checkpoints.requestState(this);
     return this.#newSegment();

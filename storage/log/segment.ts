@@ -379,7 +379,7 @@ class WritableSegment implements SegmentBounds {
   /** Remembers the row at `at` of `buffer` for later searches, if the last such row is far enough. */
   addPoint(buffer: Buffer, at: number, slot: number, maxTimestamp: number): void {
     const position = rowPosition(buffer, at);
-    if (!isNear(slot, position)) {
+    if (!isNear(slot, position) && this.sparse.wants(slot, position)) {
       const { pointMaxTimestamp } = this;
       this.sparse.add(slot, rowIndex(buffer, at), rowBaseOffset(buffer, at), position, pointMaxTimestamp);
     }

@@ -31,15 +31,19 @@ export class SparseIndex {
     return this.#count;
   }
 
+  /** Whether a point is far enough behind the last one. */
+  wants(slot: number, position: number): boolean {
+    if (this.#count === 0) return true;
+    const last = (this.#count - 1) * COLUMNS;
+    const isFar =
+      position - this.#rows[last + 3]! >= SPACING_BYTES * this.#spacing ||
+      slot - this.#rows[last]! >= SPACING_SLOTS * this.#spacing;
+    return isFar && slot > this.#rows[last]!;
+  }
+
   /** Appends a point, unless it is too close to the last one. */
   add(slot: number, index: number, offset: number, position: number, maxTimestampBefore: number): void {
-    if (this.#count > 0) {
-      const last = (this.#count - 1) * COLUMNS;
-      const isFar =
-        position - this.#rows[last + 3]! >= SPACING_BYTES * this.#spacing ||
-        slot - this.#rows[last]! >= SPACING_SLOTS * this.#spacing;
-      if (!isFar || slot <= this.#rows[last]!) return;
-    }
+    if (!this.wants(slot, position)) return;
     if (this.#count === POINTS_MAX) this.#thin();
     const at = this.#count * COLUMNS;
     this.#rows[at] = slot;

@@ -51,6 +51,7 @@ export class Removals {
    * crash.
    */
   formed(): void {
+    if (this.#waiting.length === 0) return;
     for (const removal of this.#waiting.splice(0)) {
       const { log } = removal;
       if (log.isDeleted) this.#recorded.push(removal);
@@ -62,6 +63,7 @@ export class Removals {
 
   /** Called when the journal writes in flight are durable. */
   stored(): void {
+    if (this.#recorded.length === 0) return;
     for (const { log, segment } of this.#recorded.splice(0)) {
       // A late write to the segment would create its files again, so it must end first.
       if (log.files.isBusy && !segment.isCreated) log.files.after(() => this.#add(segment));

@@ -167,6 +167,7 @@ export class SegmentWriter {
    * Removes entries from memory that are durable and in the data file, and adds their rows to the backlog.
    */
   retire(log: Log): void {
+    if (log.tail[log.tailHead]?.isWritten !== true) return;
     const entries = doneEntries(log, this.#memory.durableSequence);
     let segment: Segment | null = null;
     for (const entry of entries) {
@@ -482,7 +483,9 @@ function addToBacklog(entry: TailEntry): void {
   const at = segment.takeBacklog(slots);
   const buffer = segment.backlog;
   if (entry.slab !== null) {
-    entry.slab.memory.copy(buffer, at, entry.rowAt, entry.rowAt + ROW_SIZE_BYTES);
+    // `copy` would make a view first, which takes longer.
+    const { rowAt, slab } = entry;
+    for (let byte = 0; byte < ROW_SIZE_BYTES; byte++) buffer[at + byte] = slab.memory[rowAt + byte]!;
   } else {
     // The entry bypassed the journal, so it is a batch, and its row needs no checksum of the payload.
     writeRow(buffer, at, entry, entry.maxTimestamp);
