@@ -30,7 +30,7 @@ export const monotonicMs: () => number = performance.now.bind(performance);
 
 export function nodeHost(disk: Disk): Host {
   const monotonic = nodeClock();
-  const turns = nodeTurns(monotonicMs);
+  const turns = nodeTurns(() => performance.now());
   return {
     monotonic,
     brokerTime: { nowMs: () => Date.now(), elapsedMs: monotonicMs, after: monotonic.after },

@@ -7,7 +7,8 @@
  * arrive and the iterations are short.
  *
  * A request needs several turns, so a stream of connections that never ends would delay it several times. The waits
- * therefore draw on a reserve of time, which covers a burst and refills slowly.
+ * therefore draw on a reserve of time, which covers a burst and refills slowly. On a busy broker it refills faster,
+ * so that up to half of the time goes to new connections: otherwise they would wait in the listen queue for many seconds.
  */
 import type { Host } from '../host';
 import { AfterCalls } from './after-calls';
@@ -18,6 +19,8 @@ export const ACCEPTING_MS_MAX = 50;
 /** Limits for all turns: the size of the reserve, and the share of time by which it refills. */
 const RESERVE_MS_MAX = 1_000;
 const REFILL_SHARE = 0.1;
+/** If other work has kept connections waiting for this long, all of that time goes into the reserve. */
+const BUSY_MS = 5;
 
 export interface Turns extends Pick<Host, 'afterCall' | 'endOfTurn'> {
   /** A listener has accepted a connection, and others may be waiting behind it. */
@@ -34,15 +37,20 @@ export function nodeTurns(nowMs: () => number): Turns {
   let reserveMs = RESERVE_MS_MAX;
   let refilledMs = nowMs();
 
-  const refill = (): void => {
+  const refill = (mayBeBusy: boolean): void => {
     const timeMs = nowMs();
-    reserveMs = Math.min(RESERVE_MS_MAX, reserveMs + REFILL_SHARE * (timeMs - refilledMs));
+    const elapsedMs = timeMs - refilledMs;
+    const share = mayBeBusy && elapsedMs >= BUSY_MS ? 1 : REFILL_SHARE;
+    reserveMs = Math.min(RESERVE_MS_MAX, reserveMs + share * elapsedMs);
     refilledMs = timeMs;
   };
 
   const afterIteration = (): void => {
     // The first iteration also does the usual work of a turn, which alone may exceed the limit on a busy broker.
-    if (checkedCount === 0) beganMs = nowMs();
+    if (checkedCount === 0) {
+      refill(true);
+      beganMs = nowMs();
+    }
     const mayHaveMore = acceptedCount > checkedCount;
     checkedCount = acceptedCount;
     const heldMs = nowMs() - beganMs;
@@ -52,6 +60,7 @@ export function nodeTurns(nowMs: () => number): Turns {
     }
     // One long iteration, as in a suspended process, must not leave a debt.
     reserveMs = Math.max(0, reserveMs - heldMs);
+    refill(false);
     for (const run of held!) setImmediate(run);
     held = null;
   };
@@ -64,7 +73,7 @@ export function nodeTurns(nowMs: () => number): Turns {
     },
     onAccepted() {
       if (held === null) {
-        refill();
+        refill(true);
         if (reserveMs < ACCEPTING_MS_MAX) return;
         held = [];
         acceptedCount = checkedCount = 0;

@@ -26,7 +26,7 @@ function acceptedInTurn(waitingCount: number, acceptMs: number): Promise<number>
 }
 
 /** Connections arrive one per iteration of 2 ms, while a chain of steps waits for the end of one turn after another. */
-function stream() {
+function stream(stepMs = 0) {
   let nowMs = 0;
   const turns = nodeTurns(() => nowMs);
   /** Resolves with the number of steps for each connection. It is 1 if no step is held back. */
@@ -35,6 +35,7 @@ function stream() {
     let isOver = false;
     const step = (): void => {
       stepCount++;
+      nowMs += stepMs;
       if (!isOver) turns.endOfTurn(step);
     };
     turns.endOfTurn(step);
@@ -118,6 +119,18 @@ describe('a turn of the event loop', () => {
     await stepsPerConnection(300);
     expect(await stepsPerConnection(1_000)).toBeGreaterThan(0.85);
   });
+
+  test.each([5, 20, 50])(
+    'shares the time evenly with a sustained stream if its work takes %i ms',
+    async (stepMs) => {
+      const { stepsPerConnection } = stream(stepMs);
+      await stepsPerConnection(2_000);
+      const workMsPerConnection = stepMs * (await stepsPerConnection(2_000));
+      const acceptingShare = 2 / (2 + workMsPerConnection);
+      expect(acceptingShare).toBeGreaterThan(0.45);
+      expect(acceptingShare).toBeLessThan(0.7);
+    },
+  );
 
   test('accepts many waiting connections of a listener', async () => {
     const handler = { readBuffer: () => Buffer.alloc(1), onData: () => {}, onClose: () => {} };
