@@ -128,6 +128,12 @@ function durableFlags(): { readonly direct: number; readonly cached: number } | 
 /** How the writes of one open file reach the device. */
 type WriteMode = 'buffered' | 'buffered-synced' | 'direct';
 
+/** What the files of one disk share. */
+interface Device {
+  readonly ways: DurableWays;
+  syncsInFlight: number;
+}
+
 class NodeFile implements DiskFile {
   private writesInFlight = 0;
   /** Whether the writes in flight go through the page cache. */
@@ -143,7 +149,7 @@ class NodeFile implements DiskFile {
     private writeDescriptor: number,
     private readonly readDescriptor: number,
     private mode: WriteMode,
-    private readonly ways: DurableWays,
+    private readonly device: Device,
   ) {}
 
   read(position: number, into: Uint8Array, done: Done<number>, blocking?: BlockingLimit): void {
@@ -178,7 +184,7 @@ class NodeFile implements DiskFile {
     done: Transferred,
   ): boolean {
     if (blocking === undefined) return false;
-    const beganMs = this.ways.nowMs();
+    const beganMs = this.device.ways.nowMs();
     if (!blocking.allows(beganMs)) return false;
     const afterCall = blocking.afterCall ?? process.nextTick;
     try {
@@ -187,7 +193,7 @@ class NodeFile implements DiskFile {
     } catch (error) {
       afterCall(() => done(error as NodeJS.ErrnoException, 0));
     }
-    blocking.blocked(beganMs, this.ways.nowMs());
+    blocking.blocked(beganMs, this.device.ways.nowMs());
     return true;
   }
 
@@ -197,8 +203,8 @@ class NodeFile implements DiskFile {
       return;
     }
     const ended = this.mode === 'direct' ? this.beginDirect(position, buffers, done) : done;
-    // This write would wait in the device for another one in flight.
-    const isAlone = this.mode === 'direct' && this.writesInFlight === 1;
+    // This write would wait in the device for another one in flight, or for the sync of another file.
+    const isAlone = this.mode === 'direct' && this.writesInFlight === 1 && this.device.syncsInFlight === 0;
     this.writeFrom(position, buffers, 0, 0, ended, isAlone ? blocking : undefined);
   }
 
@@ -211,14 +217,15 @@ class NodeFile implements DiskFile {
     }
     // All writes in flight must use the same mode: a direct write does not update pages cached by another
     // write.
-    if (this.writesInFlight === 0) this.isCached = this.ways.choose(sizeBytes) === 'cached';
+    if (this.writesInFlight === 0) this.isCached = this.device.ways.choose(sizeBytes) === 'cached';
     this.writesInFlight++;
     const way = this.isCached ? 'cached' : 'direct';
     const isTimed = sizeBytes >= COMPARED_SIZE_BYTES_MIN;
-    const startMs = isTimed ? this.ways.nowMs() : 0;
+    const startMs = isTimed ? this.device.ways.nowMs() : 0;
     return (error) => {
       this.writesInFlight--;
-      if (isTimed && error === null) this.ways.completed(way, sizeBytes, this.ways.nowMs() - startMs);
+      if (isTimed && error === null)
+        this.device.ways.completed(way, sizeBytes, this.device.ways.nowMs() - startMs);
       done(error);
     };
   }
@@ -268,7 +275,11 @@ class NodeFile implements DiskFile {
   }
 
   sync(done: Done): void {
-    fs.fdatasync(this.writeDescriptor, passTo(done, 'sync', this.path));
+    this.device.syncsInFlight++;
+    fs.fdatasync(this.writeDescriptor, (error) => {
+      this.device.syncsInFlight--;
+      passTo(done, 'sync', this.path)(error);
+    });
   }
 
   truncate(sizeBytes: number, done: Done): void {
@@ -299,14 +310,14 @@ class NodeDisk implements Disk {
   readonly memorySizeBytes = memorySizeBytes();
   readonly openFilesMax = openFilesMax();
 
-  private readonly ways: DurableWays;
+  private readonly device: Device;
   private readonly volume: Volume;
 
   constructor(
     private readonly root: string,
     nowMs: () => number,
   ) {
-    this.ways = new DurableWays(nowMs);
+    this.device = { ways: new DurableWays(nowMs), syncsInFlight: 0 };
     this.volume = new Volume(root);
   }
 
@@ -339,23 +350,23 @@ class NodeDisk implements Disk {
     const absolute = this.inside('open', at, done);
     if (absolute === null) return;
     const flags = openFlags(options);
-    const { ways } = this;
+    const { device } = this;
     const durable = options.direct === true ? durableFlags() : undefined;
     if (durable === undefined) {
       const mode = options.direct === true ? 'buffered-synced' : 'buffered';
-      openOne(at, absolute, { flags, mode, ways }, done);
+      openOne(at, absolute, { flags, mode, device }, done);
       return;
     }
     fs.open(absolute, flags | durable.direct, 0o644, (error, writeDescriptor) => {
       if (error?.code === 'EINVAL') {
         // The failed call has already created the file, so the next one must not demand a new file.
         const again = flags & ~fs.constants.O_EXCL;
-        return openOne(at, absolute, { flags: again, mode: 'buffered-synced', ways }, done);
+        return openOne(at, absolute, { flags: again, mode: 'buffered-synced', device }, done);
       }
       if (error !== null) return fail(done, diskError(error, 'open', at));
       fs.open(absolute, durable.cached, (cachedError, cachedDescriptor) => {
         if (cachedError === null) {
-          return done(null, new NodeFile(at, absolute, writeDescriptor, cachedDescriptor, 'direct', ways));
+          return done(null, new NodeFile(at, absolute, writeDescriptor, cachedDescriptor, 'direct', device));
         }
         fs.close(writeDescriptor, () => fail(done, diskError(cachedError, 'open', at)));
       });
@@ -418,12 +429,12 @@ class NodeDisk implements Disk {
 function openOne(
   at: string,
   absolute: string,
-  { flags, mode, ways }: { flags: number; mode: WriteMode; ways: DurableWays },
+  { flags, mode, device }: { flags: number; mode: WriteMode; device: Device },
   done: Done<DiskFile>,
 ): void {
   fs.open(absolute, flags, 0o644, (error, descriptor) => {
     if (error !== null) return fail(done, diskError(error, 'open', at));
-    done(null, new NodeFile(at, absolute, descriptor, descriptor, mode, ways));
+    done(null, new NodeFile(at, absolute, descriptor, descriptor, mode, device));
   });
 }
 

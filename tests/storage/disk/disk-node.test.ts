@@ -125,6 +125,21 @@ test('a blocking read fills its buffer without the pool, and returns to it after
     expect(fs.readFileSync(path.join(root, 'b'))).toEqual(Buffer.alloc(disk.alignmentBytes, 7));
   });
 
+  test('use the pool while another file is synced', async () => {
+    const journal = await call<DiskFile>((done) =>
+      disk.open('j', { create: 'exclusive', direct: true }, done),
+    );
+    const segment = await call<DiskFile>((done) => disk.open('s', { create: 'exclusive' }, done));
+    const block = disk.allocateAligned(disk.alignmentBytes);
+    const append = () => call<void>((done) => journal.write(0, [block], done, new BlockingLimit(60_000)));
+    const blocked = jest.spyOn(fs, 'writevSync');
+    await Promise.all([call<void>((done) => segment.sync(done)), append()]);
+    expect(blocked).toHaveBeenCalledTimes(0);
+    await append();
+    expect(blocked).toHaveBeenCalledTimes(1);
+    for (const file of [journal, segment]) await call<void>((done) => file.close(done));
+  });
+
   test.each(['EIO', 'ENOSPC'])('report %s to the callback', async (code) => {
     jest.spyOn(fs, 'writevSync').mockImplementationOnce(() => {
       throw Object.assign(new Error('failed'), { code });
