@@ -103,6 +103,8 @@ class WritableSegment implements SegmentBounds {
   backlog: Buffer = EMPTY;
   backlogFrom = 0;
   backlogTo = 0;
+  /** Every read and write looks it up in the file pool, and a new string would be hashed again. */
+  #dataPath: string | null = null;
   #sparse: SparseIndex | null = null;
   /** Bytes of the data file that are still in memory, ascending. */
   extents: GrowingList<Extent> = NOTHING;
@@ -153,7 +155,8 @@ class WritableSegment implements SegmentBounds {
   }
 
   get dataPath(): string {
-    return `${this.directory}/${this.#name}.data`;
+    this.#dataPath ??= `${this.directory}/${this.#name}.data`;
+    return this.#dataPath;
   }
 
   get rowsPath(): string {
