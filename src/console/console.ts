@@ -168,9 +168,10 @@ export class Console implements ConsoleServer {
       const input = await inputOf(exchange, bodySizeBytesMaxOf(name));
       if (policy.isReadOnly && isChange(name, input))
         throw new ConsoleError('read-only', 'console.mode is read-only');
-      if (name === 'test')
-        await exchange.send(json(await runTest(this.#testsFor(visit, context.permissions), input, context)));
-      else if (Object.hasOwn(calls, name))
+      if (name === 'test') {
+        const tests = this.#testsFor(visit, context.permissions);
+        await exchange.send(json(await runTest(tests, input, context, String(exchange.headers.host))));
+      } else if (Object.hasOwn(calls, name))
         await exchange.send(json(await calls[name as keyof typeof calls](input, context)));
       else if (Object.hasOwn(streams, name))
         await this.#stream(name, streams[name as keyof typeof streams](input, context), visit);

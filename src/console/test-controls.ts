@@ -9,6 +9,7 @@ import { Input } from './input';
 /** These change nothing. */
 export const READING_COMMANDS: readonly unknown[] = ['time', 'faults', 'snapshots', 'explain'];
 const POSITIONAL: readonly string[] = ['duration', 'name', 'id'];
+const DEFAULT_ADMIN = /^(?:localhost|127\.0\.0\.1):9644$/;
 /** Smaller differences between the clocks are noise. */
 const MOVED_MS_MIN = 1_000;
 
@@ -19,10 +20,12 @@ export async function testStateOf(tests: TestEndpoint): Promise<TestState> {
   return { isFrozen: frozen, movedMs: Math.abs(movedMs) < MOVED_MS_MIN ? 0 : movedMs, faults };
 }
 
+/** @param admin  The host and port by which the browser reached the admin port. */
 export async function runTest(
   tests: TestEndpoint | null,
   input: Input,
   context: Context,
+  admin: string,
 ): Promise<Calls['test']['response']> {
   if (tests === null)
     throw new ConsoleError(
@@ -45,7 +48,8 @@ export async function runTest(
     const option = `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return value === true ? option : `${option}=${value}`;
   });
-  const command = commandLine(`test ${name}`, names, options);
-  if (!READING_COMMANDS.includes(name)) context.changed(`run ${command}`);
+  if (!READING_COMMANDS.includes(name)) context.changed(`run ${commandLine(`test ${name}`, names, options)}`);
+  const connection = DEFAULT_ADMIN.test(admin) ? [] : ['--admin', admin];
+  const command = commandLine(`test ${name}`, names, [...options, ...connection]);
   return { command, result: result as Record<string, unknown> };
 }

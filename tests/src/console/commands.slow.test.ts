@@ -40,7 +40,9 @@ test('the commands that the console shows run in a shell, also for names that be
     expect((await api.call('group', { group })).partitions).toMatchObject([{ offset: 1 }]);
     await run(deleted);
     expect(await api.call('outline', { topic }).catch(String)).toContain('not-found');
-    await run(await api.call('test', { command: 'snapshot', args: { name: 'a b' } }));
+    const saved = await api.call('test', { command: 'snapshot', args: { name: 'a b' } });
+    expect(saved.command).toContain(`--admin 127.0.0.1:${broker.adminPort}`);
+    await run(saved);
     expect((await api.call('test', { command: 'snapshots', args: {} })).result.snapshots).toEqual(['a b']);
   } finally {
     await cluster.close();
