@@ -50,6 +50,8 @@ export class Samples {
     const key = `${principal}\0${group}`;
     const series = (this.#lags.get(key) ?? []).filter((sample) => sample.atMs <= atMs).slice(1 - SAMPLES_MAX);
     if (atMs - (series.at(-1)?.atMs ?? 0) >= INTERVAL_MS_MIN) series.push({ atMs, lag });
+    // The page shows the last sample as the current lag, and a frozen clock never adds one.
+    else if (series.length > 0) series.push({ ...series.pop()!, lag });
     this.#lags.delete(key);
     this.#lags.set(key, series);
     if (this.#lags.size > SERIES_MAX) this.#lags.delete(this.#lags.keys().next().value!);
@@ -83,7 +85,10 @@ export class Samples {
         recordsIn: rate('recordsIn'),
         requests: rate('requests'),
       };
-      this.#throughput = [...this.#throughput.slice(1 - SAMPLES_MAX), sample];
+      // The samples keep their real distances when a test freezes or moves the clock.
+      const kept = this.#throughput.slice(1 - SAMPLES_MAX);
+      const movedMs = atMs - Math.round(elapsedMs) - (kept.at(-1)?.atMs ?? 0);
+      this.#throughput = [...kept.map((one) => ({ ...one, atMs: one.atMs + movedMs })), sample];
     }
     return this.#throughput;
   }
