@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { Kafka, logLevel } from 'kafkajs';
+import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '../../protocol';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { commitOffsets } from '../../src/client/groups';
 import { createTopics } from '../../src/client/topics';
+import { ConsoleClient } from '../../tests/support/console-client';
 import { Fleet } from '../../tests/support/fleet';
 import { freePort } from '../../tests/support/ports';
 import { startBroker, temporaryFolder } from './browser';
@@ -173,6 +175,47 @@ export const brokerCases: readonly Case[] = [
       await tab.visit('topics/wide/partitions');
       await tab.sees(tab.rows('Partitions'), `${last} out of sync`);
       await fleet.end();
+    },
+  },
+  {
+    name: 'events: the filters find a warning behind a thousand newer events',
+    isSlow: true,
+    async run({ open }) {
+      const broker = await startBroker([{ topic: 'small', configs: { 'max.message.bytes': 100 } }]);
+      const producer = broker.client('verbose').producer(producerOptions);
+      await producer.connect();
+      await assert.rejects(producer.send({ topic: 'small', messages: [{ value: 'x'.repeat(200) }] }));
+      await producer.disconnect();
+      const cluster = new Cluster({
+        bootstrap: parseBootstrap(broker.address)!,
+        clientId: 'many',
+        timeoutMs: 30_000,
+      });
+      const connection = await cluster.coordinator('group-0');
+      // Each member adds events of several kinds.
+      for (let at = 0; at < 500; at++)
+        await connection.send(
+          { request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse },
+          {
+            groupId: `group-${at}`,
+            memberId: 'member',
+            memberEpoch: 0,
+            subscribedTopicNames: ['small'],
+            rebalanceTimeoutMs: 60_000,
+            topicPartitions: [],
+          },
+        );
+      await cluster.close();
+      const api = new ConsoleClient(await broker.process.adminPort());
+      const { events } = await api.call('events', { limit: 1000 });
+      assert.ok(events.every(({ kind }) => kind !== 'records-rejected'));
+      for (const filter of ['problems=1', 'q=VERBOSE%20small']) {
+        const tab = await open(broker.url);
+        await tab.visit(`events?${filter}`);
+        await tab.sees('.timeline', 'Records rejected');
+        await tab.counts(tab.page.locator('.timeline').getByText('Member joined'), 0);
+      }
+      await broker.process.kill();
     },
   },
   {

@@ -528,6 +528,10 @@ export interface EventFilter {
   transaction?: string;
   clientId?: string;
   kinds?: EventKind[];
+  /** Words that must all occur in the event, in either case. */
+  text?: string;
+  /** Only warnings and errors. */
+  onlyProblems?: boolean;
   /** By default 200, at most 1,000. */
   limit?: number;
 }

@@ -48,6 +48,13 @@ export class Input {
     return value;
   }
 
+  /** Leaves out the fields that are absent. */
+  names(fields: readonly string[]): Record<string, string> {
+    return Object.fromEntries(
+      fields.filter((field) => this.has(field)).map((field) => [field, this.name(field)]),
+    );
+  }
+
   integer(
     field: string,
     { min = 0, max = INT32_MAX, otherwise }: { min?: number; max?: number; otherwise?: number } = {},

@@ -1,13 +1,13 @@
 /** The routes of `api.ts` that need a principal. */
 import { type ExplainSubject, explain } from '../client/explain';
-import { gatherEvents } from '../client/reports';
-import type { Calls, EventKind, Streams } from './api';
+import type { Calls, Streams } from './api';
 import { download, readRecord, readRecords, tail } from './browse';
 import type { Context } from './context';
 import { invalid } from './errors';
+import { listEvents } from './events';
 import { listGroups } from './group-list';
 import { describeGroup, removeGroup, resetOffsets } from './groups';
-import { type Input, isName } from './input';
+import type { Input } from './input';
 import { readOutcomes } from './outcomes';
 import { listClients, overview } from './overview';
 import { produce } from './produce';
@@ -26,24 +26,14 @@ import {
 
 type CallName = Exclude<keyof Calls, 'session' | 'login' | 'logout' | 'test'>;
 
-const namesIn = (input: Input, fields: readonly string[]): Record<string, string> =>
-  Object.fromEntries(fields.filter((field) => input.has(field)).map((field) => [field, input.name(field)]));
-
 export const calls: {
   readonly [Name in CallName]: (input: Input, context: Context) => Promise<Calls[Name]['response']>;
 } = {
   overview,
-  events: (input, { cluster }) =>
-    gatherEvents(cluster, {
-      ...namesIn(input, ['topic', 'group', 'transaction', 'clientId']),
-      ...(input.has('kinds')
-        ? { kinds: [...new Set(input.list('kinds', isName))].slice(0, 100) as EventKind[] }
-        : {}),
-      limit: input.integer('limit', { min: 1, max: 1_000, otherwise: 200 }),
-    }),
+  events: listEvents,
   explain: async (input, { cluster }) => {
     const subject = {
-      ...namesIn(input, ['topic', 'group', 'transaction']),
+      ...input.names(['topic', 'group', 'transaction']),
       ...(input.flag('disk') ? { disk: true } : {}),
     };
     if (Object.keys(subject).length !== 1) throw invalid('Specify one of topic, group, transaction and disk');

@@ -1,7 +1,7 @@
 import type { EventKind } from '../../console/api';
 import { linkHere, parameter, replace } from '../core/router';
 import { useCall } from '../core/use-call';
-import { FilterBox, filtered, Select, Toggle } from '../ui/controls';
+import { FilterBox, Select, Toggle } from '../ui/controls';
 import { Header, Scroller } from '../ui/layout';
 import { Await } from '../ui/states';
 import { EVENT_NAMES, Timeline } from '../ui/timeline';
@@ -12,7 +12,12 @@ export function AllEvents() {
   const kind = parameter('kind');
   const loaded = useCall(
     'events',
-    { limit: LIMIT, ...(kind === '' ? {} : { kinds: [kind as EventKind] }) },
+    {
+      limit: LIMIT,
+      text: parameter('q'),
+      onlyProblems: parameter('problems') !== '',
+      ...(kind === '' ? {} : { kinds: [kind as EventKind] }),
+    },
     3000,
   );
   return (
@@ -29,20 +34,16 @@ export function AllEvents() {
         <Toggle name="problems" label="Only warnings and errors" />
       </div>
       <Await of={loaded}>
-        {({ events }) => {
-          const important = events.filter(({ level }) => level !== 'info' || parameter('problems') === '');
-          const shown = filtered(important, parameter('q'), (event) => Object.values(event).join(' '));
-          return (
-            <Scroller label="Events">
-              <div class="card">
-                <Timeline events={shown} about={{}} empty="No such event since the broker started." />
-              </div>
-              {events.length === LIMIT && (
-                <p class="muted">Only the last {LIMIT} events of this kind were filtered.</p>
-              )}
-            </Scroller>
-          );
-        }}
+        {({ events }) => (
+          <Scroller label="Events">
+            <div class="card">
+              <Timeline events={events} about={{}} empty="No such event among the recent ones." />
+            </div>
+            {events.length === LIMIT && (
+              <p class="muted">Only the last {LIMIT} are shown. A filter also finds older ones.</p>
+            )}
+          </Scroller>
+        )}
       </Await>
     </>
   );
