@@ -4,6 +4,7 @@ import type { Operator, Term } from './query';
 const HEX = /^0x(?:[\da-f]{2})+$/i;
 export const NUMBER = /^-?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i;
 const INTEGER = /^-?\d{1,40}$/;
+const DECIMAL = /^(-?\d{1,80})(?:\.(\d{1,80}))?$/;
 
 /** Finds a text in bytes that are read as Latin-1: in either case, and also as JSON would escape it. */
 export function literalPattern(text: string): RegExp {
@@ -34,12 +35,22 @@ export function literalPattern(text: string): RegExp {
   return new RegExp(parts.join(''), 'g');
 }
 
-/** Negative if `left` is less. Whole numbers are compared exactly. NaN if only one of them is a number. */
+/** Negative if `left` is less. Numbers without an exponent are compared exactly. NaN if only one of them is a number. */
 export function compare(left: string, right: string): number {
   if (!NUMBER.test(right)) return left < right ? -1 : left > right ? 1 : 0;
   if (!NUMBER.test(left)) return Number.NaN;
-  const isLong = left.length > 15 && INTEGER.test(left) && INTEGER.test(right);
-  return isLong ? Number(BigInt(left) - BigInt(right)) : Number(left) - Number(right);
+  if (left === right) return 0;
+  const order = Number(left) - Number(right);
+  // Rounding can make long numbers equal, but never reverses them.
+  if (order !== 0 || left.length <= 15) return order;
+  const [, leftWhole, leftFraction = ''] = DECIMAL.exec(left) ?? [];
+  const [, rightWhole, rightFraction = ''] = DECIMAL.exec(right) ?? [];
+  if (leftWhole === undefined || rightWhole === undefined) return 0;
+  const scale = Math.max(leftFraction.length, rightFraction.length);
+  return Number(
+    BigInt(leftWhole + leftFraction.padEnd(scale, '0')) -
+      BigInt(rightWhole + rightFraction.padEnd(scale, '0')),
+  );
 }
 
 export const holds = (operator: Operator, order: number): boolean =>

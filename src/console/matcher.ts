@@ -16,7 +16,7 @@ export type Candidate = Pick<
 >;
 
 const NO_BYTES = Buffer.alloc(0);
-const DECIMAL = /^-?\d{1,13}\.\d+$/;
+const DECIMAL = /^-?\d{1,80}\.\d+$/;
 
 /** Costs in steps of RE2, which are far slower than those of a native search or of skipping JSON. */
 const STEPS_PER_TEXT = 10;

@@ -64,6 +64,17 @@ test.each([
   expect(() => new Matcher(parseQuery(query), 0, false)).toThrow(message);
 });
 
+test.each([
+  ['1.000000000000000001', ':1.000000000000000002', false],
+  ['1.000000000000000001', '>1', true],
+  ['"-12345678901234567890.0100"', ':-12345678901234567890.01', true],
+  ['"-12345678901234567890.0100"', '>-12345678901234567890.02', true],
+  ['1e400', ':1e400', true],
+])('the number %s, which no double holds, matches %s: %s', (number, comparison, isMatch) => {
+  const matcher = new Matcher(parseQuery(`value.n${comparison}`), 0, false);
+  expect(matcher.matches({ ...record, value: Buffer.from(`{"n":${number}}`) })).toBe(isMatch);
+});
+
 test('a number also finds the bytes of an int or a long, unless it is quoted', () => {
   const matches = (query: string, hex: string): boolean =>
     new Matcher(parseQuery(query), 0, false).matches({ ...record, key: Buffer.from(hex, 'hex') });
