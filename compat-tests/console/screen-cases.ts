@@ -237,6 +237,28 @@ export const screenCases: readonly Case[] = [
       await producer.disconnect();
     },
   },
+  {
+    name: 'topics: a compacted topic says how it can be emptied',
+    isSlow: true,
+    seed: [
+      { topic: 'table', configs: { 'cleanup.policy': 'compact' } },
+      { topic: 'table', key: 'k', value: 'v' },
+    ],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/table/settings');
+      await tab.click('Empty topic');
+      await tab.enter('Type its name to confirm', 'table');
+      await tab.sees('dialog [role=alert]', 'cleanup.policy must include delete');
+      await tab.click('Cancel');
+      await tab.click('Edit cleanup.policy');
+      await tab.enter('Value', 'compact,delete');
+      await tab.sees(tab.rows('Set for this topic'), 'compact,delete');
+      await tab.click('Empty topic');
+      await tab.enter('Type its name to confirm', 'table');
+      await tab.sees('.toast', 'Deleted all records of table');
+    },
+  },
   accessibility('a record and its dialog have', SCREENS.slice(0, 1), 'light', 1280),
   accessibility('every screen has', SCREENS, 'light', 1280),
   accessibility('every screen has', SCREENS, 'dark', 800),

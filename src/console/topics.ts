@@ -1,7 +1,7 @@
 /** Lists, describes and changes topics. */
 
 import { DescribeConfigsRequest, DescribeConfigsResponse, ErrorCode } from '../../protocol';
-import { check } from '../client/errors';
+import { check, ResponseError } from '../client/errors';
 import { gatherReports, joined } from '../client/reports';
 import { alterTopic, createPartitions, createTopic, deleteRecords, deleteTopics } from '../client/topics';
 import { SCHEMAS_TOPIC_NAME } from '../metadata/schemas-topic';
@@ -200,6 +200,12 @@ export async function emptyTopic(input: Input, context: Context): Promise<Change
   const change = results.some(({ error }) => error === null)
     ? changed(context, topic.name, 'trim', '--to', 'end')
     : null;
+  if (
+    results.some(
+      ({ error }) => error instanceof ResponseError && error.errorCode === ErrorCode.POLICY_VIOLATION,
+    )
+  )
+    throw invalid(`To empty ${topic.name}, its cleanup.policy must include delete, as in compact,delete`);
   for (const { error } of results) if (error !== null) throw error;
   return change!;
 }
