@@ -259,6 +259,26 @@ export const screenCases: readonly Case[] = [
       await tab.sees('.toast', 'Deleted all records of table');
     },
   },
+  {
+    name: 'layout: no line of a hex dump wraps',
+    isSlow: true,
+    seed: [{ topic: 'binary', valueBase64: Buffer.alloc(160, 0xff).toString('base64') }],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('topics/binary?record=binary:0:0');
+      const dump = tab.page.locator('.hex');
+      await dump.waitFor();
+      for (const [width, lines] of [
+        [800, 20],
+        [1280, 20],
+        [1920, 10],
+      ] as const) {
+        await tab.page.setViewportSize({ width, height: 700 });
+        assert.equal((await dump.allInnerTexts()).join().split('\n').length, lines);
+        assert.equal(Math.floor((await dump.boundingBox())!.height / 19), lines);
+      }
+    },
+  },
   accessibility('a record and its dialog have', SCREENS.slice(0, 1), 'light', 1280),
   accessibility('every screen has', SCREENS, 'light', 1280),
   accessibility('every screen has', SCREENS, 'dark', 800),

@@ -94,12 +94,14 @@ export const visible = (text: string): string =>
 export const oneLine = (text: string): string => text.replaceAll('\n', '\\n').replaceAll('\t', '\\t');
 
 /** Lines of 16 bytes, as `hexdump -C` prints them. @param binary  One character for each byte. */
-export function hexDump(binary: string): string {
+export function hexDump(binary: string, lineBytes = 16): string {
   const lines: string[] = [];
-  for (let at = 0; at < binary.length; at += 16) {
-    const line = binary.slice(at, at + 16);
+  for (let at = 0; at < binary.length; at += lineBytes) {
+    const line = binary.slice(at, at + lineBytes);
     const digits = [...line].map((byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join(' ');
-    lines.push(`${at.toString(16).padStart(5, '0')}  ${digits.padEnd(47)}  ${line.replace(/[^ -~]/g, '.')}`);
+    lines.push(
+      `${at.toString(16).padStart(5, '0')}  ${digits.padEnd(3 * lineBytes - 1)}  ${line.replace(/[^ -~]/g, '.')}`,
+    );
   }
   return lines.join('\n');
 }

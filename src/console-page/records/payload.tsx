@@ -61,7 +61,8 @@ function HexView({ payload }: { payload: Payload }) {
   const binary = binaryOf(payload);
   return (
     <div class="code hex">
-      {hexDump(binary.slice(0, count))}
+      <div class="hex-8">{hexDump(binary.slice(0, count), 8)}</div>
+      <div class="hex-16">{hexDump(binary.slice(0, count), 16)}</div>
       {binary.length > count && <Button onClick={() => setCount(4 * count)}>Show more bytes</Button>}
     </div>
   );
