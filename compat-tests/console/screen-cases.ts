@@ -15,6 +15,7 @@ import { producerOptions } from './shop';
 
 const MARKUP = '<img src=x onerror=alert(1)>\u202e';
 const SHOWN = '<img src=x onerror=alert(1)>\\u202e';
+const LONG_TOPIC = 'com.example.logistics.warehouse.v1';
 
 /** Each screen, with a text that it has once it is loaded, and a button that opens a dialog there. */
 const SCREENS: readonly (readonly [string, string, string?])[] = [
@@ -277,6 +278,29 @@ export const screenCases: readonly Case[] = [
         assert.equal((await dump.allInnerTexts()).join().split('\n').length, lines);
         assert.equal(Math.floor((await dump.boundingBox())!.height / 19), lines);
       }
+    },
+  },
+  {
+    name: 'layout: long topics and keys leave room for the value at 800 pixels, and a lag in time is not cut',
+    isSlow: true,
+    seed: [
+      {
+        topic: LONG_TOPIC,
+        key: '0b9f6c1e-52d7-4a38-9c41-7e2d8f03a6b5',
+        value: 'pallet',
+        timestamp: Date.now() - 22.5 * 3_600_000,
+      },
+      { group: 'warehouse', topic: LONG_TOPIC, partition: 0, offset: 0 },
+    ],
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.page.setViewportSize({ width: 800, height: 700 });
+      await tab.visit('search?q=pallet');
+      const { x, width } = (await tab.page.getByRole('cell', { name: 'pallet' }).boundingBox())!;
+      assert.ok(width >= 200 && x + width <= 800, `the value has ${width} pixels from ${x}`);
+      await tab.visit('groups/warehouse');
+      const behind = tab.page.getByRole('cell', { name: /22 h \d+ min/ });
+      assert.equal(await behind.evaluate((cell) => cell.scrollWidth - cell.clientWidth), 0);
     },
   },
   accessibility('a record and its dialog have', SCREENS.slice(0, 1), 'light', 1280),

@@ -132,7 +132,14 @@ export function recordColumns(
       cell: (row) => <time title={isoTime(row.timestampMs)}>{time(row)}</time>,
     },
     ...(showsTopic
-      ? [{ title: 'Topic', width: width((row) => row.topic, 80, 220), cell: (row: RecordRow) => row.topic }]
+      ? [
+          {
+            title: 'Topic',
+            width: width((row) => row.topic, 80, 220),
+            isShrinkable: view !== 'fields',
+            cell: (row: RecordRow) => row.topic,
+          },
+        ]
       : []),
     {
       title: 'Partition',
@@ -156,6 +163,7 @@ export function recordColumns(
       72,
       288,
     ),
+    isShrinkable: view !== 'fields',
     cell: (row) => !isMarker(row) && <InlinePayload payload={row.key} />,
   };
   if (view === 'fields') {

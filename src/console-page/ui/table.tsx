@@ -22,6 +22,8 @@ export interface Column<Row> {
   readonly sortBy?: (row: Row) => number | string;
   /** Left out where the table is too narrow for all columns; the last such column first. */
   readonly isOptional?: boolean;
+  /** Gives up some of its width where the table is too narrow even without the optional columns. */
+  readonly isShrinkable?: boolean;
 }
 
 /** A sortable column of numbers. */
@@ -73,8 +75,15 @@ const widthOf = <Row,>(columns: readonly Column<Row>[], flexible: number): numbe
 
 function fitting<Row>(columns: readonly Column<Row>[], width: number): readonly Column<Row>[] {
   const last = columns.findLastIndex(({ isOptional }) => isOptional);
-  if (last === -1 || widthOf(columns, 2 * WIDTH_MIN) <= width) return columns;
-  return fitting(columns.toSpliced(last, 1), width);
+  const excess = widthOf(columns, 2 * WIDTH_MIN) - width;
+  if (excess <= 0) return columns;
+  if (last !== -1) return fitting(columns.toSpliced(last, 1), width);
+  const spareOf = (column: Column<Row>): number =>
+    column.isShrinkable ? Math.max(0, (column.width ?? 0) - WIDTH_MIN) : 0;
+  const share = Math.min(1, excess / columns.reduce((total, column) => total + spareOf(column), 0));
+  return columns.map((column) =>
+    spareOf(column) === 0 ? column : { ...column, width: column.width! - Math.ceil(share * spareOf(column)) },
+  );
 }
 
 function Heading<Row>({ column, sort }: { column: Column<Row>; sort: string }) {

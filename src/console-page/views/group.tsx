@@ -79,13 +79,14 @@ function Partitions({ detail: { partitions, members } }: { detail: GroupDetail }
     {
       title: 'Behind',
       hint: 'The age of the first unread record',
-      width: 96,
+      width: 104,
       isNumber: true,
       cell: (row) => duration(row.lagMs),
     },
     {
       title: 'Read by',
       width: areDistinct ? 116 : 156,
+      isShrinkable: true,
       cell: (row) => row.memberIds.map((id) => clients.get(id) ?? id).join(', ') || NONE,
     },
   ];
