@@ -303,6 +303,26 @@ export const screenCases: readonly Case[] = [
       assert.equal(await behind.evaluate((cell) => cell.scrollWidth - cell.clientWidth), 0);
     },
   },
+  {
+    name: 'layout: a long schema opens at its first difference',
+    isSlow: true,
+    seed: [30, 31].map((length, at) => ({
+      subject: 'long-value',
+      id: 100 + at,
+      version: 1 + at,
+      schema: {
+        type: 'record',
+        name: 'Long',
+        fields: Array.from({ length }, (_, field) => ({ name: `f${field}`, type: 'int', default: 0 })),
+      },
+    })),
+    async run({ shop }) {
+      const { tab } = await shop();
+      await tab.visit('schemas/long-value');
+      const { y, height } = (await tab.page.locator('.diff ins', { hasText: 'f30' }).boundingBox())!;
+      assert.ok(y > 0 && y + height <= 700, `the new field is at ${y}`);
+    },
+  },
   accessibility('a record and its dialog have', SCREENS.slice(0, 1), 'light', 1280),
   accessibility('every screen has', SCREENS, 'light', 1280),
   accessibility('every screen has', SCREENS, 'dark', 800),

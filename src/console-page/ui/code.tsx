@@ -1,6 +1,6 @@
 /** JSON, text and differences. Long values are shown in parts. */
 import type { ComponentChildren } from 'preact';
-import { useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { editScript } from '../../text/line-diff';
 import { integer } from '../core/format';
 import { DEPTH_MAX, type JsonLine, jsonLines, tokensOf } from '../core/json';
@@ -102,9 +102,13 @@ const highlighted = (line: string): ComponentChildren[] =>
 export function Diff({ before, after }: { before: string; after: string }) {
   const lines = useMemo(() => editScript(before.split('\n'), after.split('\n')), [before, after]);
   const [count, setCount] = useState(2000);
+  const element = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    element.current!.querySelector('ins, del')?.scrollIntoView({ block: 'center' });
+  }, [lines]);
   let number = 0;
   return (
-    <div class="code diff">
+    <div class="code diff" ref={element}>
       {lines.slice(0, count).map((line, at) => {
         const Tag = line[0] === '+' ? 'ins' : line[0] === '-' ? 'del' : 'div';
         return (
