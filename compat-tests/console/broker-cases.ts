@@ -5,6 +5,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '../../protocol';
 import { Cluster, parseBootstrap } from '../../src/client/cluster';
 import { commitOffsets } from '../../src/client/groups';
+import { reassign } from '../../src/client/membership';
 import { createTopics } from '../../src/client/topics';
 import { ConsoleClient } from '../../tests/support/console-client';
 import { Fleet } from '../../tests/support/fleet';
@@ -139,7 +140,7 @@ export const brokerCases: readonly Case[] = [
     },
   },
   {
-    name: 'cluster: one page shows the records and clients of three brokers, and one that is down',
+    name: 'cluster: one page shows the records and clients of three brokers, one that is down, and a move',
     isSlow: true,
     async run({ open }) {
       const settings = { 'num.partitions': '3', 'default.replication.factor': '3' };
@@ -170,10 +171,26 @@ export const brokerCases: readonly Case[] = [
       await producer.disconnect();
       await tab.visit('overview');
       await tab.sees('.figures', '3 of 3');
+      const admin = kafka.admin();
+      await admin.connect();
+      await admin.createTopics({
+        topics: [{ topic: 'moving', replicaAssignment: [{ partition: 0, replicas: [first] }] }],
+      });
+      await admin.disconnect();
       await fleet.stop([last]);
       await tab.sees(tab.rows('Brokers'), `${last} down`);
       await tab.visit('topics/wide/partitions');
       await tab.sees(tab.rows('Partitions'), `${last} out of sync`);
+      const cluster = new Cluster({
+        bootstrap: parseBootstrap(fleet.address(first))!,
+        clientId: 'mover',
+        timeoutMs: 30_000,
+      });
+      // A move to the broker that is down cannot finish.
+      await reassign(cluster, 'moving', 0, [last]);
+      await cluster.close();
+      await tab.visit('overview');
+      await tab.sees(tab.rows('Moves'), new RegExp(`^moving 0 .* ${last} ${first}$`));
       await fleet.end();
     },
   },
