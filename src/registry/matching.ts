@@ -1,7 +1,13 @@
 /** Finds the version of a subject that a client's schema stands for. */
 import type { PrintStyle, SchemaSource } from '../schema/format';
 import { resolveSource } from './sources';
-import { isSameContent, isSameJson, versionProperty, withoutVersionProperty } from './state/content';
+import {
+  isSameContent,
+  isSameJson,
+  normalizeReferences,
+  versionProperty,
+  withoutVersionProperty,
+} from './state/content';
 import { RegistryError } from './state/errors';
 import type { SchemaContent, StoredSchema, SubjectVersion } from './state/types';
 import type { RegistryView } from './state/view';
@@ -25,6 +31,8 @@ export interface Search {
   readonly versions: readonly SubjectVersion[];
   /** A Protobuf descriptor and its text differ until they are normalized; only a look-up equates them. */
   readonly isLookUp: boolean;
+  /** The candidate's references are sorted, but stored ones may be in any order. */
+  readonly normalize: boolean;
 }
 
 const stylesOf = ({ schemaType, references }: SchemaContent): readonly PrintStyle[] =>
@@ -92,7 +100,8 @@ export class Matcher {
     for (const version of search.versions.toReversed()) {
       const { schema } = version;
       if (schema.schemaType !== schemaType || !isSameJson(content.ruleSet, schema.ruleSet)) continue;
-      if (content.references.length > 0 && !isSameJson(content.references, schema.references)) continue;
+      const references = search.normalize ? normalizeReferences(schema.references) : schema.references;
+      if (content.references.length > 0 && !isSameJson(content.references, references)) continue;
       if (!hasSameMetadata(content, version)) continue;
       const stored = await this.#formsOf(state, work, schema);
       if (stored === null) continue;

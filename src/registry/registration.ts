@@ -9,6 +9,7 @@ import {
   isSameContent,
   mergeMetadata,
   mergeRuleSets,
+  normalizeReferences,
   readMetadata,
   readRuleSet,
   versionProperty,
@@ -65,10 +66,11 @@ export class Submission {
     this.#all = [...state.versions(subject)];
     this.#live = this.#all.filter(({ isDeleted }) => !isDeleted);
     this.#normalize = options.normalize === true || this.#config.normalize === true;
+    const references = pinReferences(state, contextOf(subject), input.references ?? []);
     this.#content = {
       schemaType: input.schemaType ?? 'AVRO',
       schema: input.schema,
-      references: pinReferences(state, contextOf(subject), input.references ?? []),
+      references: this.#normalize ? normalizeReferences(references) : references,
       metadata: readMetadata(input.metadata),
       ruleSet: readRuleSet(input.ruleSet),
     };
@@ -153,7 +155,7 @@ export class Submission {
         ...content,
         schemaType: latest.schemaType,
         schema: latest.schema,
-        references: latest.references,
+        references: this.#normalize ? normalizeReferences(latest.references) : latest.references,
       };
     content = this.#inherit(content);
     if (requestedVersion === 0 && versionProperty(content.metadata) === null) return content;
@@ -201,7 +203,11 @@ export class Submission {
     const candidate = await this.#prepare(content, false);
     const exact = findExact(candidate.content, versions);
     if (exact !== null) return { version: exact, isExact: true };
-    const version = await matcher.find(state, work, candidate, { versions, isLookUp });
+    const version = await matcher.find(state, work, candidate, {
+      versions,
+      isLookUp,
+      normalize: this.#normalize,
+    });
     return version && { version, isExact: false };
   }
 

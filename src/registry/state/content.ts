@@ -43,6 +43,14 @@ export function readReferences(value: unknown): readonly SchemaReference[] {
   });
 }
 
+/** Sorts by subject and version, and removes repetitions. The GUID depends on this order. */
+export function normalizeReferences(references: readonly SchemaReference[]): readonly SchemaReference[] {
+  const distinct = new Map(references.map((each) => [JSON.stringify(each), each]));
+  return [...distinct.values()].sort(
+    (a, b) => Number(a.subject > b.subject) - Number(a.subject < b.subject) || a.version - b.version,
+  );
+}
+
 const readSet = (value: unknown, name: string): string[] =>
   [...new Set(readList(value, name, requireString))].sort();
 

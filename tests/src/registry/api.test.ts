@@ -37,6 +37,11 @@ const proto = (fields: string) => ({
   schema: `syntax = "proto3"; message M { ${fields} }`,
 });
 
+const referringTo = (...subjects: string[]) => ({
+  ...json('{}'),
+  references: subjects.map((subject) => ({ name: `${subject}.json`, subject, version: 1 })),
+});
+
 const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
   'a schema has one id under every subject, and is stored as printed': [
     [
@@ -362,6 +367,19 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ],
     ['POST /compatibility/subjects/a/versions', { schema: '{' }, 'error 42201'],
     ['POST /compatibility/subjects/a/versions?verbose=true', { schema: '{' }, has({ is_compatible: false })],
+  ],
+  'normalizing sorts references and removes repeated ones': [
+    ['POST /subjects/x/versions', json('true'), has({ id: 1 })],
+    ['POST /subjects/y/versions', json('false'), has({ id: 2 })],
+    [
+      'POST /subjects/a/versions?normalize=true',
+      referringTo('y', 'x', 'y'),
+      has({ id: 3, ...referringTo('x', 'y') }),
+    ],
+    ['POST /subjects/a?normalize=true', referringTo('y', 'x'), has({ id: 3 })],
+    ['POST /subjects/a', referringTo('y', 'x'), 'error 40403'],
+    ['POST /subjects/b/versions', referringTo('y', 'x'), has({ id: 4, ...referringTo('y', 'x') })],
+    ['POST /subjects/b?normalize=true', referringTo('y', 'x'), has({ id: 4 })],
   ],
 };
 
