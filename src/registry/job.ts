@@ -24,6 +24,7 @@ export interface SchemaJob {
   readonly type: SchemaType;
   readonly source: SchemaSource;
   readonly isNew: boolean;
+  readonly requiresImports?: boolean;
   /** The style of the text that is returned. */
   readonly style: PrintStyle | null;
   /** The styles of which only a digest is returned. */
@@ -99,7 +100,11 @@ export async function runSchemaJob(
   const budget = new Budget(stepsMax, 'the schema');
   try {
     const format = await formatOf(job.type);
-    const schema = format.parse(job.source, { isNew: job.isNew, budget });
+    const schema = format.parse(job.source, {
+      isNew: job.isNew,
+      requiresImports: job.requiresImports,
+      budget,
+    });
     const printed = job.style && schema.print(job.style, budget);
     const digests = job.digestStyles.map((style) =>
       digestOf(style === job.style ? printed! : schema.print(style, budget)),

@@ -44,17 +44,24 @@ function formsOf([plain, normalized, resolved]: readonly string[]): Forms {
   return { plain: plain!, normalized: normalized!, resolved: resolved ?? plain! };
 }
 
+interface PrepareOptions {
+  readonly isNew: boolean;
+  readonly requiresImports: boolean;
+  readonly normalize: boolean;
+}
+
 /** @param content  With pinned references. @throws RegistryError  INVALID_SCHEMA */
 export async function prepare(
   work: Work,
   content: SchemaContent,
   source: SchemaSource,
-  { isNew, normalize }: { readonly isNew: boolean; readonly normalize: boolean },
+  { isNew, requiresImports, normalize }: PrepareOptions,
 ): Promise<Candidate> {
   const { digests, printed } = await work.run({
     type: content.schemaType,
     source,
     isNew,
+    requiresImports,
     style: normalize ? 'normalized' : 'plain',
     digestStyles: stylesOf(content),
     check: null,

@@ -185,7 +185,11 @@ export class Submission {
     const { state, work } = this.services;
     if (this.#printed === null || isNew) {
       const source = resolveSource(state, contextOf(this.subject), content, isNew);
-      this.#printed = await prepare(work, content, source, { isNew, normalize: this.#normalize });
+      this.#printed = await prepare(work, content, source, {
+        isNew,
+        requiresImports: isNew && this.#config.validateFields === true,
+        normalize: this.#normalize,
+      });
     }
     return { ...this.#printed, content: { ...content, schema: this.#printed.content.schema } };
   }

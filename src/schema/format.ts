@@ -11,12 +11,17 @@ export interface SchemaSource {
   readonly references: readonly { readonly name: string; readonly source: SchemaSource }[];
 }
 
+export interface ParseOptions {
+  /** Applies the checks that a schema must pass to be registered; a stored one must load without them. */
+  readonly isNew: boolean;
+  /** Rejects a Protobuf schema that uses a type from a file that it does not import. */
+  readonly requiresImports?: boolean | undefined;
+  readonly budget: Budget;
+}
+
 export interface SchemaFormat {
-  /**
-   * `isNew` applies the checks that a schema must pass to be registered; a stored one must load without them.
-   * @throws SchemaError, LimitError
-   */
-  parse(source: SchemaSource, options: { readonly isNew: boolean; readonly budget: Budget }): ParsedSchema;
+  /** @throws SchemaError, LimitError */
+  parse(source: SchemaSource, options: ParseOptions): ParsedSchema;
 }
 
 /**

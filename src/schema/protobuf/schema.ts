@@ -16,7 +16,7 @@ import { encodeOptions } from './encode-options';
 import { type LinkedFile, link } from './linker';
 import { printFile } from './printer';
 import { toDescriptor } from './to-descriptor';
-import { validate } from './validation';
+import { checkImports, validate } from './validation';
 
 export class ProtobufSchema implements ParsedSchema {
   readonly type = 'PROTOBUF';
@@ -43,8 +43,9 @@ export class ProtobufSchema implements ParsedSchema {
 }
 
 export const protobufFormat = {
-  parse(source, { isNew, budget }): ProtobufSchema {
+  parse(source, { isNew, requiresImports, budget }): ProtobufSchema {
     const linked = link(source, isNew, budget);
+    if (requiresImports) checkImports(linked.file);
     if (isNew) {
       encodeOptions(linked, budget);
       validate(linked, budget);

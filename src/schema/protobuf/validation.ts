@@ -327,6 +327,15 @@ function checkFile(file: ProtoFile, problems: Problems): void {
   }
 }
 
+/** Must run before options are resolved, because those need no import. @throws SchemaError */
+export function checkImports({ imports, dependencies }: ProtoFile): void {
+  const imported = new Set(imports.map(({ path }) => path));
+  for (const path of dependencies.keys()) {
+    if (!imported.has(path))
+      throw new SchemaError(`the file uses a type from ${JSON.stringify(path)}, but does not import it`);
+  }
+}
+
 /** @throws SchemaError, LimitError */
 export function validate({ file, definitions, problems }: LinkedFile, budget: Budget): void {
   budget.spend(STEPS_PER_DEFINITION * definitions.length);

@@ -381,6 +381,20 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/b/versions', referringTo('y', 'x'), has({ id: 4, ...referringTo('y', 'x') })],
     ['POST /subjects/b?normalize=true', referringTo('y', 'x'), has({ id: 4 })],
   ],
+  'validateFields requires the imports of Protobuf types, but not of options': [
+    ['POST /subjects/a/versions', proto('google.type.Date d = 1;'), has({ id: 1 })],
+    ['PUT /config', { validateFields: true }, { validateFields: true }],
+    ['POST /subjects/b/versions', proto('map<int32, google.type.Date> d = 1;'), 'error 42201'],
+    ['POST /subjects/b/versions', proto('bool b = 1 [(confluent.field_meta).doc = "d"];'), has({ id: 2 })],
+    [
+      'POST /subjects/c/versions',
+      {
+        schemaType: 'PROTOBUF',
+        schema: 'import "google/type/date.proto"; message M { optional google.type.Date d = 1; }',
+      },
+      has({ id: 3 }),
+    ],
+  ],
 };
 
 describe("Confluent's API", () => {
