@@ -564,4 +564,4 @@ components:
     Mode:
       type: object
       properties:
-        mode: { enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT] }
+        mode: { enum: [READWRITE, READONLY, READONLY_OVERRIDE, IMPORT, FORWARD] }

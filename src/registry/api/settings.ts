@@ -6,7 +6,7 @@ import type { Call } from '../routing/call';
 import { checkRuleSet, readConfig } from '../state/content';
 import { notPermitted, RegistryError, RegistryErrorCode, subjectNotFound } from '../state/errors';
 import { type JsonFields, readString } from '../state/fields';
-import { checkSubject, contextOf, GLOBAL_CONTEXT, splitSubject } from '../state/names';
+import { checkSubject, contextOf, GLOBAL_CONTEXT, GLOBAL_SCOPE, splitSubject } from '../state/names';
 import { configInScope, DEFAULT_MODE, modeInScope } from '../state/scopes';
 import { MODES, type Mode, type SubjectConfig } from '../state/types';
 
@@ -112,6 +112,8 @@ export async function setMode(call: Call): Promise<unknown> {
       RegistryErrorCode.INVALID_MODE,
       `Invalid mode: expected one of ${MODES.join(', ')}`,
     );
+  if (mode === 'FORWARD' && subject !== GLOBAL_SCOPE)
+    throw new RegistryError(RegistryErrorCode.INVALID_MODE, `Only ${GLOBAL_SCOPE} can have the mode FORWARD`);
   // An import chooses ids, which all subjects of a context share.
   if (mode === 'IMPORT') call.require('alter-config', null);
   checkModeMutable(call);

@@ -15,7 +15,7 @@ export const configInScope = (state: RegistryView, subject: string | null): Subj
 export const modeInScope = (state: RegistryView, subject: string | null): string =>
   state.mode(subject) ?? state.mode(contextScope(subject)) ?? state.mode(GLOBAL_SCOPE) ?? DEFAULT_MODE;
 
-/** FORWARD cannot be set here, but a topic that Confluent wrote may have it. */
+/** In FORWARD mode another registry chooses the ids, so registrations are imports. */
 export const isImportMode = (mode: string): boolean => mode === 'IMPORT' || mode === 'FORWARD';
 
 /** The target of the subject's alias, or else the subject. An alias of an alias is not followed. */

@@ -395,6 +395,13 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
       has({ id: 3 }),
     ],
   ],
+  'only the global context can have the mode FORWARD, which takes imports': [
+    ['PUT /mode', { mode: 'FORWARD' }, 'error 42204'],
+    ['PUT /mode/:.__GLOBAL:a', { mode: 'FORWARD' }, 'error 42204'],
+    ['PUT /mode/:.__GLOBAL:', { mode: 'FORWARD' }, { mode: 'FORWARD' }],
+    ['POST /subjects/a/versions', INT, 'error 42205'],
+    ['POST /subjects/a/versions', { ...INT, id: 7 }, has({ id: 7 })],
+  ],
 };
 
 describe("Confluent's API", () => {
