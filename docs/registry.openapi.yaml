@@ -451,7 +451,7 @@ components:
     ruleType: { name: ruleType, in: query, schema: { type: string }, description: 'Only schemas with a rule of this type' }
     format: { name: format, in: query, schema: { type: string }, description: 'resolved inlines Avro references; serialized returns a base64 Protobuf descriptor; ignore_extensions omits Protobuf extensions and custom options' }
     referenceFormat: { name: referenceFormat, in: query, schema: { type: string }, description: 'qualified adds the context to referenced subjects' }
-    findTags: { name: findTags, in: query, schema: { type: array, items: { type: string } }, description: 'Not supported; error 422' }
+    findTags: { name: findTags, in: query, schema: { type: array, items: { type: string } }, description: 'Lists the records and fields with one of these tags; * matches any' }
     fetchMaxId: { name: fetchMaxId, in: query, schema: { type: boolean, default: false }, description: 'Adds the highest id of the context' }
     includeSubjects: { name: includeSubjects, in: query, schema: { type: boolean, default: false }, description: 'Adds the subjects that have the id, as in Karapace' }
     normalize: { name: normalize, in: query, schema: { type: boolean, default: false }, description: 'Normalizes the schema first' }
@@ -520,6 +520,17 @@ components:
         ts: { type: integer, format: int64 }
         deleted: { type: boolean }
         maxId: { type: integer }
+        schemaTags:
+          type: array
+          items:
+            type: object
+            properties:
+              schemaEntity:
+                type: object
+                properties:
+                  entityPath: { type: string }
+                  entityType: { enum: [sr_record, sr_field] }
+              tags: { type: array, items: { type: string } }
         aliases: { type: array, items: { type: string } }
     SubjectVersion:
       type: object

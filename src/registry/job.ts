@@ -15,6 +15,7 @@ import type {
 import { loadFormat } from '../schema/formats';
 import type { LoadedSchema } from '../schema/loaded-schema';
 import type { RecordTask, TaskResults } from '../schema/record-tasks';
+import { type TaggedEntity, TagSearch } from '../schema/tags';
 import { type BodyJob, decodeBody } from './body-job';
 import { RegistryError } from './state/errors';
 import { digestOf } from './state/guid';
@@ -30,6 +31,8 @@ export interface SchemaJob {
   /** The styles of which only a digest is returned. */
   readonly digestStyles: readonly PrintStyle[];
   readonly check: CompatibilityCheck | null;
+  /** The records and fields that have one of these tags are returned. */
+  readonly tags?: readonly string[];
 }
 
 export interface CompatibilityCheck {
@@ -55,6 +58,7 @@ export type SchemaResult =
       readonly printed: string | null;
       readonly digests: readonly string[];
       readonly conflict: Conflict | null;
+      readonly tagged: readonly TaggedEntity[];
       readonly steps: number;
     }
   | { readonly kind: 'invalid' | 'over-budget'; readonly message: string };
@@ -111,7 +115,10 @@ export async function runSchemaJob(
     );
     const parse = (source: SchemaSource) => format.parse(source, { isNew: false, budget });
     const conflict = job.check && findConflict(schema, job.check, parse, budget);
-    return { kind: 'done', printed, digests, conflict, steps: stepsMax - budget.remaining };
+    const search = job.tags && new TagSearch(job.tags, budget);
+    if (search) schema.findTags(search);
+    const tagged = search?.found ?? [];
+    return { kind: 'done', printed, digests, conflict, tagged, steps: stepsMax - budget.remaining };
   } catch (error) {
     if (error instanceof LimitError)
       return { kind: error.limit === 'budget' ? 'over-budget' : 'invalid', message: error.message };

@@ -3,6 +3,7 @@ import { LimitError, SchemaError } from '../schema/errors';
 import type { PrintStyle, SchemaSource, SchemaType } from '../schema/format';
 import type { SchemaLoader } from '../schema/formats/loader';
 import type { LoadedSchema } from '../schema/loaded-schema';
+import type { TaggedEntity } from '../schema/tags';
 import { BoundedCache } from './cache';
 import type { JobRunner, TaskRunner } from './job';
 import { Matcher } from './matching';
@@ -248,6 +249,19 @@ export class Registry implements Schemas {
     const text = (await this.newWork().run(job)).printed!;
     this.#printed.set(schema, { style, text }, text.length + 200);
     return text;
+  }
+
+  async findTags(schema: StoredSchema, tags: readonly string[]): Promise<readonly TaggedEntity[]> {
+    const { tagged } = await this.newWork().run({
+      type: schema.schemaType,
+      source: this.sourceOf(schema),
+      isNew: false,
+      style: null,
+      digestStyles: [],
+      check: null,
+      tags,
+    });
+    return tagged;
   }
 
   async parse(schema: StoredSchema): Promise<LoadedSchema> {

@@ -1,6 +1,7 @@
 /** What the registry, validation, the HTTP API and the command line need of Avro, Protobuf and JSON Schema. */
 import type { Budget } from './budget';
 import type { JsonValue } from './json';
+import type { TagSearch } from './tags';
 
 export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
 
@@ -67,6 +68,8 @@ export interface ParsedSchema {
   print(style: PrintStyle, budget: Budget): string;
   /** Why this schema cannot read what `writer`, of the same type, wrote; empty if it can. @throws LimitError */
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[];
+  /** Passes each record and field to the search. @throws LimitError */
+  findTags(search: TagSearch): void;
   /** `messageIndexes` selects a Protobuf message; the other formats ignore it. Cached. @throws PayloadError, LimitError */
   codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec;
 }

@@ -1,9 +1,10 @@
 /** The JSON of schemas in requests and responses. */
 import { isSchemaType } from '../../schema/formats';
+import type { TaggedEntity } from '../../schema/tags';
 import type { Call } from '../routing/call';
 import type { SchemaInput } from '../schemas';
 import { readMetadata, readReferences, readRuleSet } from '../state/content';
-import { invalidSchema, RegistryError, RegistryErrorCode } from '../state/errors';
+import { invalidSchema } from '../state/errors';
 import { type JsonFields, readInt32, readString, unlessEmpty } from '../state/fields';
 import { referencedSubject } from '../state/names';
 import type { SchemaReference, StoredSchema, SubjectVersion } from '../state/types';
@@ -32,9 +33,15 @@ export interface Rendering {
   /** Instead of the stored text. */
   readonly text?: string;
   readonly qualifiesReferences?: boolean;
+  readonly tagged?: readonly TaggedEntity[] | undefined;
 }
 
-export function contentJson(schema: StoredSchema, { text, qualifiesReferences }: Rendering = {}) {
+const taggedJson = ({ kind, path, tags }: TaggedEntity) => ({
+  schemaEntity: { entityPath: path, entityType: `sr_${kind}` },
+  tags,
+});
+
+export function contentJson(schema: StoredSchema, { text, qualifiesReferences, tagged }: Rendering = {}) {
   const qualified = (each: SchemaReference) => ({
     ...each,
     subject: referencedSubject(schema.context, each.subject),
@@ -46,6 +53,7 @@ export function contentJson(schema: StoredSchema, { text, qualifiesReferences }:
     metadata: schema.metadata ?? undefined,
     ruleSet: schema.ruleSet ?? undefined,
     schema: text ?? schema.schema,
+    schemaTags: tagged && unlessEmpty(tagged.map(taggedJson)),
   };
 }
 
@@ -64,10 +72,10 @@ export const formatted = (call: Call, schema: StoredSchema): Promise<string> =>
 
 /** For the routes that take `format`, `referenceFormat` and `findTags`. */
 export async function renderingOf(call: Call, schema: StoredSchema): Promise<Rendering> {
-  if (call.all('findTags').length > 0)
-    throw new RegistryError(RegistryErrorCode.INVALID_REQUEST, 'findTags is not supported');
+  const tags = call.all('findTags');
   return {
     text: await formatted(call, schema),
     qualifiesReferences: call.text('referenceFormat') === 'qualified',
+    tagged: tags.length > 0 ? await call.registry.findTags(schema, tags) : undefined,
   };
 }

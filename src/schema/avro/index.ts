@@ -10,12 +10,14 @@ import type {
   SchemaFormat,
   SchemaSource,
 } from '../format';
+import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
 import { decode } from './decode';
 import { encode } from './encode';
 import { Parser } from './parse';
 import { print } from './print';
 import { Reader } from './reader';
+import { findTags } from './tags';
 import { type AvroType, excerpt, isNamed } from './types';
 import { Validator } from './validate';
 import { Writer } from './writer';
@@ -74,6 +76,10 @@ class AvroSchema implements ParsedSchema {
 
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
     return checkCanRead(this.root, (writer as AvroSchema).root, options);
+  }
+
+  findTags(search: TagSearch): void {
+    findTags(this.root, search);
   }
 
   codec(): PayloadCodec {

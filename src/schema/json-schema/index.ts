@@ -12,10 +12,12 @@ import type {
   SchemaFormat,
 } from '../format';
 import { isJsonObject, JsonSyntaxError, type JsonValue, parseJson, printJson } from '../json';
+import type { TagSearch } from '../tags';
 import { checkCanRead } from './compatibility';
 import { loadSchema } from './load';
 import type { SchemaNode } from './node';
 import { printBigDecimal } from './numbers';
+import { findTags } from './tags';
 import { validateValue } from './validate';
 
 /** @throws PayloadError, LimitError */
@@ -47,6 +49,10 @@ class JsonSchema implements ParsedSchema, PayloadCodec {
 
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
     return checkCanRead(this.root, (writer as JsonSchema).root, options);
+  }
+
+  findTags(search: TagSearch): void {
+    findTags(this.root.json, search);
   }
 
   codec(): PayloadCodec {

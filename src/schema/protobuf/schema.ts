@@ -10,11 +10,13 @@ import type {
   PrintStyle,
   SchemaFormat,
 } from '../format';
+import type { TagSearch } from '../tags';
 import { Codecs } from './codec';
 import { checkCanRead } from './compatibility';
 import { encodeOptions } from './encode-options';
 import { type LinkedFile, link } from './linker';
 import { printFile } from './printer';
+import { findTags } from './tags';
 import { toDescriptor } from './to-descriptor';
 import { checkImports, validate } from './validation';
 
@@ -34,6 +36,10 @@ export class ProtobufSchema implements ParsedSchema {
 
   checkCanRead(writer: ParsedSchema, options: CompatibilityOptions): readonly Incompatibility[] {
     return checkCanRead(this.linked.file, (writer as ProtobufSchema).linked.file, options);
+  }
+
+  findTags(search: TagSearch): void {
+    findTags(this.linked.file, search);
   }
 
   codec(messageIndexes: readonly number[], budget: Budget): PayloadCodec {
