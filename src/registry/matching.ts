@@ -17,6 +17,7 @@ import type { Work } from './work';
 interface Forms {
   readonly plain: string;
   readonly normalized: string;
+  /** Normalized, with Avro references inlined. */
   readonly resolved: string;
 }
 
@@ -37,11 +38,11 @@ export interface Search {
 
 const stylesOf = ({ schemaType, references }: SchemaContent): readonly PrintStyle[] =>
   schemaType === 'AVRO' && references.length > 0
-    ? ['plain', 'normalized', 'resolved']
+    ? ['plain', 'normalized', 'resolved_normalized']
     : ['plain', 'normalized'];
 
 function formsOf([plain, normalized, resolved]: readonly string[]): Forms {
-  return { plain: plain!, normalized: normalized!, resolved: resolved ?? plain! };
+  return { plain: plain!, normalized: normalized!, resolved: resolved ?? normalized! };
 }
 
 interface PrepareOptions {

@@ -26,10 +26,17 @@ export interface SchemaFormat {
 }
 
 /**
- * `resolved` inlines Avro references. For Protobuf, `serialized` is a base64 descriptor, and `ignore_extensions` omits
- * extensions and custom options. The other formats print `plain` for these.
+ * `resolved` inlines Avro references, and `resolved_normalized` also normalizes the result. For Protobuf, `serialized`
+ * is a base64 descriptor, and `ignore_extensions` omits extensions and custom options. The other formats print `plain`
+ * for these.
  */
-export type PrintStyle = 'plain' | 'normalized' | 'resolved' | 'serialized' | 'ignore_extensions';
+export type PrintStyle =
+  | 'plain'
+  | 'normalized'
+  | 'resolved'
+  | 'resolved_normalized'
+  | 'serialized'
+  | 'ignore_extensions';
 
 export interface Incompatibility {
   /** For instance READER_FIELD_MISSING_DEFAULT_VALUE. */

@@ -70,6 +70,7 @@ class AvroSchema implements ParsedSchema {
   ) {}
 
   print(style: PrintStyle, budget: Budget): string {
+    if (style === 'resolved_normalized') return print(this.root, [], true, budget);
     const isNormalized = style === 'normalized' && !this.isInherited;
     return print(this.root, style === 'resolved' ? [] : this.referenced, isNormalized, budget);
   }

@@ -402,6 +402,16 @@ const SCENARIOS: Readonly<Record<string, readonly Step[]>> = {
     ['POST /subjects/a/versions', INT, 'error 42205'],
     ['POST /subjects/a/versions', { ...INT, id: 7 }, has({ id: 7 })],
   ],
+  'an Avro schema with inlined references is found whatever the order of its properties': [
+    ['POST /subjects/address/versions', ADDRESS, has({ id: 1 })],
+    [
+      'POST /subjects/a/versions',
+      { ...person(), schema: person().schema.replace('{', '{"x":1,"y":2,') },
+      has({ id: 2 }),
+    ],
+    ['POST /subjects/a', { schema: INLINED.replace('{', '{"y":2,"x":1,') }, has({ id: 2 })],
+    ['POST /subjects/a', { schema: INLINED.replace('{', '{"y":1,"x":2,') }, 'error 40403'],
+  ],
 };
 
 describe("Confluent's API", () => {
