@@ -16,7 +16,7 @@ import {
   rotated,
 } from '../consumer/page';
 import { badRequest, RestError, RestErrorCode } from '../errors';
-import { integerOf, recordCountMaxOf } from '../fields';
+import { integerOf, recordCountMaxOf, timestampOf } from '../fields';
 import { FORMATS, JSON_TYPE, mediaTypeFor, RecordPrinter, V2_FORMATS, V2_JSON } from '../formats';
 import { type Call, type RestRoute, responseOf } from '../routing/route';
 import { describeTopic, findPartition, partitionNotFound } from '../topic-info';
@@ -161,8 +161,9 @@ async function startOf(call: Call, cluster: Cluster): Promise<readonly Partition
   const cursor = request.headers['last-event-id']?.toString() || query.text('cursor');
   if (cursor !== null) return withNewPartitions(call, parseCursor(topic, cursor, new Set(indexes)), indexes);
   const partitions = indexes.map((partition) => ({ topic, partition }));
-  const timestamp = query.timestamp('timestamp');
-  if (timestamp !== null) return offsetsAt(cluster, partitions, timestamp);
+  // The unescaped plus sign of a time zone arrives as a space.
+  const time = query.text('timestamp')?.replace(' ', '+');
+  if (time !== undefined) return offsetsAt(cluster, partitions, timestampOf(time, 'timestamp'));
   const text = query.text('offset') ?? (accepted === EVENT_STREAM ? 'latest' : 'earliest');
   if (text === 'earliest') return offsetsAt(cluster, partitions, earliestTimestamp);
   if (text === 'latest') return offsetsAt(cluster, partitions, latestTimestamp);

@@ -425,6 +425,8 @@ describe('reading without a group', () => {
     ['offset=-1', [2, 3]],
     ['offset=latest&timeout=0', []],
     ['timestamp=3', [3]],
+    ['timestamp=1970-01-01T02:00:00.003%2B02:00', [3]],
+    ['timestamp=1970-01-01T02:00:00.003+02:00', [3]],
   ])('%s starts at the values %j', async (query, expected) => {
     expect(valuesOf((await page(query)).records).sort()).toEqual(expected);
   });
