@@ -111,10 +111,19 @@ export async function withRegistry<T>(
   } catch (error) {
     if (error instanceof RegistryError && error.status === 401 && !hasCredentials)
       error.message += '; use --registry-user or --registry-token-file';
+    if (error instanceof RegistryError && error.status === 0) error.message += tlsAdviceOn(error.message);
     throw error;
   } finally {
     client.close();
   }
+}
+
+function tlsAdviceOn(failure: string): string {
+  if (/(?:self.signed|issuer|verify the first) certificate/.test(failure))
+    return '; set --registry-ca to the CA certificate of the registry';
+  return /http:\S+ (?:socket hang up|read ECONNRESET)/.test(failure)
+    ? '; if the registry uses TLS, begin its URL with https://'
+    : '';
 }
 
 async function userInfoOf({

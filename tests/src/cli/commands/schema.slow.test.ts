@@ -180,6 +180,9 @@ test('schema reaches a registry that requires TLS and a password', async () => {
   save('password', 'secret\n');
   try {
     expect(await list()).toMatch(/Cannot reach the schema registry at https:.*certificate/);
+    expect(await list()).toContain('; set --registry-ca to');
+    const plain = ['schema', 'list', '-r', new URL(secured.registryUrl!).host];
+    expect(await runCommand(declare, plain)).toContain('begin its URL with https://');
     expect(await list(...ca)).toContain('(registry error 40101); use --registry-user');
     expect(
       await list(...ca, '--registry-user', 'alice', '--registry-password-file', join(directory, 'password')),
