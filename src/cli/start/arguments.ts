@@ -55,7 +55,8 @@ export const startOptions = {
   },
   'admin-port': {
     type: 'number',
-    describe: 'Port for /livez, /readyz, /syncz, /metrics and /version; 0 picks a free one, -1 turns it off',
+    describe:
+      'Port for the console, /livez, /readyz, /syncz, /metrics and /version; 0 picks a free one, -1 turns it off',
     defaultDescription: '9644; off with a properties file',
   },
   'registry-port': {
