@@ -62,13 +62,19 @@ export function needsTime<E extends Entry>(raft: Raft<E>): boolean {
   return false;
 }
 
-/** Every connected follower either has the whole log, or was sent the rest and has room in its window for more. */
-export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>): boolean {
+/**
+ * Every connected follower either has the whole log, or was sent the rest and has room in its window for more.
+ * What the next `ready` sends counts as sent: an overloaded host takes several ticks to call it.
+ *
+ * @param trustsProbes  A follower that was sent a probe counts too.
+ */
+export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>, trustsProbes: boolean): boolean {
   const { lastIndex } = raft.log;
-  return raft.progress.every(({ id, inflight, isConnected, matchIndex, state }) => {
+  return raft.progress.every(({ id, inflight, isConnected, matchIndex, probeSent, state }) => {
     if (sameReplica(id, raft.self) || !isConnected) return true;
+    if (state === 'probe') return trustsProbes && (probeSent || raft.mustReplicate);
     if (state !== 'replicate' || inflight.length >= raft.config.inflightMessagesMax) return false;
-    return matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
+    return raft.mustReplicate || matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
   });
 }
 

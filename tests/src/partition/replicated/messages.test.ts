@@ -73,6 +73,33 @@ describe('messages of a partition with three replicas', () => {
     expect(shown(response.value!)).toBe('NONE 0');
   });
 
+  test('a batch that waits for its turn on an overloaded broker causes no heartbeats', () => {
+    const cluster = new PartitionCluster();
+    cluster.create();
+    const leader = cluster.elected();
+    cluster.pass(1_000);
+    const before = cluster.network.messageCount;
+    cluster.request(leader, textBatch('a=1'));
+    for (let count = 0; count < 10; count++) leader.membership.member!.tick(false);
+    cluster.pass(1_000);
+    expect(cluster.network.messageCount - before).toBe(8);
+  });
+
+  test('a new leader of a busy partition repeats its first append only after a second', () => {
+    const [cluster] = written();
+    cluster.crash(1);
+    cluster.until(() => [2, 3].every((id) => cluster.replica(id).leaderId > 1));
+    // The follower has received the append, but its response is held up.
+    cluster.network.silenceMs = 10_000;
+    cluster.network.isolate(2);
+    cluster.pass(30);
+    const before = cluster.network.messageCount;
+    cluster.pass(900);
+    expect(cluster.network.messageCount).toBe(before);
+    cluster.pass(200);
+    expect(cluster.network.messageCount).toBeGreaterThan(before);
+  });
+
   test('a new leader commits what its predecessor acknowledged last', () => {
     const [cluster] = written();
     cluster.crash(1);
