@@ -29,7 +29,7 @@ const CHECKPOINT_FILES = 4;
  * Writes block only while they have at most this many records on average. With more, the event loop is better used
  * for reading the next requests.
  */
-const BLOCKING_RECORDS_MAX = 16;
+const BLOCKING_RECORDS_MAX = 128;
 /** Weight of the latest write in that average. */
 const LATEST_SHARE = 1 / 16;
 

@@ -101,7 +101,8 @@ test('writes may block while they hold few records on average', () => {
   };
 
   expect(mayBlockAfter(20, 1)).toBe(true);
-  expect(mayBlockAfter(1, 64)).toBe(true);
-  expect(mayBlockAfter(10, 64)).toBe(false);
+  expect(mayBlockAfter(50, 64)).toBe(true);
+  expect(mayBlockAfter(1, 512)).toBe(true);
+  expect(mayBlockAfter(10, 512)).toBe(false);
   expect(mayBlockAfter(30, 1)).toBe(true);
 });
