@@ -8,7 +8,7 @@ import type { Segment } from '../log/segment';
 import type { LazyMemory } from './lazy-memory';
 import type { SegmentWriter } from './segment-writer';
 
-const PIECE_SIZE_BYTES_MIN = 262_144;
+const PIECE_SIZE_BYTES_MIN = 1 << 20;
 /**
  * Number of logs with little to write that are written at once. Most of their time is waiting for a thread.
  */
