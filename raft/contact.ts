@@ -65,14 +65,15 @@ export function needsTime<E extends Entry>(raft: Raft<E>): boolean {
 /**
  * Every connected follower either has the whole log, or was sent the rest and has room in its window for more.
  * What the next `ready` sends counts as sent: an overloaded host takes several ticks to call it.
- *
- * @param trustsProbes  A follower that was sent a probe counts too.
+ * So does the probe of a new leader, until its term is committed. After that the progress of the others would hide a
+ * follower that has lost its probe.
  */
-export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>, trustsProbes: boolean): boolean {
-  const { lastIndex } = raft.log;
+export function awaitsOnlyResponses<E extends Entry>(raft: Raft<E>): boolean {
+  const { commitIndex, lastIndex } = raft.log;
+  const isNewLeader = commitIndex < raft.termStartIndex;
   return raft.progress.every(({ id, inflight, isConnected, matchIndex, probeSent, state }) => {
     if (sameReplica(id, raft.self) || !isConnected) return true;
-    if (state === 'probe') return trustsProbes && (probeSent || raft.mustReplicate);
+    if (state === 'probe') return isNewLeader && (probeSent || raft.mustReplicate);
     if (state !== 'replicate' || inflight.length >= raft.config.inflightMessagesMax) return false;
     return raft.mustReplicate || matchIndex === lastIndex || inflight[inflight.length - 1] === lastIndex;
   });

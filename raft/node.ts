@@ -141,8 +141,8 @@ export class Node<E extends Entry> {
     return needsTime(this.#raft);
   }
   /** Leaders only: unless a message was lost, the followers catch up without a heartbeat. */
-  awaitsOnlyResponses(trustsProbes = false): boolean {
-    return awaitsOnlyResponses(this.#raft, trustsProbes);
+  get awaitsOnlyResponses(): boolean {
+    return awaitsOnlyResponses(this.#raft);
   }
 
   /**

@@ -393,9 +393,8 @@ export class RaftMember implements NodeHost<LogEntry> {
     const isMoving = reached !== this.#reached;
     this.#reached = reached;
     this.#stalledTicks = isMoving ? 0 : this.#stalledTicks + 1;
-    // The followers of a partition in use have opened their replicas, so a new leader's first append reaches them too.
     // The node sends a heartbeat only after several ticks, so it gets the last ones of the wait.
-    if (this.#stalledTicks <= IN_FLIGHT_TICKS && this.node.awaitsOnlyResponses(this.isWritten))
+    if (this.#stalledTicks <= IN_FLIGHT_TICKS && this.node.awaitsOnlyResponses)
       return this.#stalledTicks > IN_FLIGHT_TICKS - state.config.heartbeatTicks;
     if (isMoving) return isBusyTick;
     const pause = Math.min(2 ** Math.floor(this.#stalledTicks / 16), STALLED_TICKS_MAX);

@@ -85,7 +85,7 @@ describe('messages of a partition with three replicas', () => {
     expect(cluster.network.messageCount - before).toBe(8);
   });
 
-  test('a new leader of a busy partition repeats its first append only after a second', () => {
+  test('a new leader repeats its first append only after a second', () => {
     const [cluster] = written();
     cluster.crash(1);
     cluster.until(() => [2, 3].every((id) => cluster.replica(id).leaderId > 1));
@@ -98,6 +98,27 @@ describe('messages of a partition with three replicas', () => {
     expect(cluster.network.messageCount).toBe(before);
     cluster.pass(200);
     expect(cluster.network.messageCount).toBeGreaterThan(before);
+  });
+
+  test('a new replica that loses its probe catches up while the others keep committing', () => {
+    let openingMs = 0;
+    const cluster = new PartitionCluster({ metadataDelayMs: () => openingMs });
+    cluster.create(0, { replicas: [1, 2] });
+    const leader = cluster.elected();
+    const write = (durationMs: number): void => {
+      for (let ms = 0; ms < durationMs; ms += 100) {
+        cluster.append(leader, textBatch('a=1'));
+        cluster.pass(100);
+      }
+    };
+    cluster.crash(3);
+    cluster.setTarget([1, 2, 3]);
+    write(1_000);
+    // Longer than a message waits for its replica to open.
+    openingMs = 25_000;
+    cluster.start(3);
+    write(openingMs + 3_000);
+    expect(leader.inSyncReplicas).toEqual([1, 2, 3]);
   });
 
   test('a new leader commits what its predecessor acknowledged last', () => {
