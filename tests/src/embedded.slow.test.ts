@@ -267,7 +267,7 @@ describe('as an installed package', () => {
     for (const file of ['a.cjs', 'a.mjs']) expect(runIn(folder, process.execPath, file)).toBe('number \n');
   });
 
-  // Test environments such as jsdom have other globals than Node, and lack some.
+  // Test environments such as jsdom have other globals than Node, and lack some. Fake timers replace ticks too.
   test('the package works where the globals are not those of Node', () => {
     folder.write(
       'foreign.cjs',
@@ -277,7 +277,8 @@ describe('as an installed package', () => {
        const { Kafka, logLevel } = require('kafkajs');
        const file = require.resolve('pyralog');
        const words = ['exports', 'require', 'module', '__filename', '__dirname'];
-       const context = vm.createContext({ process, Buffer, console, setTimeout: () => 1 });
+       const faked = Object.create(process, { nextTick: { value: () => {} } });
+       const context = vm.createContext({ process: faked, Buffer, console, setTimeout: () => 1 });
        const code = '(function (' + words.join() + ') {' + readFileSync(file, 'utf8') + '\\n})';
        const own = { exports: {} };
        vm.runInContext(code, context)(own.exports, require, own, file, dirname(file));

@@ -426,7 +426,11 @@ export const modules: Readonly<Record<string, readonly string[]>> = {
     ...worldFiles.lock,
   ],
   // The code cache; a library is loaded a second time.
-  'node:vm': ['src/cli/start/code-cache.ts', 'protocol/batch/compression/zstd-library.ts'],
+  'node:vm': [
+    'src/cli/start/code-cache.ts',
+    'src/host/node/globals.ts',
+    'protocol/batch/compression/zstd-library.ts',
+  ],
   'node:worker_threads': ['protocol/batch/codecs-node.ts', 'protocol/batch/codecs-thread.ts', 'src/apis/'],
   'node:zlib': ['protocol/batch/', 'src/host/node/host.ts'],
   'node:sea': ['protocol/batch/embedded-files.ts'],

@@ -13,7 +13,13 @@ import {
   setInterval,
   setTimeout,
 } from 'node:timers';
+import { runInThisContext } from 'node:vm';
 
+// No module exports the real ones: under Jest even node:process is the copy whose `nextTick` fake timers replace.
+const {
+  process: { nextTick },
+  queueMicrotask,
+} = runInThisContext('globalThis') as typeof globalThis;
 const bytes = Object.getPrototypeOf(Buffer) as Uint8ArrayConstructor;
 
 export {
@@ -22,7 +28,9 @@ export {
   clearImmediate,
   clearInterval,
   clearTimeout,
+  nextTick as 'process.nextTick',
   performance,
+  queueMicrotask,
   setImmediate,
   setInterval,
   setTimeout,
