@@ -120,7 +120,7 @@ export class Bypass {
     const segment = segments.pop();
     if (segment === undefined) return done();
     const next = (): void => this.#sync(log, segments, done);
-    this.#writer.create(log, segment, () => this.#writer.syncData(log, segment, next));
+    this.#writer.createDurably(log, segment, () => this.#writer.syncData(log, segment, next));
   }
 
   #ran(log: Log): void {

@@ -40,8 +40,9 @@ export const NO_BYPASS: Readonly<BypassState> = new BypassState();
 
 /** The state of a log's files, and a queue that allows one write to them at a time. */
 export class LogFiles {
-  /** The directory of the log is durable. */
   hasDirectory = false;
+  /** The entry of that directory in `logs` is known to be durable. */
+  isDirectoryDurable = false;
   /** When a fetch last needed a data file, on the monotonic clock; -1 for never. */
   readMs = -1;
   /** Memory of journal writes that holds entries of the log until its files have them. */

@@ -84,8 +84,10 @@ class WritableSegment implements SegmentBounds {
   isNew = false;
   /** This process compared its data file with its rows. */
   isProven = false;
-  /** Files and their directory entries are durable. */
+  /** Both files exist. */
   isCreated = false;
+  /** The directory entries of its files are not durable yet. */
+  hasUnsyncedNames = false;
   /** Last index whose bytes were handed to the data file. */
   submittedIndex: number;
   /** Bytes that a read can take from the data file. */
@@ -179,7 +181,7 @@ class WritableSegment implements SegmentBounds {
 
   /** Rows or synced bytes are missing in its files: a manifest must not describe it yet. */
   get isUnsaved(): boolean {
-    return this.isUnsynced || this.backlogSlots > 0;
+    return this.isUnsynced || this.hasUnsyncedNames || this.backlogSlots > 0;
   }
 
   #restore(bounds: SegmentBounds): void {
@@ -226,7 +228,11 @@ class WritableSegment implements SegmentBounds {
   }
 
   created(): void {
-    this.isCreated = true;
+    this.isCreated = this.hasUnsyncedNames = true;
+  }
+
+  namesSynced(): void {
+    this.hasUnsyncedNames = false;
   }
 
   recorded(): void {

@@ -198,7 +198,7 @@ export class SegmentWriter {
     });
   }
 
-  /** Syncs the data file and then the row file, as far as they have unsynced bytes. */
+  /** Syncs both files and their directory, as far as they have changed. A checkpoint then syncs `logs` once. */
   sync(log: Log, segment: Segment, done: Written): void {
     const syncRows = (): void => {
       if (!segment.hasUnsyncedRows) return finish();
@@ -207,7 +207,7 @@ export class SegmentWriter {
     };
     const finish = (): void => {
       segment.synced();
-      done();
+      this.#syncNames(log, segment, done);
     };
     this.syncData(log, segment, syncRows);
   }
@@ -216,6 +216,40 @@ export class SegmentWriter {
     if (segment.unsyncedSizeBytes === 0) return done();
     segment.syncingData();
     this.#sync(log, segment, segment.dataPath, done);
+  }
+
+  /** Creates the files of a segment if needed, and syncs the directories that lead to them. */
+  createDurably(log: Log, segment: Segment, done: Written): void {
+    const syncLogs = (): void => {
+      if (!log.files.hasDirectory || log.files.isDirectoryDurable) return done();
+      const synced = (): void => {
+        log.files.isDirectoryDurable = true;
+      };
+      this.#syncDirectory(log, segment, { path: 'logs', synced }, done);
+    };
+    this.#create(log, segment, () => this.#syncNames(log, segment, syncLogs));
+  }
+
+  #syncNames(log: Log, segment: Segment, done: Written): void {
+    if (!segment.hasUnsyncedNames) return done();
+    this.#syncDirectory(log, segment, { path: segment.directory, synced: () => segment.namesSynced() }, done);
+  }
+
+  #syncDirectory(log: Log, segment: Segment, sync: DirectorySync, done: Written): void {
+    if (this.#isStopped) return;
+    const retry = (): void => this.#syncDirectory(log, segment, sync, done);
+    this.#disk.syncDirectory(sync.path, (error) => {
+      if (error !== null) return this.#retryOrFail(log, segment, error, retry, done);
+      sync.synced();
+      done();
+    });
+  }
+
+  /** On a full disk, calls `retry` when there may be space again. */
+  #retryOrFail(log: Log, segment: Segment, error: DiskError, retry: () => void, done: Written): void {
+    const fail = (): void => this.#failed(log, segment, error, done);
+    if (error.code !== 'ENOSPC') return fail();
+    this.#space.full(error, () => (log.isDeleted ? fail() : retry()), log.isAwaited);
   }
 
   #sync(log: Log, segment: Segment, path: string, done: Written): void {
@@ -349,29 +383,25 @@ export class SegmentWriter {
   /** Creates the segment. For large batches it gets a used data file, whose blocks are faster to write. */
   #createFor(log: Log, piece: Piece, done: Written): void {
     const { segment } = piece;
-    const create = (): void => this.create(log, segment, done);
+    const create = (): void => this.#create(log, segment, done);
     if (!piece.isBypassed || !segment.isNew || segment.isCreated) return create();
     this.#createDirectory(log, create, () => this.#recycled.lend(log, segment, create));
   }
 
-  /** Creates both files of a segment, and the directory of the log if needed, durably. */
-  create(log: Log, segment: Segment, done: Written): void {
+  /**
+   * Creates both files of a segment, and the directory of the log if needed. Nothing is synced: while the journal has
+   * the entries, recovery can create the files again.
+   */
+  #create(log: Log, segment: Segment, done: Written): void {
     if (segment.isCreated) return done();
     if (this.#isStopped) return;
-    const retry = (error: DiskError): void => {
-      if (error.code !== 'ENOSPC') return this.#failed(log, segment, error, done);
-      const goOn = (): void =>
-        log.isDeleted ? this.#failed(log, segment, error, done) : this.create(log, segment, done);
-      this.#space.full(error, goOn, log.isAwaited);
-    };
+    const retry = (error: DiskError): void =>
+      this.#retryOrFail(log, segment, error, () => this.#create(log, segment, done), done);
     this.#createDirectory(log, retry, () => {
       this.#createFile(segment.dataPath, retry, () => {
         this.#createFile(segment.rowsPath, retry, () => {
-          this.#disk.syncDirectory(segment.directory, (error) => {
-            if (error !== null) return retry(error);
-            segment.created();
-            done();
-          });
+          segment.created();
+          done();
         });
       });
     });
@@ -381,11 +411,8 @@ export class SegmentWriter {
     if (log.files.hasDirectory) return done();
     this.#disk.makeDirectory(log.directory, (error) => {
       if (error !== null) return retry(error);
-      this.#disk.syncDirectory('logs', (syncError) => {
-        if (syncError !== null) return retry(syncError);
-        log.files.hasDirectory = true;
-        done();
-      });
+      log.files.hasDirectory = true;
+      done();
     });
   }
 
@@ -396,6 +423,12 @@ export class SegmentWriter {
       done();
     });
   }
+}
+
+interface DirectorySync {
+  readonly path: string;
+  /** Called only after success. The caller also continues after a failure that concerns a dropped segment. */
+  synced(): void;
 }
 
 interface FileWrite {

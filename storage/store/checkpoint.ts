@@ -225,10 +225,15 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
       snapshot.bytes,
     );
     const paths = { path: MANIFEST_PATH, temporaryPath: MANIFEST_NEW_PATH };
-    replaceSmallFile(this.#disk, paths, bytes, (error) => {
+    const ended = (error: DiskError | null): void => {
       if (error === null) return this.#finish(sequence, place);
       if (error.code !== 'ENOSPC') return this.#owner.failed(error);
       space.full(error, () => this.#writeManifest(place));
+    };
+    // One sync covers the directories of all new logs.
+    this.#disk.syncDirectory('logs', (error) => {
+      if (error === null) replaceSmallFile(this.#disk, paths, bytes, ended);
+      else ended(error);
     });
   }
 
