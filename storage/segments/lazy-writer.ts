@@ -198,6 +198,8 @@ export class LazyWriter {
     const segment = segments.pop();
     if (segment === undefined) return done();
     const next = (): void => this.#finishSegments(log, segments, isForSync, done);
+    if (!isForSync && segment.backlogSlots < BACKLOG_SLOTS_MAX)
+      return this.#writer.syncData(log, segment, next);
     this.#writer.writeRows(log, segment, () => {
       if (isForSync) return this.#writer.sync(log, segment, next);
       if (segment.unsyncedSizeBytes < UNSYNCED_SIZE_BYTES_MAX) return next();

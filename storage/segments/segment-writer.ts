@@ -19,6 +19,8 @@ import type { LazyMemory } from './lazy-memory';
 import type { RecycledFiles } from './recycled-files';
 
 const PIECE_SIZE_BYTES = 1 << 20;
+/** The lazy writer waits until a log has more than 1 MiB, and the excess should not need a second write. */
+const LAZY_PIECE_SIZE_BYTES = 2 << 20;
 const PIECE_BUFFERS_MAX = 512;
 /** Smaller batches are copied into one buffer, which is faster than writing a buffer for each. */
 const COPY_SIZE_BYTES_MAX = 1024;
@@ -460,7 +462,8 @@ function takePiece(entries: readonly TailEntry[], from: number): Piece {
   const piece: Piece = { segment, entries: [], position: -1, sizeBytes: 0, isBypassed: false };
   for (let at = from; at < entries.length && piece.entries.length < PIECE_BUFFERS_MAX; at++) {
     const entry = entries[at]!;
-    if (entry.segment !== segment || entry.isWritten || piece.sizeBytes >= PIECE_SIZE_BYTES) break;
+    const sizeBytesMax = piece.isBypassed || entry.isBypassed ? PIECE_SIZE_BYTES : LAZY_PIECE_SIZE_BYTES;
+    if (entry.segment !== segment || entry.isWritten || piece.sizeBytes >= sizeBytesMax) break;
     const isBatch = entry.kind === EntryKind.batch;
     const isFirst = piece.position < 0;
     if (isBatch && !isFirst && entry.position !== piece.position + piece.sizeBytes) break;
