@@ -15,6 +15,11 @@ const EXCESS_FACTOR = 49;
 /** The pool is then used for this multiple of the time lost, and at least for `PAUSE_MS_MIN`. */
 const PAUSE_FACTOR = 20;
 const PAUSE_MS_MIN = 2_000;
+/**
+ * The mean after a pause, relative to the limit. It leaves room for one outlier: the first operation on an idle device
+ * is often slow, so a load that comes in bursts would start each of them with another pause.
+ */
+const RESUMED_SHARE = 0.75;
 
 type AfterCall = (run: () => void) => void;
 
@@ -51,8 +56,7 @@ export class BlockingLimit {
     this.#excessMs = Math.max(0, this.#excessMs + tookMs - limitMs);
     if (this.#meanMs <= limitMs && this.#excessMs < EXCESS_FACTOR * limitMs) return;
     this.#pausedUntilMs = endedMs + Math.max(PAUSE_MS_MIN, PAUSE_FACTOR * (this.#excessMs + limitMs));
-    // After the pause, one more slow operation starts the next one.
-    this.#meanMs = limitMs;
+    this.#meanMs = RESUMED_SHARE * limitMs;
     this.#excessMs = 0;
   }
 }

@@ -416,7 +416,9 @@ class NodeDisk implements Disk {
     const refuses = process.platform === 'win32';
     fs.open(absolute, fs.constants.O_RDONLY, (error, descriptor) => {
       if (error !== null) return refuses ? done(null) : fail(done, diskError(error, 'syncDirectory', at));
+      this.device.syncsInFlight++;
       fs.fsync(descriptor, (syncError) => {
+        this.device.syncsInFlight--;
         fs.close(descriptor, () => {
           const ignored = refuses || syncError?.code === 'EINVAL';
           passTo(done, 'syncDirectory', at)(ignored ? null : syncError);

@@ -43,13 +43,20 @@ describe('BlockingLimit', () => {
     expect(run(new BlockingLimit(1), durationsMs)[0]).toBe(2_000);
   });
 
-  test('after a pause, one operation shows whether the disk is still slow', () => {
+  test('after a pause, two operations show whether the disk is still slow', () => {
     const limit = new BlockingLimit(1);
     const [, endedMs] = run(limit, repeated(100, 5));
     expect(limit.allows(endedMs + 1_999)).toBe(false);
     const [count, probedMs] = run(limit, repeated(100, 5), endedMs + 2_000);
-    expect(count).toBe(1);
+    expect(count).toBe(2);
     expect(run(limit, repeated(100, 0.2), probedMs + 2_000)[0]).toBe(100);
+  });
+
+  test.each([1.1, 2, 5, 20])('after a pause, bursts that begin with %d ms block again', (firstMs) => {
+    const limit = new BlockingLimit(1);
+    run(limit, repeated(100, 5));
+    const burst = [firstMs, ...repeated(99, 0.2)];
+    expect([3_000, 6_000, 9_000].map((atMs) => run(limit, burst, atMs)[0])).toEqual([100, 100, 100]);
   });
 
   test('the pause grows with the stall', () => {
