@@ -16,10 +16,8 @@ import {
 import { runInThisContext } from 'node:vm';
 
 // No module exports the real ones: under Jest even node:process is the copy whose `nextTick` fake timers replace.
-const {
-  process: { nextTick },
-  queueMicrotask,
-} = runInThisContext('globalThis') as typeof globalThis;
+const { process: realProcess, queueMicrotask } = runInThisContext('globalThis') as typeof globalThis;
+const { nextTick } = realProcess;
 const bytes = Object.getPrototypeOf(Buffer) as Uint8ArrayConstructor;
 
 export {
@@ -31,6 +29,7 @@ export {
   nextTick as 'process.nextTick',
   performance,
   queueMicrotask,
+  realProcess,
   setImmediate,
   setInterval,
   setTimeout,

@@ -9,6 +9,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { nodeCodecs } from '../../../protocol/batch';
 import type { Disk } from '../../../storage';
 import type { Host, Listener, MonotonicClock, Network, Random, Timer, TlsSettings } from '../host';
+import { realProcess } from './globals';
 import { heapLimitBytes } from './heap';
 import { createMixedServer } from './mixed-server';
 import { ownersFiles } from './owners-files';
@@ -26,7 +27,15 @@ const timeoutMsMax = 2 ** 31 - 1;
  */
 const KEEP_ALIVE_MS = 120_000;
 
-export const monotonicMs: () => number = performance.now.bind(performance);
+const { hrtime } = realProcess;
+const [originS, originNs] = hrtime();
+const originMs = performance.now() - originNs / 1e6;
+
+/** The time of `performance.now()`, which takes half as long again in Node 20. A request reads it several times. */
+export function monotonicMs(): number {
+  const time = hrtime();
+  return originMs + (time[0] - originS) * 1e3 + time[1] / 1e6;
+}
 
 export function nodeHost(disk: Disk): Host {
   const monotonic = nodeClock();

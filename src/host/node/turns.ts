@@ -68,7 +68,7 @@ export function nodeTurns(nowMs: () => number): Turns {
   return {
     afterCall: afterCalls.add,
     endOfTurn(run) {
-      if (held === null) setImmediate(() => afterCalls.run(run));
+      if (held === null) setImmediate(afterCalls.run, run);
       else held.push(run);
     },
     onAccepted() {
