@@ -203,11 +203,12 @@ export function encodeResponse<F extends Fields>(
   version: number,
   correlationId: number,
   value: InputOf<Message<F>>,
+  memory: { allocUnsafe(sizeBytes: number): Buffer } = Buffer,
 ): Buffer[] {
   const plan = planOf(message, version);
   const headerSizeBytes = responseHeaderSize(message, version);
   const bodyAt = LENGTH_PREFIX_BYTES + headerSizeBytes;
-  const buffer = Buffer.allocUnsafe(bodyAt + plan.size(value));
+  const buffer = memory.allocUnsafe(bodyAt + plan.size(value));
   writeResponseHeader(headerSizeBytes, correlationId, buffer, LENGTH_PREFIX_BYTES);
   return frame(finish(plan, value, buffer, bodyAt));
 }

@@ -1,4 +1,4 @@
-import { assert } from '../src/assert';
+import { assert, assertionFailed } from '../src/assert';
 
 /** Sizes of the memory that readers use. */
 export const FRAME_MEMORY = {
@@ -28,12 +28,12 @@ export class Memory {
   }
 
   retain(): void {
-    assert(this.owners > 0);
+    if (this.owners <= 0) assertionFailed('released memory cannot be retained');
     this.owners += 1;
   }
 
   release(): void {
-    assert(this.owners > 0);
+    if (this.owners <= 0) assertionFailed('memory is released once per owner');
     this.owners -= 1;
     if (this.owners === 0) this.pool.giveBack(this.bytes);
   }

@@ -2,7 +2,7 @@
  * Splits a byte stream into frames: int32 size, then that many bytes. The stream reads directly into the
  * reader's memory (`StreamHandler.readBuffer`), so most frames are never copied.
  */
-import { assert } from '../src/assert';
+import { assert, assertionFailed } from '../src/assert';
 import { FrameSizeError } from './errors';
 import type { FramePool, Memory } from './frame-pool';
 import { FRAME_MEMORY } from './frame-pool';
@@ -44,12 +44,12 @@ export class Frame {
   ) {}
 
   retain(): void {
-    assert(this.owners > 0, 'a released frame cannot be retained');
+    if (this.owners <= 0) assertionFailed('a released frame cannot be retained');
     this.owners += 1;
   }
 
   release(): void {
-    assert(this.owners > 0, 'a frame is released once per owner');
+    if (this.owners <= 0) assertionFailed('a frame is released once per owner');
     this.owners -= 1;
     if (this.owners === 0) this.memory?.release();
   }
@@ -253,8 +253,11 @@ export class FrameReader {
 
   /** Moves the bytes of an idle connection out of the shared landing buffer. */
   private leaveLanding(received: Buffer): void {
-    const wholeSizeBytes = this.wholeSizeBytes(received);
-    if (wholeSizeBytes > received.length) return this.makeRoom(received, wholeSizeBytes);
+    const payloadSizeBytes = received.length - LENGTH_PREFIX_BYTES;
+    if (payloadSizeBytes < 0 || readInt32(received, 0) > payloadSizeBytes) {
+      const wholeSizeBytes = this.wholeSizeBytes(received);
+      if (wholeSizeBytes > received.length) return this.makeRoom(received, wholeSizeBytes);
+    }
     if (received.length > FRAME_MEMORY.gatheredSizeBytes) {
       return this.moveTo(this.pool.take(received.length), received);
     }

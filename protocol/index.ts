@@ -299,3 +299,4 @@ export {
   withDefault,
   zeroUuid,
 } from './schema';
+export { SmallBuffers } from './small-buffers';

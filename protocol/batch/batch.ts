@@ -82,8 +82,14 @@ export function writeInt64(buffer: Buffer, at: number, value: number): void {
     buffer.writeUInt32BE(high > 0 ? 0xffff_ffff : 0, at + 4);
     return;
   }
-  writeInt32(buffer, at, high);
-  writeInt32(buffer, at + 4, (value - high * TWO_POW_32) | 0);
+  if (!(at >= 0 && at + 8 <= buffer.length)) {
+    buffer.writeBigInt64BE(BigInt(value), at);
+    return;
+  }
+  for (let byte = 0, shift = 24; byte < 4; byte++, shift -= 8) {
+    buffer[at + byte] = high >> shift;
+    buffer[at + 4 + byte] = value >> shift;
+  }
 }
 
 export const baseOffsetOf = (buffer: Buffer, at: number): number => readInt64(buffer, at);

@@ -4,7 +4,7 @@
  * Uses native code, or the crc-32 package on platforms without a native build; both are loaded on first use. Short
  * ranges are summed in place, because the view that a library needs would cost more than the sum.
  */
-import { assert } from '../../src/assert';
+import { assertionFailed } from '../../src/assert';
 
 type Checksum = (bytes: Uint8Array, seed: number) => number;
 
@@ -23,24 +23,6 @@ for (let byte = 0; byte < 256; byte++) {
 for (let at = 256; at < TABLE.length; at++) {
   const shorter = TABLE[at - 256]!;
   TABLE[at] = (shorter >>> 8) ^ TABLE[shorter & 0xff]!;
-}
-
-function compute(bytes: Uint8Array, from: number, to: number, seed: number): number {
-  let crc = ~seed;
-  let at = from;
-  for (; at + 8 <= to; at += 8) {
-    crc =
-      TABLE[0x700 + ((crc ^ bytes[at]!) & 0xff)]! ^
-      TABLE[0x600 + (((crc >>> 8) ^ bytes[at + 1]!) & 0xff)]! ^
-      TABLE[0x500 + (((crc >>> 16) ^ bytes[at + 2]!) & 0xff)]! ^
-      TABLE[0x400 + ((crc >>> 24) ^ bytes[at + 3]!)]! ^
-      TABLE[0x300 + bytes[at + 4]!]! ^
-      TABLE[0x200 + bytes[at + 5]!]! ^
-      TABLE[0x100 + bytes[at + 6]!]! ^
-      TABLE[bytes[at + 7]!]!;
-  }
-  for (; at < to; at++) crc = (crc >>> 8) ^ TABLE[(crc ^ bytes[at]!) & 0xff]!;
-  return ~crc >>> 0;
 }
 
 /** Shared by all brokers of the process. It never changes once it is loaded. */
@@ -69,8 +51,27 @@ function loadNative(): Checksum {
  * @returns An unsigned 32-bit number.
  */
 export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length, seed = 0): number {
-  assert(from >= 0 && from <= to && to <= bytes.length);
-  if (to - from < NATIVE_SIZE_BYTES_MIN) return compute(bytes, from, to, seed);
-  const range = from === 0 && to === bytes.length ? bytes : bytes.subarray(from, to);
-  return (loaded.native ?? loadNative())(range, seed);
+  if (!(from >= 0 && from <= to && to <= bytes.length)) assertionFailed('the range lies within the bytes');
+  if (to - from >= NATIVE_SIZE_BYTES_MIN) {
+    const range =
+      from === 0 && to === bytes.length
+        ? bytes
+        : new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from);
+    return (loaded.native ?? loadNative())(range, seed);
+  }
+  let crc = ~seed;
+  let at = from;
+  for (; at + 8 <= to; at += 8) {
+    crc =
+      TABLE[0x700 + ((crc ^ bytes[at]!) & 0xff)]! ^
+      TABLE[0x600 + (((crc >>> 8) ^ bytes[at + 1]!) & 0xff)]! ^
+      TABLE[0x500 + (((crc >>> 16) ^ bytes[at + 2]!) & 0xff)]! ^
+      TABLE[0x400 + ((crc >>> 24) ^ bytes[at + 3]!)]! ^
+      TABLE[0x300 + bytes[at + 4]!]! ^
+      TABLE[0x200 + bytes[at + 5]!]! ^
+      TABLE[0x100 + bytes[at + 6]!]! ^
+      TABLE[bytes[at + 7]!]!;
+  }
+  for (; at < to; at++) crc = (crc >>> 8) ^ TABLE[(crc ^ bytes[at]!) & 0xff]!;
+  return ~crc >>> 0;
 }

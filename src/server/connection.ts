@@ -222,7 +222,7 @@ export class Connection
       this.#logClose(error!.message);
     this.#isClosed = true;
     this.#pause?.cancel();
-    this.#stopWaiting();
+    if (this.#isWaitingForRoom) this.#stopWaiting();
     this.#inbox.close();
     // Running requests keep their frames until they finish.
     this.#outbox.close();
@@ -488,7 +488,9 @@ export class Connection
     } catch (error) {
       this.#fail(error);
     }
-    if (!this.#outbox.isEnded) this.proceed();
+    const { count, invalidFrame } = this.#inbox;
+    const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
+    if (hasMore && !this.#outbox.isEnded) this.proceed();
   };
 
   /**
@@ -530,7 +532,7 @@ export class Connection
       inFlight.waitForRoom(this.#onRoom);
       return false;
     }
-    this.#stopWaiting();
+    if (this.#isWaitingForRoom) this.#stopWaiting();
     return !needsReservation || this.#inbox.reserve(this);
   }
 
@@ -540,7 +542,6 @@ export class Connection
   };
 
   #stopWaiting(): void {
-    if (!this.#isWaitingForRoom) return;
     this.#isWaitingForRoom = false;
     this.#context.inFlight.stopWaiting(this.#onRoom);
   }

@@ -16,6 +16,7 @@ import {
   peekApi,
   RecentText,
   requestHeaderVersion,
+  SmallBuffers,
 } from '../../protocol';
 import { unsupportedApiVersions } from '../handlers/18-api-versions';
 import { guarded } from '../handlers/access/table';
@@ -71,6 +72,7 @@ export function dispatcher(
   const permissionsOf = permissionsAt(services);
   const memory = new RequestMemory(services, abort);
   const clientIds = new RecentText();
+  const responseMemory = new SmallBuffers();
   const countErrors = errorCounter(services.counters);
   const release = releaseOf(services.config.value('as.version'));
   /** An emulated older release supports neither later versions nor those that it has removed. */
@@ -174,6 +176,7 @@ export function dispatcher(
       responseVersion,
       correlationId,
       response as InputOf<Message>,
+      responseMemory,
     );
     countErrors(api, response);
     if (services.counters.lastErrorCode !== ErrorCode.NONE) noteErrors(request, response);

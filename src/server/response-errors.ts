@@ -11,28 +11,33 @@ interface ErrorField {
 
 type Shape = Extract<Fields[string], { readonly shape: unknown }>['shape'];
 
-/** Returns a function that counts the errors in a response. The error fields of each API are located once. */
+type CountErrors = (response: unknown, onError: (errorCode: number) => void) => void;
+
+/** Returns a function that counts the errors in a response. */
 export function errorCounter(counters: BrokerCounters): (api: Api, response: unknown) => void {
-  const errorFieldsByApi: (readonly ErrorField[] | undefined)[] = [];
+  const countersByApi: (CountErrors | undefined)[] = [];
+  let apiKey = -1;
+  const onError = (errorCode: number): void => counters.refused(apiKey, errorCode);
   return ({ key, response }, result) => {
-    errorFieldsByApi[key] ??= errorFieldsOf(response.fields);
-    visit(errorFieldsByApi[key], result as Record<string, unknown>, key, counters);
+    apiKey = key;
+    countersByApi[key] ??= compile(response.fields);
+    countersByApi[key](result, onError);
   };
 }
 
-function visit(
-  errorFields: readonly ErrorField[],
-  value: Readonly<Record<string, unknown>>,
-  apiKey: number,
-  counters: BrokerCounters,
-): void {
-  for (const { name, within } of errorFields) {
-    const found = value[name];
-    if (found === undefined || found === null || found === 0) continue;
-    if (within === null) counters.refused(apiKey, found as number);
-    else if (!Array.isArray(found)) visit(within, found as Record<string, unknown>, apiKey, counters);
-    else for (const element of found) visit(within, element, apiKey, counters);
-  }
+/** Compiled like the codecs: one function for all APIs would look up every field by its name. */
+function compile(fields: Fields): CountErrors {
+  return new Function('value0', 'onError', sourceOf(errorFieldsOf(fields), 0)) as CountErrors;
+}
+
+function sourceOf(errorFields: readonly ErrorField[], depth: number): string {
+  const statements = errorFields.map(({ name, within }) => {
+    const field = `value${depth}.${name}`;
+    if (within === null) return `if (${field}) onError(${field});`;
+    const elements = `Array.isArray(${field}) ? ${field} : [${field}]`;
+    return `if (${field}) for (const value${depth + 1} of ${elements}) { ${sourceOf(within, depth + 1)} }`;
+  });
+  return statements.join('\n');
 }
 
 function errorFieldsOf(fields: Fields): readonly ErrorField[] {
