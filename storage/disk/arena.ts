@@ -5,6 +5,13 @@
 import { assert } from '../../src/assert';
 import type { Disk } from './disk';
 
+/** The constructor that `subarray` ends in. */
+const BufferView = Reflect.get(Buffer, Symbol.species) as new (
+  memory: ArrayBufferLike,
+  position: number,
+  sizeBytes: number,
+) => Buffer;
+
 class WritableSlab {
   readonly memory: Buffer;
   /** False for memory of a replayed journal, which is not reused. */
@@ -13,11 +20,18 @@ class WritableSlab {
   at = 0;
   uses = 0;
   readonly view: DataView;
+  readonly #arrayBuffer: ArrayBufferLike;
 
   constructor(memory: Buffer, isPooled: boolean) {
     this.memory = memory;
     this.isPooled = isPooled;
+    this.#arrayBuffer = memory.buffer;
     this.view = new DataView(memory.buffer, memory.byteOffset, memory.length);
+  }
+
+  /** A part of `memory`, several times faster than `subarray`. */
+  range(at: number, sizeBytes: number): Buffer {
+    return new BufferView(this.#arrayBuffer, this.memory.byteOffset + at, sizeBytes);
   }
 
   /** The next `sizeBytes` of the free part are in use until the slab is empty again. */

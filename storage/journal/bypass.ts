@@ -18,6 +18,8 @@ export interface BypassOptions {
 }
 
 export class Bypass {
+  /** Fewer bytes are never claimed. */
+  readonly sizeBytesMin: number;
   readonly #writer: SegmentWriter;
   readonly #options: BypassOptions;
   readonly #synced: (log: Log) => void;
@@ -30,6 +32,7 @@ export class Bypass {
     this.#writer = writer;
     this.#options = options;
     this.#synced = synced;
+    this.sizeBytesMin = Math.min(options.bypassSizeBytesMin, options.inlineSizeBytesMax);
   }
 
   /** Whether a write is in flight. */
@@ -39,8 +42,7 @@ export class Bypass {
 
   /** Starts writing the entries appended to `log` since the last call, if they are large enough. */
   claim(log: Log): void {
-    const { bypassSizeBytesMin, inlineSizeBytesMax } = this.#options;
-    if (unclaimedSizeBytes(log) < Math.min(bypassSizeBytesMin, inlineSizeBytesMax)) return;
+    if (unclaimedSizeBytes(log) < this.sizeBytesMin) return;
     const from = unclaimedIndex(log);
     if (log.failure !== null || !this.#isLarge(log, from)) return;
     const state = log.ownBypass();

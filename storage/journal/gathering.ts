@@ -25,6 +25,11 @@ const MERGE_FACTOR = 1.5;
 /** The event loop spins while waiting. This bounds the spinning, also if the clock does not advance between turns. */
 const TURNS_MAX = 32;
 
+/** Most calls do not need the time, and reading it is not free. */
+interface Clock {
+  nowMs(): number;
+}
+
 export class Gathering {
   #waitingCount = 0;
   #firstMs = 0;
@@ -35,8 +40,8 @@ export class Gathering {
   #gatherMs = GATHER_MS_MIN;
 
   /** Records entries that are waiting for a journal write. */
-  added(count: number, nowMs: number): void {
-    if (this.#waitingCount === 0) this.#firstMs = nowMs;
+  added(count: number, clock: Clock): void {
+    if (this.#waitingCount === 0) this.#firstMs = clock.nowMs();
     this.#waitingCount += count;
   }
 
@@ -58,11 +63,11 @@ export class Gathering {
   }
 
   /** No write is in flight any more. */
-  idle(nowMs: number): void {
+  idle(clock: Clock): void {
     this.#writeCount++;
     if (this.#waitingCount === 0 || this.#writeCount % MERGE_EVERY !== 0) return;
     this.#expectedCount += this.#waitingCount;
-    this.#mergeUntilMs = nowMs + this.#gatherMs * MERGE_FACTOR;
+    this.#mergeUntilMs = clock.nowMs() + this.#gatherMs * MERGE_FACTOR;
   }
 
   /** Some entries are waiting, but fewer than expected. */

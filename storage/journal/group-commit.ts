@@ -120,8 +120,8 @@ export class GroupCommit implements LogCommit {
   /** The last write holds nothing that a mark would have to protect. */
   #isMarked = true;
   #markTimer: { cancel(): void } | null = null;
-  /** When the last write was stored. */
-  #idleSinceMs = 0;
+  /** When the journal last completed a write that it had begun alone. */
+  #writtenMs = 0;
   #whenBegun: (() => void) | null = null;
   /** Set while the store is closing: called whenever a shutdown step may have finished. */
   #closing: (() => void) | null = null;
@@ -168,9 +168,11 @@ export class GroupCommit implements LogCommit {
     this.#parts.space.appended(sizeBytes);
     const isCached = log.config.writeCaching != null || !this.#writeCache.isEmpty;
     if (isCached && this.#writeCache.mayWait(log, entries, sizeBytes)) return;
-    this.#gathering.added(entries.length, this.#options.timers.nowMs());
+    this.#gathering.added(entries.length, this.#options.timers);
     this.queue(log);
-    if (unclaimedSizeBytes(log) >= this.#options.journal.bypassSizeBytesMin) this.#large.add(log);
+    const { bypassSizeBytesMin } = this.#options.journal;
+    if (this.pendingSizeBytes >= bypassSizeBytesMin && unclaimedSizeBytes(log) >= bypassSizeBytesMin)
+      this.#large.add(log);
   }
 
   queue(log: Log): void {
@@ -190,7 +192,8 @@ export class GroupCommit implements LogCommit {
     }
     this.#writeCache.countAppended();
     if ((this.#isBusy && !this.#takesBeside()) || this.#isWorthWaiting()) return;
-    this.#formIfPossible();
+    if (this.#isBusy) this.#formBeside();
+    else this.form();
   }
 
   /** See `LogStore.flushAll`. */
@@ -232,11 +235,11 @@ export class GroupCommit implements LogCommit {
     if (memory.isFull && !isClosing && space.error === null) return lazyWriter.kick();
     const isWhole = checkpoints.isWanted || isClosing;
     if (isWhole) this.#writeCache.handOverAll();
-    const writes = this.#formWrites(isWhole, space.error !== null, () => this.#placed());
+    const writes = this.#formWrites(isWhole, space.error !== null, this.#placed);
     this.#gathering.formed();
     removals.formed();
     // Once these writes are stored, the journal matches memory as it is now.
-    if (!this.hasPending) checkpoints.capture(isClosing);
+    if (checkpoints.isWanted && !this.hasPending) checkpoints.capture(isClosing);
     if (writes.length > 0) return this.#write(writes);
     removals.stored();
     checkpoints.idle(journal.place);
@@ -258,9 +261,7 @@ export class GroupCommit implements LogCommit {
   }
 
   /** Reports that entries have their journal position. True if partitions appended more that can join the write. */
-  #placed(): boolean {
-    return this.#closing === null && this.#options.onPlaced?.() === true;
-  }
+  readonly #placed = (): boolean => this.#closing === null && this.#options.onPlaced?.() === true;
 
   /**
    * Whether the next write would hold only entries, of at most about `sizeBytesMax`, and wait for no segment.
@@ -342,9 +343,11 @@ export class GroupCommit implements LogCommit {
    */
   #choose(queue: readonly Log[], isWhole: boolean, hasOther: boolean): readonly Taken[] {
     const ready: Taken[] = [];
+    const mayBypass = this.pendingSizeBytes >= this.#bypass.sizeBytesMin;
     for (const log of queue) {
-      this.#bypass.claim(log);
-      const lastIndex = isWhole || log.hasChanges ? log.lastIndex : readyIndex(log);
+      if (mayBypass) this.#bypass.claim(log);
+      const takesAll = isWhole || log.bypass.entries.length === 0 || log.hasChanges;
+      const lastIndex = takesAll ? log.lastIndex : readyIndex(log);
       if (lastIndex > log.formedIndex || log.hasChanges) ready.push({ log, lastIndex });
     }
     if (ready.length === queue.length) return ready;
@@ -377,7 +380,8 @@ export class GroupCommit implements LogCommit {
     const { timers } = this.#options;
     const beganMs = timers.nowMs();
     const written = (): void => {
-      this.#gathering.written(timers.nowMs() - beganMs);
+      this.#writtenMs = timers.nowMs();
+      this.#gathering.written(this.#writtenMs - beganMs);
       this.#partWritten();
     };
     journal.write(write, written, this.#mayBlock(write) ? this.#blocking : undefined);
@@ -503,13 +507,12 @@ export class GroupCommit implements LogCommit {
     this.#whenBegun = null;
     whenBegun?.();
     removals.stored();
-    checkpoints.idle(journal.place);
+    if (checkpoints.isCaptured) checkpoints.idle(journal.place);
     lazyWriter.kick();
     if (this.#isBusy) return;
     if (this.#closing !== null) return this.#closing();
-    this.#idleSinceMs = this.#options.timers.nowMs();
-    this.#gathering.idle(this.#idleSinceMs);
-    if (!this.#isWorthWaiting()) this.form();
+    this.#gathering.idle(this.#options.timers);
+    if ((this.hasPending || checkpoints.isWanted) && !this.#isWorthWaiting()) this.form();
   }
 
   /** Writes leave the timer running, because restarting it for each of them is expensive. */
@@ -520,7 +523,7 @@ export class GroupCommit implements LogCommit {
   readonly #onMarkTimer = (): void => {
     this.#markTimer = null;
     if (this.#isBusy || this.#isMarked || this.failure !== null) return;
-    const leftMs = Math.floor(this.#idleSinceMs + IDLE_MARK_MS - this.#options.timers.nowMs());
+    const leftMs = Math.floor(this.#writtenMs + IDLE_MARK_MS - this.#options.timers.nowMs());
     if (leftMs > 0) this.#planMark(leftMs);
     else this.#writeBare(JournalFlag.mark);
   };

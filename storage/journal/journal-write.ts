@@ -302,7 +302,7 @@ export class JournalWriteBuilder {
       sequence: this.#sequence,
       flags,
       slab,
-      memory: slab.memory.subarray(this.#start, this.#start + sizeBytes),
+      memory: slab.range(this.#start, sizeBytes),
       usedSizeBytes,
       recordCount: this.#recordCount,
       parts: this.#parts,

@@ -104,8 +104,7 @@ class WritableTailEntry {
   /** Bytes of the batch or payload, wherever they are now. */
   view(rowSizeBytes: number): Buffer {
     if (this.slab === null) return this.bytes!;
-    const at = this.rowAt + rowSizeBytes;
-    return this.slab.memory.subarray(at, at + this.length);
+    return this.slab.range(this.rowAt + rowSizeBytes, this.length);
   }
 }
 

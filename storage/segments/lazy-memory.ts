@@ -29,6 +29,7 @@ export class LazyMemory {
   #logCount = 0;
   /** Since little memory was last in use. A limit that fell with each written log would keep the memory full. */
   #peakLogCount = 0;
+  #limitBytes = 0;
   /** After a start it is above `sizeBytesMax` until the replayed entries are written. */
   #sizeBytesCap = 0;
 
@@ -36,6 +37,7 @@ export class LazyMemory {
     this.#arena = arena;
     this.#durableSequence = durableSequence;
     this.#sizeBytesMax = sizeBytesMax;
+    this.#setPeak(0);
   }
 
   get durableSequence(): number {
@@ -58,9 +60,10 @@ export class LazyMemory {
     return this.#sizeBytes >= (isStarting ? this.#sizeBytesCap : this.#limitBytes);
   }
 
-  get #limitBytes(): number {
-    const wantedBytes = this.#peakLogCount * SIZE_BYTES_PER_LOG;
-    return Math.min(this.#sizeBytesMax, Math.max(FEW_LOGS_SIZE_BYTES, wantedBytes));
+  #setPeak(logCount: number): void {
+    this.#peakLogCount = logCount;
+    const wantedBytes = logCount * SIZE_BYTES_PER_LOG;
+    this.#limitBytes = Math.min(this.#sizeBytesMax, Math.max(FEW_LOGS_SIZE_BYTES, wantedBytes));
   }
 
   /** If true, entries are written to their segments even in small pieces. */
@@ -81,7 +84,7 @@ export class LazyMemory {
     if (entry.slab === null) return;
     const sizeBytes = recordSizeBytes(ROW_SIZE_BYTES + entry.length);
     this.#sizeBytes += sizeBytes;
-    if (log.files.lazySizeBytes === 0) this.#peakLogCount = Math.max(this.#peakLogCount, ++this.#logCount);
+    if (log.files.lazySizeBytes === 0 && ++this.#logCount > this.#peakLogCount) this.#setPeak(this.#logCount);
     log.files.lazySizeBytes += sizeBytes;
   }
 
@@ -92,7 +95,8 @@ export class LazyMemory {
     this.#sizeBytes -= sizeBytes;
     log.files.lazySizeBytes -= sizeBytes;
     if (log.files.lazySizeBytes === 0) this.#logCount--;
-    if (this.#sizeBytes < FEW_LOGS_SIZE_BYTES / 2) this.#peakLogCount = this.#logCount;
+    if (this.#sizeBytes < FEW_LOGS_SIZE_BYTES / 2 && this.#logCount < this.#peakLogCount)
+      this.#setPeak(this.#logCount);
     this.#lowerCap();
     this.#arena.release(entry.slab);
   }

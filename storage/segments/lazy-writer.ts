@@ -104,6 +104,8 @@ export class LazyWriter {
   }
 
   kick(): void {
+    const isRequested = this.#logSync !== null || this.#isStopped || this.#large.length > 0;
+    if (!isRequested && !this.#memory.isPressed) return;
     // A loop and not a recursion: thousands of logs may have nothing left to write and end at once.
     this.#mustKickAgain = true;
     if (this.#isKicking) return;

@@ -172,13 +172,15 @@ export class SegmentWriter {
     if (log.tail[log.tailHead]?.isWritten !== true) return;
     const entries = doneEntries(log, this.#memory.durableSequence);
     let segment: Segment | null = null;
+    let backlog: DataView | null = null;
     for (const entry of entries) {
       // Grow the backlog once for all entries, because outgrown buffers stay in the shared row memory.
       if (entry.segment !== segment) {
         segment = entry.segment;
         segment.growBacklog(slotsIn(segment, entries), this.#rowMemory);
+        backlog = new DataView(segment.backlog.buffer, segment.backlog.byteOffset, segment.backlog.length);
       }
-      addToBacklog(entry);
+      addToBacklog(entry, backlog!);
       log.shiftTail();
       this.#memory.letGo(log, entry);
       entry.retired();
@@ -512,7 +514,7 @@ function slotsIn(segment: Segment, entries: readonly TailEntry[]): number {
 }
 
 /** Adds the row of an entry to those that wait to be written to the row file. */
-function addToBacklog(entry: TailEntry): void {
+function addToBacklog(entry: TailEntry, backlog: DataView): void {
   const { segment } = entry;
   const slots = slotsOf(entry.kind, entry.length);
   assert(segment.backlogTo === entry.slot);
@@ -520,8 +522,10 @@ function addToBacklog(entry: TailEntry): void {
   const buffer = segment.backlog;
   if (entry.slab !== null) {
     // `copy` would make a view first, which takes longer.
-    const { rowAt, slab } = entry;
-    for (let byte = 0; byte < ROW_SIZE_BYTES; byte++) buffer[at + byte] = slab.memory[rowAt + byte]!;
+    const { rowAt } = entry;
+    const { view } = entry.slab;
+    for (let byte = 0; byte < ROW_SIZE_BYTES; byte += 4)
+      backlog.setInt32(at + byte, view.getInt32(rowAt + byte, true), true);
   } else {
     // The entry bypassed the journal, so it is a batch, and its row needs no checksum of the payload.
     writeRow(buffer, at, entry, entry.maxTimestamp);

@@ -1,10 +1,13 @@
 import { Gathering } from '../../../storage/journal/gathering';
+
+const at = (nowMs: number) => ({ nowMs: () => nowMs });
+
 import { batchEntry, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
 
 /** A journal write of `count` entries was formed and acknowledged. */
 function after(count: number): Gathering {
   const gathering = new Gathering();
-  gathering.added(count, 0);
+  gathering.added(count, at(0));
   gathering.formed();
   gathering.stored(count);
   return gathering;
@@ -13,11 +16,11 @@ function after(count: number): Gathering {
 test('a write waits for as many entries as were just acknowledged, at first 0.1 ms', () => {
   const gathering = after(5);
   expect(gathering.isWorthWaiting(1)).toBe(false);
-  gathering.added(1, 1);
+  gathering.added(1, at(1));
   expect(gathering.isWorthWaiting(1.05)).toBe(true);
-  gathering.added(3, 1.06);
+  gathering.added(3, at(1.06));
   expect([gathering.isWorthWaiting(1.07), gathering.isWorthWaiting(1.11)]).toEqual([true, false]);
-  gathering.added(1, 1.08);
+  gathering.added(1, at(1.08));
   expect(gathering.isWorthWaiting(1.09)).toBe(false);
 });
 
@@ -28,7 +31,7 @@ test.each([
 ])('where a write takes $writeMs ms, it waits $waitsMs ms', ({ waitsMs, writeMs }) => {
   const gathering = after(5);
   for (let write = 0; write < 50; write++) gathering.written(writeMs);
-  gathering.added(1, 1);
+  gathering.added(1, at(1));
   const waits = [0.99, 1.01].map((share) => gathering.isWorthWaiting(1 + share * waitsMs));
   expect(waits).toEqual([true, false]);
 });
@@ -36,13 +39,13 @@ test.each([
 test('one slow write changes the wait little', () => {
   const gathering = after(5);
   gathering.written(5_000);
-  gathering.added(1, 1);
+  gathering.added(1, at(1));
   expect(gathering.isWorthWaiting(1.15)).toBe(false);
 });
 
 test('an entry that comes alone does not wait', () => {
   const gathering = after(1);
-  gathering.added(1, 1);
+  gathering.added(1, at(1));
   expect(gathering.isWorthWaiting(1)).toBe(false);
 });
 
@@ -51,8 +54,8 @@ test('clients that take turns share a journal write after some time', () => {
   const waits: number[] = [];
   for (let write = 1; write <= 32; write++) {
     gathering.stored(2);
-    gathering.added(3, write - 0.5);
-    gathering.idle(write);
+    gathering.added(3, at(write - 0.5));
+    gathering.idle(at(write));
     if (gathering.isWorthWaiting(write)) waits.push(write);
     gathering.formed();
   }
