@@ -139,8 +139,10 @@ export class Acks {
       if (entry.duplicates !== null) this.#respondToDuplicates(entry, Awaiting.stored, ErrorCode.NONE);
     }
     this.#storedIndex = Math.max(this.#storedIndex, index);
+    const awaitsRelease = this.#releasedIndex < this.#ackedIndex;
     this.#releaseTo(Math.min(index, this.#owner.durableIndex));
-    this.#forget();
+    // Usually the entries are acknowledged next, and forgotten then.
+    if (awaitsRelease) this.#forget();
     return true;
   }
 
@@ -173,7 +175,7 @@ export class Acks {
     for (let at = this.#ackedIndex + 1; at <= index; at++) {
       const entry = this.#entries.get(at);
       if (entry === undefined) continue;
-      this.#majorityResponded(entry);
+      if (entry.awaiting !== Awaiting.committed || entry.duplicates !== null) this.#majorityResponded(entry);
       if (entry.awaiting === Awaiting.committed) {
         if (errorCode === ErrorCode.NONE) this.#succeed(entry, Awaiting.committed);
         else this.#response(entry, this.#refusal(errorCode));

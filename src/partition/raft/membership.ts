@@ -435,6 +435,18 @@ export class RaftMembership implements MemberOwner {
   }
 
   /**
+   * This replica leads without followers, and has reported that for its term and its newest membership. So `noteRole`
+   * and `takeNews` would find nothing, and Raft waits for no timer.
+   */
+  leadsAlone({ state }: RaftNode): boolean {
+    if (state.role !== 'leader' || state.progress.length > 1) return false;
+    if (state.pendingReads.length > 0 || state.transferTarget !== null) return false;
+    const { inSyncIds, isReady, membership, term } = this.#told;
+    const isReported = isReady && term === state.term && this.#announcedTerm === term;
+    return isReported && inSyncIds.length === 1 && membership === state.memberships.at(-1)?.membership;
+  }
+
+  /**
    * Second half of a turn, first step. If the term or role changed, notifies the listener that this replica
    * no longer leads, and redirects waiting clients to the next leader. A parked fetch completes only when
    * that leader is known, which takes a moment longer after a leadership transfer.

@@ -116,7 +116,7 @@ export class PartitionDriver implements LogDriver {
     if (this.#isClosed) return;
     for (const replica of stored) {
       if (replica.isSettled) replica.finishReady();
-      else this.mark(replica);
+      else this.#markStored(replica);
     }
     this.#scheduleWoken();
   };
@@ -134,12 +134,8 @@ export class PartitionDriver implements LogDriver {
       const replica = this.#replicas.get(log);
       if (replica?.onStored(index, term) !== true) return;
       this.onWritten();
-      if (replica.isSettled && this.#stored.length < this.#replicasPerTurn) {
-        if (this.#stored.push(replica) === 1) this.#host.afterCall(this.#finishStored);
-        return;
-      }
-      this.mark(replica);
-      if (this.#isAmongLarge) this.#hurry();
+      if (this.#stored.length >= this.#replicasPerTurn) this.#markStored(replica);
+      else if (this.#stored.push(replica) === 1) this.#host.afterCall(this.#finishStored);
     },
     onHardStateStored: (log, state) => {
       const replica = this.#replicas.get(log);
@@ -186,6 +182,11 @@ export class PartitionDriver implements LogDriver {
   mark(replica: DrivenReplica): void {
     this.markToStore(replica);
     replica.turnMark = 'finish';
+  }
+
+  #markStored(replica: DrivenReplica): void {
+    this.mark(replica);
+    if (this.#isAmongLarge) this.#hurry();
   }
 
   /** Like `mark`, for the first half of the turn only. */

@@ -188,21 +188,24 @@ export class PartitionReplica implements MachinePartition, DrivenReplica {
     if (member === null || member.isPaused) return;
     const { node } = member;
     const { state } = node;
-    membership.noteRole(node);
+    const leadsAlone = membership.leadsAlone(node);
+    if (!leadsAlone) membership.noteRole(node);
     if (state.conflict !== null) return this.#fence(state.conflict);
     log.advance(state.log.commitIndex, membership.listener);
     log.tellStored();
     if (state.role === 'leader') {
-      const inSyncCount = membership.inSyncReplicas.length;
+      const inSyncCount = leadsAlone ? 1 : membership.inSyncReplicas.length;
       acknowledge(log.acks, node, inSyncCount, log.appliedIndex, this.appends.copiesMin);
     } else {
       // No client waits for an acknowledgement from a follower.
       log.acks.acknowledge(log.appliedIndex, ErrorCode.NONE);
     }
     membership.announce(node);
-    if (node.needsTime) this.#context.wake(member);
-    if (node.isTransferDue) this.mark();
-    if (membership.takeNews(node)) this.#context.onLeadershipChanged(this);
+    if (!leadsAlone) {
+      if (node.needsTime) this.#context.wake(member);
+      if (node.isTransferDue) this.mark();
+      if (membership.takeNews(node)) this.#context.onLeadershipChanged(this);
+    }
     const { damage } = membership;
     if (damage !== null && this.membership.withdraw()) this.#awaitRepair(damage);
   }
