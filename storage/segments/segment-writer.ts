@@ -387,8 +387,10 @@ export class SegmentWriter {
   /** Creates the segment. For large batches it gets a used data file, whose blocks are faster to write. */
   #createFor(log: Log, piece: Piece, done: Written): void {
     const { segment } = piece;
-    const create = (): void => this.#create(log, segment, done);
-    if (!piece.isBypassed || !segment.isNew || segment.isCreated) return create();
+    if (!piece.isBypassed) return this.#create(log, segment, done);
+    // Names come first: recovery keeps a batch that it finds in the data file, and then relies on the row file.
+    const create = (): void => this.createDurably(log, segment, done);
+    if (!segment.isNew || segment.isCreated) return create();
     this.#createDirectory(log, create, () => this.#recycled.lend(log, segment, create));
   }
 

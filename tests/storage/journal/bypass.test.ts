@@ -176,3 +176,30 @@ test('at most eight large batches are written at once, and a failed one makes ro
   expect(events.lines.filter((line) => line.startsWith('failed'))).toEqual(['failed p0 EIO']);
   expect(logs.map((log) => log.durableIndex)).toEqual([0, ...new Array(19).fill(1)]);
 });
+
+test('a log stays usable if a power loss keeps the data file of a new segment but not its row file', () => {
+  const { disk, queue } = memoryDisk();
+  const { store } = openStore(disk, queue, { journal });
+  const log = store.create(key(1), LOG_CONFIG);
+  const syncDirectory = disk.syncDirectory.bind(disk);
+  // The power fails during the first sync of the log's directory.
+  disk.syncDirectory = (at, done) => (at.startsWith('logs/') ? undefined : syncDirectory(at, done));
+  log.append([batchEntry(log, { valueSizeBytes: 20_000 })]);
+  store.flush();
+  queue.settle();
+  expect(log.durableIndex).toBe(0);
+  queue.clear();
+  disk.syncDirectory = syncDirectory;
+  disk.remove(`logs/${TOPIC}-1/0000000001.rows`, (error) => expect(error).toBeNull());
+
+  // The next process is killed before its first checkpoint.
+  openStore(disk, queue, { journal });
+  queue.clear();
+
+  const third = openStore(disk, queue, { journal });
+  const closed = jest.fn();
+  third.store.close(closed);
+  queue.settle();
+  expect(third.events.lines.filter((line) => line.startsWith('failed'))).toEqual([]);
+  expect(closed).toHaveBeenCalledWith(null);
+});
