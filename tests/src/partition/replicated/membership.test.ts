@@ -59,3 +59,34 @@ test('one replica becomes three', () => {
   expect(leader.leaderId).toBe(3);
   expect(cluster.committed(3)).toBe(TEN);
 });
+
+test('an only voter reports that a replica which never caught up has joined and left', () => {
+  const cluster = started(2, [1]);
+  const { leaderships } = cluster.node(1);
+  cluster.crash(2);
+  const reports = [[1, 2], [1]].map((target) => {
+    leaderships.length = 0;
+    cluster.setTarget(target);
+    cluster.pass(1000);
+    return [members(cluster), leaderships.length];
+  });
+  expect(reports).toEqual([
+    ['1~disk-1 2~disk-1', 1],
+    ['1~disk-1', 1],
+  ]);
+});
+
+test('an only voter repeats the probe that a new replica has lost', () => {
+  let openingMs = 0;
+  const cluster = new PartitionCluster({ nodeCount: 2, metadataDelayMs: () => openingMs });
+  cluster.create(0, { replicas: [1] });
+  const leader = cluster.elected();
+  cluster.crash(2);
+  cluster.setTarget([1, 2]);
+  cluster.pass(5_000);
+  // Longer than a message waits for its replica to open.
+  openingMs = 25_000;
+  cluster.start(2);
+  cluster.pass(openingMs + 5_000);
+  expect(leader.inSyncReplicas).toEqual([1, 2]);
+});
