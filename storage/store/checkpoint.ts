@@ -230,9 +230,9 @@ export class Checkpointer implements Checkpoints, LogCheckpoints {
       if (error.code !== 'ENOSPC') return this.#owner.failed(error);
       space.full(error, () => this.#writeManifest(place));
     };
-    // One sync covers the directories of all new logs.
+    // One sync covers the directories of all new logs. A copy of the store may lack `logs` if it was empty.
     this.#disk.syncDirectory('logs', (error) => {
-      if (error === null) replaceSmallFile(this.#disk, paths, bytes, ended);
+      if (error === null || error.code === 'ENOENT') replaceSmallFile(this.#disk, paths, bytes, ended);
       else ended(error);
     });
   }

@@ -1,6 +1,14 @@
 import type { MemoryDisk } from '../../../storage/disk/disk-memory';
 import type { LogStore } from '../../../storage/types';
-import { batchEntry, LOG_CONFIG, memoryDisk, openStore, type Queue, TOPIC } from '../store-fixture';
+import {
+  batchEntry,
+  closeStore,
+  LOG_CONFIG,
+  memoryDisk,
+  openStore,
+  type Queue,
+  TOPIC,
+} from '../store-fixture';
 
 const KEY = { topicId: TOPIC, partition: 0 };
 /** The limit that follows from the fixture's journal files of 1 MiB. */
@@ -78,4 +86,13 @@ describe('the entries that a partition replays after a crash', () => {
     append(store, queue, ENTRIES_MAX);
     expect(replayedAfterCrash(disk, queue)).toBe(0);
   });
+});
+
+test('a checkpoint succeeds in a copy that lacks the empty directory of logs', () => {
+  const { disk, queue } = memoryDisk();
+  closeStore(open(disk, queue), queue);
+  disk.remove('logs', (error) => expect(error).toBeNull());
+  const store = open(disk, queue);
+  store.create(KEY, LOG_CONFIG);
+  expect(() => closeStore(store, queue)).not.toThrow();
 });
