@@ -118,6 +118,14 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     simulation,
   },
   {
+    name: 'writes a large batch before the names of its files are synced',
+    rule: 'directories are synced',
+    file: 'storage/segments/segment-writer.ts',
+    find: 'const create = (): void => this.createDurably(log, segment, done);',
+    replace: 'const create = (): void => this.#create(log, segment, done);',
+    simulation: 'tests/sim/storage/new-segment.slow.test.ts',
+  },
+  {
     name: 'records a checkpoint before the directories of new partitions are synced',
     rule: 'directories are synced',
     file: 'storage/store/checkpoint.ts',

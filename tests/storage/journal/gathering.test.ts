@@ -1,8 +1,7 @@
 import { Gathering } from '../../../storage/journal/gathering';
+import { batchEntry, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
 
 const at = (nowMs: number) => ({ nowMs: () => nowMs });
-
-import { batchEntry, LOG_CONFIG, memoryDisk, openStore, TOPIC } from '../store-fixture';
 
 /** A journal write of `count` entries was formed and acknowledged. */
 function after(count: number): Gathering {
