@@ -46,9 +46,10 @@ export const produce: Handler<ProduceRequest, Response> = {
   apiKey: 0,
   handle(request, context) {
     const acks = request.acks;
-    const errorResponse = (errorCode: ErrorCode): Handled<Response> => ({
-      response: acks === 0 ? 'close' : produce.errorResponse(request, errorCode, context),
-    });
+    const errorResponse = (errorCode: ErrorCode): Handled<Response> => {
+      const response = produce.errorResponse(request, errorCode, context);
+      return { response: acks === 0 ? closeInsteadOf(response, request, context) : response };
+    };
     const batches = transactionalBatches(request);
     // No coordinator can verify such a batch without a transactional id.
     if (batches !== null && request.transactionalId === null) {
@@ -82,6 +83,16 @@ export const produce: Handler<ProduceRequest, Response> = {
 
 function refused(index: number, errorCode: number): PartitionResponse {
   return { index, errorCode, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
+}
+
+/** The server notes the errors of responses, and with acks 0 there is none. */
+function closeInsteadOf(response: Response, request: ProduceRequest, context: RequestContext): 'close' {
+  noteRejectedRecords(request, response, context);
+  for (const { partitionResponses } of response.responses) {
+    for (const { errorCode } of partitionResponses)
+      if (errorCode !== ErrorCode.NONE) context.broker.counters.countError(produce.apiKey, errorCode);
+  }
+  return 'close';
 }
 
 /** One batch of a request in progress. */
@@ -272,9 +283,7 @@ class Produce {
   #finished(): Response | null | 'close' {
     if (this.#acks === 0) {
       if (!this.#hasFailed) return null;
-      // The server notes the errors of responses, and there is none.
-      noteRejectedRecords(this.#request, { responses: this.#response }, this.#context);
-      return 'close';
+      return closeInsteadOf({ responses: this.#response }, this.#request, this.#context);
     }
     if (this.#leaderIds === null) return { responses: this.#response };
     return { responses: this.#response, nodeEndpoints: leaderEndpoints(this.#context, this.#leaderIds) };

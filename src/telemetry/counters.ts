@@ -223,6 +223,11 @@ export class BrokerCounters {
 
   refused(apiKey: number, errorCode: number): void {
     this.lastErrorCode = errorCode;
+    this.countError(apiKey, errorCode);
+  }
+
+  /** Also for errors that are in no response. */
+  countError(apiKey: number, errorCode: number): void {
     this.errors[apiKey] ??= new Map();
     const ofApi = this.errors[apiKey];
     ofApi.set(errorCode, (ofApi.get(errorCode) ?? 0) + 1);
