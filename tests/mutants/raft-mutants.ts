@@ -174,7 +174,7 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
     file: 'raft/node.ts',
     find: 'if (term > this.#raft.term) becomeFollower(this.#raft, term, null);',
     replace: '',
-    simulation,
+    simulation: 'tests/raft/node.test.ts',
   },
   {
     name: 'a snapshot leaves the old memberships in force',
