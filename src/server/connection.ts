@@ -7,12 +7,12 @@
  * Every method that the event loop calls catches its exceptions, and closes this connection only.
  */
 
-import { type Frame, peekApi } from '../../protocol';
+import { type Frame, type ProduceRequest, peekApi } from '../../protocol';
 import { added, NOTHING } from '../../storage';
 import { HELLO_API_KEY, isHello } from '../cluster/hello';
 import type { ConnectionInfo } from '../handlers/handler';
 import { PendingResponse } from '../handlers/pending-response';
-import type { Stream, StreamHandler } from '../host/host';
+import type { Stream, StreamHandler, Timer } from '../host/host';
 import { isAuthenticated, type SaslDialogue, type TokenResponse } from '../security/listeners/session';
 import type { ConnectionDetails } from '../telemetry/counters';
 import { logEvent } from '../telemetry/events';
@@ -52,6 +52,10 @@ const SMALL_UNSENT_SIZE_BYTES_MAX = 16 * 1024;
 /** A held connection that has sent more than this is not a broker, and is not read until it is admitted. */
 const HELLO_SIZE_BYTES_MAX = 4096;
 
+/** Time for starting the requests of a producer with acks 0 after it has closed its connection. */
+const DRAIN_MS_MAX = 30_000;
+
+const PRODUCE_KEY = 0;
 const SASL_HANDSHAKE_KEY = 17;
 const SASL_AUTHENTICATE_KEY = 36;
 
@@ -87,6 +91,10 @@ export class Connection
   /** A failed acks-0 produce or an invalid request closed the connection: later requests are dropped. */
   #isCut = false;
   #isCloseLogged = false;
+  /** The last Produce had acks 0. Such a client closes as soon as it has sent its records, and never retries them. */
+  #sendsWithoutAcks = false;
+  /** Set while the requests that such a client has left behind are started. */
+  #drainTimer: Timer | null = null;
   /** Counts towards the limits of unauthenticated connections. */
   #isPending: boolean;
   /** No data has arrived on a TLS listener. Where TLS is optional, data may arrive without a handshake. */
@@ -220,7 +228,19 @@ export class Connection
     if (this.#isClosed) return;
     if ((error as { readonly code?: unknown } | null)?.code === 'TLS_HANDSHAKE')
       this.#logClose(error!.message);
+    if (!this.#sendsWithoutAcks || this.#inbox.count === 0) return this.#close();
+    this.#outbox.discardResponses();
+    this.#drainTimer ??= this.#context.host.monotonic.after(DRAIN_MS_MAX, () =>
+      this.abort(
+        `requests with acks=0 are dropped: they still wait ${DRAIN_MS_MAX} ms after the client closed`,
+      ),
+    );
+  }
+
+  #close(): void {
+    if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#drainTimer?.cancel();
     this.#pause?.cancel();
     if (this.#isWaitingForRoom) this.#stopWaiting();
     this.#inbox.close();
@@ -256,6 +276,7 @@ export class Connection
   }
 
   destroy(): void {
+    this.#sendsWithoutAcks = false;
     this.#stream.destroy();
     this.onClose(null);
   }
@@ -264,6 +285,7 @@ export class Connection
     if (this.#isClosed) return;
     try {
       this.#startRequests();
+      if (this.#drainTimer !== null && this.#inbox.count === 0) return this.#close();
       if (this.#isPaused) this.resumeIfRoom();
       if (this.#isEnding) this.#endIfDone();
     } catch (error) {
@@ -319,6 +341,7 @@ export class Connection
     const { request } = slot;
     const { response, ordered } = request;
     slot.apiKey = request.api.key;
+    if (slot.apiKey === PRODUCE_KEY) this.#sendsWithoutAcks = (request.body as ProduceRequest).acks === 0;
     this.touch();
     slot.handledUs = elapsedUs(slot, this.lastActiveMs);
     this.#budget.spend(slot.handledUs - slot.startedUs);
@@ -489,6 +512,7 @@ export class Connection
       this.#fail(error);
     }
     const { count, invalidFrame } = this.#inbox;
+    if (this.#drainTimer !== null && count === 0) return this.#close();
     const hasMore = count > 0 || invalidFrame !== null || this.#isPending || this.#isPaused || this.#isEnding;
     if (hasMore && !this.#outbox.isEnded) this.proceed();
   };

@@ -29,6 +29,7 @@ export class Outbox {
   /** Oldest first: the order of the responses. */
   readonly #slots = new SlotQueue();
   #isClosed = false;
+  #discards = false;
 
   constructor(
     private readonly stream: Stream,
@@ -74,7 +75,7 @@ export class Outbox {
       this.#handOver(slot, nowMs);
     }
     if (buffers.length === 0) this.#notifySent(first);
-    else if (this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
+    else if (this.#discards || this.stream.tryWrite?.(buffers)) this.#written(first, sizeBytes);
     else {
       this.stream.write(buffers, () => {
         this.#written(first, sizeBytes);
@@ -82,6 +83,11 @@ export class Outbox {
       });
     }
     if (this.isEnded) this.stream.end();
+  }
+
+  /** The stream has closed, but requests keep running. */
+  discardResponses(): void {
+    this.#discards = true;
   }
 
   /** Drops the responses that are ready, and cancels the running requests. */
