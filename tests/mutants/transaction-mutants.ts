@@ -4,6 +4,8 @@ import type { Mutant } from './mutant';
 const simulation = 'tests/src/coordinator/transaction/chaos-sim.ts';
 /** Whole clusters, for rules between several brokers. */
 const brokers = 'tests/sim/brokers-sim.ts';
+/** Crashes in short intervals, which hundreds of seeds may miss. */
+const decisionOrder = 'tests/src/coordinator/transaction/decision-order.test.ts';
 
 /** One for each rule of transactions. */
 export const TRANSACTION_MUTANTS: readonly Mutant[] = [
@@ -13,7 +15,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
     file: 'src/coordinator/transaction/coordinator.ts',
     find: 'for (const transaction of waiting) this.#end(led, transaction);',
     replace: '',
-    simulation: brokers,
+    simulation: decisionOrder,
   },
   {
     name: 'a transaction is over before its markers are written',
@@ -33,7 +35,7 @@ export const TRANSACTION_MUTANTS: readonly Mutant[] = [
       '              shard.endings.set(transactionalId, this.#newEnding());\n' +
       '              this.#options.host.monotonic.after(0, () => this.#end(led, next));\n' +
       '            }',
-    simulation: brokers,
+    simulation: decisionOrder,
   },
   {
     name: 'a late batch opens a transaction that never ends',
