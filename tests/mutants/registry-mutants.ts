@@ -17,7 +17,7 @@ export const REGISTRY_MUTANTS: readonly Mutant[] = [
     file: 'src/schema-log/schema-log.ts',
     find: 'return this.#readConfirmed(partition, request, respond);',
     replace: 'return this.#read(partition, request, respond);',
-    simulation,
+    simulation: 'tests/src/schema-log/schema-log.test.ts',
   },
   {
     name: 'a registry decides a write again whose response was lost',

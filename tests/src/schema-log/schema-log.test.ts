@@ -3,6 +3,7 @@ import { ErrorCode } from '../../../protocol';
 import { decodeMessage, encodeMessage, type LogRequest } from '../../../src/schema-log/messages';
 import { SchemaLog } from '../../../src/schema-log/schema-log';
 import { Lifetime, Scheduler, simulatedMonotonicClock } from '../../sim/scheduler';
+import { PartitionCluster } from '../../support/partition-cluster';
 
 const request: LogRequest = {
   kind: 'append',
@@ -34,3 +35,29 @@ test.each(['poll', 'read', 'take-turn', 'append'] as const)(
     expect(errorCodes).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER]);
   },
 );
+
+test('a leader that is cut off serves no read, since another may have accepted schemas', () => {
+  const cluster = new PartitionCluster({ seed: 1 });
+  cluster.create();
+  const leader = cluster.elected();
+  const { leaderEpoch, leaderId, topicId } = leader;
+  const { machine, partitions } = cluster.node(leaderId);
+  const clock = machine.host.monotonic;
+  const log = new SchemaLog({
+    clock,
+    partitions: partitions!,
+    peers: null,
+    otherRegistries: (done) => done([]),
+  });
+  const read = (): number[] => {
+    const errorCodes: number[] = [];
+    const fromStart: LogRequest = { ...request, kind: 'read', topicId, leaderEpoch, offset: 0 };
+    log.serve(leaderId, fromStart, ({ errorCode }) => errorCodes.push(errorCode));
+    cluster.until(() => errorCodes.length > 0);
+    return errorCodes;
+  };
+  expect(read()).toEqual([ErrorCode.NONE]);
+  cluster.network.isolate(leaderId);
+  expect(leader.isReady).toBe(true);
+  expect(read()).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER]);
+});
