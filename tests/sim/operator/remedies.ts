@@ -141,6 +141,13 @@ export class Remedies {
     await site.startInAnyOrder(survivors.filter((server) => server !== late));
     if (late !== null) await site.pause(LATE_START_MS);
     late?.start();
+    const founders = site.plan.layout.staticVoters ?? [];
+    if (founders.length > 1 && founders.every((nodeId) => lostIds.includes(nodeId))) {
+      const first = site.servers[founders[0]! - 1]!;
+      first.start();
+      const hasJoined = await site.until(() => first.cluster !== null, SETTLE_MS_MAX);
+      check(hasJoined, () => `progress: node ${first.nodeId} does not join the survivors`);
+    }
     await site.startInAnyOrder(lost);
   }
 
