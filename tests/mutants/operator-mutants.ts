@@ -18,7 +18,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     file: 'src/metadata/strays.ts',
     find: 'partition !== undefined && hasMovedAway(log, partition)',
     replace: 'partition !== undefined',
-    simulation,
+    simulation: 'tests/src/metadata/strays.test.ts',
   },
   {
     name: 'a broker keeps the logs of a topic that was deleted while it was down',
