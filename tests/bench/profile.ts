@@ -19,7 +19,8 @@ import { parts, sharesOf } from './shares';
 
 /** One of each kind of load. */
 const USUAL = `produce-4x256k,produce-long,produce-4x16k,produce-1x1m,produce-100x4k,produce-100x4k-deep,records-none,
-records-lz4,records-zstd,fetch-256k,fetch-4k,latency-1000,latency-20000,small-1,small-16,small-64,commits-1,commits-16,
+records-lz4,records-zstd,partitions-1000,fetch-256k,fetch-4k,fetch-8x256k,
+latency-1000,latency-20000,small-1,small-16,small-64,commits-1,commits-16,
 produce-4x256k+caching,produce-1x1m+caching,records-none+caching,small-1+caching,small-64+caching`;
 const CACHING = '+caching';
 const WARM_UP_S = 10;
