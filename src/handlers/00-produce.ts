@@ -85,7 +85,7 @@ function refused(index: number, errorCode: number): PartitionResponse {
   return { index, errorCode, baseOffset: -1, logAppendTimeMs: -1, logStartOffset: -1 };
 }
 
-/** The server notes the errors of responses, and with acks 0 there is none. */
+/** Records the errors of a request with acks 0, which has no response for the server to inspect. */
 function closeInsteadOf(response: Response, request: ProduceRequest, context: RequestContext): 'close' {
   noteRejectedRecords(request, response, context);
   for (const { partitionResponses } of response.responses) {

@@ -226,7 +226,7 @@ export class BrokerCounters {
     this.countError(apiKey, errorCode);
   }
 
-  /** Also for errors that are in no response. */
+  /** Called directly for a request that gets no response. */
   countError(apiKey: number, errorCode: number): void {
     this.errors[apiKey] ??= new Map();
     const ofApi = this.errors[apiKey];

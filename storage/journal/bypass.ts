@@ -18,7 +18,7 @@ export interface BypassOptions {
 }
 
 export class Bypass {
-  /** Fewer bytes are never claimed. */
+  /** Appends below this size never bypass the journal. */
   readonly sizeBytesMin: number;
   readonly #writer: SegmentWriter;
   readonly #options: BypassOptions;

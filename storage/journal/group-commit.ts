@@ -120,7 +120,7 @@ export class GroupCommit implements LogCommit {
   /** The last write holds nothing that a mark would have to protect. */
   #isMarked = true;
   #markTimer: { cancel(): void } | null = null;
-  /** When the journal last completed a write that it had begun alone. */
+  /** Completion time of the last journal write, not counting a second, overlapping one. */
   #writtenMs = 0;
   #whenBegun: (() => void) | null = null;
   /** Set while the store is closing: called whenever a shutdown step may have finished. */

@@ -388,7 +388,7 @@ export class SegmentWriter {
   #createFor(log: Log, piece: Piece, done: Written): void {
     const { segment } = piece;
     if (!piece.isBypassed) return this.#create(log, segment, done);
-    // Names come first: recovery keeps a batch that it finds in the data file, and then relies on the row file.
+    // Sync the directories first: recovery keeps a batch that it finds in the data file, and then relies on the row file.
     const create = (): void => this.createDurably(log, segment, done);
     if (!segment.isNew || segment.isCreated) return create();
     this.#createDirectory(log, create, () => this.#recycled.lend(log, segment, create));

@@ -1,4 +1,4 @@
-// Crashes twice while a segment gets its files. The random runs of the simulation rarely hit these few steps.
+// Crashes twice while a segment's files are created. The random runs of the simulation rarely hit these few steps.
 import { EntryKind } from '../../../storage';
 import {
   batchEntry,
@@ -17,7 +17,7 @@ import { Scheduler } from '../scheduler';
 const KEY = { topicId: TOPIC, partition: 0 };
 const SEEDS = 1_000;
 const journal = { fileSizeBytes: 32_768, bypassSizeBytesMin: 3_000, lazySizeBytesMax: 4_096 };
-/** An entry that is no batch, one that stays in memory, one that the lazy writer takes, and two for the bypass. */
+/** Value sizes. 0: a membership entry; 10: stays in memory; 2,500: flushed to the segment; 4,000: bypasses the journal. */
 const SIZES = [0, 10, 2_500, 4_000, 4_000];
 
 /** Runs the operations of a simulated disk. */
